@@ -138,7 +138,7 @@ class _Watch:
                 report = self._changes.get(timeout=max(0.0, until - now))
             except Empty:
                 self._reporter.undecided()
-                report = self._reporter.document()
+                continue
             if report is None:
                 break
             on_step(report)

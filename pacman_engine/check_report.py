@@ -56,10 +56,11 @@ class Reporter:
         self._tell()
 
     def undecided(self) -> None:
-        """Say that there is no verdict yet, unless there is one."""
+        """Say that there is no verdict yet, unless there is one; show the report either way."""
         with self._lock:
             if self._open and self._report["verdict"] is None:
                 self._report["verdict"] = "undecided"
+        self._tell()
 
     def step(self, name: str, state: str, seconds: float | None = None, **more: Any) -> None:
         """Change a step (``detail`` and ``score`` in ``more``), and show it."""
@@ -106,8 +107,9 @@ class Reporter:
             return deepcopy(self._report)
 
     def _tell(self) -> None:
-        if self._open:
-            self._changed(self.document())
+        with self._lock:  # or an older copy could overtake a newer one
+            if self._open:
+                self._changed(deepcopy(self._report))
 
     def _step(self, name: str) -> dict[str, Any]:
         return next(step for step in self._report["steps"] if step["name"] == name)

@@ -98,6 +98,19 @@ def test_a_team_that_hangs_in_its_start_is_undecided_in_time_and_rejected_at_its
     assert states(report)["baseline"] == "skipped"
 
 
+def test_a_change_just_before_a_team_is_undecided_is_not_shown_after_it(monkeypatch):
+    class Overtaken(check.Reporter):
+        def undecided(self):
+            self.write()
+            super().undecided()
+
+    monkeypatch.setattr(check, "Reporter", Overtaken)
+    monkeypatch.setattr(check, "FIRST_VERDICT", 0.0)
+    _, seen = checked(find_team("wanderer"))
+    verdicts = [r["verdict"] for r in seen]
+    assert verdicts == sorted(verdicts, key=[None, "undecided", "ready"].index)
+
+
 def test_a_team_that_takes_its_time_to_start_may_play(monkeypatch):
     monkeypatch.setattr(check, "FIRST_VERDICT", 0.1)
     report, seen = checked(archive_of("import time; time.sleep(1.0)\n" + SLOW_AND_GOOD))
