@@ -105,10 +105,11 @@ def _hides_memory(error: BaseException) -> bool:
 
 
 def _is_class(name: str) -> bool:
+    name_of = vars(type)["__name__"].__get__  # whatever a team's metaclass makes of the attribute
     waiting: list[type] = [object]
     while waiting:
         each = waiting.pop()
-        if each.__name__ == name:
+        if name_of(each) == name:
             return True
         waiting += type.__subclasses__(each)
     return False

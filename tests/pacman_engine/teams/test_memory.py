@@ -147,3 +147,13 @@ def test_the_line_is_told_although_there_is_no_memory_to_read_it():
     fault = fault_in(f"filled = [bytearray(10**6) for n in range(195)]\nkept = []\n{line}")
     check_told(fault)
     assert [frame["code"] for frame in fault.traceback] == [line]
+
+
+def test_a_class_that_hides_its_name_does_not_hide_a_lack_of_memory():
+    class Secretive(type):
+        __name__ = property(lambda cls: 1 / 0)
+
+    nameless = Secretive("Nameless", (), {})
+    told = describe(TypeError("unsupported operand type(s) for +=: '' and 'str'"), "/home")
+    del nameless
+    assert told["error"] == "MemoryError"
