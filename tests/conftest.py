@@ -28,7 +28,9 @@ if TYPE_CHECKING:
 
 # What a shell may have set for a demo or for another backend.
 _FOREIGN = ("SERVE", "WEB_HOST", "WEB_PORT", "SITE_URL", "SANDBOX", "NATIVE_TRUSTED")
-for _name in (*_FOREIGN, "ALLOW_LIGHT_ISOLATION"):
+# A make that a test starts would take itself for a part of `make test`.
+_OF_MAKE = ("MAKEFLAGS", "MAKELEVEL", "MFLAGS")
+for _name in (*_FOREIGN, *_OF_MAKE, "ALLOW_LIGHT_ISOLATION"):
     os.environ.pop(_name, None)
 # Making numpy ready takes minutes; the tests of it say so themselves.
 os.environ["NUMPY"] = "0"

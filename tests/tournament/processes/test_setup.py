@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 import subprocess
 import sys
@@ -197,9 +196,7 @@ def test_packages_that_can_be_installed_are_installed_once(with_pip):
 
 
 def test_make_alone_lists_the_targets():
-    done = subprocess.run(
-        ["make"], cwd=ROOT, env={**os.environ, "MAKEFLAGS": ""}, capture_output=True, text=True
-    )
+    done = subprocess.run(["make"], cwd=ROOT, capture_output=True, text=True)
     listed = {line.split()[1] for line in done.stdout.splitlines()}
     assert {"help", "demo", "up", "test", "test-all", "lint", "bench"} <= listed
 
