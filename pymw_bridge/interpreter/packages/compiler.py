@@ -14,6 +14,7 @@ import sys
 
 COMMON = (
     *("-target", "wasm32-wasi", "-fPIC", "-fno-sanitize=undefined"),
+    "-g0",  # zig makes information for debuggers unasked, and the linker throws it away
     *("-D_WASI_EMULATED_MMAN", "-D_WASI_EMULATED_SIGNAL"),
     *("-D_WASI_EMULATED_PROCESS_CLOCKS", "-D_WASI_EMULATED_GETPID"),
     # What Cython would read out of the interpreter's structures, it is to ask for.
