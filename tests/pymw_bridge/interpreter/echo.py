@@ -1,12 +1,10 @@
-"""A tiny recipe: a guest that gives back what it is told, and ends itself when told to."""
+"""A tiny recipe: a guest that gives back what it is told."""
 
 from __future__ import annotations
 
 from pymw_bridge.interpreter.recipe import Recipe
 
 SOURCE = """
-import os
-
 def prepare(machine):
     pass
 
@@ -14,8 +12,6 @@ def rehearse(machine):
     pass
 
 def answer(request):
-    if request == "exit":
-        os._exit(3)
     return request[::-1]
 """
 

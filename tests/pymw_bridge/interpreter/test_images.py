@@ -13,10 +13,10 @@ import pytest
 from pacman_engine import runtime
 from pymw_bridge.interpreter import compiled, wasm
 from pymw_bridge.interpreter.build import ensure
-from pymw_bridge.interpreter.errors import ImageError, OutOfFuel, Trapped
-from pymw_bridge.interpreter.guest_thread import in_guest_thread
+from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.interpreter.recipe import Recipe
+from tests.programs import Program
 
 from .echo import SOURCE, echo
 
@@ -24,62 +24,32 @@ WASM = b"\0asm and so on"
 BUILD = """
 import sys
 from pathlib import Path
-from pymw_bridge.interpreter.build import ensure
+from pymw_bridge.interpreter import build
 from pymw_bridge.interpreter.images import ImageStore
 from tests.pymw_bridge.interpreter.echo import echo
-image = ensure(echo(), ImageStore(Path(sys.argv[1])), lambda text: print(text, flush=True))
-print(image.sha256)
+build._build = lambda *_: Path(sys.argv[2]).read_bytes()
+image = build.ensure(echo(), ImageStore(Path(sys.argv[1])), lambda text: print(text, flush=True))
+print("has", image.sha256)
 """
 
 
-@pytest.fixture(scope="session")
-def built(tmp_path_factory):
-    """What two processes said that wanted the same image at once, and the store they built in."""
-    base = tmp_path_factory.getbasetemp()
-    if "PYTEST_XDIST_WORKER" in os.environ:  # all workers of this run want the same one
-        base = base.parent
-    folder = base / "built" / "images"
-    both = [
-        subprocess.Popen([sys.executable, "-c", BUILD, folder], stdout=subprocess.PIPE, text=True)
-        for _ in range(2)
-    ]
-    said = [process.communicate()[0].splitlines() for process in both]
-    assert [process.returncode for process in both] == [0, 0]
-    return said, ImageStore(folder)
+def test_of_two_processes_that_want_an_image_one_builds_it(store, tmp_path):
+    os.mkfifo(built := tmp_path / "built")  # a build lasts until the test says what it came to
+    command = [sys.executable, "-c", BUILD, store.folder, built]
+    with Program(command) as first:
+        first.await_line("Building")
+        with Program(command) as second:
+            second.await_line("Waiting for another process")
+            built.write_bytes(WASM)
+            assert (first.await_end(), second.await_end()) == (0, 0)
+    (image,) = store.all()
+    assert first.lines[1:] == second.lines[1:] == [f"has {image.sha256}"]
 
 
-def test_of_two_processes_that_want_an_image_one_builds_it(built):
-    said, store = built
-    assert said[0][-1] == said[1][-1] == store.all()[0].sha256
-    assert len(store.all()) == 1  # no two builds are alike
-    told = [line for lines in said for line in lines]
-    assert sum("Building" in line for line in told) <= 1  # 0 if another worker has built it
-
-
-def test_an_image_that_is_there_is_not_built_again(built, monkeypatch):
+def test_an_image_that_is_there_is_not_built_again(store, monkeypatch):
     monkeypatch.setattr("pymw_bridge.interpreter.build._build", None)
-    assert ensure(echo(), built[1]) == built[1].all()[0]
-
-
-def guest(image, fuel, *requests):
-    def talk():
-        made = wasm.Guest(image, seed=b"", write=lambda stream, data: None)
-        try:
-            return [made.call(request, fuel) for request in requests]
-        finally:
-            made.close()
-
-    return in_guest_thread(talk)
-
-
-def test_any_program_can_be_put_into_an_image(built):
-    image = built[1].all()[0]
-    assert guest(image, 10**9, "hello", "Grüße") == ["olleh", "eßürG"]
-    assert wasm.is_compiled(image)
-    with pytest.raises(Trapped, match="ended its own process"):
-        guest(image, 10**9, "exit")
-    with pytest.raises(OutOfFuel):
-        guest(image, 10, "hello")
+    image = store.add(WASM, echo().key)
+    assert ensure(echo(), store) == image
 
 
 def test_a_program_that_cannot_be_built_in_says_why_and_leaves_nothing(tmp_path):

@@ -94,7 +94,7 @@ def test_an_error_comes_with_the_traceback_of_the_function_alone(run: Any) -> No
     ],
 )
 def test_what_goes_wrong_in_a_function_is_its_result(run: Any, source: str, kind: str) -> None:
-    ran = run(source, fuel=5 * FUEL_PER_SECOND)
+    ran = run(source, fuel=FUEL_PER_SECOND // 10 if kind == "OutOfFuel" else 5 * FUEL_PER_SECOND)
     assert not ran.ok
     assert ran.error["type"] == kind, ran.error
     ran.dump().encode()
