@@ -13,8 +13,11 @@ step() {
     shift
     "$@"
 }
-tests() { step "$1" $bin/pytest -q -n auto --dist "$2" -m "$3"; }
+tests() { step "$1" $bin/pytest -q -n auto --dist "$2" -m "$3" "${4:-tests}"; }
 
+# Hundreds of processes import the same modules, and those in jails can keep no bytecode.
+unset PYTHONDONTWRITEBYTECODE
+$bin/python -m compileall -q -x '/(agents|starters)/' pacman_engine pymw_bridge
 if [ "$1" != rest ]; then
     step "ruff check" $bin/ruff check .
     step "ruff format" $bin/ruff format --check .
@@ -25,8 +28,8 @@ fi
 case $1 in
 check) tests "quick tests" worksteal "$quick" ;;
 test)
-    tests "journeys" loadgroup "journey"
-    tests "quick tests" worksteal "($quick) and not journey"
+    tests "journeys" loadgroup "journey" tests/whole
+    tests "quick tests" worksteal "$quick"
     ;;
 rest)
     # Built with what the other steps leave of the processors; the last step needs it.

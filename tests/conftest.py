@@ -10,7 +10,10 @@ import os
 import signal
 import subprocess
 import sys
+import tempfile
+import threading
 from collections.abc import Callable, Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
@@ -18,6 +21,7 @@ from django.core.cache import cache
 from django.test import Client
 from hypothesis import HealthCheck, settings
 
+from tests.patience import PLENTY
 from tournament import celery_app
 from tournament.background import work
 from tournament.processes import sandbox
@@ -60,6 +64,8 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def pytest_itemcollected(item: pytest.Item) -> None:
     """Mark tests by what they share, for the steps of scripts/test.sh."""
+    if item.get_closest_marker("journey"):
+        assert item.nodeid.startswith("tests/whole/"), "journeys are looked for nowhere else"
     fixtures = getattr(item, "fixturenames", ())
     if "open_page" in fixtures:  # they have one running site, so one process opens all pages
         item.add_marker(pytest.mark.xdist_group("pages"))
@@ -70,15 +76,28 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         item.add_marker(pytest.mark.system)
 
 
+def pytest_runtest_teardown() -> None:
+    """A check or trial that was cut short plays its move to the end: not beside the next test."""
+    for thread in threading.enumerate():
+        if thread.name in ("check", "trial"):
+            thread.join(PLENTY)
+
+
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Long tests come first."""
     items.sort(key=lambda item: item.get_closest_marker("long") is None)
 
 
+@pytest.fixture(scope="session")
+def folder_of_sites(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """Pytest reads the names of all its folders to make another, so these lie in one."""
+    return tmp_path_factory.mktemp("sites")
+
+
 @pytest.fixture(autouse=True)
-def _private_site(settings: Any, tmp_path_factory: pytest.TempPathFactory) -> None:
+def _private_site(settings: Any, folder_of_sites: Path) -> None:
     """Each test has a file store of its own and cheap passwords; all share the runtime image."""
-    settings.VAR = tmp_path_factory.mktemp("var")
+    settings.VAR = Path(tempfile.mkdtemp(prefix="var", dir=folder_of_sites))
     settings.SANDBOX = "wasm"
     settings.ALLOW_LIGHT_ISOLATION = settings.NATIVE_TRUSTED = False
     settings.PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]

@@ -90,7 +90,7 @@ def test_an_installed_site_plays_its_demo_in_an_empty_folder(tmp_path, runtime_i
     home.mkdir()
     run(home, sys.executable, "-m", "venv", "--without-pip", "installed")
     bin = home / "installed" / "bin"
-    pip = (sys.executable, "-m", "pip", "--python", bin / "python", "install", "-q")
+    pip = (sys.executable, "-m", "pip", "--python", bin / "python", "install", "-q", "--no-compile")
     run(home, *pip, "-c", ROOT / "constraints.txt", f"{wheel}[site]")
     images = str(runtime_image.path.parent)
     here = {"VAR_DIR": str(var), "IMAGES_DIR": images, "DEBUG": "1", **ONLY_THE_DEMO}

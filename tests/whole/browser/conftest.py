@@ -23,6 +23,7 @@ from tests.stack import ROOT, Site
 ARTEFACTS = ROOT / "var" / "test-artefacts"
 FLAGS = [
     "--disable-gpu",
+    "--disable-software-rasterizer",
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-sync",
