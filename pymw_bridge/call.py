@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pymw_bridge.errors import BadExecutable, TaskException
+from pymw_bridge.shipping.generators import pickled_with_streams
 from pymw_bridge.shipping.identity import identity
 from pymw_bridge.shipping.shipment import Goods, Shipment, Shipper, things_of
 from pymw_bridge.shipping.text import place_of
@@ -94,7 +95,7 @@ class CallMaker:
         content: tuple[Any, ...] = (args, kwargs)
         if target.code[0] == "pickle":
             content = (target.function, args, kwargs)
-        body = _pickled(content, target.label)
+        body = _pickled(content, target)
         files = _checked_files(data_files) if data_files else ()
         shipment = None
         if target.goods is not None or b"__main__" in body:
@@ -218,13 +219,28 @@ def _names(modules: Iterable[str]) -> tuple[str, ...]:
     return names
 
 
-def _pickled(content: tuple[Any, ...], label: str) -> bytes:
+def _pickled(content: tuple[Any, ...], target: _Target) -> bytes:
     try:
-        return pickle.dumps(content, protocol=pickle.HIGHEST_PROTOCOL)
+        body = pickle.dumps(content, protocol=pickle.HIGHEST_PROTOCOL)
+        if b"random" not in body and b"__main__" not in body:  # the homes of generators
+            return body
+        return pickled_with_streams(content, _owner(target))
     except Exception as error:
         raise TaskException(
-            f"the input of {label} cannot be sent to a worker: {type(error).__name__}: {error}"
+            f"the input of {target.label} cannot be sent to a worker:"
+            f" {type(error).__name__}: {error}"
         ) from error
+
+
+def _owner(target: _Target) -> Any:
+    """The object whose method is called; None for a function."""
+    if target.first or target.code[0] != "pickle":
+        return next(iter(target.first), None)
+    function = target.function
+    while isinstance(function, partial):
+        function = function.func
+    owner = getattr(function, "__self__", function)
+    return None if isinstance(owner, types.ModuleType) else owner
 
 
 def _checked_files(data_files: Iterable[DataFile]) -> tuple[tuple[str, str], ...]:

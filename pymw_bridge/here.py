@@ -20,27 +20,37 @@ from pymw_bridge.child.workdir import FilesDirectory
 from pymw_bridge.local.settle import Settled
 from pymw_bridge.task import Task
 
-__all__ = ["run_here"]
+__all__ = ["Here"]
 
 _OWN_FRAMES = str(Path(__file__).resolve().parent)
 _one_at_a_time = threading.Lock()  # the current directory belongs to the whole process
+_in_task = threading.local()  # `turn`: the lock for the tasks of the task that this thread runs
 
 
-def run_here(task: Task, output_limit: int, instead: Callable[[], Any] | None = None) -> Settled:
-    """Run a task in this thread, one at a time; what came of it, not told to the task yet.
+class Here:
+    """Runs the tasks of an interface. One that a task has made does not wait for that task."""
 
-    `instead` is called in place of the task's function, and gives its result.
-    """
-    directory = Path(tempfile.gettempdir()) / f"pymw-task-{secrets.token_hex(8)}"
-    with _one_at_a_time:
-        printed = _Printed(output_limit)
-        with printed:
+    def __init__(self, output_limit: int) -> None:
+        self._output_limit = output_limit
+        self._turn = getattr(_in_task, "turn", _one_at_a_time)
+
+    def run(self, task: Task, instead: Callable[[], Any] | None = None) -> Settled:
+        """Run a task in this thread, one at a time; what came of it, not told to the task yet.
+
+        `instead` is called in place of the task's function, and gives its result.
+        """
+        directory = Path(tempfile.gettempdir()) / f"pymw-task-{secrets.token_hex(8)}"
+        printed = _Printed(self._output_limit)
+        with self._turn, printed:
+            _in_task.turn = threading.Lock()
             try:
                 with FilesDirectory(task.call.files, str(directory)):
                     reply = _perform(task) if instead is None else _perform_instead(instead)
             except Exception as error:  # a data file that vanished
                 reply = describe(error)
-    return Settled(task, reply, printed.texts())
+            finally:
+                del _in_task.turn
+        return Settled(task, reply, printed.texts())
 
 
 def _perform(task: Task) -> tuple[Any, ...]:

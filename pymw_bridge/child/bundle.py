@@ -32,7 +32,7 @@ class Bundle:
     def __init__(self, path: str) -> None:
         with open(path, "rb") as file:
             bundle = loads(file.read())
-        self._path = path
+        self._path = f"{path}.py"
         self._source: str = bundle["source"]
         self._module_name: str = bundle["module"]
         self._emitted: list[Any] = []
@@ -41,8 +41,22 @@ class Bundle:
         self._function: Callable[..., Any] | None = _find(self._module, bundle["name"])
 
     @classmethod
-    def load(cls, path: str) -> Bundle:
-        """The bundle of a file; one process loads it once, for its name holds its hash."""
+    def load(cls, target: str) -> Bundle:
+        """The bundle of a file, ready for one task.
+
+        After the path may stand, each behind a NUL: a word if no task must have used it before,
+        and a statement that seeds its generators.
+        """
+        if "\0" not in target:
+            return cls._kept(target)
+        path, unused, seeding = target.split("\0")
+        bundle = cls(path) if unused else cls._kept(path)
+        exec(seeding, vars(bundle._module))  # noqa: S102 - from its own master
+        return bundle
+
+    @classmethod
+    def _kept(cls, path: str) -> Bundle:
+        """One process loads it once, for its name holds its hash."""
         if path not in cls._loaded:
             if len(cls._loaded) >= _MOST:
                 del cls._loaded[next(iter(cls._loaded))]
@@ -54,12 +68,7 @@ class Bundle:
         self._emitted, self._report = [], report
         with _Standing(self._module_name, self._module):
             *function, args, kwargs = loads(body)
-            try:
-                called = self._function or function[0]
-                value = call_with_progress(called, args, kwargs, report)
-            except BaseException:
-                self._remember_lines()
-                raise
+            value = call_with_progress(self._function or function[0], args, kwargs, report)
             return dumps(self._emitted[0] if self._emitted else value)
 
     def _make_module(self, imports: str, values: list[bytes]) -> ModuleType:
@@ -76,13 +85,6 @@ class Bundle:
             # import on purpose: annotations that name what was not shipped must do no harm.
             exec(compile(self._source, self._path, "exec"), vars(module))  # noqa: S102
         return module
-
-    def _remember_lines(self) -> None:
-        """Let tracebacks show the source, which lies in no file of Python's own."""
-        import linecache
-
-        lines = self._source.splitlines(keepends=True)
-        linecache.cache[self._path] = (len(self._source), None, lines, self._path)
 
 
 class _Standing:

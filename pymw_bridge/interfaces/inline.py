@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pymw_bridge.here import run_here
+from pymw_bridge.here import Here
 from pymw_bridge.task import Task
 
 __all__ = ["InlineInterface"]
@@ -20,7 +20,7 @@ class InlineInterface:
     """
 
     def __init__(self, workers: int = 1, *, output_limit: int = 64 << 10) -> None:
-        self._output_limit = output_limit
+        self._here = Here(output_limit)
         self._busy = False
 
     def check_task(self, task: Task) -> None:
@@ -42,7 +42,7 @@ class InlineInterface:
 
     def execute_task(self, task: Task, worker: Any) -> None:
         """Run the task to its end."""
-        run_here(task, self._output_limit).tell()
+        self._here.run(task).tell()
 
     def get_status(self) -> dict[str, Any]:
         """Numbers of workers, all and busy."""

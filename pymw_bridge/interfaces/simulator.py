@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from pymw_bridge.errors import InterfaceException, TaskTimeout, WorkerDied
-from pymw_bridge.here import run_here
+from pymw_bridge.here import Here
 from pymw_bridge.task import Task
 from pymw_bridge.virtual import VirtualHost, make_hosts
 
@@ -62,7 +62,7 @@ class SimulatorInterface:
         self.now = 0.0
         self._cost = cost
         self._lost_after = lost_after
-        self._output_limit = output_limit
+        self._here = Here(output_limit)
         self._lock = threading.Lock()
         self._busy: set[VirtualHost] = set()
         self._events: list[_Event] = []
@@ -185,7 +185,7 @@ class SimulatorInterface:
     def _settle(self, event: _Event) -> None:
         task, name = event.task, event.host.name
         if event.kind == "done":
-            run_here(task, self._output_limit).tell()
+            self._here.run(task).tell()
         elif event.kind == "timeout":
             text = f"ran longer than its timeout of {task.timeout:g} virtual seconds on {name}"
             task.task_finished(task.failure(text, TaskTimeout))

@@ -11,11 +11,12 @@ import ast
 import inspect
 import sys
 import types
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from functools import lru_cache
 from typing import Any
 
 from pymw_bridge.errors import BadExecutable
+from pymw_bridge.shipping.generators import AS_IT_IS, reseed
 from pymw_bridge.shipping.modules import LOADER, OwnModules, resolved
 from pymw_bridge.shipping.names import names_in, names_now_and_later
 from pymw_bridge.shipping.text import (
@@ -27,17 +28,24 @@ from pymw_bridge.shipping.text import (
     text_around,
     text_of_module,
 )
-from pymw_bridge.shipping.values import MAKER, Unsendable, expression
+from pymw_bridge.shipping.values import LOCKS, MAKER, Unsendable, Writer
 
-__all__ = ["Bundle"]
+__all__ = ["Bundle", "seeding"]
 
 _GONE = object()
 _FUTURE = "from __future__ import annotations"
-_MADE_BY_STATEMENT = (
-    "typing",
-    "threading",
-    "_thread",
-)  # homes of types whose values cannot be taken apart
+_MADE_BY_STATEMENT = ("typing", "threading")  # homes of types whose values are better made again
+_SEEDER = """
+def _pymw_seed(seeds):
+    for key in seeds.keys() & _pymw_shared.keys():
+        _pymw_reseed(_pymw_shared[key], seeds[key])
+""".strip()
+
+
+def seeding(seeds: Mapping[int, int | None]) -> str:
+    """The statement that gives the `generators` of a bundle the streams of one task."""
+    new = {key: seed for key, seed in seeds.items() if seed != AS_IT_IS}
+    return f"_pymw_seed({new})\n" if new else ""
 
 
 class Bundle:
@@ -60,6 +68,8 @@ class Bundle:
         self._own = OwnModules(is_there)
         self._meanings: dict[str, Any] = {}
         self._begun: set[Any] = set()
+        self._values = Writer(self._refer, lambda thing: self._origin(thing, "") is not None)
+        self.generators = self._values.generators
 
     def head(self, module: str) -> None:
         """Import a module under its own name."""
@@ -82,6 +92,8 @@ class Bundle:
     def definitions(self) -> str:
         """All but the imports."""
         maker = [MAKER] if any("_pymw_made(" in text for text in self.texts) else []
+        if self.generators:
+            maker = [MAKER, definition_of(reseed).replace("def ", "def _pymw_", 1), _SEEDER]
         loads = self._own.loads()
         loader = [LOADER] if loads else []
         return "\n\n".join([*maker, *loader, *loads, *self.texts]) + "\n"
@@ -126,14 +138,15 @@ class Bundle:
             self._import(name, f"from {origin[0]} import {origin[1]} as {name}")
         elif isinstance(value, types.FunctionType | type) or hasattr(value, "__wrapped__"):
             self._bring_definition(name, value, around)
-        elif type(value).__module__ in _MADE_BY_STATEMENT:
-            text = statement_of(name, text_of_module(around))
-            if not text:
-                raise Unsendable(f"no single statement makes this {type(value).__name__}")
+        elif (
+            type(value).__module__ in _MADE_BY_STATEMENT
+            and type(value) not in LOCKS
+            and (text := statement_of(name, text_of_module(around)))
+        ):
             self._claim(name, text)
             self._add_text(name, text, around, text_of_module(around))
         else:
-            self._assign(name, self._keep(value) or expression(value, self._refer))
+            self._assign(name, self._keep(value) or self._values.expression(value))
 
     def _bring_module(self, name: str, module: str) -> None:
         line = f"import {module}" if name == module else f"import {module} as {name}"
@@ -171,7 +184,7 @@ class Bundle:
         name, around = place_of(thing)
         path: str = inspect.unwrap(thing).__qualname__
         owner = path.partition(".")[0]
-        if owner == path or owner not in around:
+        if owner == path or owner not in around or "<locals>" in path:
             self.add(thing)
             return name
         self.add(around[owner])  # a class inside another comes with it

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import copyreg
 import hashlib
 import importlib
 import io
@@ -16,7 +17,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from pymw_bridge.shipping.bundle import Bundle
+from pymw_bridge.shipping.bundle import Bundle, seeding
+from pymw_bridge.shipping.generators import AS_IT_IS, generators_in, next_seed
 from pymw_bridge.shipping.moment import Moment
 
 __all__ = ["Goods", "Shipment", "Shipper", "there_for_volunteers", "things_of"]
@@ -84,6 +86,7 @@ class Shipment:
         self._moment: Moment | None = None
         self._bundle: _Packed | None = None
         self._source: _Packed | None = None
+        self._seeds: dict[int, int] = {}  # by the id of a generator
 
     @property
     def is_function(self) -> bool:
@@ -91,16 +94,26 @@ class Shipment:
         return isinstance(self._function, types.FunctionType) and "." not in self.goods.name
 
     def bundle(self) -> str:
-        """The path of a bundle for a child of this process."""
+        """What a child of this process loads: see `child.bundle.Bundle.load`."""
         if self._bundle is None:
             self._bundle = self._shipper.packed(self.goods, for_children=True)
-        return self._bundle.path
+        if not self._bundle.generators:
+            return self._bundle.path
+        seeds = self._seeds_for(self._bundle)
+        unused = "unused" if AS_IT_IS in seeds.values() else ""
+        return "\0".join((self._bundle.path, unused, seeding(seeds)))
 
     def source(self) -> str:
         """Text for a machine that has the standard library and nothing of ours."""
         if self._source is None:
             self._source = self._shipper.packed(self.goods, for_children=False)
-        return self._source.text
+        return self._source.text + seeding(self._seeds_for(self._source))
+
+    def _seeds_for(self, packed: _Packed) -> dict[int, int]:
+        for generator in packed.generators.values():
+            if id(generator) not in self._seeds:
+                self._seeds[id(generator)] = next_seed(generator)
+        return {key: self._seeds[id(generator)] for key, generator in packed.generators.items()}
 
     def take_down(self) -> None:
         """Remember what the names of the function mean, for `function`."""
@@ -136,6 +149,7 @@ class _Packed:
     used: list[tuple[dict[str, Any], str, Any]]
     changing: list[Any]
     mark: list[bytes]
+    generators: dict[int, Any]
 
     def is_current(self) -> bool:
         """Whether all that was looked up is still what it was."""
@@ -174,6 +188,8 @@ class Shipper:
             data = _pickled(value)
             if len(data) < _LARGE or b"__main__" in data or goods.module.encode() in data:
                 return ""
+            if generators_in(value):
+                return ""
             large.append(data)
             return f"_pymw_value({len(large) - 1})"
 
@@ -182,8 +198,17 @@ class Shipper:
         )
         values = [value for *_, value in bundle.used if not isinstance(value, _STEADY)]
         changing = [value for value in values if type(value) not in _ATOMS]
+        changing += bundle.generators.values()  # also of `draw = generator.random`
         path = self._written(goods, bundle, large) if for_children else ""
-        return _Packed(bundle.text(), path, bundle.missing, bundle.used, changing, _mark(changing))
+        return _Packed(
+            bundle.text(),
+            path,
+            bundle.missing,
+            bundle.used,
+            changing,
+            _mark(changing),
+            bundle.generators,
+        )
 
     def _written(self, goods: Goods, bundle: Bundle, large: list[bytes]) -> str:
         """The path of a bundle; one file per content, written once."""
@@ -199,6 +224,9 @@ class Shipper:
         path = self._directory / f"{hashlib.sha256(content).hexdigest()}.bundle"
         if not path.exists():
             self._directory.mkdir(mode=0o700, parents=True, exist_ok=True)
+            # For tracebacks, and for tasks that ship functions themselves; it is never run.
+            text = bundle.definitions() + "\n".join(bundle.imports)
+            Path(f"{path}.py").write_text(text, "utf-8")
             temporary = path.with_suffix(f".{os.getpid()}.part")
             temporary.write_bytes(content)
             os.replace(temporary, path)
@@ -212,11 +240,31 @@ def there_for_volunteers(module: str) -> bool:
 
 def _mark(values: list[Any]) -> list[bytes]:
     """Equal for the same objects while they do not change."""
-    return [_pickled(value) for value in values]
+    return [_pickled(value) or _outline(value) for value in values]
+
+
+def _outline(value: Any) -> bytes:
+    file = io.BytesIO()
+    with contextlib.suppress(Exception):  # then it does not travel either
+        _Outliner(file).dump(value)
+    return file.getvalue()
+
+
+class _Outliner(pickle.Pickler):
+    """Takes for what cannot be pickled, such as a lock or a lambda, only which one it is."""
+
+    def reducer_override(self, thing: Any) -> Any:
+        if thing is int or type(thing) in copyreg.dispatch_table:
+            return NotImplemented
+        with contextlib.suppress(Exception):
+            parts = "" if isinstance(thing, _STEADY) else thing.__reduce_ex__(4)
+            if not isinstance(parts, str):
+                return parts
+        return (int, (id(thing),))
 
 
 def _pickled(value: Any) -> bytes:
     try:
         return pickle.dumps(value)
-    except Exception:  # what cannot be pickled does not travel either
+    except Exception:  # whatever its own methods raise
         return b""

@@ -8,7 +8,8 @@ from collections.abc import Collection
 from pymw_bridge.call import Call
 from pymw_bridge.child.run import find_function
 from pymw_bridge.errors import BadExecutable
-from pymw_bridge.shipping.bundle import Bundle
+from pymw_bridge.shipping.bundle import Bundle, seeding
+from pymw_bridge.shipping.generators import just_seeded
 from pymw_bridge.shipping.shipment import Goods, there_for_volunteers
 
 __all__ = ["shipped"]
@@ -31,7 +32,10 @@ def shipped(call: Call, entries: Collection[str]) -> tuple[str, str]:
         return call.shipment.goods.name, call.shipment.source()
     function = _function(call)
     goods = Goods("", function.__name__, (*call.dep_funcs, function), call.modules)
-    return goods.name, goods.packed(Bundle(there_for_volunteers)).text()
+    bundle = goods.packed(Bundle(there_for_volunteers))
+    # As if each task had imported the module.
+    unseeded = [key for key, one in bundle.generators.items() if not just_seeded(one)]
+    return goods.name, bundle.text() + seeding(dict.fromkeys(unseeded))
 
 
 def _function(call: Call) -> types.FunctionType:

@@ -12,7 +12,6 @@ from typing import Any
 
 from pymw_bridge.child.run import find_function
 from pymw_bridge.errors import InterfaceException
-from pymw_bridge.here import run_here
 from pymw_bridge.interfaces.simulator import SimulatorInterface
 from pymw_bridge.task import Task
 from pymw_bridge.virtual import VirtualHost
@@ -106,7 +105,7 @@ class GridSimulatorInterface(SimulatorInterface):
             super().execute_task(task, host)
             return
         task.task_started()
-        run_here(task, self._output_limit, partial(self._work, task, host)).tell()
+        self._here.run(task, partial(self._work, task, host)).tell()
 
     def get_status(self) -> dict[str, Any]:
         """See `SimulatorInterface`; the virtual time is that at which all workers are done."""

@@ -151,4 +151,4 @@ def test_files_can_be_kept(tmp_path, monkeypatch):
     with pymw.PyMW_Master(interface=pymw.GenericInterface(), delete_files=False) as master:
         task = master.submit_task(jobs.identity, (3,), modules=("os",))
         assert master.get_result(task)[1] == 3
-    assert [path.suffix for path in (tmp_path / "tasks").iterdir()] == [".bundle"]
+    assert sorted(path.suffix for path in (tmp_path / "tasks").iterdir()) == [".bundle", ".py"]

@@ -49,6 +49,7 @@ def test_only_what_talks_to_own_children_can_unpickle():
         "child/wire.py",
         "local/fork_server.py",
         "local/pool.py",  # pickles only
+        "shipping/generators.py",  # pickles only
         "local/process.py",
         "local/settle.py",
     }

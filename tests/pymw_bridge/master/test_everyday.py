@@ -241,6 +241,58 @@ PROGRAMS = {
         """,
         1,
     ),
+    "generators": (
+        """
+        import random
+        class Die:
+            def __init__(self):
+                self.lots, self.table = random.Random(), list(range(9000))
+        RNG, SEEDED, DIE, SAFE = random.Random(), random.Random(1), Die(), random.SystemRandom()
+        draw, DO = random.Random().random, {"uniform": random.uniform, "same": RNG}
+        def f():
+            assert DO["same"] is RNG
+            drawn = [one.random() for one in (RNG, SEEDED, DIE.lots, SAFE)]
+            return [*drawn, draw(), DO["uniform"](0, 1)]
+        tasks = [master.submit(f) for _ in range(4)]
+        result = len({RNG.random(), *(number for task in tasks for number in task.result())})
+        """,
+        25,
+    ),
+    "a generator of another module": (
+        """
+        from more_beside import throw
+        result = len({task.result() for task in [master.submit(throw) for _ in range(3)]})
+        """,
+        3,
+    ),
+    "things inside things": (
+        """
+        import functools, threading
+        def twice(function):
+            def inner(x):
+                return 2 * function(x)
+            return inner
+        @twice
+        def more(x):
+            return x + 1
+        @functools.cache
+        def less(x):
+            return x - 1
+        LOCK = threading.Lock()
+        class Book:
+            __slots__ = ("locks", "ready", "do")
+        BOOK = Book()
+        BOOK.locks = [LOCK, threading.RLock(), threading.Condition(), threading.Semaphore()]
+        BOOK.ready, BOOK.do = threading.Event(), [more, less, "{}!".format, lambda x: -x]
+        def f(x):
+            with BOOK.locks[0], BOOK.locks[1], BOOK.locks[2], BOOK.locks[3]:
+                return [LOCK.locked(), BOOK.ready.is_set(), *(do(x) for do in BOOK.do)]
+        result = master.submit(f, 3).result()
+        BOOK.do = [abs]
+        result += master.submit(f, -3).result()
+        """,
+        [True, False, 8, 2, "3!", -3, True, False, 3],
+    ),
     "a lambda": ("result = master.submit(lambda x: x, 1).result()", "a lambda cannot be sent"),
     "a closure": (
         """
@@ -265,6 +317,38 @@ PROGRAMS = {
 }
 # Arguments and results that are no JSON, which volunteers cannot have.
 OBJECTS = {
+    "generators that are called or passed": (
+        """
+        import random
+        from functools import partial
+        class Die:
+            def __init__(self):
+                self.lots = random.Random(1)
+            def throw(self):
+                return self.lots.random()
+        def f(lots):
+            return lots.random()
+        calls = [random.random, partial(random.gauss, 0, 1), Die().throw]
+        calls.append(partial(f, random.Random()))
+        result = len({task.result() for task in [master.submit(call) for call in 3 * calls]})
+        """,
+        12,
+    ),
+    "tasks of tasks": (
+        """
+        from pymw_bridge import Master, get_interface
+        class Board:
+            size = 2
+        square = lambda n: n ** Board.size
+        def game(number):
+            return square(number)
+        def a_round(interface):
+            with Master(get_interface(interface)) as inner:
+                return sum(inner.map(game, range(4)))
+        result = list(master.map(a_round, ["inline", "multicore"]))
+        """,
+        [14, 14],
+    ),
     "objects of the program's classes": (
         """
         class Point:
@@ -296,7 +380,13 @@ SIZE = 7
 def grown(x):
     return more(x) + m.none() + SIZE
 """,
-    "more_beside": "none = lambda: 0\ndef more(x): return x",
+    "more_beside": """
+import random
+RNG = random.Random()
+none = lambda: 0
+def more(x): return x
+def throw(): return RNG.random()
+""",
 }
 FAILS_ELSEWHERE = """
 def f():
