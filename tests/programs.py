@@ -62,6 +62,14 @@ class Program:
             if not self._read(deadline):
                 raise AssertionError(f"no line like {pattern!r} in:\n" + "\n".join(self.lines))
 
+    def await_true(self, condition: Callable[[], Any], limit: float = LIMIT) -> None:
+        """Wait for something else, and read meanwhile: a program whose pipe is full stands."""
+        deadline = time.monotonic() + limit
+        while not condition():
+            assert time.monotonic() < deadline, "\n".join(self.lines[-100:])
+            assert self.process.poll() is None, "\n".join(self.lines[-100:])
+            self._read(time.monotonic() + _LOOK_EVERY)
+
     def await_end(self, limit: float = LIMIT) -> int:
         """The exit code, when all output has been read."""
         deadline = time.monotonic() + limit

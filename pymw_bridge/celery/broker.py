@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import os
 import re
+import socket
 from dataclasses import dataclass
 from typing import Any
 
@@ -14,6 +15,8 @@ from pymw_bridge.interpreter.constants import WASMTIME
 try:
     from celery import Celery
     from kombu import Connection
+
+    from pymw_bridge.celery import connections
 except ImportError as error:
     raise InterfaceException(
         f"Tasks on Celery workers need the package celery, and redis for a Redis server: {error}."
@@ -28,8 +31,6 @@ WORK = "pymw.work"
 """The Celery task that wakes a worker: a master, named by its inbox, has something to compute."""
 VARIABLE = "CELERY_BROKER_URL"
 _SCHEMES = ("redis", "rediss", "amqp", "amqps", "memory")
-_CONNECT = 5.0  # seconds
-_WRITE = 20.0
 _PROGRAM = re.compile(r"[\w.+-]{1,60}")
 
 
@@ -52,8 +53,14 @@ class Broker:
 
     def connection(self) -> Connection:
         """A connection that is not made yet."""
+        options = self._options()
+        if "socket_timeout" in options:  # pieces of files take their time; echoes check the line
+            options |= {"socket_timeout": connections.SILENCE, "health_check_interval": 0}
         return Connection(
-            self.url, connect_timeout=_CONNECT, heartbeat=0, transport_options=self._options()
+            self.url,
+            connect_timeout=connections.CONNECT,
+            heartbeat=0,
+            transport_options=options,
         )
 
     def app(self) -> Celery:
@@ -61,10 +68,8 @@ class Broker:
         # Without fixups it lets a Django site alone that runs in this process.
         app = Celery("pymw", broker=self.url, set_as_current=False, fixups=[])
         app.conf.update(
+            **connections.worker_settings(),
             accept_content=["json"],
-            broker_connection_max_retries=None,
-            broker_connection_retry_on_startup=True,
-            broker_connection_timeout=_CONNECT,
             broker_transport_options=self._options(),
             enable_utc=True,
             task_default_queue=self.queue,
@@ -78,11 +83,7 @@ class Broker:
         return app
 
     def _options(self) -> dict[str, Any]:
-        if self.url.startswith("redis"):
-            return {"socket_connect_timeout": _CONNECT, "socket_keepalive": True}
-        if self.url.startswith("amqp"):
-            return {"write_timeout": _WRITE}
-        return {"polling_interval": 0.01}
+        return connections.options(self.url) or {"polling_interval": 0.01}
 
 
 def broker_at(url: str | None, program: str) -> Broker:
@@ -98,7 +99,7 @@ def broker_at(url: str | None, program: str) -> Broker:
         )
     if not _PROGRAM.fullmatch(program):
         raise InterfaceException(f"the name of a program is a word, not {program!r}")
-    broker = Broker(_verified(url), f"pymw-1-{program}-{WASMTIME}")
+    broker = Broker(connections.verified(url), f"pymw-1-{program}-{WASMTIME}")
     scheme = url.partition("://")[0]
     if scheme not in _SCHEMES:
         raise InterfaceException(
@@ -118,13 +119,9 @@ def broker_at(url: str | None, program: str) -> Broker:
 def drop(connection: Connection) -> None:
     """Close it without a word to the other side, which may never answer."""
     try:
-        connection.collect(socket_timeout=1)
+        for channel in getattr(connection.transport, "channels", ()):
+            channel._in_poll = None  # of Redis: it would wait for its last answer
+        # Kombu makes this the default of the whole process, and threads would leave it so.
+        connection.collect(socket_timeout=socket.getdefaulttimeout())
     except Exception as error:  # each kind of broker has its own
         _log.debug("a connection was not closed in order: %s", error)
-
-
-def _verified(url: str) -> str:
-    """Kombu takes any certificate of a Redis server, unless it is told otherwise."""
-    if not url.startswith("rediss:") or "ssl_cert_reqs=" in url:
-        return url
-    return f"{url}{'&' if '?' in url else '?'}ssl_cert_reqs=required"

@@ -9,6 +9,7 @@ import threading
 import time
 from collections.abc import Mapping
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from celery import Celery
@@ -16,9 +17,9 @@ from celery import Celery
 from pymw_bridge.boinc.documents import pack_output
 from pymw_bridge.celery.broker import WORK, Broker
 from pymw_bridge.celery.file_cache import FileCache, Gone
-from pymw_bridge.celery.jobs import Job, failure, result_of
-from pymw_bridge.celery.messages import Message, packed, unpacked
-from pymw_bridge.celery.questions import PATIENCE, Leaving, Questions, Silence
+from pymw_bridge.celery.jobs import Job, failure, result_of, too_large
+from pymw_bridge.celery.messages import LARGEST, PIECE, Message, packed, unpacked
+from pymw_bridge.celery.questions import Leaving, Questions, Silence
 from pymw_bridge.celery.transport import Transport
 from pymw_bridge.errors import CodecError
 from pymw_bridge.master import Master
@@ -32,7 +33,7 @@ COMPUTE = "pymw_bridge.boinc.tasks.server_task:compute"
 BEAT = 2.0
 """Seconds between signs of life of a task."""
 _FIRST_PATIENCE = 10.0  # a wake may have outlived its master
-_MOST_PIECE = 16 << 20
+_IGNORED = 10.0  # seconds in which the other wakes of such a master are thrown away
 
 
 class Executor:
@@ -85,7 +86,7 @@ class Executor:
 
     def work(self, master: str) -> None:
         """Compute one task of a master, if it has one."""
-        silent = time.monotonic() - self._silent.get(master, -PATIENCE) < PATIENCE
+        silent = time.monotonic() - self._silent.get(master, -_IGNORED) < _IGNORED
         if silent or self._questions.has_ended(master):
             return
         attempt = secrets.token_hex(16)
@@ -113,7 +114,7 @@ class Executor:
     def _carry_out(self, master: str, attempt: str, content: dict[str, Any]) -> None:
         began, name = time.monotonic(), "a task"
         try:
-            job = Job.read(content)
+            job = Job.read(content, partial(self._fetch, master, attempt))
             name = job.document.function
             task = self._begin(master, attempt, job)
         except (CodecError, Gone, OSError) as error:
@@ -122,9 +123,19 @@ class Executor:
             if not self._accompany(master, attempt, task):
                 return
             result = result_of(task)
-        self._questions.ask(master, "end", attempt, result=packed(pack_output(result)))
+        self._deliver(master, attempt, pack_output(result))
         word = "computed" if result.ok else "failed"
         _log.info("%s %s in %.1f s", name, word, time.monotonic() - began)
+
+    def _deliver(self, master: str, attempt: str, output: bytes) -> None:
+        if len(output) > LARGEST:
+            output = pack_output(failure("CodecError", too_large("result has", len(output))))
+        *parts, last = range(0, len(output), PIECE)
+        for at in parts:
+            data = packed(output[at : at + PIECE])
+            if not self._questions.ask(master, "part", attempt, offset=at, data=data).get("wanted"):
+                return
+        self._questions.ask(master, "end", attempt, result=packed(output[last:]))
 
     def _begin(self, master: str, attempt: str, job: Job) -> Task:
         document = job.document
@@ -132,9 +143,7 @@ class Executor:
             if document.function not in self._entries:
                 raise CodecError(f"this worker has no {document.function}; start it with --entry")
             document = replace(document, function=self._entries[document.function])
-
-        def fetch(sha256: str) -> bytes:
-            return self._fetch(master, attempt, sha256)
+        fetch = partial(self._fetch, master, attempt)
 
         def alive() -> None:
             self._questions.ask(master, "beat", attempt)
@@ -158,7 +167,7 @@ class Executor:
             )
             if not answer:
                 raise Gone(f"a file of the task is not on the master's machine any more: {sha256}")
-            piece = unpacked(answer["data"], _MOST_PIECE)
+            piece = unpacked(answer["data"], PIECE)
             if not piece:
                 return bytes(content)
             content += piece

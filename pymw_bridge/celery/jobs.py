@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
+import hashlib
 import re
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import Any
 
 from pymw_bridge.boinc.documents import WorkunitDocument
-from pymw_bridge.celery.messages import packed, unpacked
+from pymw_bridge.celery.messages import LARGEST, PIECE, packed, unpacked
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.errors import CodecError, TaskError
 from pymw_bridge.task import Task
 
-__all__ = ["Job", "failure", "result_of"]
+__all__ = ["Job", "failure", "result_of", "too_large"]
 
-_MOST_DOCUMENT = 128 << 20
 _SHA256 = re.compile(r"[0-9a-f]{64}")
 
 
@@ -26,15 +27,21 @@ class Job:
     files: dict[str, str]
     timeout: float | None
 
-    def content(self) -> dict[str, Any]:
-        """What stands in the message."""
-        document = packed(self.document.dump())
-        return {"document": document, "files": self.files, "timeout": self.timeout}
+    def content(self) -> tuple[dict[str, Any], bytes]:
+        """What stands in the message, and the document if that is too long for it."""
+        text, rest = self.document.dump(), {"files": self.files, "timeout": self.timeout}
+        if len(text) <= PIECE:
+            return {"document": packed(text), **rest}, b""
+        if len(text) > LARGEST:
+            raise CodecError(too_large("function and arguments have", len(text)))
+        return {"sha256": hashlib.sha256(text).hexdigest(), **rest}, text
 
     @classmethod
-    def read(cls, content: dict[str, Any]) -> Job:
-        """Read and check it. CodecError says what is wrong."""
-        document = WorkunitDocument.load(unpacked(content.get("document"), _MOST_DOCUMENT))
+    def read(cls, content: dict[str, Any], fetch: Callable[[str], bytes]) -> Job:
+        """Read and check it; `fetch` brings a long document. CodecError says what is wrong."""
+        long = content.get("sha256")
+        text = fetch(long) if long else unpacked(content.get("document"), LARGEST)
+        document = WorkunitDocument.load(text)
         files, timeout = content.get("files"), content.get("timeout")
         if not isinstance(files, dict) or set(files) != set(document.files.values()):
             raise CodecError("files: must be those of the task")
@@ -63,3 +70,8 @@ def failure(kind: str, message: str, traceback: str = "") -> ResultDocument:
     return ResultDocument(
         ok=False, error={"type": kind, "message": message, "traceback": traceback}
     )
+
+
+def too_large(what: str, size: int) -> str:
+    """Why something does not travel."""
+    return f"its {what} {size} bytes, and at most {LARGEST} travel through a broker"

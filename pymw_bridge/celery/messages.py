@@ -11,9 +11,13 @@ question    content                                             content of the a
                                                                 nothing: no task waits
 `piece`     `sha256` and `offset` of a file                     `data`; or nothing: it is gone
 `beat`      `progress`                                          `wanted`: whether to go on
-`end`       `result`: see `pack_output`                         nothing
+`part`      `data` of a long result, from `offset` on           `wanted`
+`end`       `result`, or the rest of it: see `pack_output`      nothing
 `back`      nothing: the worker ends before the task does       nothing
 ==========  ==================================================  ====================================
+
+Brokers limit the size of a message. So a document that is longer than a piece is fetched like a
+file: in its place stands `sha256`.
 
 Two messages come from the master unasked: `stop`, nobody wants the attempt any more; `gone`, the
 master ends.
@@ -30,10 +34,14 @@ from typing import Any
 from pymw_bridge.codec import Limits, canonical, read_document
 from pymw_bridge.errors import CodecError
 
-__all__ = ["Message", "packed", "unpacked"]
+__all__ = ["LARGEST", "PIECE", "Message", "packed", "unpacked"]
 
+PIECE = 1 << 20
+"""Bytes of a file, a document or a result in one message."""
+LARGEST = 128 << 20
+"""Bytes of a document or a result."""
 _FORMAT = "pymw-celery/1"
-_LIMITS = Limits(size=128 << 20)
+_LIMITS = Limits(size=LARGEST)
 _SCHEMA: dict[str, Any] = {
     "kind": str,
     "sender": str,

@@ -57,7 +57,7 @@ class Questions:
                 if master in self._ended:
                     raise Silence
                 up_since = self._transport.up_since
-                if up_since and time.monotonic() - max(began, up_since) > patience:
+                if up_since and self._transport.heard - max(began, up_since) > patience:
                     self._transport.forget(master)
                     raise Silence
                 sent = self._transport.send(master, message)

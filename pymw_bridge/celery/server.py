@@ -11,6 +11,7 @@ import logging
 import threading
 import time
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from heapq import heappop, heappush
 from pathlib import Path
@@ -21,22 +22,20 @@ from pymw_bridge.boinc.tasks.packing import Packer
 from pymw_bridge.boinc.tasks.settling import Ending, told
 from pymw_bridge.boinc.tasks.terms import Terms
 from pymw_bridge.celery.jobs import Job
-from pymw_bridge.celery.messages import Message, packed, unpacked
+from pymw_bridge.celery.messages import LARGEST, PIECE, Message, packed, unpacked
 from pymw_bridge.errors import CodecError, TaskError, TaskTimeout, WorkerDied, WorkunitFailed
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.task import Task
 
-__all__ = ["PIECE", "TaskServer"]
+__all__ = ["TaskServer"]
 
 _log = logging.getLogger(__name__)
 
-PIECE = 1 << 20
-"""Bytes of a file in one message."""
 LEASE = 30.0
 """Seconds without a word after which a worker counts as lost."""
+_QUIET = 5.0  # seconds without a message on a line that works, at most
 _RECENT = 60.0
 _MOST_LOST = 3
-_MOST_RESULT = 128 << 20
 _OWN_ERRORS: dict[str | None, type[TaskError]] = {
     "TaskTimeout": TaskTimeout,
     "WorkerDied": WorkerDied,
@@ -52,6 +51,8 @@ class _Attempt:
     host: str
     heard: float
     job: dict[str, Any]
+    document: bytes  # if it is too long to stand in `job`
+    result: bytearray = field(default_factory=bytearray)  # as far as it has come in parts
 
 
 @dataclass(slots=True, eq=False)
@@ -91,6 +92,7 @@ class TaskServer:
             "piece": self._piece,
             "beat": self._beat,
             "back": self._back,
+            "part": self._part,
             "end": self._result,
         }
 
@@ -156,12 +158,12 @@ class TaskServer:
         with self._lock:
             return [inbox for inbox, heard in self._heard.items() if heard > latest]
 
-    def take_back(self, since: float) -> list[str]:
+    def take_back(self, since: float, until: float) -> list[str]:
         """Tasks of workers that are lost wait again; the inboxes of these workers.
 
-        `since`: when the broker came back; before that nobody could be heard.
+        Only the time `since` and `until` which the line is known to have worked counts.
         """
-        latest = time.monotonic() - LEASE
+        latest = min(time.monotonic(), until + _QUIET) - LEASE
         with self._lock:
             lost = [
                 (name, attempt)
@@ -225,7 +227,7 @@ class TaskServer:
                 _log.warning("%s cannot be sent to a worker: %s", task, error)
                 self._end(task, Ending(kind=TaskError, message=str(error), exc_type=_name(error)))
                 continue
-            attempt = self._hand_over(task, message, job)
+            attempt = self._hand_over(task, message, *job)
         return attempt.job
 
     def _first(self) -> tuple[Task, _Wish] | None:
@@ -237,7 +239,7 @@ class TaskServer:
                     return task, wish
         return None
 
-    def _job(self, task: Task, image: Image | None) -> dict[str, Any]:
+    def _job(self, task: Task, image: Image | None) -> tuple[dict[str, Any], bytes]:
         terms = Terms(image=image)
         document = self._packer.document(task, terms, f"{task.order} {task.times.submitted}")
         paths = [Path(path) for path, _ in task.call.files]
@@ -249,9 +251,11 @@ class TaskServer:
         names = [name for _, name in task.call.files]
         return Job(document, dict(zip(names, hashes, strict=True)), task.timeout).content()
 
-    def _hand_over(self, task: Task, message: Message, job: dict[str, Any]) -> _Attempt | None:
+    def _hand_over(
+        self, task: Task, message: Message, job: dict[str, Any], document: bytes
+    ) -> _Attempt | None:
         host = str(message.content.get("host", "?"))[:100]
-        attempt = _Attempt(task, message.sender, host, time.monotonic(), job)
+        attempt = _Attempt(task, message.sender, host, time.monotonic(), job, document)
         with self._lock:
             wish = self._wishes.get(task)
             if wish is None:
@@ -263,8 +267,12 @@ class TaskServer:
 
     def _piece(self, message: Message, attempt: _Attempt | None) -> dict[str, Any]:
         sha256, offset = message.content.get("sha256"), message.content.get("offset")
-        path = self._files.get(sha256) if isinstance(sha256, str) else None
-        if path is None or not isinstance(offset, int) or offset < 0:
+        if not isinstance(sha256, str) or not isinstance(offset, int) or offset < 0:
+            return {}
+        if attempt is not None and sha256 == attempt.job.get("sha256"):
+            return {"data": packed(attempt.document[offset : offset + PIECE])}
+        path = self._files.get(sha256)
+        if path is None:
             return {}
         try:
             with path.open("rb") as file:
@@ -288,9 +296,15 @@ class TaskServer:
                 self._queue(attempt.task)
         return {}
 
+    def _part(self, message: Message, attempt: _Attempt | None) -> dict[str, Any]:
+        if attempt is not None and message.content.get("offset") == len(attempt.result) < LARGEST:
+            with suppress(CodecError):  # then the whole cannot be read, which is told
+                attempt.result += unpacked(message.content.get("data"), PIECE)
+        return {"wanted": attempt is not None}
+
     def _result(self, message: Message, attempt: _Attempt | None) -> dict[str, Any]:
         if attempt is not None:
-            self._end(attempt.task, _ending(message, attempt.host))
+            self._end(attempt.task, _ending(message, bytes(attempt.result), attempt.host))
         return {}
 
     def _end(self, task: Task, ending: Ending) -> None:
@@ -302,10 +316,10 @@ class TaskServer:
             ending.tell(task)
 
 
-def _ending(message: Message, host: str) -> Ending:
+def _ending(message: Message, parts: bytes, host: str) -> Ending:
     try:
-        output = unpacked(message.content.get("result"), _MOST_RESULT)
-        ending = told(read_output(output, _MOST_RESULT))
+        output = parts + unpacked(message.content.get("result"), LARGEST)
+        ending = told(read_output(output, LARGEST))
     except CodecError as error:
         return Ending(kind=WorkunitFailed, message=f"the result of {host} cannot be read: {error}")
     own = _OWN_ERRORS.get(ending.exc_type)

@@ -21,9 +21,9 @@ __all__ = ["Transport"]
 
 _log = logging.getLogger(__name__)
 
-_ECHO = 10.0  # seconds between messages to oneself, which tell a dead line from a quiet one
-_DEAF = 30.0
-_PAUSES = (0.5, 1.0, 2.0, 5.0, 10.0)  # seconds between attempts to reach a broker that is away
+_ECHO = 3.0  # seconds between messages to oneself, which tell a dead line from a quiet one
+_DEAF = 15.0
+_PAUSES = (0.5, 1.0, 2.0, 5.0)  # seconds between attempts to reach a broker that is away
 _FORGOTTEN = 3600.0  # seconds after which RabbitMQ removes an inbox that nobody reads
 _LAST_WORDS = 15.0
 
@@ -32,7 +32,8 @@ class Transport:
     """An inbox of one's own, and a way to write to others. Thread-safe.
 
     `receive` gets each message, in a thread of its own. `trouble` says why the broker cannot be
-    reached ("" = it can), `up_since` since when it can (`time.monotonic`).
+    reached ("" = it can), `up_since` since when it can, `heard` when something came through last
+    (`time.monotonic`).
     """
 
     def __init__(self, broker: Broker, inbox: str, receive: Callable[[Message], None]) -> None:
@@ -45,7 +46,7 @@ class Transport:
         self._sending = threading.Lock()
         self._line: Connection | None = None
         self._producer: Any = None
-        self._heard = 0.0
+        self.heard = 0.0
         self._thread = threading.Thread(target=self._run, name="pymw-transport", daemon=True)
 
     def open(self) -> None:
@@ -118,6 +119,9 @@ class Transport:
                 drop(connection)
 
     def _listen(self, connection: Connection) -> None:
+        if connection.transport.driver_type == "amqp":
+            # RabbitMQ may not know that a line was lost, and give it every other message.
+            connection.default_channel.queue_delete(self.inbox)
         queue = Queue(self.inbox, durable=True, expires=_FORGOTTEN)
         connection.Consumer([queue], on_message=self._opened, no_ack=True).consume()
         self._found()
@@ -125,21 +129,21 @@ class Transport:
         while not self._closed.is_set():
             now = time.monotonic()
             if now >= echo:
-                self.send(self.inbox, Message("echo"))
+                if not self.send(self.inbox, Message("echo")):
+                    raise ConnectionError("it takes no messages")
                 echo = now + _ECHO
-            if now - self._heard > _DEAF:
-                raise ConnectionError(f"nothing came through for {_DEAF:g} seconds")
             try:
                 connection.drain_events(timeout=1)
             except TimeoutError:
-                continue
+                if now - self.heard > _DEAF:
+                    raise ConnectionError(f"nothing came through for {_DEAF:g} seconds") from None
 
     def _leave(self, connection: Connection) -> None:
         connection.default_channel.queue_delete(self.inbox)
         self.up_since = 0.0
 
     def _opened(self, raw: Any) -> None:
-        self._heard = time.monotonic()
+        self.heard = time.monotonic()
         try:
             message = Message.load(raw.body)
             if message.kind != "echo":
@@ -153,7 +157,7 @@ class Transport:
         if self.trouble and self.up_since == 0.0:
             _log.info("connected to the broker %s", self._broker)
         self.trouble, self.up_since = "", time.monotonic()
-        self._heard = self.up_since
+        self.heard = self.up_since
 
     def _lost(self, error: Exception) -> None:
         reason = str(error) or type(error).__name__

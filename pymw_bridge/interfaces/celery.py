@@ -30,8 +30,8 @@ class CeleryInterface(SendingInterface):
     workers: a word, and the "module:name" of what is installed there. All other functions travel
     as for `BoincInterface`, and so do data files: nothing is shared but the broker.
     `image_of` gives the runtime image that an entry needs on its machine, or raises an error for a
-    task that is not for them. `function_image` gives the one for functions; None: it is kept in
-    `var/images`. `workers` is of no use here.
+    task that is not for them. `function_image` gives the one for functions; None: it is kept for
+    this user. `workers` is of no use here.
 
     While the broker does not answer, tasks wait. What a worker had that is lost, another one gets.
     """
@@ -96,7 +96,7 @@ class CeleryInterface(SendingInterface):
             self._transport.send(inbox, Message("stop", self._transport.inbox, "", attempt))
 
     def _call_workers(self) -> None:
-        for inbox in self._tasks.take_back(self._transport.up_since):
+        for inbox in self._tasks.take_back(self._transport.up_since, self._transport.heard):
             self._transport.forget(inbox)
         self._wakes.see_to(self._tasks.waiting, self._tasks.asked)
 
@@ -115,7 +115,10 @@ class CeleryInterface(SendingInterface):
         if isinstance(error, _Lonely):
             return str(error)
         self._wakes.hang_up()
-        return f"the broker does not do its part: {error}"  # each kind of broker has its own errors
+        reason = str(error) or "it does not answer"
+        return (
+            f"the broker does not do its part: {reason}"  # each kind of broker has its own errors
+        )
 
     def _finish(self) -> None:
         for inbox in self._tasks.workers() if self._transport.up_since else ():

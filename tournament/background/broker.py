@@ -18,11 +18,10 @@ from kombu import Connection
 from kombu.transport import TRANSPORT_ALIASES, filesystem
 from kombu.utils.json import dumps
 
+from pymw_bridge.celery.connections import verified
 from tournament import service_urls
 
 _NEXT = re.compile(r";(?=[a-z+]+://)")  # between the addresses of brokers that stand in for another
-CONNECT_SECONDS = 5
-"""A page that has work for a worker waits so long for a broker that does not answer."""
 
 
 class Channel(filesystem.Channel):
@@ -63,7 +62,7 @@ def address(variable: str, value: str) -> str:
     Raises ImproperlyConfigured with a sentence if there can be no such broker here.
     """
     install()  # kombu remembers what it has found for a scheme
-    parts = [_verified(service_urls.encoded(variable, part)) for part in _NEXT.split(value)]
+    parts = [verified(service_urls.encoded(variable, part)) for part in _NEXT.split(value)]
     for part in parts:
         scheme, found, _ = part.partition("://")
         try:
@@ -79,16 +78,3 @@ def address(variable: str, value: str) -> str:
                 f"{variable} must look like redis://:password@host:6379/0. {problem}"
             )
     return ";".join(parts)
-
-
-def options(url: str) -> dict[str, Any]:
-    """What Celery must know of a broker besides its address."""
-    redis = url.startswith(("redis:", "rediss:"))
-    return {"socket_connect_timeout": CONNECT_SECONDS} if redis else {}
-
-
-def _verified(url: str) -> str:
-    """Kombu takes any certificate of a Redis server, unless it is told otherwise."""
-    if not url.startswith("rediss:") or "ssl_cert_reqs=" in url:
-        return url
-    return f"{url}{'&' if '?' in url else '?'}ssl_cert_reqs=required"

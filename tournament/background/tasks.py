@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from tournament.background import work
+from tournament.background import wakes, work
 from tournament.background.celery import app
 
 
-@app.task(name="tournament.tasks.run_work", ignore_result=True)
+@app.task(name=wakes.TASK, ignore_result=True)
 def run_work(kind: str, pk: int) -> None:
     """Run the row `pk` of the kind of work `kind`, if it still waits; otherwise do nothing."""
     work.run(kind, pk)

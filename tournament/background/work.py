@@ -15,13 +15,13 @@ import logging
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Any, TypeVar
 
 from django.db import models
 from django.utils import timezone
 
-from tournament.background import owners
+from tournament.background import owners, wakes
 from tournament.background.surroundings import trouble
 
 log = logging.getLogger(__name__)
@@ -34,6 +34,8 @@ MAX_ATTEMPTS = 10
 """A row whose worker was lost this often is given up."""
 PAUSE = timedelta(seconds=30)
 """How long a kind of work rests after the surroundings were at fault, before it is tried again."""
+_SKEW = timedelta(seconds=30)
+"""How far the clock of another machine may be ahead."""
 WAKES_PER_SWEEP = 20
 """Re-sent wakes of rows that still wait, oldest first; bounded so that a long queue stays short."""
 
@@ -148,7 +150,8 @@ def postpone(row: Work, **fields: Any) -> None:
 def rests(model: type[Work]) -> bool:
     """True while a kind of work waits for its surroundings."""
     waiting = model._default_manager.filter(state=WorkState.QUEUED)
-    return waiting.filter(rests_until__gt=timezone.now()).exists()
+    now = timezone.now()
+    return waiting.filter(rests_until__gt=now, rests_until__lte=now + PAUSE + _SKEW).exists()
 
 
 def retry(row: Work) -> bool:
@@ -174,8 +177,12 @@ def is_lost(row: Work) -> bool:
     """True if the row is running and its owner is dead or let the lease run out."""
     if row.state != WorkState.RUNNING:
         return False
-    overdue = row.lease_until is None or row.lease_until <= timezone.now()
-    return overdue or owners.is_dead(row.owner)
+    return not lasts(row.lease_until, LEASE) or owners.is_dead(row.owner)
+
+
+def lasts(until: datetime | None, length: timedelta) -> bool:
+    """Whether a lease holds. Not if it ends later than it can: the clock was set back."""
+    return until is not None and timedelta(0) < until - timezone.now() <= length + _SKEW
 
 
 def expired(model: type[W]) -> list[W]:
@@ -242,14 +249,7 @@ def waits(kind: Kind) -> bool:
 
 def wake(kind: str, pk: int) -> None:
     """Tell a worker that the row waits. Call it after the commit; a lost wake is sent again."""
-    from tournament.background.tasks import run_work
-
-    try:
-        run_work.apply_async((kind, pk), queue=kind)
-    except Exception as error:
-        log.warning(
-            "the broker did not take a wake for %s %s, it is sent again later: %s", kind, pk, error
-        )
+    wakes.send(kind, pk)
 
 
 def run(kind: str, pk: int) -> None:

@@ -10,10 +10,16 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from tests.certificate import certificate
 from tests.programs import await_true, program
 from tests.stack import free_port
 
 _RABBITMQ = "/usr/lib/rabbitmq/bin/rabbitmq-server"  # the one in PATH changes to another user
+_STRICT = """[{rabbit, [
+    {max_message_size, 2000000}, {consumer_timeout, 3000}, {channel_tick_interval, 500},
+    {ssl_listeners, [{"127.0.0.2", %d}, {"127.0.0.1", %d}]},
+    {ssl_options, [{certfile, "%s"}, {keyfile, "%s"}]}
+]}]."""
 
 
 class Redis:
@@ -90,6 +96,7 @@ class RabbitMQ(Redis):
         self._run([program("epmd", "erlang-base")], **epmd)
         self._await_port(names)
         (self._folder / "plugins").write_text("[].")
+        (self._folder / "advanced.config").write_text(self.settings())
         self._run(
             [_RABBITMQ],
             HOME=str(self._folder),
@@ -101,10 +108,23 @@ class RabbitMQ(Redis):
             RABBITMQ_MNESIA_BASE=str(self._folder / "data"),
             RABBITMQ_LOG_BASE=str(self._folder / "logs"),
             RABBITMQ_ENABLED_PLUGINS_FILE=str(self._folder / "plugins"),
+            RABBITMQ_ADVANCED_CONFIG_FILE=str(self._folder / "advanced.config"),
             RABBITMQ_PID_FILE=str(self._folder / "pid"),
             **epmd,
         )
         self._await_port(self._port)
+
+    def settings(self) -> str:
+        return "[]."
+
+
+class StrictRabbitMQ(RabbitMQ):
+    """With TLS, and limits that tests meet: 2 MB a message, 3 seconds to acknowledge one."""
+
+    def settings(self) -> str:
+        self.certificate, key = certificate(self._folder)
+        self.tls_port = free_port()
+        return _STRICT % (self.tls_port, self.tls_port, self.certificate, key)
 
 
 @contextmanager

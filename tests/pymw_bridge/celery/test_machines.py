@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import signal
+import ssl
 import subprocess
 import sys
 from collections import Counter
@@ -16,8 +17,10 @@ import pytest
 
 from pymw_bridge import Master, TaskTimeout, WorkerDied, get_interface
 from pymw_bridge.celery import server
+from pymw_bridge.celery.broker import broker_at, drop
 from tests.programs import LIMIT, Program
-from tests.pymw_bridge.celery.brokers import RabbitMQ, Redis, running
+from tests.pymw_bridge.celery.brokers import RabbitMQ, Redis, StrictRabbitMQ, running
+from tests.pymw_bridge.celery.line import Line
 from tests.pymw_bridge.master.conftest import wait_until
 
 pytestmark = pytest.mark.stack
@@ -78,6 +81,38 @@ def test_killed_workers_and_brokers_lose_nothing_and_double_nothing(
                 assert second.await_end() == 0
     assert set(ends.values()) == {1}
     assert len(ends) == 22
+
+
+@pytest.mark.parametrize("kind", [Redis, StrictRabbitMQ])
+def test_a_lab_goes_on_after_its_line_fell_silent_and_carries_large_tasks(kind, tmp_path):
+    flag, large = tmp_path / "flag", os.urandom(2_500_000).hex()
+    with running(kind(tmp_path / "broker")) as broker, Line(broker.url) as line:
+        interface = get_interface("celery", broker=line.url, entries=ENTRIES)
+        with leaving(interface) as master, worker(line.url) as machine:
+            long = [master.submit_task(WAIT, (str(flag),)) for _ in range(3)]
+            wait_until(lambda: [task.progress for task in long] == [0.5, 0.5, 0])
+            if kind is StrictRabbitMQ:
+                assert_certificates_are_checked(broker)
+                machine.await_line("PRECONDITION_FAILED")  # tasks take longer than it waits
+            with line.silent():
+                later = [master.submit_task(SAY, (value,)) for value in (1, 2, 3, large)]
+                flag.touch()
+                machine.await_line("cannot talk with the broker")
+                machine.await_true(lambda: "cannot talk" in interface.get_status()["trouble"])
+            machine.await_true(lambda: all(task.done() for task in [*long, *later]))
+            assert [task.result(LIMIT) for task in long] == 3 * ["done"]
+            assert [task.result(LIMIT) for task in later] == [1, 2, 3, large]
+
+
+def assert_certificates_are_checked(broker: StrictRabbitMQ) -> None:
+    def connect(host: str, query: str) -> None:
+        drop(broker_at(f"amqps://guest:guest@{host}:{broker.tls_port}//{query}", "pymw").connect())
+
+    trusted = f"?ssl_ca_certs={broker.certificate}"
+    connect("localhost", trusted)
+    for host, query, why in (("127.0.0.2", trusted, "mismatch"), ("localhost", "", "self.signed")):
+        with pytest.raises(ssl.SSLCertVerificationError, match=why):
+            connect(host, query)
 
 
 def test_what_hangs_dies_or_is_cancelled_on_a_machine_ends_as_it_would_here(tmp_path):

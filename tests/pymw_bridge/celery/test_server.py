@@ -135,10 +135,11 @@ def test_what_a_lost_worker_had_another_gets_and_only_one_result_counts(master, 
 
 def test_a_task_that_loses_every_worker_fails_at_last(master, hands, monkeypatch):
     task = master.submit_task(POW, (2, 5))
-    monkeypatch.setattr(server, "LEASE", 0.0)
     for _ in range(3):
-        while next(hands).take() is None:
-            continue
+        assert next(hands).take() == [2, 5]
+        monkeypatch.setattr(server, "LEASE", 0.0)  # not before: a lost worker's inbox is emptied
+        wait_until(lambda: master.status()["interface"]["hosts"] == {})
+        monkeypatch.setattr(server, "LEASE", LIMIT)
     with pytest.raises(WorkerDied, match="3 workers were lost while they ran it"):
         task.result(LIMIT)
 
@@ -159,6 +160,25 @@ def test_a_result_that_is_none_fails_its_task_with_a_sentence(master, hands):
     hand.take()
     hand.ask("end", result="nonsense")
     with pytest.raises(TaskError, match=f"the result of {hand.name} cannot be read"):
+        task.result(LIMIT)
+
+
+def test_a_part_of_a_result_that_comes_twice_counts_once(master, hands):
+    task = master.submit_task(POW, (2, 5))
+    hand = next(hands)
+    hand.take()
+    output = pack_output(ResultDocument(ok=True, value=32))
+    for at in (0, 0, 10, 0):
+        assert hand.ask("part", offset=at, data=packed(output[at : at + 10])) == {"wanted": True}
+    hand.ask("end", result=packed(output[20:]))
+    assert task.result(LIMIT) == 32
+
+
+def test_arguments_that_are_too_large_fail_with_their_size(master, hands, monkeypatch):
+    monkeypatch.setattr("pymw_bridge.celery.jobs.LARGEST", 1_500_000)
+    task = master.submit_task(POW, ("x" * 2_000_000,))
+    assert next(hands).take() is None
+    with pytest.raises(TaskError, match=r"arguments have 200\d+ bytes, and at most 1500000"):
         task.result(LIMIT)
 
 

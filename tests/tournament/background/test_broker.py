@@ -1,8 +1,10 @@
-"""The filesystem broker of the embedded site, with real files."""
+"""The broker in files of the embedded site, and one that does not answer."""
 
 from __future__ import annotations
 
+import socket
 import stat
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -12,7 +14,7 @@ import pytest
 from kombu import Connection
 from kombu.simple import SimpleQueue
 
-from tests.programs import LIMIT
+from tests.programs import LIMIT, Program
 from tournament.background import broker
 
 
@@ -66,3 +68,18 @@ def test_the_folders_are_closed_to_others(tmp_path):
     broker.make_folders(tmp_path / "broker")
     for folder in [tmp_path / "broker", *(tmp_path / "broker").iterdir()]:
         assert stat.S_IMODE(folder.stat().st_mode) == 0o700
+
+
+def test_nobody_waits_for_a_broker_that_is_silent(tmp_path):
+    wakes = (
+        "import django, signal; django.setup()\n"
+        "from tournament.background import work\n"
+        "work.wake('checks', 1); print('goes on', flush=True); signal.pause()"
+    )
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        silent.settimeout(LIMIT)
+        url = f"redis://127.0.0.1:{silent.getsockname()[1]}/0"
+        site = {"CELERY_BROKER_URL": url, "VAR_DIR": str(tmp_path)}
+        with Program([sys.executable, "-c", wakes], site) as page, silent.accept()[0]:
+            page.await_line("goes on")
+            assert page.lines[0] == "goes on"

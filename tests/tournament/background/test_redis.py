@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from pymw_bridge.celery import connections
 from tests.certificate import certificate
 from tests.programs import Program, await_true
 from tests.pymw_bridge.celery.brokers import Redis
@@ -82,7 +83,7 @@ def _await_ready(site: Site, worker: Program, agents: int) -> None:
 def test_the_doctor_says_whether_the_broker_answers(redis: PrivateRedis, settings, monkeypatch):
     monkeypatch.setenv("SSL_CERT_FILE", str(redis.certificate))
     settings.CELERY_BROKER_URL = broker.address("CELERY_BROKER_URL", redis.url)
-    settings.CELERY_BROKER_TRANSPORT_OPTIONS = broker.options(redis.url)
+    settings.CELERY_BROKER_TRANSPORT_OPTIONS = connections.options(redis.url)
     [finding] = broker_check.findings()
     assert "The broker does not answer" in finding.msg
     assert PASSWORD not in finding.msg

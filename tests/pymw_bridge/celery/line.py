@@ -1,0 +1,57 @@
+"""A line to a server of the tests that can fall silent, as behind a balancer or in a tunnel."""
+
+from __future__ import annotations
+
+import socket
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from urllib.parse import urlsplit
+
+
+class Line:
+    """`url` leads to the server. What was open during a silence stays open, and silent."""
+
+    def __init__(self, url: str) -> None:
+        self._port = urlsplit(url).port
+        self._door = socket.create_server(("127.0.0.1", 0))
+        self.url = url.replace(f":{self._port}", f":{self._door.getsockname()[1]}")
+        self._sockets = [self._door]
+        self._era = 0  # odd during a silence
+        self._accepting = threading.Thread(target=self._accept, daemon=True)
+
+    def __enter__(self) -> Line:
+        self._accepting.start()
+        return self
+
+    def __exit__(self, *args: object) -> None:
+        self._door.shutdown(socket.SHUT_RDWR)
+        self._accepting.join()
+        for one in self._sockets:
+            with one, suppress(OSError):
+                one.shutdown(socket.SHUT_RDWR)
+
+    @contextmanager
+    def silent(self) -> Iterator[None]:
+        self._era += 1
+        yield
+        self._era += 1
+
+    def _accept(self) -> None:
+        with suppress(OSError):
+            while True:
+                near, era = self._door.accept()[0], self._era
+                self._sockets.append(near)
+                if era % 2 == 0:
+                    far = socket.create_connection(("127.0.0.1", self._port))
+                    self._sockets.append(far)
+                    for ends in ((near, far), (far, near)):
+                        threading.Thread(target=self._carry, args=(*ends, era), daemon=True).start()
+
+    def _carry(self, source: socket.socket, target: socket.socket, era: int) -> None:
+        with suppress(OSError):
+            while (data := source.recv(1 << 16)) and era == self._era:
+                target.sendall(data)
+        if era == self._era:
+            with suppress(OSError):
+                target.shutdown(socket.SHUT_RDWR)

@@ -1,0 +1,63 @@
+"""Wakes on their way to the broker. Nobody waits for them: the sweeper sends again what is lost."""
+
+from __future__ import annotations
+
+import logging
+import os
+import threading
+from functools import cache
+
+from tournament.background.celery import app
+
+log = logging.getLogger(__name__)
+
+TASK = "tournament.tasks.run_work"
+_AT_HAND = ("filesystem:", "memory:")
+
+
+def send(kind: str, pk: int) -> None:
+    """Have a worker told that a row waits."""
+    if app.conf.broker_url.startswith(_AT_HAND):
+        _publish(kind, pk)
+    else:
+        _sender(os.getpid()).add(kind, pk)
+
+
+def _publish(kind: str, pk: int) -> bool:
+    try:
+        app.send_task(TASK, (kind, pk), queue=kind, ignore_result=True)
+    except Exception as error:  # each kind of broker has its own
+        log.warning(
+            "the broker did not take a wake for %s %s, it is sent again later: %s", kind, pk, error
+        )
+        return False
+    return True
+
+
+class _Sender:
+    """A thread that waits for the broker in the place of all others."""
+
+    def __init__(self) -> None:
+        self._waiting: dict[tuple[str, int], None] = {}
+        self._news = threading.Condition()
+        threading.Thread(target=self._run, name="wakes", daemon=True).start()
+
+    def add(self, kind: str, pk: int) -> None:
+        with self._news:
+            self._waiting[kind, pk] = None
+            self._news.notify()
+
+    def _run(self) -> None:
+        while True:
+            with self._news:
+                self._news.wait_for(lambda: self._waiting)
+                wakes, self._waiting = self._waiting, {}
+            for kind, pk in wakes:
+                if not _publish(kind, pk):
+                    break
+
+
+@cache
+def _sender(process: int) -> _Sender:
+    """That of this process: a fork has none of its parent's threads."""
+    return _Sender()
