@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import logging
+import math
 import threading
+import time
 from collections.abc import Callable, Sequence
 from typing import Any
 
@@ -17,6 +19,7 @@ __all__ = ["FallbackInterface"]
 _log = logging.getLogger(__name__)
 
 _ROOM = 1 << 20  # all that waits, waits in the two inner masters
+_PER_WORKER = 2  # of the second: a task that runs, and the next
 _LOOKS = 4  # so often in `patience` seconds stuck tasks are looked for, ...
 _LOOK_EVERY = 5.0  # ... and at least every so many seconds
 
@@ -27,7 +30,8 @@ class FallbackInterface:
     `first` says through `stalled(task, patience)` which tasks do not get on (see
     `interfaces.base`). A task that the first's hosts failed, though not by an error of its own
     (`WorkunitFailed`), moves too. `task.moved` then says why, its progress begins anew, and what
-    the first finds out later counts no more; retries of the task stay with the second.
+    the first finds out later counts no more; retries of the task stay with the second. Stuck
+    tasks move as the second has room, so the first still has the others when it is back.
 
     Both are interfaces, or names of some, made with `workers`. A task must suit both of them.
     """
@@ -52,6 +56,8 @@ class FallbackInterface:
         self._lock = threading.Lock()
         self._legs = Legs(self._moves)
         self._moved = 0
+        self._with_second: set[Task] = set()
+        self._news = threading.Event()
         self._closed = threading.Event()
         self._watcher: threading.Thread | None = None
 
@@ -92,6 +98,7 @@ class FallbackInterface:
     def close(self, force: bool = False) -> None:
         """See `interfaces.base`."""
         self._closed.set()
+        self._news.set()
         if self._watcher is not None and self._watcher is not threading.current_thread():
             self._watcher.join()
         for master in (self._first, self._second):
@@ -109,13 +116,31 @@ class FallbackInterface:
 
     def _watch(self) -> None:
         pause = min(_LOOK_EVERY, self._patience / _LOOKS)
-        while not self._closed.wait(pause):
-            for task, leg in self._legs.under_way():
+        line: list[tuple[Task, Leg]] = []  # whose turn it is to be looked at stands last
+        next_round, room = time.monotonic() + pause, 0.0
+        while not self._closed.is_set():
+            self._news.wait(max(0.0, next_round - time.monotonic()))
+            self._news.clear()
+            if time.monotonic() >= next_round:
+                next_round = time.monotonic() + pause
+                line = sorted(self._legs.under_way(), key=lambda x: (x[0].priority, -x[0].order))
+                room = self._room()
+            while line and len(self._with_second) < room and not self._closed.is_set():
+                task, leg = line.pop()
                 try:
-                    if not task.moved:
+                    if not task.moved and not leg.done():
                         self._move_if_stalled(task, leg)
                 except Exception:
                     _log.exception("%s could not be looked after; going on", task.name)
+
+    def _room(self) -> float:
+        """How many tasks the second should have; any number if it does not tell its workers."""
+        workers: float = self._second.status()["interface"].get("num_total_workers") or math.inf
+        return _PER_WORKER * workers
+
+    def _make_room(self, task: Any) -> None:
+        self._with_second.discard(task)
+        self._news.set()
 
     def _move_if_stalled(self, task: Task, leg: Leg) -> None:
         reason = self._inner[0].stalled(leg, self._patience)
@@ -129,4 +154,6 @@ class FallbackInterface:
         task.set_progress(0.0)
         with self._lock:
             self._moved += 1
+        self._with_second.add(task)
+        task.add_done_callback(self._make_room)
         self.execute_task(task, None)

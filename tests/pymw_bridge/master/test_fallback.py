@@ -91,6 +91,26 @@ def test_a_stuck_task_is_cancelled_there_and_run_by_the_second(master, crowd, ca
     assert master.status()["interface"]["moved"] == 1
 
 
+def test_a_first_that_comes_back_has_what_the_second_had_no_room_for(
+    master, crowd, tmp_path, eventually
+):
+    flag = tmp_path / "flag"
+    tasks = [master.submit_task(jobs.half_way, (str(flag),)) for _ in range(6)]
+    eventually(lambda: len(crowd.held) == 6)
+    crowd.stuck = "the lab is away"
+    eventually(lambda: len(crowd.killed) >= 2 and any(task.progress for task in tasks))
+    crowd.stuck = ""
+    flag.touch()
+    for leg in crowd.held:
+        leg.task_finished(None, "in the lab")
+    assert sorted(task.result(PLENTY) for task in tasks) == 2 * ["done"] + 4 * ["in the lab"]
+
+
+def test_while_the_first_stays_away_the_second_gets_all(master, crowd):
+    crowd.stuck = "the lab is away"
+    assert list(master.map(jobs.identity, range(50), timeout=PLENTY)) == list(range(50))
+
+
 def test_progress_begins_anew_with_the_second(master, crowd, tmp_path, eventually):
     flag = tmp_path / "flag"
     task = master.submit(jobs.half_way, str(flag))
