@@ -24,7 +24,7 @@ class FewAddresses(wasmtime.Config):
 
     def __init__(self) -> None:
         super().__init__()
-        self.memory_reservation = self.memory_reservation_for_growth = MEMORY // 2
+        self.memory_reservation, self.memory_reservation_for_growth = 0, MEMORY // 16
         self.memory_guard_size = 64 * 1024
 
 
@@ -34,7 +34,7 @@ def hold_few_addresses() -> None:
 
     def code_path(image: Image) -> Path:
         path = common(image)
-        return path.with_name(f"{path.stem}-small{path.suffix}")
+        return path.with_name(f"{path.stem}-few{path.suffix}")
 
     for name, new in {
         "wasmtime.Config": FewAddresses,

@@ -21,7 +21,7 @@ sys.path[:0] = [str(HERE), str(ROOT)]
 
 from pinned import CACHE, CannotGet, compiler, library  # noqa: E402
 
-from pymw_bridge.boinc.worker_folder import WorkerFile, WorkerFolder  # noqa: E402
+from pymw_bridge.boinc.worker_folder import LIST, WorkerFile, WorkerFolder  # noqa: E402
 from pymw_bridge.interpreter.constants import WASMTIME  # noqa: E402
 from pymw_bridge.whole_file import PUBLIC, write_whole  # noqa: E402
 
@@ -80,8 +80,16 @@ class CannotBuild(Exception):
 
 
 def build(folder: Path, platforms: list[str]) -> WorkerFolder:
-    """The worker for these platforms, each in a folder of its own, and the list of them."""
-    files = {platform: _files(folder, platform) for platform in platforms}
+    """The worker for these platforms, each in a folder of its own, and the list of them.
+
+    Only a worker that is whole has the list. What takes minutes stays in the user's cache, so a
+    build that was broken off goes on where it was.
+    """
+    (folder / LIST).unlink(missing_ok=True)
+    files = {}
+    for number, platform in enumerate(platforms, start=1):
+        print(f"Building for {platform} ({number} of {len(platforms)})", flush=True)
+        files[platform] = _files(folder, platform)
     worker = WorkerFolder(folder, WASMTIME, files)
     worker.write()
     return worker
@@ -155,6 +163,9 @@ def main() -> int:
     except (CannotBuild, CannotGet) as error:
         print(error, file=sys.stderr)
         return 2
+    except KeyboardInterrupt:
+        print("\nBroken off. The same command goes on where this one was.", file=sys.stderr)
+        return 130
     except OSError as error:
         print(f"{error.filename}: {error.strerror}", file=sys.stderr)
         return 2

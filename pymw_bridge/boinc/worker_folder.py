@@ -60,6 +60,7 @@ class WorkerFolder:
         except FileNotFoundError as error:
             raise UnusableFolder(
                 f"There is no {LIST} in {folder}: name the folder that `make worker` wrote."
+                " If that was broken off, run it again: it goes on where it was."
             ) from error
         except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
             raise UnusableFolder(f"{folder / LIST} is damaged: build the worker again.") from error

@@ -47,6 +47,20 @@ def test_a_library_of_another_system_is_not_taken_for_ours(
         script.build(tmp_path / "worker", [LINUX])
 
 
+def test_a_build_says_where_it_is_and_leaves_no_mix_of_two_workers(tmp_path, monkeypatch, capsys):
+    def broken_off(*_: Any) -> None:
+        raise KeyboardInterrupt
+
+    monkeypatch.syspath_prepend(PACKAGING)
+    script = importlib.import_module("build_native")
+    monkeypatch.setattr(script, "library", broken_off)
+    monkeypatch.setattr("sys.argv", ["build_native.py", "--to", str(written(tmp_path, {}))])
+    assert script.main() == 130
+    assert f"Building for {LINUX} (1 of 6)" in capsys.readouterr().out
+    with pytest.raises(UnusableFolder, match="broken off, run it again"):
+        WorkerFolder.read(tmp_path)
+
+
 def written(folder: Path, files: Any) -> Path:
     text = json.dumps({"format": "pymw-worker/1", "wasmtime": WASMTIME, "files": files})
     (folder / LIST).write_text(text)

@@ -20,7 +20,7 @@ from .host.component import compiler
 from .host.native import BUILT, LIBRARY, ROOT, host
 from .own_job import digests, own_job
 from .service import DATA, give_away, in_service
-from .volunteer import Volunteer
+from .volunteer import Volunteer, until
 
 pytestmark = pytest.mark.stack
 WINDOWS = "windows_x86_64"
@@ -67,14 +67,19 @@ def machine(tmp_path: Path, own: Any, runtime_image: Image) -> Serving:
     shutil.copy(LIBRARY, library)
     code = serving.project / "pymw_code"
     code.mkdir(mode=0o700)
-    shutil.copy(code_of(runtime_image), code / f"{runtime_image.sha256[:32]}-small.code")
+    shutil.copy(code_of(runtime_image), code / f"{runtime_image.sha256[:32]}-few.code")
     return serving
 
 
 def test_it_plays_where_nothing_but_the_data_directory_can_be_written(
     machine: Serving, own: Any
 ) -> None:
-    assert machine.run() == (0, "")
+    with machine.started() as worker:
+        until(machine.output.exists, "its result")  # now it waits to be heard
+        states = [Path(f"/proc/{pid}/status").read_text() for pid in machine.processes()]
+        assert (machine.end_of(worker), machine.log.read_text()) == (0, "")
+    peak = max(int(state.partition("VmPeak:")[2].split()[0]) * 1024 for state in states)
+    assert 0.2e9 < peak < 0.38e9  # three quarters of 512 MB of swap
     assert machine.marks() == {"boinc_finish_called": "0\n"}
     assert digests(machine.result().value) == own[2]
     assert len(list((machine.project / "pymw_code").glob("*.code"))) == 1

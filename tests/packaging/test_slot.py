@@ -18,16 +18,17 @@ import pytest
 
 from pymw_bridge.boinc.documents import WorkunitDocument
 from pymw_bridge.interpreter.constants import WASMTIME
+from tests.programs import await_gone, descendants
 
 from .host.native import LIBRARY
-from .volunteer import Volunteer, image, kill, stands_still, until
+from .volunteer import BEGUN, Volunteer, image, kill, stands_still, until
 
-FULL_DISK = Path(__file__).parent / "host" / "full_disk.c"
+BAD_DISK = Path(__file__).parent / "host" / "bad_disk.c"
 IMPATIENT = (
-    *(str(FULL_DISK), "-Dfsync=fsync_on_a_full_disk", "-DHEARTBEAT_PATIENCE=1"),
-    *("-DWALL_FACTOR=0", "-DWALL_SPARE=0.5", "-DLOCK_PATIENCE=0"),
+    *(str(BAD_DISK), "-Dfsync=fsync_on_a_full_disk", "-Dfcntl=fcntl_without_locks"),
+    *("-DHEARTBEAT_PATIENCE=1", "-DWALL_FACTOR=0", "-DWALL_SPARE=0.5", "-DLOCK_PATIENCE=0"),
 )
-"""A worker that does not wait for minutes, and can be told that the disk is full."""
+"""A worker that does not wait for minutes, and can be told that the disk is bad."""
 READ = WorkunitDocument("jobs:read", args=["data.txt"], files={"in_1": "data.txt"})
 
 
@@ -73,7 +74,9 @@ def test_without_a_client_a_job_simply_runs(volunteer: Volunteer) -> None:
 def test_progress_and_checkpoints_are_reported(volunteer: Volunteer) -> None:
     with_steps(volunteer, 3).let(0)
     with volunteer.started() as worker:
-        told = until(lambda: (s := volunteer.status()) and s["fraction_done"] > 0 and s, "progress")
+        told = until(
+            lambda: (s := volunteer.status()) and s["fraction_done"] > BEGUN and s, "progress"
+        )
         assert told["fraction_done"] == pytest.approx(1 / 3)
         assert told["checkpoint_cpu_time"] > 50.0
         volunteer.let(1, 2)
@@ -181,7 +184,31 @@ def test_what_no_other_try_mends_is_an_error_at_once(
     assert volunteer.marks() == {}
 
 
-def test_unknown_arguments_are_refused(volunteer: Volunteer) -> None:
+def test_words_that_a_volunteer_gives_to_all_programs_change_nothing(volunteer: Volunteer) -> None:
+    volunteer.command += ["--nthreads", "2"]
+    volunteer.let(0)
+    assert volunteer.run() == (0, "")
+    assert volunteer.result().ok
+
+
+def test_a_file_system_without_locks_will_do(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setenv("NO_LOCKS", "1")
+    volunteer = with_steps(Volunteer(tmp_path, *IMPATIENT))
+    volunteer.let(0)
+    assert volunteer.run() == (0, "")
+    assert volunteer.result().ok
+
+
+def test_a_job_that_ended_while_its_client_was_away_is_not_run_again(volunteer: Volunteer) -> None:
+    volunteer.output.write_bytes(b"what it came to")
+    volunteer.let(0)
+    assert volunteer.run() == (0, "")
+    assert volunteer.marks() == {"boinc_finish_called": "0\n"}
+    assert volunteer.output.read_bytes() == b"what it came to"
+
+
+def test_outside_of_a_slot_unknown_arguments_are_refused(volunteer: Volunteer) -> None:
+    (volunteer.slot / "init_data.xml").unlink()
     volunteer.command.append("--serve")
     status, errors = volunteer.run()
     assert status == 64
@@ -277,6 +304,7 @@ def test_machine_code_is_kept_for_later_jobs(volunteer: Volunteer) -> None:
     old = folder / "old.code"
     old.touch()
     os.utime(old, (0, 0))
+    volunteer.output.unlink()
     assert volunteer.run() == (0, "")
     assert [path.stat().st_ino for path in folder.glob("*.code")] == [made]
 
@@ -286,9 +314,11 @@ def test_a_file_that_was_an_image_once_is_not_read_again(volunteer: Volunteer) -
     assert volunteer.run() == (0, "")
     image = volunteer.project / "image_0123"
     image.write_bytes(bytes(image.stat().st_size))
+    volunteer.output.unlink()
     assert volunteer.run() == (0, "")
     assert volunteer.result().ok
     image.write_bytes(b"cut off")
+    volunteer.output.unlink()
     assert "image_0123 is damaged, or no runtime image" in put_off(volunteer)
 
 
@@ -303,6 +333,7 @@ def test_one_job_compiles_the_image_and_the_others_wait_for_its_code(
         with volunteer.started() as worker:
             until(lambda: "Another program compiles the image" in volunteer.log.read_text(), "it")
             assert list(folder.glob("*.code")) == []
+            assert until(volunteer.status, "a report")["fraction_done"] == BEGUN
             fcntl.lockf(lock, fcntl.LOCK_UN)
             assert volunteer.end_of(worker) == 0
     assert len(list(folder.glob("*.code"))) == 1
@@ -354,7 +385,8 @@ def test_a_second_program_in_a_slot_comes_back_later(tmp_path: Path) -> None:
         ((8, 2, 13), 4e9, False),
         ((8, 2, 14), 4e9, True),
         ((8, 2, 15), 0.0, False),
-        ((9, 0, 0), 4e9, True),
+        ((8, 2, 15), 4e9, True),
+        ((8, 2, 16), 4e9, False),
     ],
 )
 def test_it_holds_few_addresses_where_a_client_counts_them_against_swap(
@@ -365,7 +397,37 @@ def test_it_holds_few_addresses_where_a_client_counts_them_against_swap(
         volunteer.wait_at(0)
         status = Path(f"/proc/{worker.pid}/status").read_text()
     size = next(line.split()[1] for line in status.splitlines() if line.startswith("VmPeak"))
-    assert (int(size) < 500_000) is few
+    assert (int(size) < 250_000) is few
+
+
+@pytest.mark.system
+@pytest.mark.parametrize("end", ["resume", "kill"])
+def test_for_such_a_client_another_process_compiles_which_obeys_it_too(
+    tmp_path: Path, end: str
+) -> None:
+    volunteer = with_steps(Volunteer(tmp_path, version=(8, 2, 15)))
+    folder = volunteer.project / "pymw_code"
+    folder.mkdir(mode=0o700)
+    volunteer.let(0)
+    with (folder / "lock").open("w") as lock:
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        with volunteer.started() as worker:
+            until(lambda: "compiles the image" in volunteer.log.read_text(), "its turn")
+            until(volunteer.status, "a report")
+            (compiler,) = volunteer.processes() - {worker.pid}
+            assert descendants(worker.pid) == set()
+            volunteer.order("<suspend/>")
+            until(lambda: is_paused(compiler), "standing still")
+            if end == "resume":
+                fcntl.lockf(lock, fcntl.LOCK_UN)
+                volunteer.order("<resume/>")
+                assert volunteer.end_of(worker) == 0
+                assert volunteer.result().ok
+        await_gone(compiler)
+
+
+def is_paused(pid: int) -> bool:
+    return "sigsuspend" in "".join(map(Path.read_text, Path(f"/proc/{pid}/task").glob("*/wchan")))
 
 
 def test_shared_memory_that_is_too_small_is_none(volunteer: Volunteer) -> None:

@@ -20,6 +20,8 @@ from .host.component import component
 from .host.native import LIBRARY, host
 
 PATIENCE = 600.0  # a slow machine compiles an image for minutes
+BEGUN = 0.05
+"""The share that a worker tells before its job has told a larger one."""
 PROGRAM = Path(component.__code__.co_filename).with_name("steps.c")
 image = cache(lambda: component(PROGRAM))
 """A small program in the place of the referee."""
@@ -81,6 +83,15 @@ class Volunteer(Client):
         """Take what the worker has to say, as a client does every second."""
         if status := self.status():
             self.told.append(status)
+
+    def processes(self) -> set[int]:
+        """Those that run in this slot."""
+        found = set()
+        for name in filter(str.isdigit, os.listdir("/proc")):
+            with contextlib.suppress(OSError):
+                if self.slot.samefile(f"/proc/{name}/cwd"):
+                    found.add(int(name))
+        return found
 
     def result(self) -> ResultDocument:
         return read_output(self.output, 64_000_000)

@@ -53,10 +53,10 @@ int client_obey(thread *worker) {
     if (strstr(text, "<quit/>")) return OK;
     if (strstr(text, "<suspend/>") && !paused) {
         paused = true;
-        thread_pause(worker);
+        if (worker) thread_pause(worker);
     } else if (strstr(text, "<resume/>") && paused) {
         paused = false;
-        thread_resume(worker);
+        if (worker) thread_resume(worker);
     }
     return GO_ON;
 }

@@ -28,3 +28,10 @@ const char *file_name(const char *path) {
     const char *end = strrchr(path, '/');
     return end ? end + 1 : path;
 }
+
+long file_size(const char *path) {
+    FILE *file = fopen(path, "rb");
+    long size = file && !fseek(file, 0, SEEK_END) ? ftell(file) : -1;
+    if (file) fclose(file);
+    return size;
+}

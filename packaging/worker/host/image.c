@@ -14,10 +14,10 @@ wasm_engine *engine;
 
 static bool few_addresses;
 
-/* Half of what a guest's memory may become: the few that need more are moved once. */
+/* A guest holds little more than it uses, and is moved when it outgrows that. */
 static void hold_little(wasm_config *config) {
-    wt.wasmtime_config_memory_reservation_set(config, MEMORY / 2);
-    wt.wasmtime_config_memory_reservation_for_growth_set(config, MEMORY / 2);
+    wt.wasmtime_config_memory_reservation_set(config, 0);
+    wt.wasmtime_config_memory_reservation_for_growth_set(config, MEMORY / 16);
     wt.wasmtime_config_memory_guard_size_set(config, 64 * 1024);
 }
 
@@ -115,16 +115,9 @@ static void card_of(const char *path, const char *code_folder, char card[PATH]) 
     snprintf(card, PATH, "%s/%.200s.known", code_folder, file_name(path));
 }
 
-static long size_of(const char *path) {
-    FILE *file = fopen(path, "rb");
-    long size = file && !fseek(file, 0, SEEK_END) ? ftell(file) : -1;
-    if (file) fclose(file);
-    return size;
-}
-
-static void keep_card(const image *made, size_t file_size, const char *card) {
+static void keep_card(const image *made, size_t length, const char *card) {
     char text[LABEL + 100];
-    int size = snprintf(text, sizeof text, "%zu %s %s\n", file_size, made->sha256, made->label);
+    int size = snprintf(text, sizeof text, "%zu %s %s\n", length, made->sha256, made->label);
     file_save(card, text, (size_t)size);
 }
 
@@ -132,7 +125,7 @@ static bool read_card(image *made, const char *path, const char *card) {
     long size = -1;
     FILE *file = fopen(card, "rb");
     bool good = file && fscanf(file, "%ld %64[0-9a-f] ", &size, made->sha256) == 2 &&
-                strlen(made->sha256) == 64 && size == size_of(path);
+                strlen(made->sha256) == 64 && size == file_size(path);
     if (good && fgets(made->label, sizeof made->label, file))
         made->label[strcspn(made->label, "\n")] = 0;
     if (file) fclose(file);
@@ -142,7 +135,7 @@ static bool read_card(image *made, const char *path, const char *card) {
 /* ---- loading one ---- */
 
 static void code_of(const image *made, const char *code_folder, char code[PATH]) {
-    snprintf(code, PATH, "%s/%.32s%s.code", code_folder, made->sha256, few_addresses ? "-small" : "");
+    snprintf(code, PATH, "%s/%.32s%s.code", code_folder, made->sha256, few_addresses ? "-few" : "");
 }
 
 static bool load_known(image *made, const char *path, const char *code_folder, const char *card) {

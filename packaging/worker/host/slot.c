@@ -4,6 +4,11 @@
 #include <string.h>
 
 enum { MOST_BYTES = 4000000 };
+#if defined(__linux__)
+#define LINUX true
+#else
+#define LINUX false
+#endif
 
 /* The text of the first element of a name; false if there is none that fits. */
 static bool element(const char *text, const char *name, char *value, size_t room) {
@@ -30,11 +35,11 @@ static void leave_out_preferences(char *text) {
     if (from && to && from < to) memmove(from, to + strlen(end), strlen(to + strlen(end)) + 1);
 }
 
-/* Since 8.2.14 BOINC holds the addresses of a job against the swap space that it may use. */
+/* On Linux, BOINC 8.2.14 and 8.2.15 hold the addresses of a job against the swap space. */
 static bool counts_addresses(const char *text) {
     double version = number(text, "major_version", 0) * 1e6 +
                      number(text, "minor_version", 0) * 1e3 + number(text, "release", 0);
-    return version >= 8002014 && number(text, "m_swap", 1) > 0;
+    return LINUX && version >= 8002014 && version <= 8002015 && number(text, "m_swap", 1) > 0;
 }
 
 void slot_read_init_data(init_data *data) {

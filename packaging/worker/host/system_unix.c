@@ -15,6 +15,7 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 #if defined(__linux__)
@@ -61,7 +62,8 @@ struct thread {
     void (*function)(void *);
     void *argument;
     int end[2]; /* a pipe that is closed at the end */
-    bool ended;
+    bool ended, apart;
+    int orders[2]; /* to one that is apart: a pipe for whether it is to stand still */
 };
 static volatile sig_atomic_t paused;
 
@@ -99,13 +101,36 @@ bool thread_ended(thread *one, int milliseconds) {
     return one->ended;
 }
 
-void thread_pause(thread *one) {
-    paused = 1;
-    if (!thread_ended(one, 0)) pthread_kill(one->id, SIGUSR2);
+static void set_paused(thread *one, bool still) {
+    paused = still;
+    if (thread_ended(one, 0)) return;
+    if (!one->apart) pthread_kill(one->id, SIGUSR2);
+    else if (write(one->orders[1], &still, sizeof still) < 0) one->ended = true;
 }
-void thread_resume(thread *one) {
-    paused = 0;
-    if (!thread_ended(one, 0)) pthread_kill(one->id, SIGUSR2);
+void thread_pause(thread *one) { set_paused(one, true); }
+void thread_resume(thread *one) { set_paused(one, false); }
+
+/* Until the thread has ended, or whoever gives the orders. */
+static void obey(int orders, thread *one) {
+    struct pollfd news[] = {{.fd = orders, .events = POLLIN}, {.fd = one->end[0], .events = POLLIN}};
+    bool still;
+    while (poll(news, 2, -1) > 0 && !news[1].revents && read(orders, &still, sizeof still) > 0)
+        set_paused(one, still);
+}
+
+thread *thread_apart(void (*function)(void *), size_t stack) {
+    static thread one = {.apart = true};
+    if (pipe(one.end) || pipe(one.orders)) return NULL;
+    pid_t between = fork();
+    if (between == 0) {
+        close(one.orders[1]);
+        thread *there = fork() == 0 ? thread_start(function, NULL, stack) : NULL;
+        if (there) obey(one.orders[0], there);
+        _exit(0);
+    }
+    close(one.end[1]);
+    if (between > 0) waitpid(between, NULL, 0);
+    return &one;
 }
 
 /* ---- time, memory, processes ---- */
@@ -173,10 +198,9 @@ enum lock file_lock(const char *path, intptr_t *held) {
     struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
     int file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
     if (file < 0) return DENIED;
-    if (fcntl(file, F_SETLK, &whole)) {
-        enum lock lock = errno == EACCES || errno == EAGAIN ? TAKEN : DENIED;
+    if (fcntl(file, F_SETLK, &whole) && (errno == EACCES || errno == EAGAIN)) {
         close(file);
-        return lock;
+        return TAKEN;
     }
     *held = file;
     return LOCKED;

@@ -60,6 +60,10 @@ thread *thread_start(void (*function)(void *), void *argument, size_t stack) {
     one->handle = CreateThread(NULL, stack, run, one, STACK_SIZE_PARAM_IS_A_RESERVATION, NULL);
     return one->handle ? one : NULL;
 }
+thread *thread_apart(void (*function)(void *), size_t stack) {
+    (void)function, (void)stack;
+    return NULL;
+}
 bool thread_ended(thread *one, int milliseconds) {
     return WaitForSingleObject(one->handle, (DWORD)milliseconds) == WAIT_OBJECT_0;
 }
@@ -195,8 +199,21 @@ static TOKEN_USER *myself(void) {
     return user;
 }
 
-/* Whoever administers this computer can write anywhere. */
+/* The group of a client that runs as a service, and as another user; NULL if there is none. */
+static PSID clients_group(void) {
+    static DWORD group[SECURITY_MAX_SID_SIZE / sizeof(DWORD)];
+    char name[MAX_COMPUTERNAME_LENGTH + sizeof "\\boinc_admins"], domain[256];
+    DWORD length = sizeof name, size = sizeof group, room = sizeof domain;
+    SID_NAME_USE kind;
+    if (!GetComputerNameA(name, &length)) return NULL; /* without it a whole domain is asked */
+    strcat(name, "\\boinc_admins");
+    return LookupAccountNameA(NULL, name, group, &size, domain, &room, &kind) ? group : NULL;
+}
+
+/* Whoever administers this computer can write anywhere, and the client could replace this program. */
 static bool is_trusted(PSID who, PSID user) {
+    PSID client = clients_group();
+    if (client && EqualSid(who, client)) return true;
     return EqualSid(who, user) || IsWellKnownSid(who, WinLocalSystemSid) ||
            IsWellKnownSid(who, WinBuiltinAdministratorsSid) ||
            IsWellKnownSid(who, WinCreatorOwnerRightsSid);
@@ -228,6 +245,22 @@ static void make_private(const char *path, PSID user) {
     LocalFree(own.lpSecurityDescriptor);
 }
 
+/* The client removes the folder with its slot or project. Also one that an older worker has made. */
+static void admit_client(const char *path, PACL list) {
+    EXPLICIT_ACCESS_A right = {.grfAccessPermissions = FILE_ALL_ACCESS,
+                               .grfAccessMode = GRANT_ACCESS,
+                               .grfInheritance = SUB_CONTAINERS_AND_OBJECTS_INHERIT};
+    PSID client = clients_group();
+    PACL wider = NULL;
+    if (!client) return;
+    BuildTrusteeWithSidA(&right.Trustee, client);
+    if (SetEntriesInAclA(1, &right, list, &wider) != ERROR_SUCCESS) return;
+    SetNamedSecurityInfoA((char *)path, SE_FILE_OBJECT,
+                          DACL_SECURITY_INFORMATION | PROTECTED_DACL_SECURITY_INFORMATION, NULL, NULL,
+                          wider, NULL);
+    LocalFree(wider);
+}
+
 bool folder_private(const char *path) {
     TOKEN_USER *user = myself();
     if (!user) return false;
@@ -244,6 +277,7 @@ bool folder_private(const char *path) {
                 GetNamedSecurityInfoA(path, SE_FILE_OBJECT, asked, &owner, NULL, &list, NULL,
                                       &rules) == ERROR_SUCCESS &&
                 is_trusted(owner, user->User.Sid) && only_trusted_write(list, user->User.Sid);
+    if (mine) admit_client(path, list);
     if (rules) LocalFree(rules);
     free(user);
     return mine;

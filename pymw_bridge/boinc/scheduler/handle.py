@@ -28,7 +28,6 @@ __all__ = ["Outputs", "answer", "handle", "put_off"]
 
 _SHORT_DELAY = 60.0  # before a client tries again what went wrong on the way, or here
 _SOONEST = 5.0  # seconds; no client looks oftener whether it is to call
-_NEW = 180.0  # so long a host counts as just attached
 
 _NO_KEY = (
     "Invalid or missing account key. To fix: detach this project, copy your device's key from its"
@@ -221,7 +220,7 @@ class _Call:
         host.day, host.jobs_today = day_of(self.now), given + len(chosen.assignments)
         assignments: list[Assignment] = [*again, *chosen.assignments]
         gets_on = bool(assignments or self.request.results)  # else it may be paused
-        next_call = self._next_call(host, allowance.lasts, gets_on=gets_on)
+        next_call = self._next_call(allowance.lasts, gets_on=gets_on)
         reply = replace(reply, next_rpc_delay=next_call)
         fast = seconds_fast(self.request, now=self.now)
         if not assignments and chosen.refusal:
@@ -237,16 +236,13 @@ class _Call:
             gzipped_nbytes=self.gzipped_nbytes,
         )
 
-    def _next_call(self, host: Host, lasts: float, *, gets_on: bool) -> float:
+    def _next_call(self, lasts: float, *, gets_on: bool) -> float:
         """After how many seconds a host that has work for `lasts` seconds is to call.
 
         By itself a client neither reports nor asks for work while it uploads, and where jobs are
-        short it always does: it would call when it has run out of work. Whoever has just attached
-        a computer waits for its first result.
+        short it always does: it would call when it has run out of work.
         """
         idle = self.settings.next_rpc_delay
-        if lasts and not host.elapsed and self.now < host.created + _NEW:
-            return min(idle, _SOONEST)
         return min(idle, max(_SOONEST, lasts / 2)) if lasts and gets_on else idle
 
     def _new(self, allowance: Allowance, versions: Mapping[str, AppVersion]) -> Chosen:

@@ -64,20 +64,10 @@ def test_long_jobs_make_nobody_call_more_rarely(world: World, single: Client) ->
     assert single.call(cpu_req_secs=1e5).next_rpc_delay == 30.0
 
 
-def test_a_new_host_calls_as_often_as_it_can_until_its_first_result_is_there(
+def test_a_new_host_that_compiles_does_not_fill_its_log_with_calls(
     world: World, ada: Client
 ) -> None:
-    world.submit(2, seconds_estimate=60.0)
-    first = ada.call(cpu_req_secs=1).results[0].name
-    assert ada.call().next_rpc_delay == 5.0
-    world.now += 60
-    ada.compute(first)
-    ada.fetch()
-    assert ada.call().next_rpc_delay == 30.0
-
-
-def test_a_new_host_that_is_paused_stops_calling_often(world: World, ada: Client) -> None:
     world.submit()
     ada.fetch()
-    world.now += 600
+    world.now += 7
     assert ada.call().next_rpc_delay == 30.0

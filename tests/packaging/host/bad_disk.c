@@ -11,3 +11,13 @@ int fsync_on_a_full_disk(int file) {
     errno = ENOSPC;
     return -1;
 }
+
+/* In the place of fcntl. With NO_LOCKS in the environment the file system has none. */
+#undef fcntl
+int fcntl(int file, int command, ...);
+int fcntl_without_locks(int file, int command, void *lock);
+int fcntl_without_locks(int file, int command, void *lock) {
+    if (!getenv("NO_LOCKS")) return fcntl(file, command, lock);
+    errno = ENOSYS;
+    return -1;
+}
