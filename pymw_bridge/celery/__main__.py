@@ -12,6 +12,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
+from pymw_bridge.boinc.functions.image import users_folder
 from pymw_bridge.errors import InterfaceException
 
 __all__ = ["main"]
@@ -69,7 +70,7 @@ def _parser() -> argparse.ArgumentParser:
     worker.add_argument(
         "--images",
         type=Path,
-        default=Path("var/images"),
+        default=users_folder(),
         metavar="FOLDER",
         help="where runtime images are kept (default: %(default)s)",
     )

@@ -15,6 +15,7 @@ from pymw_bridge.boinc.official.ledger import Ledger
 from pymw_bridge.boinc.official.opinions import Examine, Opinions, Votes, examine
 from pymw_bridge.boinc.official.pace import Pace
 from pymw_bridge.boinc.official.replies import BrokenReply, Refused, ServerAway
+from pymw_bridge.boinc.official.stranded import Stranded
 from pymw_bridge.boinc.tasks.enlisting import TermsOf, default_terms
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
 from pymw_bridge.boinc.tasks.packing import Packer
@@ -26,6 +27,7 @@ __all__ = ["OfficialInterface"]
 
 _HELPERS = 4  # requests at a time for outputs
 _MOST_TROUBLE = 300.0  # seconds between attempts at what the project refuses
+_STRANDED = 10  # polls for which a job that hosts have failed waits for other hosts, at least
 _GATHER = 0.05  # seconds in which tasks that are submitted one by one come together, at most
 
 
@@ -38,7 +40,7 @@ class OfficialInterface(SendingInterface):
 
     `terms` says on which terms hosts compute tasks, many at a time, but for who they are: that only
     the project decides. `entries`: the "module:name" that the app's program holds.
-    `function_image` gives the image for functions; None: it is kept in `var/images`.
+    `function_image` gives the image for functions; None: it is kept for this user.
     `quorum`: so many hosts compute each task and must agree, as `examine` finds in their outputs;
     they belong to different people if the project has one_result_per_user_per_wu.
     `workers` is of no use here: hosts come and go.
@@ -85,6 +87,7 @@ class OfficialInterface(SendingInterface):
             self._collector.end_dropped,
             enlister.enlist,
             self._follow,
+            Stranded(self._client, self._ledger, _STRANDED * poll).cancel,
             self._collector.collect,
             self._collector.retire,
         )

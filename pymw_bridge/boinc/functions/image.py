@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import logging
+import os
 from functools import cache
 from pathlib import Path
 
@@ -11,7 +13,9 @@ from pymw_bridge.interpreter.imported import module_file, sources
 from pymw_bridge.interpreter.recipe import Recipe
 from pymw_bridge.interpreter.remote import STAND_INS
 
-__all__ = ["function_image", "recipe"]
+__all__ = ["function_image", "recipe", "users_folder"]
+
+_log = logging.getLogger(__name__)
 
 _ROOT = Path(__file__).parents[3]
 _ENTRY = "pymw_bridge.boinc.functions.program"
@@ -32,4 +36,15 @@ def _locate(module: str) -> Path | None:
 
 def function_image(store: ImageStore, progress: Progress | None = None) -> Image:
     """The image, from a store of images or built now and kept there; raises `ImageError`."""
-    return ensure(recipe(), store, progress)
+
+    def tell(step: str) -> None:
+        _log.warning("%s; it is kept in %s", step, store.folder)
+
+    return ensure(recipe(), store, progress or tell)
+
+
+def users_folder() -> Path:
+    """Where images are kept for all programs of a user: $IMAGES_DIR, else in the user's cache."""
+    from platformdirs import user_cache_path  # PyMW's local interfaces need no package
+
+    return Path(os.environ.get("IMAGES_DIR") or user_cache_path("pymw", appauthor=False) / "images")

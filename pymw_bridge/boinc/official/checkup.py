@@ -65,7 +65,7 @@ def held_up(copies: Sequence[str], app: str) -> str:
         return (
             "A host has computed the task, but no validator looks at results: the operator adds"
             f" `sample_trivial_validator --app {app} --sleep_interval 1` to the daemons in"
-            " config.xml."
+            f" config.xml, with <pid_file>validator_{app}.pid</pid_file>."
         )
     if "In progress" in copies:
         return "A host has the task and has not reported it yet: give it more time with --job."

@@ -85,14 +85,18 @@ class Client:
 
     def names(self, batch: int) -> list[str]:
         """The names of a batch's jobs."""
-        return list(self._numbers(batch))
+        return list(self.numbers(batch))
 
     def copies(self, batch: int, job: str) -> list[str]:
         """In words of the server, how each copy of a job is."""
-        fields = [("job_id", self._numbers(batch)[job])]
-        return replies.read_copies(self._ask("query_job", fields))
+        return self.copies_of(self.numbers(batch)[job])
 
-    def _numbers(self, batch: int) -> dict[str, int]:
+    def copies_of(self, number: int) -> list[str]:
+        """The same for a job by its number."""
+        return replies.read_copies(self._ask("query_job", [("job_id", number)]))
+
+    def numbers(self, batch: int) -> dict[str, int]:
+        """By name, the numbers of a batch's jobs."""
         fields = [("batch_id", batch), ("get_job_details", 0)]
         return replies.read_numbers(self._ask("query_batch", fields))
 

@@ -14,6 +14,7 @@ from pymw_bridge.boinc.official.client import Client
 from pymw_bridge.boinc.official.ledger import Attempt, Batch, Ledger
 from pymw_bridge.boinc.official.opinions import Opinions, Unbelievable, Unusable
 from pymw_bridge.boinc.official.replies import BrokenReply, Failure, Refused, ServerAway
+from pymw_bridge.boinc.official.requests import MOST_ERRORS
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
 from pymw_bridge.boinc.tasks.settling import TIME_LIMIT_EXCEEDED, Ending, told, when_known
 from pymw_bridge.errors import TaskTimeout, WorkunitFailed
@@ -59,6 +60,7 @@ class Collector:
         self._delivered: list[Attempt] = []
         self._finished: list[Batch] = []
         self._unusable: WeakKeyDictionary[Task, int] = WeakKeyDictionary()
+        self._stranded: WeakKeyDictionary[Task, int] = WeakKeyDictionary()  # copies that failed
 
     def end_dropped(self) -> bool:
         """Cancel the jobs of some of the tasks that were dropped; whether there were any."""
@@ -125,7 +127,18 @@ class Collector:
             for attempt in failed:
                 if attempt.batch is not None and attempt.batch.id == batch:
                     failure = failures.get(attempt.name, Failure(""))
-                    self._settle(tasks[attempt.id], attempt, _failed(failure))
+                    self._collect_failure(tasks[attempt.id], attempt, failure)
+
+    def _collect_failure(self, task: Task, attempt: Attempt, failure: Failure) -> None:
+        if attempt.failed and failure.reason == "cancelled":  # see `stranded`
+            count = self._stranded.pop(task, 0) + attempt.failed
+            if count <= MOST_ERRORS:
+                _log.warning("%s is submitted again: %s copies of it have failed", task.name, count)
+                self._stranded[task] = count
+                self._renew(task, attempt)
+                return
+            failure = Failure("too_many_error_results", failure.exit_statuses)
+        self._settle(task, attempt, _failed(failure))
 
     # Outputs.
 

@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import argparse
+import secrets
 import time
+from contextlib import closing
 
 from pymw_bridge.boinc.official.access import client_of
 from pymw_bridge.boinc.official.checkup import findings, held_up
+from pymw_bridge.boinc.official.names import job_name
+from pymw_bridge.boinc.official.replies import Refused, ServerAway
 from pymw_bridge.errors import TaskError
 from pymw_bridge.interfaces.official import OfficialInterface
 from pymw_bridge.master import Master
@@ -14,6 +18,7 @@ from pymw_bridge.master import Master
 __all__ = ["check"]
 
 TO_CHANGE = 1
+_KEPT = 30  # seconds in which a project that deletes outputs has done so
 
 
 def check(options: argparse.Namespace) -> int:
@@ -33,23 +38,42 @@ def check(options: argparse.Namespace) -> int:
 
 
 def _try_job(project: str, app: str, seconds: int) -> int:
-    interface = OfficialInterface(project=project, app=app)
-    master = Master(interface)
-    began = time.monotonic()
-    try:
-        task = master.submit(_answer, 6, 7)
+    interface, key = OfficialInterface(project=project, app=app), f"check {secrets.token_hex(8)}"
+    with Master(interface) as master:
+        task = master.submit_task(_answer, (6, 7), key=key)
         print(f"Waiting up to {seconds} seconds for a host to compute a small task.", flush=True)
-        task.result(timeout=seconds)
-    except TimeoutError:
-        print(interface.get_status()["trouble"] or held_up(interface.copies(task), app))
-    except TaskError as error:
-        print(f"The task was computed to no end: {error.message}.")
-    else:
-        print(f"A host has computed a task; it took {time.monotonic() - began:.0f} seconds.")
-        return 0
-    finally:
-        master.leave()
-    return TO_CHANGE
+        began = time.monotonic()
+        try:
+            task.result(timeout=seconds)
+        except TimeoutError:
+            print(interface.get_status()["trouble"] or held_up(interface.copies(task), app))
+            return TO_CHANGE
+        except TaskError as error:
+            print(f"The task was computed to no end: {error.message}.")
+            return TO_CHANGE
+        finally:
+            task.cancel()
+    print(f"A host has computed a task; it took {time.monotonic() - began:.0f} seconds.")
+    return _try_output(project, key)
+
+
+def _try_output(project: str, key: str) -> int:
+    print(f"Waiting {_KEPT} seconds to see whether its output is kept.", flush=True)
+    time.sleep(_KEPT)
+    with closing(client_of(project, None)) as client:
+        try:
+            client.output(job_name(client.root_of(key), 1))
+        except Refused:
+            print(
+                "It is gone, and so would be those that a program does not fetch at once: the"
+                " operator sets delete_delay_hours in config.xml, then runs bin/stop and bin/start."
+            )
+            return TO_CHANGE
+        except ServerAway as problem:
+            print(f"The project does not answer now: {problem}. Try again later.")
+            return TO_CHANGE
+    print("It is kept.")
+    return 0
 
 
 def _answer(one: int, other: int) -> int:

@@ -35,7 +35,8 @@ class Attempt:
     """One job. `over`: it has no outcome any more for a task that comes with its key.
 
     `met`: it had ended before a task here asked for it. `batch` is None if that is retired.
-    `broken`: so often the server failed on its output.
+    `broken`: so often the server failed on its output. `failed`: so many copies had failed while
+    no host had another, when it was `looked_at` last.
     """
 
     id: int
@@ -46,6 +47,8 @@ class Attempt:
     met: bool = False
     over: bool = False
     broken: int = 0
+    failed: int = 0
+    looked_at: float = field(default_factory=time.monotonic)
     since: float = field(default_factory=time.monotonic)
 
     @property
@@ -109,7 +112,7 @@ class Ledger:
         attempt = self._by_name.get(name)
         if attempt is None or attempt.state == state:
             return None
-        attempt.state = state
+        attempt.state, attempt.looked_at = state, time.monotonic()
         if attempt.batch is not None and name in attempt.batch.wanted and state in _ENDS:
             self.ended[attempt.id] = attempt
         return attempt
@@ -156,6 +159,11 @@ class Ledger:
     def wanted(self) -> list[Batch]:
         """The batches for whose jobs a task here waits."""
         return [batch for batch in self._batches.values() if batch.wanted]
+
+    def begun(self) -> list[Attempt]:
+        """Those for which a task here waits, and of which a host has had a copy."""
+        wanted = (self._by_name[name] for batch in self.wanted() for name in batch.wanted)
+        return [attempt for attempt in wanted if attempt.state == "IN_PROGRESS"]
 
     def close(self, batch: Batch) -> None:
         """Forget a batch with all its jobs."""

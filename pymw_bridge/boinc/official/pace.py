@@ -12,7 +12,7 @@ _MOST_IDLE = 60.0
 
 
 class Pace:
-    """Says when the next look at all jobs is due."""
+    """Says when the next look at all jobs is due; looks take half of the time at most."""
 
     def __init__(self, poll: float) -> None:
         self._poll = self._pause = poll
@@ -32,6 +32,8 @@ class Pace:
     def look(self, question: Callable[[], bool]) -> None:
         """Look at all jobs: ask a question, which tells whether there was news."""
         self._hurried = False
+        began = time.monotonic()
         news = question()
+        now = time.monotonic()
         self._pause = self._poll if news else min(_MOST_IDLE, self._pause * _SLOWER)
-        self._next = 0.0 if self._hurried else time.monotonic() + self._pause
+        self._next = 0.0 if self._hurried else now + max(self._pause, now - began)

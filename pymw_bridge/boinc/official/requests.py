@@ -6,7 +6,7 @@ import html
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-__all__ = ["InputFile", "Job", "Template", "request", "submission"]
+__all__ = ["MOST_ERRORS", "InputFile", "Job", "Template", "request", "submission"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,7 +52,7 @@ class Job:
 
 
 # More failed copies, copies that disagree, or copies at all, end a job in an error.
-_MOST_ERRORS = 3
+MOST_ERRORS = 3
 _MOST_SUCCESSES = 3
 _MOST_COPIES = 7
 
@@ -67,7 +67,7 @@ def submission(key: str, app: str, batch: int, jobs: Sequence[Job]) -> str:
     """The request that puts jobs into a batch."""
     lines = ["<batch>", _element("app_name", app), _element("batch_id", batch)]
     for job in jobs:
-        lines += _job(job)
+        lines += _job(job, batch)
     return _document("submit_batch", key, [*lines, "</batch>"])
 
 
@@ -81,13 +81,13 @@ def _element(name: str, value: object) -> str:
     return f"<{name}>{html.escape(str(value), quote=False)}</{name}>"
 
 
-def _job(job: Job) -> list[str]:
+def _job(job: Job, batch: int) -> list[str]:
     lines = ["<job>", _element("name", job.name), _element("priority", job.priority)]
     for file in job.files:
         mode, source = ("local_staged", file.staged) if file.staged else ("inline", file.text)
         lines += ["<input_file>", _element("mode", mode), _element("source", source)]
         lines += ["</input_file>"]
-    return [*lines, *_input_template(job), *_output_template(job), "</job>"]
+    return [*lines, *_input_template(job), *_output_template(job, batch), "</job>"]
 
 
 # The server reads templates line by line: a job whose <result> shares its line is accepted, and no
@@ -109,7 +109,7 @@ def _input_template(job: Job) -> list[str]:
     numbers = {
         "min_quorum": template.quorum,
         "target_nresults": template.copies,
-        "max_error_results": _MOST_ERRORS,
+        "max_error_results": MOST_ERRORS,
         "max_total_results": _MOST_COPIES + template.copies,
         "max_success_results": _MOST_SUCCESSES + template.copies,
         "delay_bound": f"{template.delay_bound:.0f}",
@@ -122,14 +122,19 @@ def _input_template(job: Job) -> list[str]:
     return [*lines, "</workunit>", "</input_template>"]
 
 
-def _output_template(job: Job) -> list[str]:
+def _output_template(job: Job, batch: int) -> list[str]:
+    """A text of its own for each batch, by some bytes more that an output may have.
+
+    The server names a template's file after its text, and writes it again at each submission. A
+    copy of an earlier job that is made just then finds it empty, and hangs until its deadline.
+    """
     return [
         "<output_template>",
         "<file_info>",
         "<name><OUTFILE_0/></name>",
         "<generated_locally/>",
         "<upload_when_present/>",
-        _element("max_nbytes", job.template.max_output),
+        _element("max_nbytes", job.template.max_output + batch),
         "<url><UPLOAD_URL/></url>",
         "</file_info>",
         "<result>",

@@ -10,7 +10,7 @@ from types import FunctionType
 from typing import Any
 
 from pymw_bridge.boinc.documents import WorkunitDocument
-from pymw_bridge.boinc.functions.image import function_image
+from pymw_bridge.boinc.functions.image import function_image, users_folder
 from pymw_bridge.boinc.functions.run import MOST_REPLY
 from pymw_bridge.boinc.tasks.shipping import shipped
 from pymw_bridge.boinc.tasks.terms import Terms
@@ -33,7 +33,7 @@ class Packer:
 
     `entries`: the "module:name" that the worker's program holds. `function_image` gives the image
     that functions run in; asked when a function is submitted, it may take long the first time.
-    None: it is kept in `var/images`.
+    None: it is kept for this user.
     """
 
     def __init__(
@@ -127,4 +127,4 @@ class Hashes:
 
 
 def _kept_image() -> Image:
-    return function_image(ImageStore(Path("var/images")))
+    return function_image(ImageStore(users_folder()))

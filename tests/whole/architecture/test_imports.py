@@ -99,6 +99,8 @@ def own_of(path: Path) -> set[str]:
         return SIGNER
     if path.parent == ROOT / "pymw_bridge/celery":
         return QUEUES
+    if path.parts[-2:] == ("functions", "image.py"):
+        return {"platformdirs"}  # where the sandbox is kept
     return IN_THE_GUEST if path.parent.name == "functions" else set()
 
 

@@ -1,7 +1,8 @@
 """An official BOINC server of our own: keeps state as one does and answers in the recorded forms.
 
 With its traps: times in whole seconds, names that are taken for ever, batches that take jobs once,
-outputs that are deleted early, PHP's messages in replies, maintenance, replies that get lost.
+outputs that are deleted early, PHP's messages in replies, maintenance, replies that get lost,
+templates that are written again while they are read, one copy of a job for each person.
 """
 
 from __future__ import annotations
@@ -55,6 +56,7 @@ class Job:
     quorum: int = 1
     copies: int = 1
     sent: int = 0
+    template: str = ""  # of its output
     outputs: list[bytes | None] = field(default_factory=list)  # of its copies; None = deleted
 
 
@@ -82,7 +84,9 @@ class Project:
     maintenance: bool = False
     own_templates: bool = False
     deletes_early: bool = False
+    deletes_soon: bool = False  # an output, when a quick master has had it
     validates: bool = True
+    people: int = 100
     most_request: int = 8_000_000
     most_file: int = 2_000_000
     most_files: int = 20
@@ -181,6 +185,10 @@ class Project:
                     f"create_work failed: Database error: Duplicate entry '{job.name}' for key"
                     f" 'name'\nquery=insert into workunit values (0, '<file_info>', {'x' * 999})"
                 )
+        written = {job.template for job, _ in made}
+        for job in self.jobs.values():
+            if job.status == "UNSENT" and job.template in written:  # as it rarely does
+                job.status, job.sent = "IN_PROGRESS", job.copies
         for job, inline in made:
             self.jobs[job.name] = job
             job.id = len(self.jobs)
@@ -217,6 +225,7 @@ class Project:
         job = Job(0, name, batch.id, priority, files, own, int(self.clock()))
         job.quorum = int(template.findtext("workunit/min_quorum") or 1)
         job.copies = int(template.findtext("workunit/target_nresults") or 1)
+        job.template = ET.tostring(element.find("output_template"), "unicode")
         return job, inline
 
     def _inline(self, text: str, inline: dict[str, bytes]) -> str:
@@ -307,8 +316,14 @@ class Project:
         state = words.get(job.status, "Error while computing")
         if job.status == "IN_PROGRESS" and job.outputs:
             state = "Completed, waiting for validation"
-        lines = f"        <name>{job.name}_0</name>\n        <state>{state}</state>\n"
-        return f"    <instance>\n{lines}</instance>\n"
+        states = [state]
+        if job.status == "IN_PROGRESS" and (failed := len(job.exit_statuses)):
+            states = failed * ["Error while computing"] + [state if job.sent > failed else "Unsent"]
+        return "".join(
+            f"    <instance>\n        <name>{job.name}_{number}</name>\n"
+            f"        <state>{state}</state>\n</instance>\n"
+            for number, state in enumerate(states)
+        )
 
     def _on_query_completed_job(self, root: ET.Element) -> str:
         job = self.jobs.get(root.findtext("job_name") or "")
@@ -324,7 +339,7 @@ class Project:
             job = self.jobs.get(name.text or "")
             if job is None:
                 raise Refusal(f"no job {name.text}")
-            self.end(job, error="cancelled")
+            self.end(job, error="cancelled", statuses=job.exit_statuses)
             text += f"<aborted {job.name}>\n"
         if not text:
             raise Refusal("no jobs specified")
@@ -399,6 +414,8 @@ class Project:
 
     def _file(self, job: Job, number: int) -> bytes:
         output = job.outputs[number]
+        if self.deletes_soon:
+            job.outputs[number] = None
         if output is None:
             return f"ERROR: no such file /srv/upload/394/{job.name}_{number}_r363_0".encode()
         return output
@@ -409,13 +426,23 @@ class Project:
         """The job of which a host would get a copy, now in progress."""
         with self.lock:
             jobs = self.jobs.values()
-            waiting = [job for job in jobs if job.status in OPEN and job.sent < job.copies]
+            waiting = [
+                job
+                for job in jobs
+                if job.status in OPEN and job.sent < min(job.copies, self.people)
+            ]
             if not waiting:
                 return None
             job = min(waiting, key=lambda job: (-job.priority, job.id))
             job.status, job.changed = "IN_PROGRESS", int(self.clock())
             job.sent += 1
             return job
+
+    def fail(self, job: Job, status: int) -> None:
+        """A copy has failed, and another is made."""
+        with self.lock:
+            job.exit_statuses += (status,)
+            job.copies += 1
 
     def end(
         self, job: Job, output: bytes | None = None, error: str = "", statuses: tuple[int, ...] = ()

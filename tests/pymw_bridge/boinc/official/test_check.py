@@ -70,6 +70,7 @@ def without_image(monkeypatch, tmp_path):
         return an_interface(project, tmp_path, app=app)
 
     monkeypatch.setattr(command, "OfficialInterface", make)
+    monkeypatch.setattr(command, "_KEPT", 0)
 
 
 def test_a_host_that_computes_a_task_proves_all_the_rest(project, check, without_image):
@@ -79,12 +80,13 @@ def test_a_host_that_computes_a_task_proves_all_the_rest(project, check, without
     assert "A host has computed a task" in said
 
 
-def test_outputs_that_are_not_kept_are_noticed(project, check, without_image):
-    project.deletes_early = True
+@pytest.mark.parametrize("trap", ["deletes_early", "deletes_soon"])
+def test_outputs_that_are_not_kept_are_noticed(project, check, without_image, trap):
+    setattr(project, trap, True)
     with Crowd(project, lambda: None):
         code, said = check("--job", str(round(PLENTY)))
     assert code == 1
-    assert "its operator must set delete_delay_hours in config.xml." in said
+    assert "delete_delay_hours in config.xml" in said
 
 
 def test_a_project_without_hosts_is_noticed(check, without_image):

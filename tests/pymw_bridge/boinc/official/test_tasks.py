@@ -3,13 +3,22 @@
 from __future__ import annotations
 
 import pickle
+from types import SimpleNamespace
 
 import pytest
 
-from pymw_bridge import InterfaceException, TaskError, TaskState, TaskTimeout, WorkunitFailed
+from pymw_bridge import (
+    InterfaceException,
+    Master,
+    TaskError,
+    TaskState,
+    TaskTimeout,
+    WorkunitFailed,
+    get_interface,
+)
 from pymw_bridge.boinc.documents import pack_output
 from pymw_bridge.boinc.judging.judge import Finding
-from pymw_bridge.boinc.official import stock
+from pymw_bridge.boinc.official import pace, stock
 from pymw_bridge.boinc.tasks.terms import Terms
 from pymw_bridge.codec import ResultDocument
 from tests.patience import PLENTY
@@ -237,6 +246,52 @@ def test_a_task_that_hosts_failed_says_how(project, make_master, statuses, kind,
     with pytest.raises(kind, match=text):
         bad.result(timeout=PLENTY)
     assert good.result(timeout=PLENTY) == 1
+
+
+@pytest.mark.parametrize("failures", [2, 4])
+def test_a_task_ends_where_all_who_take_part_have_failed_it(project, make_master, failures):
+    project.people = 2
+    task = submit(make_master(poll=0.01), 1)[0]
+    for count in range(1, failures // 2 + 1):
+        wait_until(lambda count=count: len(project.jobs) == count)
+        with project.lock:
+            while job := project.next_job():
+                project.fail(job, 11)
+    if failures == 2:
+        wait_until(lambda: play_all(project))
+        assert task.result(timeout=PLENTY) == 0
+    else:
+        with pytest.raises(WorkunitFailed, match=r"too many hosts failed.* status 11"):
+            task.result(timeout=PLENTY)
+
+
+def test_a_later_batch_spoils_no_job_of_an_earlier_one(project, make_master):
+    master = make_master()
+    for count in (1, 2):
+        submit(master, count)
+        wait_until(lambda count=count: len(project.jobs) == count)
+    assert play_all(project) == 2
+
+
+def test_the_next_question_waits_as_long_as_the_last_one_took(monkeypatch):
+    moments = iter([100.0, 109.0, 109.0])
+    monkeypatch.setattr(pace, "time", SimpleNamespace(monotonic=moments.__next__))
+    slow = pace.Pace(2.0)
+    slow.look(lambda: True)
+    assert slow.rest == 9.0
+
+
+def test_the_image_is_built_once_for_a_user_who_is_told(url, tmp_path, monkeypatch, caplog):
+    monkeypatch.setattr("pymw_bridge.interpreter.build._build", lambda *_: b"an image")
+    monkeypatch.delenv("IMAGES_DIR", raising=False)
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
+    for folder in (tmp_path / "one", tmp_path / "other"):
+        folder.mkdir()
+        monkeypatch.chdir(folder)
+        with Master(get_interface("official", project=url, account_key=KEY)) as master:
+            master.submit(jobs.null).cancel()
+        assert list(folder.iterdir()) == []
+    assert caplog.text.count(f"it is kept in {tmp_path}/pymw/images") == 1
 
 
 class Bomb:
