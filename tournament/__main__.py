@@ -3,8 +3,19 @@
 from __future__ import annotations
 
 import os
+import re
 import sys
 from typing import NoReturn
+
+_ADVICE = {
+    "is locked|Lock wait timeout": "Another program holds it, such as a backup or a shell in the"
+    " middle of a transaction: end that, or try again later.",
+    "is full|disk I/O": "Look at the disk that it lies on.",
+    "unable to open|readonly": "This user must be allowed to write its file, and the folder of it.",
+    "no such (table|column)|Unknown column": "Run manage.py migrate.",
+    "TLS|SSL": "Add ?ssl-ca=/path/ca.pem to DATABASE_URL, with the authority that signed a"
+    " certificate for the server's name; ?ssl_mode=REQUIRED encrypts without checking it.",
+}
 
 
 def main() -> None:
@@ -26,8 +37,13 @@ def main() -> None:
         refuse(str(error), error)
     except OperationalError as error:
         reason = error.args[-1] if error.args else error
-        look = "Look at DATABASE_URL; a % in its password is written %25."
-        refuse(f"The database does not work: {reason}. {look}", error)
+        refuse(f"The database does not work: {reason}. {advice(str(reason))}", error)
+
+
+def advice(reason: str) -> str:
+    """What to do about a database that says so."""
+    known = (sentence for words, sentence in _ADVICE.items() if re.search(words, reason))
+    return next(known, "Look at DATABASE_URL; a % in its password is written %25.")
 
 
 def refuse(sentence: str, error: Exception) -> NoReturn:

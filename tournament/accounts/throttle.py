@@ -18,6 +18,8 @@ from django.utils import timezone
 
 from .models import Attempts
 
+_SKEW = timedelta(minutes=1)  # a count that began further ahead is over: the clock was set back
+
 
 @dataclass(frozen=True)
 class Limit:
@@ -63,7 +65,10 @@ def wait(*tried: tuple[Limit, str]) -> timedelta | None:
     limits = {limit.key(subject): limit for limit, subject in tried}
     for row in Attempts.objects.filter(key__in=limits):
         left = row.since + limits[row.key].window - now
-        if row.count >= limits[row.key].tries and left > timedelta(0):
+        if (
+            row.count >= limits[row.key].tries
+            and timedelta(0) < left <= limits[row.key].window + _SKEW
+        ):
             return left
     return None
 
@@ -76,7 +81,7 @@ def count(*tried: tuple[Limit, str]) -> None:
         row, _ = Attempts.objects.select_for_update().get_or_create(
             key=limit.key(subject), defaults={"since": now}
         )
-        if row.since + limit.window <= now:
+        if not -_SKEW <= now - row.since < limit.window:
             row.count, row.since = 0, now
         row.count += 1
         row.save()

@@ -21,6 +21,7 @@ _FILES = {
     errno.ESTALE: "The disk is away.",
     errno.EMFILE: "Too many files are open.",
     errno.ENFILE: "Too many files are open.",
+    errno.EAGAIN: "No more processes can be started.",
     errno.ENOMEM: "There is not enough memory.",
 }
 
@@ -52,6 +53,6 @@ def _trouble(error: BaseException) -> str:
 
 
 def trouble_elsewhere(message: str) -> str:
-    """The same for a file that another process could not write, from the text of its error."""
-    number = _NUMBERED.match(message)
+    """The same for what failed in another process or kept it from starting, from its text."""
+    number = _NUMBERED.search(message)
     return _FILES.get(int(number[1]), "") if number else ""

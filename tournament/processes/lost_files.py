@@ -69,6 +69,14 @@ def make_again() -> MadeAgain:
     return MadeAgain(len(playable), len(pictures), len(lost) - len(playable))
 
 
+def checks_without_film() -> list[Check]:
+    """Checks whose film is missing and whose agent is not, the newest first."""
+    there = store.names()
+    filmed = Check.objects.exclude(gif_sha256="").select_related("agent").defer("report")
+    lost = (check for check in filmed.order_by("-pk") if check.gif_sha256 not in there)
+    return [check for check in lost if check.agent.sha256 in there]
+
+
 def _incomplete(there: set[str]) -> Iterable[Job]:
     """Done jobs that lack a file, the oldest first."""
     done = Job.objects.filter(state=JobState.DONE)

@@ -8,6 +8,7 @@ from django.db import transaction
 from django.utils import timezone
 
 from tournament.background import owners
+from tournament.background.work import lasts
 from tournament.tournaments.models import MasterSeat
 
 LEASE = timedelta(seconds=30)
@@ -50,9 +51,7 @@ def leave(owner: str) -> None:
 
 
 def is_held(seat: MasterSeat) -> bool:
-    if not seat.owner or seat.lease_until is None:
-        return False
-    return seat.lease_until > timezone.now() and not owners.is_dead(seat.owner)
+    return bool(seat.owner) and lasts(seat.lease_until, LEASE) and not owners.is_dead(seat.owner)
 
 
 def current_master() -> MasterSeat | None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import errno
+from datetime import timedelta
 
 import pytest
 from django.db import OperationalError
@@ -55,6 +56,20 @@ def test_while_one_piece_waits_for_the_disk_no_other_of_its_kind_tries(chores: C
     assert set(Chore.objects.values_list("state", flat=True)) == {WorkState.QUEUED}
     time_passes()
     assert work.sweep() == 2
+
+
+def test_a_clock_that_is_set_back_makes_no_rest_and_no_lease_longer(chores: Chores, time_machine):
+    chores.are(work.finish)
+    work.claim(Chore, Chore.objects.create().pk)
+    work.rest(work.claim(Chore, Chore.objects.create().pk), "The disk is full.")
+    assert work.sweep() == 0
+    time_machine.move_to(timezone.now() - timedelta(hours=1))
+    assert work.sweep() == 2
+
+
+def test_a_cause_is_known_wherever_it_stands_in_a_text():
+    text = f"cannot start a worker with python: {OSError(errno.EMFILE, 'Too many open files')}"
+    assert trouble_elsewhere(text) == "Too many files are open."
 
 
 def test_who_looks_after_the_site_sees_what_waits_and_what_failed(chores: Chores):

@@ -9,7 +9,7 @@ import pytest
 from django.core.management import call_command
 
 from tests.tournament.tournaments.contest import enter_agents, play, started
-from tournament.agents.models import Agent
+from tournament.agents.models import Agent, Check
 from tournament.files import store
 from tournament.tournaments.models import Job, Match
 
@@ -72,3 +72,14 @@ def test_a_picture_alone_is_drawn_from_its_replay(older_store, finish_work):
     assert "0 jobs are played again and 1 pictures drawn" in doctor("--make-again")
     finish_work()
     assert store.has(gif.sha256)
+
+
+def test_the_film_of_a_check_is_made_again_and_its_report_stays(runtime_image):
+    enter_agents("wanderer")
+    lost = {"gif_sha256": "0" * 64, "report": {"verdict": "ready"}, "state": "done"}
+    check, _ = Check.objects.update_or_create(agent=Agent.objects.get(), defaults=lost)
+    assert "1 films of checks" in doctor()
+    assert "film of a check again: 1 of 1" in doctor("--make-again")
+    check.refresh_from_db()
+    assert store.path(check.gif_sha256).read_bytes().startswith(b"GIF")
+    assert check.report == lost["report"]

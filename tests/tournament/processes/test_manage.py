@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+from django.db import OperationalError
+
+from tournament.__main__ import main
 
 MANAGE = Path(__file__).parents[3] / "manage.py"
 
@@ -55,3 +59,23 @@ def test_the_traceback_is_there_for_who_asks_for_it(tmp_path):
     done = manage(tmp_path, "check", "--traceback", SECRET_KEY="short")
     assert done.returncode == 1
     assert "Traceback" in done.stderr
+
+
+@pytest.mark.parametrize(
+    ("reason", "words"),
+    [
+        ("database is locked", "Another program holds it"),
+        ("attempt to write a readonly database", "must be allowed to write"),
+        ("TLS/SSL error: self-signed certificate in certificate chain", "ssl-ca=.*ssl_mode="),
+    ],
+)
+def test_what_a_database_refuses_is_explained_by_its_cause(reason, words, monkeypatch, capsys):
+    def refused(arguments):
+        raise OperationalError(reason)
+
+    monkeypatch.setattr("django.core.management.execute_from_command_line", refused)
+    with pytest.raises(SystemExit):
+        main()
+    said = capsys.readouterr().err
+    assert re.search(words, said)
+    assert "password" not in said

@@ -57,6 +57,11 @@ def test_a_master_on_another_host_keeps_its_seat_until_its_lease_ends():
     seat.take(interface="multicore", workers=1)
 
 
+def test_a_seat_is_free_whose_lease_is_from_before_the_clock_was_set_back():
+    sit("elsewhere/boot/1/2/x", lease=3600)
+    assert seat.current_master() is None
+
+
 def test_who_lost_the_seat_cannot_hold_or_leave_it():
     first = seat.take(interface="multicore", workers=1)
     sit(first, lease=-1)

@@ -123,6 +123,13 @@ def check_again(*, agent: Agent) -> None:
         queue(check)
 
 
+def film_again(check: Check) -> None:
+    """Plays a check again for its film alone, which was lost; verdict and report stay."""
+    archive = read_archive(store.path(check.agent.sha256))
+    replay = _checked(archive, check.agent, lambda report: None).get("replay")
+    Check.objects.filter(pk=check.pk).update(gif_sha256=_film(replay, check))
+
+
 def _show(check: Check, report: dict[str, Any]) -> None:
     """Saves the report so far, if this worker still holds the row, and holds it for longer."""
     work.keep(check, report=report)

@@ -7,15 +7,17 @@ from typing import Any
 from django.core import checks
 from django.core.management.base import BaseCommand, CommandParser
 
+from pacman_engine.teams.driver import BackendUnavailable, HostFault
+from tournament.agents.services.checks import film_again
 from tournament.background import backends
 from tournament.processes import neighbours
-from tournament.processes.lost_files import lost_files, make_again
+from tournament.processes.lost_files import checks_without_film, lost_files, make_again
 from tournament.processes.tools import missing_tools, pending_migrations
 
 LOST = """\
     Copy them from a backup of VAR_DIR/store that is as new as the database, or newer; existing
     files may stay. What is in no backup: manage.py doctor --make-again plays jobs again and draws
-    pictures. Agents that stay missing must be uploaded again."""
+    pictures and films. Agents that stay missing must be uploaded again."""
 
 
 class Command(BaseCommand):
@@ -66,3 +68,10 @@ class Command(BaseCommand):
                 f"{again.left} jobs stay as they are: an agent or the runtime they were played "
                 "with is not here. Their results count."
             )
+        unfilmed = checks_without_film()
+        for number, check in enumerate(unfilmed, start=1):
+            self.stdout.write(f"Making the film of a check again: {number} of {len(unfilmed)}")
+            try:
+                film_again(check)
+            except (BackendUnavailable, HostFault) as error:
+                self.stdout.write(f"    It stays missing. {error}")
