@@ -75,7 +75,6 @@ class Broker:
             task_default_queue=self.queue,
             task_ignore_result=True,
             task_serializer="json",
-            worker_cancel_long_running_tasks_on_connection_loss=False,
             worker_hijack_root_logger=False,
             worker_prefetch_multiplier=1,
             worker_send_task_events=False,

@@ -42,6 +42,8 @@ def worker_settings() -> dict[str, Any]:
         # An exclusive queue would still belong to the line that was lost.
         "control_queue_durable": True,
         "control_queue_exclusive": False,
+        # It concerns no task of ours; without it each lost line brings a page of warning.
+        "worker_cancel_long_running_tasks_on_connection_loss": True,
         # Threads of tasks would raise it again, on the line that the main thread reads.
         "worker_enable_prefetch_count_reduction": False,
     }

@@ -129,7 +129,8 @@ class Executor:
 
     def _deliver(self, master: str, attempt: str, output: bytes) -> None:
         if len(output) > LARGEST:
-            output = pack_output(failure("CodecError", too_large("result has", len(output))))
+            reason = too_large("result has", len(output), LARGEST)
+            output = pack_output(failure("CodecError", reason))
         *parts, last = range(0, len(output), PIECE)
         for at in parts:
             data = packed(output[at : at + PIECE])

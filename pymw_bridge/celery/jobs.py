@@ -9,13 +9,14 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from pymw_bridge.boinc.documents import WorkunitDocument
-from pymw_bridge.celery.messages import LARGEST, PIECE, packed, unpacked
-from pymw_bridge.codec import ResultDocument
+from pymw_bridge.celery.messages import PIECE, packed, unpacked
+from pymw_bridge.codec import Limits, ResultDocument
 from pymw_bridge.errors import CodecError, TaskError
 from pymw_bridge.task import Task
 
 __all__ = ["Job", "failure", "result_of", "too_large"]
 
+_MOST_DOCUMENT = Limits().size
 _SHA256 = re.compile(r"[0-9a-f]{64}")
 
 
@@ -32,15 +33,15 @@ class Job:
         text, rest = self.document.dump(), {"files": self.files, "timeout": self.timeout}
         if len(text) <= PIECE:
             return {"document": packed(text), **rest}, b""
-        if len(text) > LARGEST:
-            raise CodecError(too_large("function and arguments have", len(text)))
+        if len(text) > _MOST_DOCUMENT:
+            raise CodecError(too_large("function and arguments have", len(text), _MOST_DOCUMENT))
         return {"sha256": hashlib.sha256(text).hexdigest(), **rest}, text
 
     @classmethod
     def read(cls, content: dict[str, Any], fetch: Callable[[str], bytes]) -> Job:
         """Read and check it; `fetch` brings a long document. CodecError says what is wrong."""
         long = content.get("sha256")
-        text = fetch(long) if long else unpacked(content.get("document"), LARGEST)
+        text = fetch(long) if long else unpacked(content.get("document"), _MOST_DOCUMENT)
         document = WorkunitDocument.load(text)
         files, timeout = content.get("files"), content.get("timeout")
         if not isinstance(files, dict) or set(files) != set(document.files.values()):
@@ -72,6 +73,6 @@ def failure(kind: str, message: str, traceback: str = "") -> ResultDocument:
     )
 
 
-def too_large(what: str, size: int) -> str:
+def too_large(what: str, size: int, most: int) -> str:
     """Why something does not travel."""
-    return f"its {what} {size} bytes, and at most {LARGEST} travel through a broker"
+    return f"its {what} {size} bytes, and at most {most} travel through a broker"

@@ -39,7 +39,7 @@ __all__ = ["LARGEST", "PIECE", "Message", "packed", "unpacked"]
 PIECE = 1 << 20
 """Bytes of a file, a document or a result in one message."""
 LARGEST = 128 << 20
-"""Bytes of a document or a result."""
+"""Bytes of a whole result."""
 _FORMAT = "pymw-celery/1"
 _LIMITS = Limits(size=LARGEST)
 _SCHEMA: dict[str, Any] = {

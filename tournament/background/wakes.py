@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import os
 import threading
+from collections.abc import Iterable
 from functools import cache
 
 from tournament.background.celery import app
@@ -18,20 +19,24 @@ _AT_HAND = ("filesystem:", "memory:")
 def send(kind: str, pk: int) -> None:
     """Have a worker told that a row waits."""
     if app.conf.broker_url.startswith(_AT_HAND):
-        _publish(kind, pk)
+        _publish([(kind, pk)])
     else:
         _sender(os.getpid()).add(kind, pk)
 
 
-def _publish(kind: str, pk: int) -> bool:
+def _publish(wakes: Iterable[tuple[str, int]]) -> None:
+    """On a new line: RabbitMQ answers no message, so an old one may be dead unnoticed."""
     try:
-        app.send_task(TASK, (kind, pk), queue=kind, ignore_result=True)
+        with app.connection_for_write() as line:
+            line.ensure_connection(max_retries=len(line.alt), interval_start=0)  # each address
+            producer = app.amqp.Producer(line)
+            for kind, pk in wakes:
+                app.send_task(
+                    TASK, (kind, pk), queue=kind, producer=producer, retry=False, ignore_result=True
+                )
     except Exception as error:  # each kind of broker has its own
-        log.warning(
-            "the broker did not take a wake for %s %s, it is sent again later: %s", kind, pk, error
-        )
-        return False
-    return True
+        reason = str(error) or "it does not answer"
+        log.warning("the broker did not take a wake, it is sent again later: %s", reason)
 
 
 class _Sender:
@@ -52,9 +57,7 @@ class _Sender:
             with self._news:
                 self._news.wait_for(lambda: self._waiting)
                 wakes, self._waiting = self._waiting, {}
-            for kind, pk in wakes:
-                if not _publish(kind, pk):
-                    break
+            _publish(wakes)
 
 
 @cache

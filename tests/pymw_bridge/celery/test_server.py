@@ -175,7 +175,7 @@ def test_a_part_of_a_result_that_comes_twice_counts_once(master, hands):
 
 
 def test_arguments_that_are_too_large_fail_with_their_size(master, hands, monkeypatch):
-    monkeypatch.setattr("pymw_bridge.celery.jobs.LARGEST", 1_500_000)
+    monkeypatch.setattr("pymw_bridge.celery.jobs._MOST_DOCUMENT", 1_500_000)
     task = master.submit_task(POW, ("x" * 2_000_000,))
     assert next(hands).take() is None
     with pytest.raises(TaskError, match=r"arguments have 200\d+ bytes, and at most 1500000"):

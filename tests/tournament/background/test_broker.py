@@ -5,6 +5,7 @@ from __future__ import annotations
 import socket
 import stat
 import sys
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -15,6 +16,8 @@ from kombu import Connection
 from kombu.simple import SimpleQueue
 
 from tests.programs import LIMIT, Program
+from tests.pymw_bridge.celery.brokers import RabbitMQ, running
+from tests.pymw_bridge.celery.line import Line
 from tournament.background import broker
 
 
@@ -83,3 +86,22 @@ def test_nobody_waits_for_a_broker_that_is_silent(tmp_path):
         with Program([sys.executable, "-c", wakes], site) as page, silent.accept()[0]:
             page.await_line("goes on")
             assert page.lines[0] == "goes on"
+
+
+@pytest.mark.stack
+def test_wakes_arrive_again_after_the_line_to_rabbitmq_fell_silent(tmp_path):
+    """It answers no message, so whoever keeps a line would write into the void for ever."""
+    sweeps = (
+        "import django, time; django.setup()\n"
+        "from tournament.background import work\n"
+        "while True: work.wake('checks', time.monotonic_ns()); time.sleep(0.2)"
+    )
+    with running(RabbitMQ(tmp_path / "broker")) as server, Line(server.url) as line:
+        site = {"CELERY_BROKER_URL": line.url, "VAR_DIR": str(tmp_path / "var")}
+        with Program([sys.executable, "-c", sweeps], site), Connection(server.url) as direct:
+            checks = direct.SimpleQueue("checks", no_ack=True)
+            checks.get(timeout=LIMIT)
+            with line.silent():
+                since = time.monotonic_ns()
+            while checks.get(timeout=LIMIT).payload[0][1] < since:
+                continue
