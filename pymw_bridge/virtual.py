@@ -80,6 +80,11 @@ class VirtualHost:
         self.timeline = Timeline(segments)
         self.lots = random.Random(f"{self.seed}/{self.name}/lots")  # noqa: S311 - a simulation
 
+    @property
+    def _speed(self) -> float:
+        """As programs of 2008 read it."""
+        return self.speed
+
     def __repr__(self) -> str:
         return f"<VirtualHost {self.name} speed {self.speed:g}>"
 

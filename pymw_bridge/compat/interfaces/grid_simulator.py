@@ -18,7 +18,7 @@ from pymw_bridge.virtual import VirtualHost
 
 __all__ = ["GridSimulatorInterface"]
 
-Trace = Iterable[tuple[float, float]]
+Trace = Iterable[Sequence[float]]
 
 
 class GridSimulatorInterface(SimulatorInterface):
@@ -60,13 +60,12 @@ class GridSimulatorInterface(SimulatorInterface):
         """Add `n` workers.
 
         `speed_func` gives the speed of each, `avail_func` its trace, (seconds, fraction available)
-        in turn, or the one fraction that is always available. Both are called without arguments,
-        or with the worker's number if they want one.
+        in turn, or the seconds and the fractions as two lists, or the one fraction that is always
+        available. Both are called without arguments, or with the worker's number if they want one.
         """
         for _ in range(n):
             number = len(self._free)
-            available = _asked(avail_func, number)
-            trace = ((3600.0, available),) if isinstance(available, int | float) else available
+            trace = _trace(_asked(avail_func, number))
             self.add_worker(
                 VirtualHost(f"worker-{number}", speed=_asked(speed_func, number), trace=trace)
             )
@@ -113,6 +112,11 @@ class GridSimulatorInterface(SimulatorInterface):
         with self._lock:
             if self._free:
                 status["virtual_seconds"] = self._last_end
+            status["cur_sim_time"] = status["virtual_seconds"]
+            status["num_executed_tasks"] = len(self._cpu)
+            for kind, seconds in (("wall", self._wall), ("cpu", self._cpu)):
+                figures = {"total": sum(seconds), **status[kind]}
+                status |= {f"{name}_{kind}_time": value for name, value in figures.items()}
         return status
 
     _last_end = 0.0
@@ -130,6 +134,20 @@ class GridSimulatorInterface(SimulatorInterface):
             worker.busy_seconds += end - begin
             worker.tasks_done += 1
         return seconds
+
+
+def _trace(available: Any) -> Any:
+    """Pairs of seconds and fraction. Two lists that can be two such pairs are taken for that."""
+    if isinstance(available, int | float):
+        return ((3600.0, available),)
+    if not isinstance(available, Sequence) or len(available) != 2:
+        return available
+    seconds, fractions = available
+    if len(seconds) == len(fractions) == 2 and (seconds[1] <= 1 or fractions[0] > 1):
+        return available
+    if len(seconds) != len(fractions):
+        raise InterfaceException(f"a trace has {len(seconds)} times and {len(fractions)} fractions")
+    return list(zip(seconds, fractions, strict=True)) or _trace(1.0)
 
 
 def _asked(function: Callable[..., Any], number: int) -> Any:

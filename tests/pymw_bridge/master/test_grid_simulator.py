@@ -52,6 +52,29 @@ def test_a_worker_takes_longer_while_others_use_it(simulator, simulate):
     assert (status["cpu"]["mean"], status["wall"]["mean"]) == (150, 300)
 
 
+def estimate(worker):
+    return 300 / worker._speed
+
+
+@pytest.mark.parametrize(
+    ("available", "wall"),
+    [
+        (([100, 100, 1000], [0.5, 0.0, 1.0]), 300),
+        (([100, 1000], [0.5, 1.0]), 200),
+        (([100, 0.5], [1000, 1.0]), 200),
+        (([], []), 150),
+    ],
+)
+def test_a_simulation_speaks_as_that_of_2008(simulator, available, wall):
+    simulator.generate_workers(2, lambda number: 2, lambda number: available)
+    with pymw.PyMW_Master(interface=simulator) as master:
+        for task in [master.submit_task(estimate) for _ in range(2)]:
+            master.get_result(task)
+        status = master.get_status()
+    assert (status["num_executed_tasks"], status["total_cpu_time"]) == (2, 300)
+    assert status["cur_sim_time"] == status["median_wall_time"] == wall
+
+
 def test_a_matcher_sees_the_workers_that_are_done_first(simulator, simulate):
     simulator.add_worker(VirtualHost("slow", speed=1.0))
     simulator.add_worker(VirtualHost("fast", speed=10.0))
