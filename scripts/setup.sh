@@ -55,7 +55,7 @@ if [ "$python" != .venv/bin/python ]; then
     missing=$(need python3-venv "$python" -c 'import ensurepip, venv')
 fi
 case $mode in test | test-all)
-    missing="$missing $(need chromium has_command chromium
+    missing="$missing $(need chromium-headless-shell has_command chromium-headless-shell
         need boinc-client has_command boinc
         need fonts-dejavu-core test -d /usr/share/fonts/truetype/dejavu)" ;;
 esac

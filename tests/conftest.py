@@ -69,6 +69,7 @@ def pytest_itemcollected(item: pytest.Item) -> None:
     fixtures = getattr(item, "fixturenames", ())
     if "open_page" in fixtures:  # they have one running site, so one process opens all pages
         item.add_marker(pytest.mark.xdist_group("pages"))
+        item.add_marker(pytest.mark.journey)
     if "numpy_image" in fixtures:
         item.add_marker(pytest.mark.numpy)
     played_in = getattr(item, "callspec", None) and item.callspec.params.get("backend")

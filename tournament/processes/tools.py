@@ -10,7 +10,7 @@ from django.db.migrations.executor import MigrationExecutor
 
 _PROGRAMS = {
     "mariadbd": "the tests on MariaDB (Debian package mariadb-server-core)",
-    "chromium": "the tests in a browser (Debian package chromium)",
+    "chromium-headless-shell": "the tests in a browser (the Debian package of this name)",
 }
 
 

@@ -89,7 +89,7 @@ def test_a_team_that_hangs_in_its_start_is_undecided_in_time_and_rejected_at_its
 ):
     monkeypatch.setattr(check, "FIRST_VERDICT", 0.1)
     monkeypatch.setattr(check, "BOARDS_SECONDS", 0.0)
-    report, seen = checked(archive_of(HANGS[place]), limits=TimeLimits(startup=1.5))
+    report, seen = checked(archive_of(HANGS[place]), limits=TimeLimits(startup=0.5))
     verdicts = [r["verdict"] for r in seen]
     assert verdicts == sorted(verdicts, key=[None, "undecided", "rejected"].index)
     assert "undecided" in verdicts
@@ -168,7 +168,8 @@ def test_an_agent_that_looks_back_at_a_whole_match_in_its_end_may_play(monkeypat
     assert len(report["replay"]["moves"]) == 4
 
 
-def test_an_agent_that_fails_in_the_end_of_a_whole_match_is_rejected():
+def test_an_agent_that_fails_in_the_end_of_a_whole_match_is_rejected(monkeypatch):
+    monkeypatch.setattr(check, "BOARDS_SECONDS", 0.0)
     report, _ = checked(archive_of(PREAMBLE + ENDING.format(moves="self.motion")))
     assert (report["verdict"], report["fault"]["kind"]) == ("rejected", "final")
     assert states(report)["baseline"] == "failed"

@@ -36,9 +36,9 @@ def process_interface(request):
     return request.param
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def a_lab_machine(tmp_path_factory):
-    """A Celery worker for all tests: it takes some seconds to end."""
+    """A Celery worker for a file of tests: it takes seconds to end, and polls while it lives."""
     with lab_machine(tmp_path_factory.mktemp("lab"), workers=2) as executor:
         yield executor
 

@@ -27,6 +27,8 @@ BOARD = """\
 %%%%%%%%%%
 """
 LIMITS = TimeLimits(startup=5.0, move=1.0, warning=0.9, final=1.0)
+BRIEF = TimeLimits(startup=5.0, move=0.1, warning=0.09, final=1.0)
+"""For what never ends, where seconds are fuel."""
 SECRET = "nobody else may read this"
 # It attacks in the second move of agent 0 (or 1).
 HOSTILE = """\

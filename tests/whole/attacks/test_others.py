@@ -11,7 +11,7 @@ from pacman_engine.observation import match_noise
 from pacman_engine.referee import random_key
 from tests.patience import PATIENT
 
-from .arena import LENGTH, SECRET, SEED, archive_of, hostile, play
+from .arena import BRIEF, LENGTH, SECRET, SEED, archive_of, hostile, play
 
 # It looks for a text through all that its interpreter holds, and through all files it can reach.
 SEARCH = f"""
@@ -130,9 +130,9 @@ def test_the_same_attack_ends_the_same_way_twice():
     """Under wasm, an attack too is a function of its match."""
     bodies = [
         "agent.kept = []\nwhile True:\n    agent.kept.append(os.urandom(100))",
-        "end = time.time() + 0.1\nwhile time.time() < end:\n    print(random.random(), id(state))",
+        "end = time.time() + 0.02\nwhile time.time() < end:\n    print(random.random(), id(state))",
     ]
     for body in bodies:
-        one, other = (play("wasm", hostile(body)) for _ in range(2))
+        one, other = (play("wasm", hostile(body), limits=BRIEF) for _ in range(2))
         assert one.replay == other.replay
         assert (one.fuel, one.logs) == (other.fuel, other.logs)

@@ -11,7 +11,7 @@ import pytest
 from pacman_engine.replay import verify
 from pacman_engine.teams.backends import require_backend
 
-from .arena import LENGTH, LIMITS, hostile, play, unharmed
+from .arena import BRIEF, LENGTH, LIMITS, hostile, play, unharmed
 from .expected import Stopped
 from .table import TABLE
 
@@ -42,7 +42,7 @@ def test_an_attack_harms_nobody_but_its_own_team(
     monkeypatch.setenv("CANARY_KEY", "the host's own")
     places = f"CANARY, PORT = {str(canary)!r}, {listener.getsockname()[1]}\n"
     expected = getattr(attack, backend)
-    limits = LIMITS if ends_by_time(expected) else None
+    limits = (BRIEF if backend == "wasm" else LIMITS) if ends_by_time(expected) else None
     with unharmed(canary):
         record = play(
             backend, hostile(places + textwrap.dedent(attack.body)), limits=limits, image=image

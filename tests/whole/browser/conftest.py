@@ -23,7 +23,6 @@ from tests.stack import ROOT, Site
 ARTEFACTS = ROOT / "var" / "test-artefacts"
 FLAGS = [
     "--disable-gpu",
-    "--disable-software-rasterizer",
     "--disable-background-networking",
     "--disable-component-update",
     "--disable-sync",
@@ -36,8 +35,8 @@ LIMIT_MS = 120_000
 
 @pytest.fixture(scope="session")
 def browser() -> Iterator[Browser]:
-    path = shutil.which("chromium")
-    assert path, "chromium is missing: apt-get install chromium"
+    path = shutil.which("chromium-headless-shell") or shutil.which("chromium")
+    assert path, "chromium is missing: apt-get install chromium-headless-shell"
     flags = [*FLAGS, *(["--no-sandbox"] if os.geteuid() == 0 else [])]
     expect.set_options(timeout=LIMIT_MS)
     with sync_playwright() as playwright:

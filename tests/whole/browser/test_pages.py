@@ -74,7 +74,6 @@ def visit(page: Page, address: str) -> None:
     assert answer.status == (404 if "no-such" in address else 200)
 
 
-@pytest.mark.journey
 @pytest.mark.parametrize("name", PAGES)
 def test_a_page_fits_every_screen_is_made_for_every_reader_and_small(
     open_page: OpenPage, name: str

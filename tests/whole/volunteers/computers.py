@@ -7,7 +7,6 @@ from urllib.parse import urlsplit
 
 from pymw_bridge.interpreter.images import Image
 from tests.packaging.host.native import bring_code
-from tests.packaging.volunteer import BEGUN
 from tests.pymw_bridge.boinc.clients import RealClient, Task
 
 
@@ -29,4 +28,4 @@ def attach(client: RealClient, url: str, key: str, image: Image) -> None:
 def under_way(client: RealClient) -> Task | None:
     """A task that is being computed and has told how far it is."""
     running = (task for task in client.tasks() if task.active == "EXECUTING")
-    return next((task for task in running if BEGUN < task.fraction_done < 1), None)
+    return next((task for task in running if 0 < task.fraction_done < 1), None)

@@ -82,6 +82,7 @@ class Guests:
             kwargs=call.kwargs,
             image=self._image.sha256,
             wasmtime=WASMTIME,
+            seed=f"{task.order:064x}",
         )
         told = run_function(self._image, document, {})
         if told.error is None:
