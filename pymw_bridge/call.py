@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pymw_bridge.errors import BadExecutable, TaskException
-from pymw_bridge.shipping.generators import pickled_with_streams
+from pymw_bridge.shipping.generators import generators_in, pickled_with_streams
 from pymw_bridge.shipping.identity import identity
 from pymw_bridge.shipping.shipment import Goods, Shipment, Shipper, things_of
 from pymw_bridge.shipping.text import place_of
@@ -222,9 +222,10 @@ def _names(modules: Iterable[str]) -> tuple[str, ...]:
 def _pickled(content: tuple[Any, ...], target: _Target) -> bytes:
     try:
         body = pickle.dumps(content, protocol=pickle.HIGHEST_PROTOCOL)
-        if b"random" not in body and b"__main__" not in body:  # the homes of generators
-            return body
-        return pickled_with_streams(content, _owner(target))
+        likely = b"random" in body or b"__main__" in body  # the homes of generators
+        if likely and generators_in(content):
+            return pickled_with_streams(content, _owner(target))
+        return body
     except Exception as error:
         raise TaskException(
             f"the input of {target.label} cannot be sent to a worker:"

@@ -35,6 +35,7 @@ __all__ = ["Bundle", "seeding"]
 _GONE = object()
 _FUTURE = "from __future__ import annotations"
 _MADE_BY_STATEMENT = ("typing", "threading")  # homes of types whose values are better made again
+_OF_MASTERS = ("pymw_bridge.master", "pymw_bridge.options", "pymw_bridge.compat.master")
 _SEEDER = """
 def _pymw_seed(seeds):
     for key in seeds.keys() & _pymw_shared.keys():
@@ -159,6 +160,8 @@ class Bundle:
 
     def _bring_definition(self, name: str, value: Any, around: dict[str, Any]) -> None:
         thing = inspect.unwrap(value)
+        if thing.__module__ in _OF_MASTERS:
+            raise Unsendable("only tasks on the master's own machine can submit tasks")
         if thing.__name__ == "<lambda>":
             self._assign(name, self._lambda(thing))
         elif "<locals>" in thing.__qualname__ and statement_of(name, text_of_module(around)):

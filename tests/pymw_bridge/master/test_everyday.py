@@ -432,6 +432,8 @@ def test_everyday_programs_give_the_same_everywhere(interface, interface_of, tmp
     programs = PROGRAMS if interface in VOLUNTEERS else PROGRAMS | OBJECTS
     if interface in ("generic", "multicore", *VOLUNTEERS):  # the others have it at hand
         programs = programs | {"an open file": (FAILS_ELSEWHERE, "'log' is not defined: it cannot")}
+    if interface in VOLUNTEERS:
+        programs["tasks of tasks"] = (OBJECTS["tasks of tasks"][0], "own machine can submit tasks")
     with Master(interface_of(interface, workers=2)) as master:
         check_results(programs, results_of(master, programs, tmp_path))
 

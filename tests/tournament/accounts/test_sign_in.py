@@ -36,6 +36,13 @@ def test_a_wrong_password_and_an_unknown_name_get_the_same_answer(
     assert errors.findall(wrong.content.decode()) == errors.findall(unknown.content.decode())
 
 
+def test_a_clock_that_is_set_back_makes_no_wait_longer(anonymous: Client, bob: User) -> None:
+    for hours in (0, -1):
+        with time_machine.travel(timezone.now() + timedelta(hours=hours)):
+            answers = [sign_in(anonymous, password="wrong").content for _ in range(6)]
+        assert [b"Too many tries" in answer for answer in answers] == 5 * [False] + [True]
+
+
 def test_after_five_failures_even_the_right_password_must_wait(
     anonymous: Client, bob: User
 ) -> None:
