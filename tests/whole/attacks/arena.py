@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import textwrap
 import threading
-from collections import Counter
 from contextlib import contextmanager
 
 from pacman_engine.layout import Layout
@@ -98,8 +97,6 @@ def unharmed(canary):
     before = _look(canary)
     yield
     after = _look(canary)
-    for name in ("descriptors", "threads", "processes"):  # those of earlier tests may end meanwhile
-        assert not Counter(after.pop(name)) - Counter(before.pop(name)), name
     changed = {name: (before[name], after[name]) for name in before if before[name] != after[name]}
     assert not changed, changed
 

@@ -36,11 +36,11 @@ def test_a_task_is_computed_by_a_host(project, make_master, crowd):
 
 
 def test_many_tasks_are_sent_in_one_shot(project, make_master, crowd):
-    """Their common files lie there once."""
+    """A thousand workunits are one transaction, and their common files lie there once."""
     master = make_master()
-    tasks = [master.submit(jobs.identity, number % 10) for number in range(200)]
+    tasks = [master.submit(jobs.identity, number % 10) for number in range(1000)]
     crowd(master, *(project.host(f"owner {n}", ncpus=16) for n in range(4)))
-    assert [task.result(timeout=300) for task in tasks] == [n % 10 for n in range(200)]
+    assert [task.result(timeout=300) for task in tasks] == [n % 10 for n in range(1000)]
     assert len(list(project.project.files.glob("image_*"))) == 1
 
 
