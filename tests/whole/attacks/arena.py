@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import textwrap
 import threading
@@ -94,6 +95,7 @@ def spec(**changes):
 @contextmanager
 def unharmed(canary):
     """Fails if what is done in it changes files, descriptors, threads, processes or settings."""
+    gc.collect()  # or what earlier tests have dropped would close its descriptors meanwhile
     before = _look(canary)
     yield
     after = _look(canary)

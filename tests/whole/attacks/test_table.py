@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import gc
 import re
+import select
 import textwrap
 from functools import cache
 
@@ -77,3 +79,11 @@ def check_stopped(replay, told, expected, canary):
 
 def test_the_limits_leave_an_attack_time_to_be_one():
     assert LIMITS.move >= 0.5
+
+
+def test_garbage_of_earlier_tests_is_no_harm(canary):
+    cycle = [select.epoll()]
+    cycle.append(cycle)
+    del cycle
+    with unharmed(canary):
+        gc.collect()
