@@ -64,6 +64,7 @@ if [ "$mode" = test-all ]; then
         need mariadb-server-core has_command mariadb-install-db
         need mariadb-client-core has_command my_print_defaults
         need bubblewrap has_command bwrap
+        need firefox-esr has_command firefox-esr
         need wine has_command wine
         need nginx has_command nginx
         need redis-server has_command redis-server

@@ -1,8 +1,9 @@
-"""What the native host has written down is what it has in common with others."""
+"""What the hosts in C and JavaScript have written down is what they have in common with others."""
 
 from __future__ import annotations
 
 import ctypes
+import json
 import re
 import subprocess
 
@@ -13,7 +14,7 @@ from wasmtime import _ffi as kinds
 from pymw_bridge.interpreter import constants, engine, imports, wasm
 from pymw_bridge.interpreter.remote import STAND_INS
 
-from .native import SOURCES, c_compiler
+from .native import ROOT, SOURCES, c_compiler
 
 DEFINED = dict(
     re.findall(r"^ *#define (\w+) (.+?)(?: /\*.*)?$", (SOURCES / "constants.h").read_text(), re.M)
@@ -44,6 +45,15 @@ def test_constants_are_those_of_the_interpreter(name):
         text = DEFINED[text]
     value = int(text.removesuffix("ull")) if text[0].isdigit() else text
     assert value == in_python(name)
+
+
+def test_constants_of_browsers_are_those_of_the_interpreter():
+    text = (ROOT / "static/js/host/constants.js").read_text()
+    written = dict(re.findall(r"^export const (\w+) = (.+?)n?;$", text, re.M))
+    found = {name: json.loads(written.get(value, value)) for name, value in written.items()}
+    found["ENVIRONMENT"] = dict(found["ENVIRONMENT"])
+    assert len(found) == text.count("export")
+    assert found == {name: IN_PYTHON[name] for name in found}
 
 
 # -- the library -----------------------------------------------------------------------------------

@@ -1,4 +1,4 @@
-"""Nothing that comes from outside ends the native host, or makes it read what is not its own."""
+"""Nothing that comes from outside ends a host, or makes the native one read what is not its own."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from pymw_bridge.interpreter.constants import WASMTIME
 from pymw_bridge.interpreter.metering import TODAY
 
 from .native import ENDINGS, LIBRARY, SANITIZERS, SOURCES, compiled, host
-from .talk import Refused, talk
+from .talk import Refused
 
 SECONDS = 2
 ROUNDS = 200
@@ -42,7 +42,7 @@ def some_text(lots: random.Random, sha256: str) -> str:
     return cut + lots.choice(["", "", " ", "\0", "\n", "\U0001f600", "9" * 30, "-1"])
 
 
-def test_a_program_may_ask_for_anything(tmp_path):
+def test_a_program_may_ask_for_anything(wit_world):
     image = current_image()
     seed = secrets.randbits(30)
     lots = random.Random(seed)
@@ -56,18 +56,18 @@ def test_a_program_may_ask_for_anything(tmp_path):
         "checkpoint_save": "s",
         "checkpoint_load": "",
     }
-    with talk(image, tmp_path) as wit_world:
-        for _ in range(ROUNDS):
-            name = lots.choice(list(kinds))
-            arguments = [
-                lots.choice(NUMBERS) if kind == "n" else some_text(lots, image.sha256)
-                for kind in kinds[name]
-            ]
-            try:
-                with suppress(Refused):
-                    getattr(wit_world, name)(*arguments)
-            except (OSError, ValueError) as error:
-                pytest.fail(f"seed {seed}: {name}{arguments} ended the host: {error}")
+    for _ in range(ROUNDS):
+        name = lots.choice(list(kinds))
+        arguments = [
+            lots.choice(NUMBERS) if kind == "n" else some_text(lots, image.sha256)
+            for kind in kinds[name]
+        ]
+        try:
+            with suppress(Refused):
+                getattr(wit_world, name)(*arguments)
+        except (OSError, ValueError) as error:
+            pytest.fail(f"seed {seed}: {name}{arguments} ended the host: {error}")
+    assert wit_world.image_label(image.sha256) == image.label
 
 
 # -- files -----------------------------------------------------------------------------------------

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from functools import partial
 
 import pytest
 
@@ -11,7 +12,7 @@ from pacman_engine.runtime import current_image
 from pacman_engine.teams.archive import TeamArchive
 from pymw_bridge.boinc.documents import WorkunitDocument, read_output
 from pymw_bridge.interpreter.constants import WASMTIME
-from tests.packaging.host import native
+from tests.packaging.host import native, tab
 from tests.pacman_engine.remote import host
 from tests.pacman_engine.test_job import LAYOUTS
 
@@ -76,10 +77,11 @@ def without_seconds(result):
     return {**result, "matches": [{**match, "seconds": 0} for match in result["matches"]]}
 
 
-@pytest.fixture(params=[host.Host, native.Host], ids=["python", "native"])
-def host_of(request):
-    """host_of(slot, image) -> what runs the task there, in Python or in C."""
-    return request.param
+@pytest.fixture(params=["python", "native", *tab.IN_BROWSERS])
+def host_of(request, tab_in):
+    """host_of(slot, image) -> what runs the task there: in Python, in C or in a browser."""
+    ours = {"python": host.Host, "native": native.Host}
+    return ours.get(request.param) or partial(tab.Host, tab_in(request.param))
 
 
 def test_a_job_comes_out_the_same_but_for_its_seconds(slot, host_of, monkeypatch):

@@ -1,0 +1,23 @@
+// Numbers and words that all hosts have in common, under the names that they have in Python
+// (pymw_bridge/interpreter). A test holds them together.
+export const WASMTIME = "50.0.1";
+export const WASI = "0.2.9";
+
+export const FUEL_PER_SECOND = 10000000000n;
+export const BIRTH_FUEL = FUEL_PER_SECOND;
+export const TICK = 10n;
+export const EPOCH = 1700000000n;
+export const RESOLUTION = 1000;
+export const HOST_CALL = 100000;
+export const RANDOM_BYTE = 10000;
+export const TEXT_BYTE = 10;
+export const RANDOM_LIMIT = 65536;
+export const TEXT_LIMIT = 65536;
+
+export const MEMORY = 268435456;
+export const KEPT = 65536;
+export const ENVIRONMENT = [["HOME", "/home"], ["TMPDIR", "/tmp"], ["TZ", "UTC"], ["LANG", "C.UTF-8"]];
+
+// A call is given up after so many times its reference time, and so many seconds.
+export const WALL_FACTOR = 30;
+export const WALL_SPARE = 60;

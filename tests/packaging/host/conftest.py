@@ -1,0 +1,39 @@
+"""The hosts that are held to ours: the native one, under sanitizers, and that of each browser."""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+from functools import cache
+
+import pytest
+
+from pacman_engine.runtime import current_image
+
+from .tab import IN_BROWSERS, opened
+from .talk import talk
+
+
+@pytest.fixture(scope="package")
+def tab_in():
+    """tab_in(browser): the same tab for all tests of this folder."""
+    with ExitStack() as stack:
+        yield cache(lambda browser: stack.enter_context(opened(browser)))
+
+
+@pytest.fixture(params=IN_BROWSERS)
+def tab(request, tab_in):
+    return tab_in(request.param)
+
+
+@pytest.fixture(scope="module")
+def native_talk(tmp_path_factory):
+    with talk(current_image(), tmp_path_factory.mktemp("talk")) as wit_world:
+        yield wit_world
+
+
+@pytest.fixture(params=["native", *IN_BROWSERS])
+def wit_world(request, tab_in):
+    """The functions of a host, as the program in an image has them."""
+    if request.param == "native":
+        return request.getfixturevalue("native_talk")
+    return tab_in(request.param).talk(current_image())
