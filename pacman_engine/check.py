@@ -41,7 +41,7 @@ from pacman_engine.versions import version_of
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
 
-__all__ = ["FORMAT", "STEPS", "check_agent"]
+__all__ = ["FORMAT", "STEPS", "check_agent", "check_in_turn"]
 
 FIRST_VERDICT = 4.4
 FIRST_MOVES = 8
@@ -86,10 +86,23 @@ def check_agent(
     require_backend(backend)
     changes: SimpleQueue[Report | None] = SimpleQueue()
     reporter = Reporter(backend, changes.put, archive.main)
-    check = _Check(
-        archive, backend, image, native, limits or TimeLimits(), boards(layouts), reporter
-    )
+    teams = (archive, find_team(BASELINE))
+    check = _Check(teams, backend, image, native, limits or TimeLimits(), boards(layouts), reporter)
     return _Watch(check, reporter, changes).until_decided(on_step or (lambda report: None))
+
+
+def check_in_turn(
+    archive: TeamArchive,
+    *,
+    baseline: TeamArchive,
+    image: Image,
+    layouts: Iterable[Layout],
+    on_step: OnStep,
+) -> Report:
+    """The same in the sandbox for a caller without threads: nothing is "undecided" on the way."""
+    reporter = Reporter("wasm", on_step, archive.main)
+    _Check((archive, baseline), "wasm", image, False, TimeLimits(), boards(layouts), reporter).run()
+    return reporter.close()
 
 
 class _Watch:
@@ -163,7 +176,7 @@ class _Check:
 
     def __init__(
         self,
-        archive: TeamArchive,
+        teams: tuple[TeamArchive, TeamArchive],
         backend: str,
         image: Image | None,
         native: bool,
@@ -171,7 +184,7 @@ class _Check:
         layouts: list[Layout],
         reporter: Reporter,
     ) -> None:
-        self.archive = archive
+        self.archive, self.baseline = teams
         self.backend = backend
         self.image = image
         self.native = native
@@ -230,7 +243,7 @@ class _Check:
         """Play until the team is at fault or all is done; its account of the last thing played."""
         candidate = self._seat("your agent", self.archive)
         account = self._first_moves(candidate, layout)
-        baseline = self._seat("baseline", find_team(BASELINE))
+        baseline = self._seat("baseline", self.baseline)
         for name, opponent in (("self", candidate), ("baseline", baseline)):
             if self.report["fault"] is None and not self.stopped.is_set():
                 account = self._match(name, candidate, opponent, layout)

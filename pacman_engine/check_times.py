@@ -12,7 +12,12 @@ from pacman_engine.teams.limits import TimeLimits
 
 NEAR = 0.5
 """From this share of a limit on there is a warning."""
-_WHERE = {"moves": "at the start", "self": "against itself", "baseline": "against the baseline"}
+_WHERE = {
+    "moves": "at the start",
+    "self": "against itself",
+    "baseline": "against the baseline",
+    "practice": "in this match",
+}
 _NAMED = 8  # so many slow moves of a match are named
 
 

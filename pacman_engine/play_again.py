@@ -10,7 +10,9 @@ from typing import TYPE_CHECKING, Any
 
 from pacman_engine import ENGINE_VERSION
 from pacman_engine.evidence import build_evidence
+from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.layout import Layout
+from pacman_engine.pinned_runtime import runtime_of
 from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.replay import Replay
 from pacman_engine.rules import RULES_VERSION, Rules
@@ -55,7 +57,7 @@ def play_again(
         for side, team, options in zip(("red", "blue"), teams, evidence["options"], strict=True)
     )
     record = play_match(_spec(replay), red, blue, limits=limits, progress=progress)
-    return _with_evidence(record, evidence)
+    return _as_told(record, evidence)
 
 
 def _spec(replay: Replay) -> MatchSpec:
@@ -69,7 +71,7 @@ def _spec(replay: Replay) -> MatchSpec:
     )
 
 
-def _with_evidence(record: MatchRecord, told: Mapping[str, Any]) -> Replay:
+def _as_told(record: MatchRecord, told: Mapping[str, Any]) -> Replay:
     runtime = told["runtime"]
     evidence = build_evidence(
         record.replay,
@@ -81,6 +83,19 @@ def _with_evidence(record: MatchRecord, told: Mapping[str, Any]) -> Replay:
         fuel=record.fuel,
     )
     return {**record.replay, "evidence": evidence}
+
+
+def with_evidence(
+    record: MatchRecord, teams: Sequence[TeamArchive], image: Image, limits: TimeLimits
+) -> Replay:
+    """The replay of a match in the sandbox, of teams without options, as it can be played again."""
+    how = {
+        "runtime": {"backend": METERED_BACKEND, **runtime_of(METERED_BACKEND, image.sha256)},
+        "archives": [team.sha256 for team in teams],
+        "options": [{}, {}],
+        "limits": limits.document(),
+    }
+    return _as_told(record, how)
 
 
 def first_difference(told: Replay, played: Replay) -> str | None:

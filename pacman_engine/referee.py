@@ -97,18 +97,19 @@ def play_match(
     cut: Callable[[int], bool] | None = None,
     progress: Callable[[float], None] | None = None,
     watch: Callable[[State], None] | None = None,
+    follow: Callable[[Callable[[], MatchRecord]], None] | None = None,
 ) -> MatchRecord:
     """Play a match to its end; both teams are closed afterwards, whatever happens.
 
     ``cut(moves)`` may end it early, after at least one move; the replay then has the length that
     was played. ``watch`` is shown the true state before the first move and after each, between the
-    teams' own times. Raises `HostFault` or `BackendUnavailable` when this machine cannot play it.
+    teams' own times; ``follow`` is then given a function that makes the record so far. Raises
+    `HostFault` or `BackendUnavailable` when this machine cannot play it.
     """
     match = _Match(spec, {Side.RED: red, Side.BLUE: blue}, limits or TimeLimits())
-    match.watch = _outside(watch)
-    began = monotonic()
+    match.watch, match.follow = _outside(watch), _outside(follow)
     _perform(match, lambda: match.play_and_close(_outside(cut), _outside(progress)))
-    return MatchRecord(match.replay(), match.logs(), monotonic() - began, match.fuel_record())
+    return match.record()
 
 
 def _perform(match: _Match, play: Callable[[], None]) -> None:
@@ -147,6 +148,8 @@ class _Match:
         self.teams: dict[Side, Team] = {}
         self.team_logs = {side: TeamLog() for side in Side}
         self.watch: Callable[[State], None] | None = None
+        self.follow: Callable[[Callable[[], MatchRecord]], None] | None = None
+        self.began = monotonic()
 
     def play_and_close(
         self, cut: Callable[[int], bool] | None, progress: Callable[[float], None] | None
@@ -241,6 +244,13 @@ class _Match:
     def _show(self) -> None:
         if self.watch is not None:
             self.watch(self.state)
+        if self.follow is not None:
+            self.follow(self._so_far)
+
+    def _so_far(self) -> MatchRecord:
+        for side, team in self.teams.items():
+            self.team_logs[side].printed(team.output())
+        return self.record()
 
     def _timed_action(self, agent: int) -> str:
         """The agent's answer, if it came in time; raises TeamFault."""
@@ -309,11 +319,10 @@ class _Match:
             engine_version=self.spec.engine_version,
         )
 
-    def fuel_record(self) -> FuelDoc | None:
-        return self.fuel.document(self.spec.starter)
-
-    def logs(self) -> dict[Side, LogDoc]:
-        return {side: log.document() for side, log in self.team_logs.items()}
+    def record(self) -> MatchRecord:
+        logs = {side: log.document() for side, log in self.team_logs.items()}
+        fuel = self.fuel.document(self.spec.starter)
+        return MatchRecord(self.replay(), logs, monotonic() - self.began, fuel)
 
 
 def _first_agent(side: Side) -> int:

@@ -21,6 +21,7 @@ from pacman_engine.faults import Side
 from pacman_engine.layout import Layout, LayoutError, load_layout
 from pacman_engine.lots import Lots
 from pacman_engine.match_log import LogDoc
+from pacman_engine.play_again import with_evidence
 from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.replay import End, Replay
 from pacman_engine.rules import Rules
@@ -123,7 +124,7 @@ def play(
     record = game.played(nice, watch or (lambda share: None))
     if record is None:
         return {**match, "state": "played", "end": GIVEN_UP}
-    kept = keep(record.replay, game.own_logs(record)) if keep else {}
+    kept = keep(game.replay(record), game.own_logs(record)) if keep else {}
     return {**match, "state": "played", **game.outcome(record), **kept}
 
 
@@ -139,6 +140,7 @@ class _Game:
         limits: TimeLimits,
     ) -> None:
         self._limits = limits
+        self._image = image
         self._in_this_process = backend == "none"
         self._spec = MatchSpec(
             layout=_layout(match),
@@ -151,11 +153,13 @@ class _Game:
         side = Side(match["side"])
         team = opener(backend, archive, image)
         self._own = {side: Watching(team)}
+        opponent = archive if match["opponent"] == "self" else find_team(BASELINE)
+        self._archives = [archive if one is side else opponent for one in Side]
         if match["opponent"] == "self":
             self._own[_other(side)] = Watching(team)
             self._seats = {one: Contestant(str(one), seat, {}) for one, seat in self._own.items()}
         else:
-            baseline = Contestant(BASELINE, opener(backend, find_team(BASELINE), image), {})
+            baseline = Contestant(BASELINE, opener(backend, opponent, image), {})
             self._seats = {
                 side: Contestant("your agent", self._own[side], {}),
                 _other(side): baseline,
@@ -205,6 +209,12 @@ class _Game:
 
     def _thought(self) -> float:
         return sum(sum(team.account.calls.values()) for team in self._own.values())
+
+    def replay(self, record: MatchRecord) -> Replay:
+        """With evidence, unless it was stopped: its agents reckoned with another length then."""
+        if self._image is None or record.fuel is None or record.replay["length"] < LENGTH:
+            return record.replay
+        return with_evidence(record, self._archives, self._image, self._limits)
 
     def own_logs(self, record: MatchRecord) -> dict[Side, LogDoc]:
         """The logs of the team: two where it played against itself."""

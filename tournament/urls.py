@@ -25,6 +25,7 @@ urlpatterns = [
     path("", include("tournament.layouts.urls")),
     path("", include("tournament.standings.urls")),
     path("", include("tournament.replays.urls")),
+    path("", include("tournament.play.urls")),
     path("boinc/", include("tournament.volunteers.rpc_urls")),
     path("", include((before_attaching, "boinc_at_the_top"))),
     path("", include("tournament.volunteers.page_urls")),

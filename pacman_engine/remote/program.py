@@ -7,6 +7,7 @@ other request this is a team's side, as in each guest.
 from __future__ import annotations
 
 import json
+from collections.abc import Callable
 from importlib import import_module
 from time import monotonic
 from typing import Any
@@ -14,7 +15,7 @@ from typing import Any
 import wit_world  # type: ignore[import-not-found]
 
 from pacman_engine.job import play_job
-from pacman_engine.remote import IMPORTED_LATE, is_of_machine, refusal
+from pacman_engine.remote import IMPORTED_LATE, is_of_machine, page, refusal
 from pacman_engine.teams import inside
 from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.codec import Limits, ResultDocument
@@ -22,6 +23,8 @@ from pymw_bridge.errors import CodecError
 from pymw_bridge.interpreter.errors import InterpreterError
 
 FUNCTION = "pacman_engine.job:play_job"
+QUESTION = "question"
+"""The request of a `page`, and the file in which it says more."""
 _LIMITS = Limits(size=32_000_000)
 _files: list[Any] = []
 
@@ -37,7 +40,9 @@ def prepare(machine: Any) -> None:
 
 
 def answer(request: str) -> str:
-    """Play the task of the slot if that is the request, else answer as a team."""
+    """Play the task of the slot or answer its question if that is the request, else be a team."""
+    if request == QUESTION:
+        return _ending(_answered)
     return _task() if request == TASK_NAME else inside.answer(request)
 
 
@@ -70,8 +75,17 @@ def _task() -> str:
     refused = refusal(document.args, document.kwargs)
     if refused:
         return f"refused\n{refused}"
+    return _ending(lambda: _played(document).decode("latin-1"))
+
+
+def _answered() -> str:
+    slot = page.Slot(_read, _Checkpoint().save, wit_world.job_progress)
+    return json.dumps(page.answer(json.loads(_read(QUESTION)), slot))
+
+
+def _ending(work: Callable[[], str]) -> str:
     try:
-        return f"done\n{_played(document).decode('latin-1')}"
+        return f"done\n{work()}"
     except (InterpreterError, OSError, MemoryError) as error:
         return f"later\n{type(error).__name__}: {error}"
     except Exception as error:

@@ -26,6 +26,7 @@ __all__ = [
     "Limits",
     "TeamArchive",
     "find_team",
+    "our_team",
     "read_archive",
     "read_files",
     "read_upload",
@@ -206,6 +207,11 @@ def _read(path: Path, limit: int) -> bytes:
     """The file's content; of one that is too large only a byte more than ``limit``."""
     with path.open("rb") as file:
         return file.read(limit + 1)
+
+
+def our_team(name: str) -> TeamArchive:
+    """One of ours, whatever lies under that name in the current folder."""
+    return find_team(str(team_path(name)))
 
 
 def find_team(text: str, main: str = "") -> TeamArchive:

@@ -12,8 +12,28 @@ export function chosen(files) {
   return [...files].map((file) => ({ path: file.name, open: async () => file }));
 }
 
+// What `oneFile` keeps to, from the data of an element.
+export function limitOf({ dataset }) {
+  return { most: Number(dataset.most), words: dataset.tooLarge, junk: dataset.junk.split(" "), forPeople: dataset.forPeople.split(" ") };
+}
+
+// The whole page takes drops: beside the zone the browser would open the file and leave the page.
+// `take` gets the promise of what was picked, and the browser's own list.
+export function takeDrops(zone, { junk }, take) {
+  const hasFiles = (event) => event.dataTransfer?.types.includes("Files");
+  for (const kind of ["dragenter", "dragover"])
+    document.addEventListener(kind, (event) => { if (hasFiles(event)) { event.preventDefault(); zone.classList.add("is-over"); } });
+  document.addEventListener("dragleave", (event) => { if (!event.relatedTarget) zone.classList.remove("is-over"); });
+  document.addEventListener("drop", (event) => {
+    zone.classList.remove("is-over");
+    if (!hasFiles(event)) return;
+    event.preventDefault();
+    take(dropped(event.dataTransfer, junk), event.dataTransfer.files);
+  }, { capture: true }); // before an editor pastes them
+}
+
 // Call it while the drop is being handled: the browser forgets the entries right after.
-export async function dropped(transfer, junk) {
+async function dropped(transfer, junk) {
   const entries = [...transfer.items].map((item) => item.webkitGetAsEntry?.()).filter(Boolean);
   if (!entries.length) return chosen(transfer.files);
   const found = [];

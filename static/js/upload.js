@@ -1,6 +1,6 @@
 // The drop zone: files and folders may be dropped on its page, several are packed into one zip, and
 // sending shows a progress bar. Without this script the same form sends one file.
-import { Unreadable, chosen, dropped, oneFile } from "./picked.js";
+import { Unreadable, chosen, limitOf, oneFile, takeDrops } from "./picked.js";
 import { send } from "./send.js";
 
 const NAMES_SHOWN = 3;
@@ -63,7 +63,7 @@ function prepare(form) {
     busy(true);
     say(SENDING);
     try {
-      const file = await oneFile((await picked) ?? [], { most: Number(form.dataset.most), words: form.dataset.tooLarge, junk: form.dataset.junk.split(" "), forPeople: form.dataset.forPeople.split(" ") });
+      const file = await oneFile((await picked) ?? [], limitOf(form));
       const { location, words, link, choices } = await send(form, file, (share) => { bar.value = share; });
       if (location) return window.location.assign(location);
       say(words, link);
@@ -80,18 +80,7 @@ function prepare(form) {
   input.multiple = true;
   zone.querySelector("[data-drop-more]").hidden = false;
   input.addEventListener("change", () => pick(Promise.resolve(chosen(input.files))));
-  // The whole page takes them: beside the zone the browser would open the file and leave the page.
-  const hasFiles = (event) => event.dataTransfer?.types.includes("Files");
-  for (const kind of ["dragenter", "dragover"])
-    document.addEventListener(kind, (event) => { if (hasFiles(event)) { event.preventDefault(); zone.classList.add("is-over"); } });
-  document.addEventListener("dragleave", (event) => { if (!event.relatedTarget) zone.classList.remove("is-over"); });
-  document.addEventListener("drop", (event) => {
-    zone.classList.remove("is-over");
-    if (!hasFiles(event)) return;
-    event.preventDefault();
-    input.files = event.dataTransfer.files;
-    pick(dropped(event.dataTransfer, form.dataset.junk.split(" ")));
-  });
+  takeDrops(zone, limitOf(form), (found, files) => { input.files = files; pick(found); });
   form.addEventListener("submit", (event) => { event.preventDefault(); submit(); });
   // On the way back, or after a reload, the browser brings the page or at least its file again.
   window.addEventListener("pageshow", (event) => {

@@ -42,6 +42,7 @@ class Resource(StrEnum):
     REPLAY = "replay"
     GIF = "gif"
     IMAGE = "image"  # runtime images, which hold nothing but our code and Python's
+    PLAY = "play"  # the page Play; the sources of baselines and of published versions
     BOINC = "boinc"  # what clients ask: a key or token in each request opens what it opens
     VOLUNTEERS = "volunteers"  # how to give computing time, and who gave what under their name
     ACCOUNT = "account"  # the own account; making and joining a team
@@ -60,6 +61,7 @@ TABLE: dict[Resource, frozenset[Audience]] = {
     Resource.REPLAY: EVERYBODY,
     Resource.GIF: EVERYBODY,
     Resource.IMAGE: EVERYBODY,
+    Resource.PLAY: EVERYBODY,
     Resource.BOINC: EVERYBODY,
     Resource.VOLUNTEERS: EVERYBODY,
     Resource.ACCOUNT: SIGNED_IN,

@@ -35,6 +35,7 @@ class Error:
     place: str
     matches: int
     url: str
+    frames: list[Document]
 
 
 @dataclass(frozen=True)
@@ -45,6 +46,7 @@ class Losses:
     played: int
     number: int
     errors: list[Error]
+    agent: Agent
 
 
 def in_season(season: Season) -> Losses | None:
@@ -56,7 +58,7 @@ def in_season(season: Season) -> Losses | None:
         (_told(fault, season.entry), _moment("replays:match", [fault.match_id], fault.move))
         for fault in found[:LOOKED_INTO]
     ]
-    return _losses(latest, len(found), season.tally.jobs * MATCHES_OF_A_JOB)
+    return _losses(season.entry.agent, latest, len(found), season.tally.jobs * MATCHES_OF_A_JOB)
 
 
 def in_trial(agent: Agent) -> Losses | None:
@@ -73,7 +75,7 @@ def in_trial(agent: Agent) -> Losses | None:
             found.append((fault, _moment("agents:match", place, fault["move"])))
     if not found or Fault.objects.filter(entry__agent=agent).exists():
         return None
-    return _losses(found, len(found), sum(match["state"] == "played" for match in matches))
+    return _losses(agent, found, len(found), sum(match["state"] == "played" for match in matches))
 
 
 def _moment(page: str, match: list[int], move: int) -> str:
@@ -98,7 +100,9 @@ def _faults(logs: str) -> list[Document | None]:
     return [log["fault"] for log in json.loads(store.get(logs))]
 
 
-def _losses(found: Iterable[tuple[Document, str]], matches: int, played: int) -> Losses | None:
+def _losses(
+    agent: Agent, found: Iterable[tuple[Document, str]], matches: int, played: int
+) -> Losses | None:
     """The errors with the commonest first; `found` has those of the latest match first."""
     alike: dict[tuple[str, ...], list[tuple[Document, str]]] = {}
     for fault, url in found:
@@ -107,7 +111,7 @@ def _losses(found: Iterable[tuple[Document, str]], matches: int, played: int) ->
         return None
     common = sorted(alike.values(), key=len, reverse=True)
     errors = [_error(same) for same in common[:SHOWN]]
-    return Losses(matches, max(played, matches), len(common), errors)
+    return Losses(matches, max(played, matches), len(common), errors, agent)
 
 
 def _likeness(fault: Document) -> tuple[str, ...]:
@@ -128,4 +132,6 @@ def _error(same: list[tuple[Document, str]]) -> Error:
     message = plain_text(" ".join(fault["message"].split()))
     if len(message) > LONGEST:
         message = f"{message[: LONGEST - 1]}…"
-    return Error(fault["kind"], message, plain_text(_place(fault)), len(same), url)
+    return Error(
+        fault["kind"], message, plain_text(_place(fault)), len(same), url, fault["traceback"]
+    )

@@ -124,6 +124,8 @@ class Agent(models.Model):
     uploaded_at = models.DateTimeField(default=timezone.now)
     # It needs a module that the sandbox lacks, and so can play in native tournaments only.
     native_only = models.BooleanField(default=False)
+    # An instructor has given its source to everybody.
+    published = models.BooleanField(default=False, db_default=False, db_index=True)
     consent_at = models.DateTimeField()
 
     class Meta:

@@ -49,7 +49,11 @@ PLACES = {
 }
 
 
+def places() -> list[tuple[str, str]]:
+    """Patterns, which JavaScript reads alike, and addresses; the last one is for every hint."""
+    return [(words, address(place)) for place, words in (*PLACES.items(), (FAULTS, ""))]
+
+
 def place_of(hint: str) -> str:
     """The address of what the guide says about a hint; that of all common faults if nothing."""
-    found = (place for place, words in PLACES.items() if re.search(words, hint))
-    return address(next(found, FAULTS))
+    return next(place for words, place in places() if re.search(words, hint))

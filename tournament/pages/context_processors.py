@@ -64,6 +64,7 @@ def navigation(request: HttpRequest) -> list[Item]:
         return Item(word, url, icon, request.path.startswith(url), **more)
 
     items = [
+        item("Play", "/play/", "play"),
         item("Leaderboard", "/leaderboard/", "leaderboard"),
         item("Tournaments", "/tournaments/", "tournaments"),
         item("My team", "/my-team/", "team"),

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
+from pathlib import Path
+from threading import Lock
 
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotModified
 from django.http.response import HttpResponseBase
@@ -11,6 +14,7 @@ from django.urls import reverse
 from django.views.decorators.http import require_safe
 
 from pacman_engine.versions import version_of
+from pymw_bridge.boinc.transfer.compressed import compress, compressed
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.releases import RELEASE
 from tournament.accounts.permissions import Resource, requires
@@ -22,6 +26,8 @@ from tournament.tournaments.selectors import pinned_images
 
 PYTHON = "3.14"
 NAMED = 5
+_GZIP = re.compile(r"\bgzip\b(?!\s*;\s*q=0(?!\.\d*[1-9]))")
+_PACKING = Lock()
 
 
 @dataclass(frozen=True)
@@ -78,15 +84,28 @@ def download(request: HttpRequest, sha256: str) -> HttpResponseBase:
     image = store().get(sha256)
     if image is None:
         raise Http404("There is no such image.")
-    etag = f'"{sha256}"'
+    takes_gzip = _GZIP.search(request.headers.get("Accept-Encoding", ""))
+    packed = _packed(image) if takes_gzip else None
+    etag = f'"{sha256}.gz"' if packed else f'"{sha256}"'
     if request.headers.get("If-None-Match") == etag:
         response: HttpResponseBase = HttpResponseNotModified()
     else:
-        path, name = image.path, f"{sha256}.wasm"
+        path, name = packed or image.path, f"{sha256}.wasm"
         response = send(request, lambda: path.open("rb"), name=name, kind="application/wasm")
         if response.status_code != 200:
             return response
+        response["Image-Length"] = image.path.stat().st_size  # scripts count unpacked bytes
+        if packed:
+            response["Content-Encoding"] = "gzip"
+    response["Vary"] = "Accept-Encoding"
     response["Cache-Control"] = FOR_EVER
     response["ETag"] = etag
     response["X-Content-Type-Options"] = "nosniff"
     return response
+
+
+def _packed(image: Image) -> Path | None:
+    """Its compressed copy, made for the first who asks; None where it cannot be kept."""
+    with _PACKING:
+        compress(image.path)
+    return compressed(image.path)

@@ -14,7 +14,7 @@ from tournament.accounts.permissions import Resource, allowed, is_member, requir
 from tournament.tournaments.models import Entry, Match
 from tournament.tournaments.words import end_words
 
-from .watching import Viewer, send_film, send_notes
+from .watching import Viewer, send_film, send_notes, send_proof
 
 
 @require_safe
@@ -59,6 +59,14 @@ def notes(request: HttpRequest, pk: int, side: str) -> HttpResponseBase:
     return send_notes(request, found.replay_sha256, colour, logs, found.number - 1)
 
 
+@gzip_page
+@require_safe
+@requires(Resource.REPLAY)
+def proof(request: HttpRequest, pk: int) -> HttpResponseBase:
+    found = _found(pk)
+    return send_proof(request, found.replay_sha256, [found.red.agent, found.blue.agent])
+
+
 def _found(pk: int) -> Match:
     """The match with its job, tournament and teams; two queries with the job's other matches."""
     found = (
@@ -82,6 +90,7 @@ def _viewer(request: HttpRequest, match: Match) -> Viewer:
     readable = [side for side in Side if allowed(request.user, Resource.LOGS, teams[side])]
     return Viewer(
         film=reverse("replays:film", args=[match.pk]),
+        proof=reverse("replays:proof", args=[match.pk]),
         notes={side: reverse("replays:notes", args=[match.pk, side]) for side in readable},
         own=[side for side in readable if is_member(request.user, teams[side])],
     )

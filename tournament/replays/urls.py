@@ -12,6 +12,7 @@ urlpatterns = [
     re_path(r"^gifs/(?P<sha256>[0-9a-f]{64})\.png$", views.still, name="still"),
     path("matches/<int:pk>/", match_views.match, name="match"),
     path("matches/<int:pk>/film.json", match_views.film, name="film"),
+    path("matches/<int:pk>/proof.json", match_views.proof, name="proof"),
     re_path(_NOTES, match_views.notes, name="notes"),
     path("matches/<int:pk>/replay.json", views.replay, name="replay"),
     path("matches/<int:pk>/picture/", views.draw, name="draw"),

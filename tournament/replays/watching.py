@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
 from django.http.response import HttpResponseBase
 from django.utils.cache import get_conditional_response, patch_cache_control
 
 from pacman_engine.faults import Side
 from pacman_engine.film import FILM_FORMAT, NOTES_FORMAT, as_json, film_of, notes_of
 from pacman_engine.replay import Replay, ReplayError, parse_replay
+from tournament.agents.models import Agent
 from tournament.files import store
 from tournament.guide.hint_places import place_of
+from tournament.play.proof import plan
 
 
 @dataclass(frozen=True)
@@ -27,6 +29,7 @@ class Viewer:
     film: str
     notes: dict[Side, str]
     own: list[Side]
+    proof: str = ""
 
 
 def send_film(request: HttpRequest, replay: str) -> HttpResponseBase:
@@ -48,6 +51,16 @@ def send_notes(
 
     response = _send(request, f"{replay}-{logs}-{place}-{side}-{NOTES_FORMAT}", make)
     patch_cache_control(response, private=True)
+    return response
+
+
+def send_proof(request: HttpRequest, replay: str, agents: Sequence[Agent]) -> HttpResponseBase:
+    """How this visitor's browser can prove a replay in the store, a match of these versions."""
+    try:
+        response = JsonResponse(plan(_replay(replay), agents, request.user))
+    except ReplayError as error:
+        raise Http404(f"This match cannot be played here: {error}") from error
+    patch_cache_control(response, private=True, no_cache=True)
     return response
 
 

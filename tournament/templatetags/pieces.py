@@ -266,6 +266,12 @@ def frame_runs(frames: Iterable[dict[str, Any]] | None) -> list[dict[str, Any]]:
 
 
 @register.filter
+def last_own(frames: Iterable[dict[str, Any]] | None) -> dict[str, Any] | None:
+    """The last frame of a traceback that is in the team's own files."""
+    return next((frame for frame in reversed([*(frames or [])]) if frame.get("own")), None)
+
+
+@register.filter
 def join_id(prefix: str, number: int) -> str:
     """A prefix and a number as one word: `add` would try to add them."""
     return f"{prefix}{number}"

@@ -14,6 +14,7 @@ from django.db.models import F, Q, QuerySet
 from django.utils import timezone
 
 from tournament.accounts.models import User
+from tournament.agents.services import publishing
 from tournament.replays.services import draw_all
 from tournament.standings.keeping import keep_totals
 from tournament.tournaments.audit import record
@@ -76,6 +77,17 @@ def cancel(*, tournament: Tournament, actor: Actor) -> None:
         dropped = _drop(row.jobs.all(), OPEN_JOB_STATES)
         sentence = f"Cancelled; {dropped} jobs were not played."
         record(tournament=row, actor=actor, action="cancel", sentence=sentence)
+
+
+def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> None:
+    """Gives everybody the sources of a finished tournament, or takes that back."""
+    with _changing(tournament) as row:
+        if published and row.state != TournamentState.FINISHED:
+            raise IllegalTransition(what=str(row), old=row.state, new="published")
+        agents = list(row.entries.values_list("agent", flat=True))
+        publishing.publish(agents=agents, published=published)
+        sentence = "Published the sources." if published else "Made the sources private again."
+        record(tournament=row, actor=actor, action="publish", sentence=sentence)
 
 
 def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -> None:

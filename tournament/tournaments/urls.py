@@ -26,7 +26,7 @@ urlpatterns = [
     path(f"{_SLUG}settings/", manage_views.settings, name="settings"),
     path(f"{_SLUG}edit/", manage_views.edit, name="edit"),
     re_path(
-        r"^tournaments/(?P<slug>[-\w]+)/(?P<action>start|start-now|recall|pause|resume|cancel)/$",
+        r"^tournaments/(?P<slug>[-\w]+)/(?P<action>start|start-now|recall|pause|resume|cancel|publish|unpublish)/$",
         manage_views.control,
         name="control",
     ),

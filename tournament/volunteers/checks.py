@@ -49,7 +49,7 @@ def check_program(**kwargs: Any) -> list[CheckMessage]:
     if settings.PYMW_INTERFACE not in BOINC_INTERFACES:
         return []
     try:
-        usable = AppVersion.objects.filter(deprecated=False)
+        usable = AppVersion.objects.workers()
         apps = set(usable.order_by().values_list("app_name", flat=True))
     except DatabaseError:
         return []

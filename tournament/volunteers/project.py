@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from django.conf import settings
+from django.db.models import Exists, Q
 
 from pacman_engine.versions import VERSIONS
 from pymw_bridge.boinc.rows import AppFile, InputFile
@@ -18,7 +19,9 @@ from tournament.files import images, store
 from .boinc_store import DjangoStore
 from .keyring import keyring
 from .keys import project_secret
-from .models import AppVersion
+from .models import TAB, AppVersion, Host
+from .presence import here
+from .selectors import admitted
 
 PREFIX = "/boinc/"
 APP_NAME, FRIENDLY_NAME = "pacman", "Pacman matches"
@@ -67,8 +70,9 @@ def programs() -> dict[str, tuple[str, ...]]:
 
 
 def playable_apps() -> set[str]:
-    """The apps of jobs that some published program plays. One query."""
-    usable = AppVersion.objects.filter(deprecated=False).order_by()
+    """The apps of jobs that some published program plays, or a tab that is here. One query."""
+    tabs = Host.objects.filter(here(), admitted("user"), platform=TAB, distrusted="")
+    usable = AppVersion.objects.filter(~Q(platform=TAB) | Exists(tabs), deprecated=False).order_by()
     published = set(usable.values_list("app_name", flat=True))
     return {app for app, choices in programs().items() if published.intersection(choices)}
 

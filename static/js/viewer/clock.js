@@ -33,7 +33,7 @@ export class Clock {
 
   play() {
     if (this.playing) return;
-    if (this.frame === this.last) this.jump(0);
+    if (this.frame === this.last && !this.expectsMore) this.jump(0);
     this.since = 0;
     this.playing = true;
     this.changed();
@@ -73,6 +73,8 @@ export class Clock {
     const whole = Math.min(Math.floor(this.since), this.last - this.frame);
     this.frame += whole;
     this.since -= whole;
-    if (this.frame === this.last) this.pause();
+    if (this.frame < this.last) return;
+    if (this.expectsMore) this.since = Math.min(this.since, GLIDE);
+    else this.pause();
   }
 }

@@ -38,7 +38,7 @@ export class Controls {
       this.move,
       element("span", { className: "viewer-gap" }),
       this.speed,
-      this.copy,
+      ...(player.address ? [this.copy] : []),
       ...(document.fullscreenEnabled ? [large] : []),
     );
     this.keys = element("p", { className: "viewer-keys" }, ...HINTS.flatMap(([keys, words]) => element("span", {}, ...keys.map((key) => element("kbd", {}, key)), ` ${words}`)));

@@ -33,6 +33,13 @@ export class Film {
     this.score = unpacked(this.score);
   }
 
+  // A board on which nobody has begun to play.
+  static empty(layout) {
+    const film = new Film({ format: FORMAT, layout, agents: [], score: [0, 1], moments: [] });
+    const stays = (sign) => film.rows.flatMap((row, top) => [...row].flatMap((one, x) => (one === sign ? [[(x + 1) * film.height - 1 - top, 0, 1]] : [])));
+    return Object.assign(film, { dots: stays("."), capsules: stays("o") });
+  }
+
   place(cell) {
     return { x: Math.floor(cell / this.height), y: cell % this.height };
   }

@@ -4,7 +4,8 @@
 //
 // `film` is a film document. `own` are the sides whose loss the viewer opens at. `notes` has for each
 // side that the visitor may read a function that brings its notes; it is called when they are asked
-// for. `address: true` lets #move=236 in the page's address say where to begin.
+// for. `address: true` lets #move=236 in the page's address say where to begin. `above()` may say how many
+// pixels of the screen the page needs above it.
 import { moveInAddress, withMove } from "./address.js";
 import { Board } from "./board.js";
 import { Clock } from "./clock.js";
@@ -22,10 +23,11 @@ const SMALL = 600; // px: a screen that the board and what plays it need for the
 const LOWEST = 200; // px
 
 export class Player {
-  constructor(place, film, { own = [], notes = {}, address = false } = {}) {
+  constructor(place, film, { own = [], notes = {}, address = false, above = () => null } = {}) {
     this.element = place;
     this.film = new Film(film);
     this.own = own;
+    this.above = above;
     this.address = address;
     this.board = new Board(this.film);
     this.teller = new Teller(this.film, this.board.canvas);
@@ -50,10 +52,30 @@ export class Player {
   open() {
     const observer = new ResizeObserver(() => this.fit());
     for (const part of [this.stage, this.deck]) observer.observe(part);
-    window.addEventListener("resize", () => this.fit());
+    const fit = () => this.fit();
+    window.addEventListener("resize", fit);
+    this.close = () => { // for a page that goes on without it
+      this.clock.pause();
+      observer.disconnect();
+      window.removeEventListener("resize", fit);
+    };
     if (this.address) window.addEventListener("hashchange", () => this.jump(this.addressed() ?? this.clock.frame));
     this.fit();
     this.jump(this.addressed() ?? this.begin());
+  }
+
+  // More of a match that is being played: its film so far. Notes are asked for again.
+  grow(film, isOver) {
+    Object.assign(this.film, new Film(film));
+    Object.assign(this.clock, { last: this.film.moves, expectsMore: !isOver });
+    const old = this.summary;
+    this.summary = new Summary(this.film, (move) => this.jump(move));
+    old.fault?.remove();
+    old.line.replaceWith(this.summary.line, ...[this.summary.fault ?? []].flat());
+    old.element.replaceWith(this.summary.element);
+    this.timeline.fill([]);
+    this.panel.notes = {};
+    this.panel.open(this.panel.side);
   }
 
   // The move that the address of the page names, if it is for this player.
@@ -80,7 +102,7 @@ export class Player {
   room() {
     const page = document.documentElement;
     const isSmall = Math.min(page.clientWidth, page.clientHeight) < SMALL;
-    const above = isSmall ? 0 : this.whole.getBoundingClientRect().top + window.scrollY;
+    const above = this.above() ?? (isSmall ? 0 : this.whole.getBoundingClientRect().top + window.scrollY);
     const covered = parseFloat(getComputedStyle(page).scrollPaddingBottom) || 0;
     const others = this.whole.offsetHeight - this.board.element.offsetHeight;
     return Math.max(LOWEST, page.clientHeight - above - covered - others);

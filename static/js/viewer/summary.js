@@ -23,7 +23,7 @@ export class Summary {
     this.element = element("div", { className: "viewer-summary" }, ended);
     if (film.fault) this.faultLine(decided);
     else if (isReason) ended.append(" ", decided);
-    else ended.append(` ${spoken(film, reason)}.`);
+    else if (reason[1]) ended.append(` ${spoken(film, reason)}.`);
     if (decided && !isReason) this.element.append(element("p", {}, "What decided it: ", decided));
     if (film.remark) this.element.append(element("p", { className: "viewer-soft" }, `Shown by today's rules. ${film.remark}`));
   }

@@ -14,7 +14,6 @@ export class Timeline {
     this.axis = element("div", { className: "viewer-axis", tabIndex: 0, role: "slider" }, this.lanes, this.head);
     this.axis.setAttribute("aria-label", "Move");
     this.axis.setAttribute("aria-valuemin", "0");
-    this.axis.setAttribute("aria-valuemax", String(film.moves));
     this.element = element("div", { className: "viewer-timeline" }, this.marks, this.axis);
     this.marks.addEventListener("click", (event) => this.pick(event));
     for (const kind of ["pointerdown", "pointermove"]) this.axis.addEventListener(kind, (event) => this.drag(event));
@@ -24,6 +23,7 @@ export class Timeline {
   // With the notes of teams there are more marks, and the times of their moves.
   fill(notes) {
     this.notes = notes;
+    this.axis.setAttribute("aria-valuemax", String(this.film.moves));
     const all = [...this.film.moments, ...this.more, ...notes.flatMap((one) => one.moments)];
     this.moments = all.sort(([one], [other]) => one - other);
     this.marks.replaceChildren(...this.moments.map((moment) => this.mark(moment)));

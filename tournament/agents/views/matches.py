@@ -16,7 +16,7 @@ from pacman_engine.faults import Side
 from pacman_engine.trial_words import outcome, title
 from tournament.accounts.permissions import Resource, is_member, require
 from tournament.accounts.purposes import purpose
-from tournament.replays.watching import Viewer, send_film, send_notes
+from tournament.replays.watching import Viewer, send_film, send_notes, send_proof
 
 from ..models import Agent
 
@@ -61,6 +61,13 @@ def notes(request: HttpRequest, pk: int, number: int, side: str) -> HttpResponse
     return send_notes(request, found["replay"], Side(side), found["logs"][side], 0)
 
 
+@gzip_page
+@require_safe
+def proof(request: HttpRequest, pk: int, number: int) -> HttpResponseBase:
+    agent, found = _found(request, pk, number)
+    return send_proof(request, found["replay"], [agent])
+
+
 def _found(request: HttpRequest, pk: int, number: int) -> tuple[Agent, dict[str, Any]]:
     agent = get_object_or_404(Agent.objects.select_related("team", "trial"), pk=pk)
     require(request.user, Resource.LOGS, agent.team)
@@ -98,6 +105,7 @@ def _viewer(request: HttpRequest, agent: Agent, number: int) -> Viewer:
     place = [agent.pk, number]
     return Viewer(
         film=reverse("agents:match_film", args=place),
+        proof=reverse("agents:match_proof", args=place),
         notes={side: reverse("agents:match_notes", args=[*place, side]) for side in sides},
         own=sides if is_member(request.user, agent.team) else [],
     )

@@ -26,6 +26,7 @@ from ..forms import InviteForm, UploadForm
 from ..models import Agent, Team
 from ..queue_place import place_of
 from ..refusals import Refusal
+from ..services import publishing
 from ..services.checks import check_again
 from ..services.uploads import upload
 from ..steps import steps_of
@@ -161,4 +162,13 @@ def again(request: HttpRequest, pk: int) -> HttpResponse:
         check_again(agent=agent)
     except Refusal as refusal:
         messages.error(request, str(refusal))
+    return redirect(agent)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def publish(request: HttpRequest, pk: int) -> HttpResponse:
+    """Gives the source of a version to everybody, or no longer."""
+    agent = get_object_or_404(Agent, pk=pk)
+    publishing.publish(agents=[pk], published=bool(request.POST.get("published")))
     return redirect(agent)

@@ -9,15 +9,17 @@ from __future__ import annotations
 from .events import ProjectEvent
 from .fields import MAX_PROBLEM
 from .hosts import Host
-from .people import BY_EMAIL, MAX_DEVICE_NAME, NONCE, Device, Volunteer
-from .releases import AppFile, AppVersion
+from .people import BY_EMAIL, FOR_TABS, MAX_DEVICE_NAME, NONCE, Device, Volunteer
+from .releases import TAB, AppFile, AppVersion
 from .workunits import Result, Workunit, WorkunitFile
 
 __all__ = [
     "BY_EMAIL",
+    "FOR_TABS",
     "MAX_DEVICE_NAME",
     "MAX_PROBLEM",
     "NONCE",
+    "TAB",
     "AppFile",
     "AppVersion",
     "Device",

@@ -8,6 +8,7 @@ from django.db.models import Q
 
 from .fields import MAX_PROBLEM, text
 from .people import Device
+from .releases import TAB
 
 
 class Host(models.Model):
@@ -68,3 +69,8 @@ class Host(models.Model):
     @property
     def is_server(self) -> bool:
         return self.server is True
+
+    @property
+    def is_tab(self) -> bool:
+        """Whether it is a browser, which has no version of BOINC and does not know its memory."""
+        return self.platform == TAB

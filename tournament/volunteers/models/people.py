@@ -7,6 +7,7 @@ from django.db import models
 from django.utils import timezone
 
 MAX_DEVICE_NAME = 40
+FOR_TABS = "Browser tabs"
 BY_EMAIL = "Attached by e-mail"
 """The name of the key that clients get for an e-mail address and the BOINC password."""
 NONCE = 32

@@ -9,6 +9,15 @@ from pymw_bridge.boinc.rows import number_text
 
 from .fields import MAX_TEXT, text
 
+TAB = "wasm32-browser"
+"""The platform of a browser's tab. Its program is the site's own script: a version has no files."""
+
+
+class Versions(models.QuerySet["AppVersion"]):
+    def workers(self) -> Versions:
+        """Those that were published for BOINC's own clients, and are still sent."""
+        return self.filter(deprecated=False).exclude(platform=TAB)
+
 
 class AppVersion(models.Model):
     """A signed program for one platform; `number` 102 means 1.02."""
@@ -20,6 +29,8 @@ class AppVersion(models.Model):
     api_version = models.CharField(max_length=15)
     deprecated = models.BooleanField(default=False)
     published_at = models.DateTimeField(default=timezone.now, editable=False)
+
+    objects = Versions.as_manager()
 
     class Meta:
         ordering = ["app_name", "platform", "-number"]

@@ -71,7 +71,7 @@ def place_of(volunteer: Volunteer) -> int | None:
 
 def platforms() -> list[str]:
     """The platforms for which a program is published. One query."""
-    usable = AppVersion.objects.filter(deprecated=False).order_by("platform")
+    usable = AppVersion.objects.workers().order_by("platform")
     return list(usable.values_list("platform", flat=True).distinct())
 
 

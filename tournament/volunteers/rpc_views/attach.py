@@ -62,7 +62,7 @@ def project_config(request: HttpRequest) -> HttpResponse:
 
     Its address is the one that it was asked at, so that nobody attaches twice.
     """
-    usable = AppVersion.objects.filter(deprecated=False).order_by("platform")
+    usable = AppVersion.objects.workers().order_by("platform")
     names = usable.values_list("platform", flat=True).distinct()
     config = ProjectConfig(
         name=settings.VOLUNTEER_PROJECT_NAME,

@@ -9,7 +9,7 @@ from tournament.accounts.models import User
 from tournament.accounts.names import clean_title
 from tournament.database.transactions import atomically
 from tournament.volunteers.keys import new_nonce
-from tournament.volunteers.models import BY_EMAIL, MAX_DEVICE_NAME, Device
+from tournament.volunteers.models import BY_EMAIL, FOR_TABS, MAX_DEVICE_NAME, Device
 
 from .give_up import give_up_results, hold_hosts
 from .people import volunteer_of
@@ -47,5 +47,14 @@ def revoke_device(*, device: Device) -> None:
 
 def device_for_email(*, user: User) -> Device:
     """The device whose key somebody gets who attaches by e-mail address; made when needed."""
-    device = user.devices.filter(revoked_at=None, name=BY_EMAIL).order_by("pk").first()
-    return device or create_device(user=user, name=BY_EMAIL)
+    return _named(user, BY_EMAIL)
+
+
+def device_for_tabs(*, user: User) -> Device:
+    """The device whose key all of somebody's browsers compute with; made when needed."""
+    return _named(user, FOR_TABS)
+
+
+def _named(user: User, name: str) -> Device:
+    device = user.devices.filter(revoked_at=None, name=name).order_by("pk").first()
+    return device or create_device(user=user, name=name)

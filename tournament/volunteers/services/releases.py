@@ -7,14 +7,14 @@ from collections.abc import Iterable
 from django.db import transaction
 
 from pymw_bridge.boinc import rows
-from pymw_bridge.boinc.releases import next_number, versions_of
+from pymw_bridge.boinc.releases import API_VERSION, next_number, versions_of
 from pymw_bridge.boinc.signing import UnusableKey, verify, verify_introduction
 from pymw_bridge.boinc.transfer.compressed import compress
 from pymw_bridge.boinc.worker_folder import WorkerFolder
 from tournament.files import store
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.keyring import Keyring, keyring, save_keyring
-from tournament.volunteers.models import AppVersion
+from tournament.volunteers.models import TAB, AppVersion
 from tournament.volunteers.project import APP_NAME, FORMER_APPS, FRIENDLY_NAME, native_app
 
 
@@ -49,9 +49,15 @@ def publish(*, worker: WorkerFolder, number: int | None = None) -> list[rows.App
         raise CannotRelease(f"{error}. Give another --number.") from error
 
 
+def offer_to_tabs() -> None:
+    """Lets the scheduler know the program of browsers' tabs, which play what the worker plays."""
+    about = {"friendly_name": FRIENDLY_NAME, "api_version": API_VERSION}
+    AppVersion.objects.get_or_create(about, app_name=native_app(), number=1, platform=TAB)
+
+
 def deprecate(*, number: int, platform: str = "") -> int:
     """Sends a version to nobody any more, on one platform or on all; returns how many."""
-    versions = AppVersion.objects.filter(number=number, deprecated=False)
+    versions = AppVersion.objects.workers().filter(number=number)
     if platform:
         versions = versions.filter(platform=platform)
     return versions.update(deprecated=True)
@@ -80,7 +86,7 @@ def use_key(*, public_key: str, introductions: Iterable[str] = (), forget: bool 
             "or say --forget, and attach all clients again."
         )
     with transaction.atomic():
-        in_use = AppVersion.objects.filter(deprecated=False)
+        in_use = AppVersion.objects.workers()
         ended = in_use.order_by().values("number", "platform").distinct().count()
         in_use.update(deprecated=True)
         save_keyring(Keyring(public_key, introduced))

@@ -6,7 +6,7 @@ from typing import Any
 
 from django.contrib import messages
 from django.core.paginator import Paginator
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.cache import never_cache
@@ -20,11 +20,11 @@ from tournament.tournaments.who_computes import volunteers_help
 from .. import attaching
 from ..forms import DeviceForm
 from ..keys import device_key, email_password
-from ..models import Device
+from ..models import TAB, Device
 from ..page_selectors import everybody as public
 from ..page_selectors import mine
 from ..project import master_url
-from ..services import devices, people
+from ..services import devices, people, releases
 
 PER_PAGE = 50
 IN_YOUR_NAME = "Your computers compute in your name, so that you see what they gave."
@@ -51,6 +51,19 @@ def add_device(request: SignedInRequest) -> HttpResponse:
         form.add_error("name", str(error))
         return _page(request, form, status=422)
     return redirect(f"{reverse('volunteers:start')}?device={device.pk}#attach")
+
+
+@require_POST
+@requires(Resource.ACCOUNT)
+def attach_tab(request: SignedInRequest) -> HttpResponse:
+    """What the script of this page needs to call the scheduler, as any client does."""
+    try:
+        device = devices.device_for_tabs(user=request.user)
+    except devices.TooManyDevices as error:
+        return JsonResponse({"error": str(error)}, status=422)
+    releases.offer_to_tabs()
+    account = {"key": device_key(device), "person": request.user.pk}
+    return JsonResponse({**account, "platform": TAB, "scheduler": reverse("boinc:scheduler")})
 
 
 @require_POST

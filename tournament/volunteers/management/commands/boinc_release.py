@@ -15,7 +15,7 @@ from django.core.management.base import BaseCommand, CommandError
 from pymw_bridge.boinc.rows import number_text
 from pymw_bridge.boinc.signing import SigningKey, UnusableKey
 from pymw_bridge.boinc.worker_folder import LIST, ONE_FILE, UnusableFolder, WorkerFolder
-from tournament.volunteers.models import AppVersion
+from tournament.volunteers.models import TAB, AppVersion
 from tournament.volunteers.services import releases
 from tournament.volunteers.services.releases import CannotRelease
 
@@ -119,7 +119,7 @@ class Command(BaseCommand):
             self.stdout.write(f"{version} is published, {size:,} bytes.")
 
     def _list(self, **options: Any) -> None:
-        for version in AppVersion.objects.prefetch_related("files"):
+        for version in AppVersion.objects.exclude(platform=TAB).prefetch_related("files"):
             state = "deprecated" if version.deprecated else "in use"
             size = sum(file.nbytes for file in version.files.all())
             self.stdout.write(

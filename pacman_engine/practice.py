@@ -1,0 +1,96 @@
+"""A match for the author of one of its teams: shown while it is played, told of when it is over."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from time import monotonic
+from typing import TYPE_CHECKING, Any
+
+from pacman_engine.check_times import slow_moves, times, warnings
+from pacman_engine.faults import Side
+from pacman_engine.film import film_of, notes_of
+from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.layout import Layout
+from pacman_engine.lots import Lots
+from pacman_engine.play_again import with_evidence
+from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
+from pacman_engine.rules import Rules
+from pacman_engine.teams.backends import opener
+from pacman_engine.teams.bystanders import Watching
+from pacman_engine.teams.keeping import telling_of_files
+from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.teams.missing import idle_imports
+from pacman_engine.teams.stored import TeamArchive
+from pacman_engine.trial_words import standing
+from pacman_engine.versions import version_of
+
+if TYPE_CHECKING:
+    from pacman_engine.runtime import Image
+
+LENGTH = 1200
+OWN_NAME = "Your team"
+_LIMITS = TimeLimits()
+_REST = 0.3  # seconds between two films of a match that goes on
+_SHARE = 0.05  # of the time, at most, is for making them
+_GOES_ON = {
+    "decided": None,
+    "end": {"score": 0, "winner": "", "headline": ("", "Still playing"), "reason": ("", "")},
+}
+Document = dict[str, Any]
+
+
+def practise(
+    match: Mapping[str, Any],
+    team: TeamArchive,
+    opponent: TeamArchive | None,
+    image: Image,
+    show: Callable[[Document], None],
+) -> Document:
+    """Play as the command `play` does with the same seed; without an opponent against itself.
+
+    ``match`` has ``board`` and ``layout`` (name and text), ``seed``, the team's ``side`` and the
+    name of the ``opponent``. ``show`` gets ``film``, ``notes`` (by side) and ``replay`` so far;
+    what is returned also has the team's ``fault`` and ``warnings``.
+    """
+    side, told = Side(match["side"]), list(team.notes)
+    own = [side] if opponent else list(Side)
+    archives = [team if one is side else opponent or team for one in Side]
+    watched = Watching(telling_of_files(opener(METERED_BACKEND, team, image), team, told.append))
+    other = Contestant(match["opponent"], opener(METERED_BACKEND, opponent or team, image), {})
+    red, blue = (Contestant(OWN_NAME, watched, {}) if one is side else other for one in Side)
+
+    def shown(record: MatchRecord) -> Document:
+        replay = with_evidence(record, archives, image, _LIMITS)
+        notes = {str(one): notes_of(replay, one, record.logs[one]) for one in own}
+        return {"film": film_of(replay), "notes": notes, "replay": replay}
+
+    due = 0.0
+
+    def follow(so_far: Callable[[], MatchRecord]) -> None:
+        nonlocal due
+        if (began := monotonic()) >= due:
+            part = shown(so_far())
+            show({**part, "film": {**part["film"], **_GOES_ON}})
+            due = began + max(_REST, (monotonic() - began) / _SHARE)
+
+    record = play_match(_spec(match, image), red, blue, limits=_LIMITS, follow=follow)
+    slow = [move["move"] for move in record.logs[side]["warnings"]]
+    told += [
+        idle_imports(watched.account.spared),
+        *warnings(times(watched.account, _LIMITS, LENGTH), _LIMITS),
+        slow_moves(slow, "practice", _LIMITS) if slow else "",
+        *standing(record.replay, side),
+    ]
+    fault = next(filter(None, (record.logs[one]["fault"] for one in own)), None)
+    return {**shown(record), "fault": fault, "warnings": list(filter(None, told))}
+
+
+def _spec(match: Mapping[str, Any], image: Image) -> MatchSpec:
+    return MatchSpec(
+        layout=Layout.stored(match["layout"], match["board"]),
+        rules=Rules.named("modern"),
+        seed=match["seed"],
+        starter=Lots(match["seed"], "play", "play").starter(1),
+        length=LENGTH,
+        engine_version=version_of(image),
+    )

@@ -1,0 +1,95 @@
+"""What a page in a browser asks of the program in an image: to open, play, check, prove.
+
+A question is plain JSON with the name of one of these under ``do``; teams are files of the slot. So
+is the answer, and what is told of it on the way. Files that are no team are ``refused``.
+"""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from pacman_engine.check import check_in_turn
+from pacman_engine.layout import Layout
+from pacman_engine.play_again import first_difference, foreign_version, play_again
+from pacman_engine.practice import practise
+from pacman_engine.replay import foreign_rules, verify
+from pacman_engine.runtime import find_image
+from pacman_engine.teams.archive import ArchiveError, TeamArchive, read_upload
+from pacman_engine.teams.stored import parse_archive
+
+Document = dict[str, Any]
+_NO_CODEC = (
+    "Names or sources in it are in an encoding that this page cannot read: drop the folder "
+    "instead of a zip, with its files saved as UTF-8. The upload on My team reads it as it is."
+)
+
+
+@dataclass(frozen=True)
+class Slot:
+    """Where files come from, and who hears how it gets on."""
+
+    read: Callable[[str], bytes]
+    tell: Callable[[Document], None]
+    progress: Callable[[float], None]
+
+
+def answer(question: Document, slot: Slot) -> Document:
+    """Do what is asked. Raises `HostFault` when this machine cannot."""
+    try:
+        return _ANSWERS[question["do"]](question, slot)
+    except ArchiveError as error:
+        return {"refused": error.sentence, "choices": error.choices}
+
+
+def _team(question: Document, slot: Slot) -> TeamArchive:
+    """The file ``upload``, read as the site would."""
+    name, main = question["name"], question["main"]
+    try:
+        return read_upload(slot.read("upload"), name, main=main)
+    except LookupError as error:
+        raise ArchiveError("source_encoding", _NO_CODEC) from error
+
+
+def _open(question: Document, slot: Slot) -> Document:
+    team = _team(question, slot)
+    files = [[name, base64.b64encode(data).decode()] for name, data in sorted(team.files.items())]
+    return {"files": files, "main": team.main, "warnings": team.notes}
+
+
+def _play(question: Document, slot: Slot) -> Document:
+    stored = slot.read("opponent")
+    team, opponent = _team(question, slot), parse_archive(stored) if stored else None
+    return practise(question["match"], team, opponent, find_image(question["image"]), slot.tell)
+
+
+def _check(question: Document, slot: Slot) -> Document:
+    return check_in_turn(
+        _team(question, slot),
+        baseline=parse_archive(slot.read("opponent")),
+        image=find_image(question["image"]),
+        layouts=[Layout.stored(text, name) for name, text in question["layouts"]],
+        on_step=slot.tell,
+    )
+
+
+def _prove(question: Document, slot: Slot) -> Document:
+    """The first ``difference`` from a replay, if any; with ``agents`` it is played by them."""
+    replay = question["replay"]
+    if foreign := foreign_version(replay) if question["agents"] else foreign_rules(replay):
+        return {"refused": foreign}
+    if problems := verify(replay):
+        return {"difference": problems[0]}
+    if not question["agents"]:
+        return {"difference": None}
+    teams = [parse_archive(slot.read(side)) for side in ("red", "blue")]
+    if [team.sha256 for team in teams] != replay["evidence"]["archives"]:
+        return {"difference": "The agents that the site gave are not those that the replay names."}
+    image = find_image(replay["evidence"]["runtime"]["image"])
+    played = play_again(replay, teams, image, progress=slot.progress)
+    return {"difference": first_difference(replay, played)}
+
+
+_ANSWERS = {"open": _open, "play": _play, "check": _check, "prove": _prove}

@@ -1,0 +1,84 @@
+// One file in CodeMirror, with an error below its line.
+import * as cm from "../../vendor/codemirror.js";
+import { element } from "../viewer/elements.js";
+
+const COMMANDS = { less: cm.indentLess, more: cm.indentMore, undo: cm.undo };
+
+class Message extends cm.WidgetType {
+  constructor(words) {
+    super();
+    this.words = words;
+  }
+
+  toDOM() {
+    return element("div", { className: "play-error" }, this.words);
+  }
+}
+
+const setMarks = cm.StateEffect.define();
+const marks = cm.StateField.define({
+  create: () => cm.Decoration.none,
+  update: (value, { effects, changes }) => effects.find((effect) => effect.is(setMarks))?.value ?? value.map(changes),
+  provide: (field) => cm.EditorView.decorations.from(field),
+});
+
+// As the file indents its first block.
+const unitOf = (text) => /^\w.*:\s*\n(\t| +)\S/m.exec(text)?.[1] ?? "    ";
+
+export class Editor {
+  // `typed(text)` hears of each change.
+  constructor(parent, typed) {
+    this.always = [
+      cm.EditorView.cspNonce.of(document.getElementById("play-script").nonce),
+      cm.EditorView.updateListener.of(({ docChanged, state }) => docChanged && typed(state.doc.toString())),
+      cm.keymap.of([{ key: "Mod-Enter", run: () => true }, ...cm.defaultKeymap, ...cm.historyKeymap, ...cm.searchKeymap, cm.indentWithTab]),
+      cm.history(), cm.lineNumbers(), cm.highlightActiveLineGutter(), cm.highlightSpecialChars(), cm.search(),
+      cm.bracketMatching(), cm.indentOnInput(), cm.syntaxHighlighting(cm.classHighlighter), marks,
+    ];
+    this.view = new cm.EditorView({ parent, extensions: this.always });
+    this.states = new Map(); // by path: cursor and what can be undone
+  }
+
+  // `content`: a text, or a Blob, which cannot be changed.
+  show(path, content) {
+    const isText = typeof content === "string";
+    const doc = isText ? content.replace(/^\ufeff/, "") : `${content.size.toLocaleString("en")} bytes of data. They play and are handed in as they are.`;
+    const extensions = [
+      this.always,
+      cm.EditorView.contentAttributes.of({ "aria-label": `Code of ${path}`, "aria-describedby": "editor-keys" }),
+      cm.EditorState.readOnly.of(!isText),
+      cm.indentUnit.of(unitOf(doc)),
+      isText && path.endsWith(".py") ? cm.pythonLanguage : [],
+    ];
+    this.states.set(this.path, this.view.state);
+    const before = this.states.get(path);
+    this.path = path;
+    this.view.setState(before?.doc.toString() === doc ? before : cm.EditorState.create({ doc, extensions }));
+    this.unmark();
+  }
+
+  // Puts the cursor on a line and marks it, with `words` below. The page itself does not move.
+  mark(number, words) {
+    const { view } = this, { doc } = view.state;
+    const { from, to, text } = doc.line(Math.max(1, Math.min(doc.lines, number)));
+    const below = words ? [cm.Decoration.widget({ widget: new Message(words), block: true, side: 1 }).range(to)] : [];
+    const all = cm.Decoration.set([cm.Decoration.line({ class: "play-faulty" }).range(from), ...below]);
+    view.dispatch({ selection: { anchor: to - text.trimStart().length }, effects: setMarks.of(all) });
+    view.scrollDOM.scrollTo(0, view.lineBlockAt(from).top - view.scrollDOM.clientHeight / 3);
+  }
+
+  unmark() {
+    this.view.dispatch({ effects: setMarks.of(cm.Decoration.none) });
+  }
+
+  focus() {
+    this.view.dom.scrollIntoView({ block: "nearest" });
+    this.view.focus();
+    this.view.dispatch({ scrollIntoView: true });
+  }
+
+  // For keyboards on a screen, which have no keys for these.
+  command(name) {
+    COMMANDS[name]?.(this.view);
+  }
+}

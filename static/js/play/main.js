@@ -1,0 +1,141 @@
+// The page Play: its buttons, and one piece of work at a time.
+import { loadImage } from "../host/images.js";
+import { standBy } from "../host/run.js";
+import { chosen, limitOf, oneFile, takeDrops } from "../picked.js";
+import { element } from "../viewer/elements.js";
+import { fetched, loadingWords } from "./ask.js";
+import { button, faultCard, lacksNumpy, placesOf, toast } from "./findings.js";
+import * as game from "./game.js";
+import { HandIn } from "./hand-in.js";
+import { Screen } from "./screen.js";
+import { Workspace } from "./workspace.js";
+
+const part = (id) => document.getElementById(id);
+const page = part("play"), findings = part("findings"), limit = limitOf(page);
+const workspace = new Workspace((words) => say(words, "bad"));
+const { versions } = workspace;
+const screen = new Screen(part("screen"));
+const handIn = new HandIn(part("hand-in-dialog"));
+let running, forfeited;
+
+function say(words, tone = "") {
+  if (part("status").textContent !== words) part("status").textContent = words;
+  part("status").className = tone && `play-outcome tone-${tone}`;
+  if (tone) part("status").scrollIntoView({ block: "nearest" });
+}
+
+function busy(stop) {
+  running = stop;
+  part("bar").hidden = !stop;
+  part("start").classList.toggle("button-main", !stop);
+  part("start").lastChild.textContent = stop ? "Stop" : "Play";
+  part("start").disabled = false;
+  part("hand-in").disabled = Boolean(stop);
+}
+
+// Does `act(work)` in place of whatever runs; `work` is for `ask`. What goes wrong becomes a sentence.
+async function doing(words, act) {
+  running?.abort();
+  const stop = new AbortController();
+  const tell = (said, share) => {
+    if (running !== stop) return;
+    say(said);
+    part("bar").value = share;
+  };
+  busy(stop);
+  findings.replaceChildren();
+  workspace.editor.unmark();
+  tell(words, 0);
+  part("status").parentElement.scrollIntoView({ block: "nearest" });
+  try {
+    await act({ signal: stop.signal, loading: (share) => tell(loadingWords(share), share), progress: (share) => tell(words, share) });
+  } catch (error) {
+    if (running === stop) say(...(stop.signal.aborted ? ["Stopped."] : [error.message, "bad"]));
+  }
+  if (running === stop) busy(null);
+}
+
+// Lines are marked by themselves only in the version that they are of.
+function report(team, { fault, warnings }) {
+  const go = (frame) => { workspace.mark(frame, fault.message); workspace.editor.focus(); };
+  findings.replaceChildren(...(fault ? [faultCard(fault, go)] : []), ...warnings.map((words) => toast(words)));
+  const [place] = fault ? placesOf(fault) : [];
+  if (place && team === versions.current) workspace.mark(place, fault.message);
+}
+
+function outcomeOf({ film: { end }, replay }, side) {
+  const by = replay.faults.length ? "forfeit" : Math.abs(end.score);
+  if (!end.winner) return [replay.faults.length ? "could not start" : "drew", "warn"];
+  return end.winner === side ? [`won by ${by}`, "good"] : [`lost by ${by}`, "bad"];
+}
+
+const play = () => doing("Playing…", async (work) => {
+  const team = versions.sealed(), [{ value: address, text: opponent }] = part("opponent").selectedOptions;
+  const match = { opponent, board: part("board").value, side: part("side").value, seed: part("seed").value.trim() || "1" };
+  const told = (soFar) => { screen.show(soFar, false); work.progress(soFar.film.moves / soFar.film.length); };
+  screen.clear(match.side);
+  const played = await game.play(team, address, match, { ...work, told }).catch((error) => { screen.cutOff(); throw error; });
+  const [outcome, tone] = outcomeOf(played, match.side), against = `against ${address ? opponent : "its twin"}`;
+  forfeited = played.fault && team;
+  report(team, played);
+  screen.show(played, true);
+  say(`${outcome[0].toUpperCase()}${outcome.slice(1)} ${against}.`, tone);
+  versions.note(team, `${outcome} ${against}`);
+});
+
+// The site checks it again, and decides: so what cannot be checked here can be sent all the same.
+const check = () => doing("Checking…", async (work) => {
+  const team = versions.sealed(), { steps } = game.given;
+  const sent = (address) => { versions.unsaved.delete(team); window.location.assign(address); };
+  const anyway = (verdict) => findings.append(element("p", {}, button("Hand it in all the same", () => handIn.open(team, verdict, sent))));
+  const told = (soFar) => {
+    const place = soFar.steps.findIndex(({ state }) => state === "running");
+    if (place < 0) return;
+    say(`Checking: ${steps[soFar.steps[place].name].toLowerCase()}…`);
+    part("bar").value = place / soFar.steps.length;
+  };
+  const found = await game.check(team, { ...work, told }).catch((error) => { anyway("It was not checked here."); throw error; });
+  report(team, lacksNumpy(found.fault) ? { ...found, warnings: [] } : found);
+  if (found.verdict !== "ready") {
+    say("It failed the check, and was not handed in.", "bad");
+    return anyway("It failed the check here.");
+  }
+  say("It passed the check.", "good");
+  handIn.open(team, `It passed the check${team === forfeited ? ", but an error lost its last whole match" : ""}.`, sent);
+});
+
+const open = (picked, main = "") => doing("Opening…", async (work) => {
+  const file = await oneFile(await picked, limit);
+  const team = await game.open(file, main, work).catch((error) => {
+    const choices = (error.choices ?? []).map((path) => button(path, () => open(picked, path)));
+    if (choices.length) findings.append(element("p", { className: "row" }, ...choices));
+    throw error;
+  });
+  workspace.add(team, file.name);
+  report(team, team);
+  say(`${file.name} is open. Press Play.`);
+});
+
+const openUploaded = ({ source, name }) => doing(`Opening ${name}…`, async (work) => {
+  const team = await game.open(new File([await fetched(source, work.signal)], "agent.zip"), "", work);
+  const asked = new URLSearchParams(window.location.search);
+  workspace.show({ ...team, note: name });
+  workspace.hasUpload = true;
+  workspace.mark({ file: asked.get("file"), line: parseInt(asked.get("line"), 10) || 1 }, "");
+  say(`${name} is open. What you change stays here until you hand it in.`);
+});
+
+loadImage(game.given.images.plain).then(standBy, (trouble) => running || say(trouble.message, "bad"));
+fetched(game.given.baseline).catch(() => {}); // it is asked for again when it is needed
+const preview = () => screen.preview(part("board").value, game.given.boards[part("board").value]);
+
+preview();
+await workspace.load();
+busy(null);
+part("setup").addEventListener("submit", (event) => { event.preventDefault(); if (running) running.abort(); else play(); });
+part("board").addEventListener("change", preview);
+part("hand-in").addEventListener("click", check);
+part("chosen").addEventListener("change", ({ target }) => { open(chosen(target.files)); target.value = ""; });
+page.addEventListener("keydown", ({ key, ctrlKey, metaKey }) => { if (key === "Enter" && (ctrlKey || metaKey)) play(); });
+takeDrops(page, limit, (picked) => open(picked));
+if (page.dataset.source) openUploaded(page.dataset);

@@ -1,0 +1,12 @@
+from __future__ import annotations
+
+from django.urls import path, re_path
+
+from . import views
+
+app_name = "play"
+urlpatterns = [
+    path("play/", views.page, name="page"),
+    path("agents/<int:pk>/play/", views.version, name="version"),
+    re_path(r"^play/teams/(?P<sha256>[0-9a-f]{64})\.zip$", views.team, name="team"),
+]
