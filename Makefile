@@ -34,10 +34,11 @@ bench: ## Run the benchmarks: a table, and var/bench.json
 	@scripts/setup.sh test-all
 	@$(PYTHON_BIN) -m benchmarks
 
-soak: ## Play 10 000 random games (GAMES=n), and full matches 100 times in the sandbox (REPEATS=n)
-	@scripts/setup.sh check
+soak: ## Play 10 000 random games (GAMES=n), matches 100 times (REPEATS=n), 500 in all hosts (MATCHES=n)
+	@scripts/setup.sh test
 	@$(PYTHON_BIN) -m benchmarks.soak $(GAMES)
 	@$(PYTHON_BIN) -m benchmarks.soak.repeats $(REPEATS)
+	@$(PYTHON_BIN) -m benchmarks.soak.hosts $(MATCHES)
 
 worker: ## Set up, then build the native worker for volunteers on all systems
 	@scripts/setup.sh run

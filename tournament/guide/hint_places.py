@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from functools import cache
 
 from tournament.guide.links import address
 
@@ -49,6 +50,7 @@ PLACES = {
 }
 
 
+@cache
 def places() -> list[tuple[str, str]]:
     """Patterns, which JavaScript reads alike, and addresses; the last one is for every hint."""
     return [(words, address(place)) for place, words in (*PLACES.items(), (FAULTS, ""))]

@@ -65,13 +65,13 @@ def navigation(request: HttpRequest) -> list[Item]:
 
     items = [
         item("Play", "/play/", "play"),
-        item("Leaderboard", "/leaderboard/", "leaderboard"),
+        item("Leaderboard", "/leaderboard/", "leaderboard", short="Ranks"),
         item("Tournaments", "/tournaments/", "tournaments"),
         item("My team", "/my-team/", "team"),
         item("Volunteer", "/volunteer/", "volunteer"),
     ]
     if user.is_authenticated and user.is_instructor:
-        items.append(item("Instructor", "/instructor/", "instructor"))
+        items.append(item("Instructor", "/instructor/", "instructor", short="Staff"))
     if user.is_authenticated:
         items.append(item(user.username, "/accounts/", "account", apart=True, short="Account"))
     else:

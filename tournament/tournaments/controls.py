@@ -81,7 +81,8 @@ def cancel(*, tournament: Tournament, actor: Actor) -> None:
 
 def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> None:
     """Gives everybody the sources of a finished tournament, or takes that back."""
-    with _changing(tournament) as row:
+    with transaction.atomic():
+        row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         if published and row.state != TournamentState.FINISHED:
             raise IllegalTransition(what=str(row), old=row.state, new="published")
         agents = list(row.entries.values_list("agent", flat=True))

@@ -55,6 +55,11 @@ WALK = [
     Stop("/agents/{agent}/matches/1/", to(M, I)),
     Stop("/agents/{agent}/matches/1/film.json", to(M, I)),
     Stop("/agents/{agent}/matches/1/notes-red.json", to(M, I)),
+    Stop("/agents/{agent}/matches/1/proof.json", to(M, I)),
+    Stop("/agents/{agent}/play/", to(M, I)),
+    Stop("/agents/{agent}/publish/", to(I), "post"),
+    Stop("/play/", to(A, S, M, I)),
+    Stop(f"/play/teams/{'0' * 64}.zip", to(A, S, M, I)),
     Stop("/agents/{agent}/again/", to(M, I), "post"),
     Stop("/agents/{agent}/choose/", to(M), "post"),
     Stop("/memberships/{membership}/remove/", to(M, I), "post"),
@@ -187,7 +192,7 @@ def test_every_address_is_walked() -> None:
     elsewhere = ["/accounts/sign-out/", "/accounts/reset/MQ/token/", "/invitations/1/answer/"]
     elsewhere += [f"/images/{'0' * 64}.wasm", "/favicon.ico", "/kit/a.whl"]
     names = {"slug": "owls", "agent": 1, "membership": 1, "invitation": 1, "token": "x"}
-    assert unwalked(WALK, "", "accounts", "agents", elsewhere=elsewhere, **names) == []
+    assert unwalked(WALK, "", "accounts", "agents", "play", elsewhere=elsewhere, **names) == []
 
 
 def test_agents_of_nobody_are_not_found(client_of: Any, ada: User) -> None:

@@ -73,6 +73,7 @@ def test_my_team_opens_with_the_place_and_the_error_that_lost_matches(play, clie
     assert "Lost 2 of 6 matches by one error, myTeam.py line 38. Watch it" in words
     last = Match.objects.filter(faults__isnull=False).latest("pk")
     assert f'href="/matches/{last.pk}/#move=236"' in page
+    assert '/play/?file=myTeam.py&amp;line=38">Mend line 38' in page
     assert page.index("3rd") < page.index("Agent v1") < page.index("Upload and check")
     assert Page(page).faults == []
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gzip
 import hashlib
 import re
 
@@ -110,3 +111,13 @@ def test_a_browser_finds_the_mark_where_it_looks_first(anonymous):
     response = anonymous.get("/favicon.ico")
     assert response.status_code == 302
     assert response["Location"].endswith(".svg")
+
+
+@pytest.mark.parametrize(("takes", "packed"), [("gzip, br", True), ("gzip;q=0", False)])
+def test_an_image_travels_compressed_to_whoever_takes_that(anonymous, store, takes, packed):
+    content = b"large" * 20_000
+    address = f"/images/{store.keep(content).sha256}.wasm"
+    answer = anonymous.get(address, headers={"Accept-Encoding": takes})
+    sent = b"".join(answer)
+    assert (gzip.decompress(sent) if packed else sent) == content
+    assert (answer["Image-Length"], "Content-Encoding" in answer) == ("100000", packed)

@@ -18,12 +18,13 @@ OPEN = (
     *("/leaderboard/", "/leaderboard/statistics/"),
     *(f"/gifs/{NO_PICTURE}.gif", f"/gifs/{NO_PICTURE}.png"),
     *("/matches/{match}/", "/matches/{match}/film.json", "/matches/{match}/replay.json"),
+    "/matches/{match}/proof.json",
 )
 TAUGHT = ("/tournaments/new/", *(f"{HERE}{page}/" for page in ("live/waits", "audit", "edit")))
 DONE = (
     *(f"{HERE}pause/", f"{HERE}entries/1/out/", f"{HERE}entries/1/in/"),
     *("/jobs/{job}/requeue/", "/jobs/{job}/drop/", "/jobs/{job}/count/"),
-    "/matches/{match}/picture/",
+    *("/matches/{match}/picture/", f"{HERE}publish/"),
 )
 WALK = [
     *(Stop(path, to(A, S, M, I)) for path in OPEN),

@@ -19,6 +19,7 @@ CUP = "/tournaments/warm-up-cup/"
 PAGES = {
     "home": ("", "/"),
     "home-signed-in": ("bob", "/"),
+    "play": ("", "/play/"),
     "guide": ("", "/guide/"),
     "guide-text": ("", "/guide/api/"),
     "runtime": ("", "/runtime/"),
@@ -55,6 +56,7 @@ PAGES = {
 }
 LARGEST = 150_000
 """Bytes of a page with its styles and scripts, without GIFs."""
+WITH_EDITOR = 650_000
 
 LOOK = """() => ({
     headings: [...document.querySelectorAll('h1,h2,h3,h4')].map(h => Number(h.tagName[1])),
@@ -89,8 +91,9 @@ def test_a_page_fits_every_screen_is_made_for_every_reader_and_small(
     assert all(after - before <= 1 for before, after in pairwise(headings))
     assert found["unlabelled"] == []
     assert page.title()
-    assert 0 < sum(size for _, size in found["sizes"]) < LARGEST, found["sizes"]
-    for width, scheme in product((360, 1280), ("light", "dark")):
+    largest = WITH_EDITOR if name == "play" else LARGEST
+    assert 0 < sum(size for _, size in found["sizes"]) < largest, found["sizes"]
+    for width, scheme in product((360, 768, 1280), ("light", "dark")):
         page.set_viewport_size({"width": width, "height": 800})
         page.emulate_media(color_scheme=scheme)  # type: ignore[arg-type]
         wide, seen = page.evaluate(OVERFLOW)

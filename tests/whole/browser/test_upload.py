@@ -9,7 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Locator, Page, expect
 
 from tests.tournament.agents.uploads import SOURCE
 from tests.whole.browser.conftest import OpenPage, picture, sign_in
@@ -34,10 +34,8 @@ def choose(page: Page, *paths: Path) -> None:
     page.get_by_label("I agree").check()
 
 
-def drop(page: Page, *paths: Path) -> None:
+def drag(page: Page, zone: Locator, *paths: Path) -> None:
     """Files and folders come from the file manager."""
-    page.goto("/my-team/")
-    zone = page.locator("[data-drop]")
     zone.scroll_into_view_if_needed()
     box = zone.bounding_box()
     assert box is not None
@@ -46,6 +44,11 @@ def drop(page: Page, *paths: Path) -> None:
     session = page.context.new_cdp_session(page)
     for kind in ("dragEnter", "dragOver", "drop"):
         session.send("Input.dispatchDragEvent", {"type": kind, **place, "data": data})
+
+
+def drop(page: Page, *paths: Path) -> None:
+    page.goto("/my-team/")
+    drag(page, page.locator("[data-drop]"), *paths)
     expect(page.locator("[data-drop-name]")).to_contain_text(paths[0].name)
     page.get_by_label("I agree").check()
 

@@ -19,6 +19,7 @@ STAFF = "/instructor/volunteers/"
 # The member is bob, to whom host and key belong.
 WALK = [
     Stop("/volunteer/", to(A, S, M, I)),
+    Stop("/volunteer/tab/", to(S, M, I), "post"),
     Stop("/volunteer/keys/", to(S, M, I), "post"),
     Stop("/volunteer/keys/{device}/revoke/", to(M), "post"),
     Stop("/volunteer/password/", to(S, M, I), "post"),

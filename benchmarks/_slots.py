@@ -1,0 +1,45 @@
+"""A job of two of our teams as a volunteer's computer has it, and what hosts make of it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from contextlib import chdir
+from pathlib import Path
+from typing import Any
+
+from pacman_engine.job import job_spec, play_job
+from pacman_engine.teams.archive import our_team
+from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, read_output
+
+
+def fill(slot: Path, names: Sequence[str], layouts: Sequence[str], secret: str) -> dict[str, Any]:
+    """Write task and archives into a folder; returns the spec."""
+    teams = []
+    for file, name in zip(("red.zip", "blue.zip"), names, strict=True):
+        archive = our_team(name)
+        (slot / file).write_bytes(archive.to_zip())
+        teams.append({"name": name, "sha256": archive.sha256, "file": file})
+    red, blue = teams
+    spec = job_spec(tournament="t", job="j", red=red, blue=blue, layouts=layouts, secret=secret)
+    files = {team["file"]: team["file"] for team in teams}
+    function = "pacman_engine.job:play_job"
+    task = WorkunitDocument(function, args=[spec], files=files, **spec["runtime"])
+    (slot / TASK_NAME).write_bytes(task.dump())
+    return spec
+
+
+def in_python(slot: Path, spec: dict[str, Any]) -> list[dict[str, Any]]:
+    """Its matches as the server plays them, but for their seconds."""
+    with chdir(slot):
+        return _matches(play_job(spec))
+
+
+def in_host(host: Any) -> list[dict[str, Any]]:
+    """The same of a `Host` of `tests/packaging/host/`."""
+    word, output = host.run()
+    assert word == "done", output
+    return _matches(read_output(output, 10**8).value)
+
+
+def _matches(result: dict[str, Any]) -> list[dict[str, Any]]:
+    return [{**match, "seconds": 0} for match in result["matches"]]

@@ -1,0 +1,126 @@
+"""Matches in a tab of Chromium beside the Python host, and the first visit of the page Play.
+
+    python -m benchmarks browser
+
+The visit is of a running site, over a line of 25 Mbit/s on which each request takes 30 ms more.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import socket
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+from select import select
+from socketserver import BaseRequestHandler, ThreadingTCPServer
+from statistics import median
+from threading import Lock, Thread
+from typing import Any
+
+from playwright.sync_api import Page, sync_playwright
+
+from benchmarks._slots import fill, in_host, in_python
+from pacman_engine.runtime import current_image, images_folder
+from tests.packaging.host import tab
+from tests.programs import descendants, program
+from tests.stack import Site
+
+PAIRS = (("baseline", "baseline"), ("tactician", "homebound"))
+REPEATS = 7
+BYTES_A_SECOND, DELAY = 25e6 / 8, 0.03
+
+
+def run() -> Iterator[dict[str, Any]]:
+    """The measurements."""
+    with tempfile.TemporaryDirectory() as slot, tab.opened("chromium") as one:
+        for pair in PAIRS:
+            spec = fill(Path(slot), pair, ["nightgarden"], "bench")
+            _, *warm = (_ratio(one, Path(slot), spec) for _ in range(1 + REPEATS))
+            yield {"name": f"CPU / Python host: {', '.join(pair)}", "value": median(warm)}
+        yield {"name": "tab at its peak in jobs", "value": _memory("VmHWM"), "unit": "MB"}
+    with tempfile.TemporaryDirectory() as folder:
+        site = Site(Path(folder), IMAGES_DIR=str(images_folder()))
+        with site, _Line(site.port) as line, sync_playwright() as playwright:
+            Thread(target=line.serve_forever, daemon=True).start()
+            shell = program("chromium-headless-shell", "chromium-headless-shell")
+            with playwright.chromium.launch(executable_path=shell) as browser:
+                yield from _visits(browser.new_page(base_url=line.url), line)
+            line.shutdown()
+
+
+def _ratio(one: tab.Tab, slot: Path, spec: dict[str, Any]) -> float:
+    before = time.process_time()
+    expected = in_python(slot, spec)
+    ours, before = time.process_time() - before, _processor_time()
+    assert in_host(tab.Host(one, slot, current_image())) == expected
+    return (_processor_time() - before) / ours
+
+
+def _visits(page: Page, line: _Line) -> Iterator[dict[str, Any]]:
+    page.goto("/guide/")
+    yield {"name": "tab with the guide", "value": _memory("VmRSS"), "unit": "MB"}
+    page.context.new_cdp_session(page).send("Network.clearBrowserCache")
+    line.bytes = 0
+    page.goto("/play/")
+    yield {"name": "first visit, to the match", "value": _shown(page), "unit": "s", "at_most": 10}
+    yield {"name": "first visit, fetched", "value": line.bytes / 1e6, "unit": "MB"}
+    before = page.evaluate("performance.now()") / 1000
+    yield {"name": "second match", "value": _shown(page) - before, "unit": "s", "at_most": 1}
+    yield {"name": "tab at its peak", "value": _memory("VmHWM"), "unit": "MB"}
+    yield {"name": "tab between matches", "value": _memory("VmRSS"), "unit": "MB"}
+    page.goto("/play/")
+    yield {"name": "next visit, to the match", "value": _shown(page), "unit": "s"}
+
+
+def _shown(page: Page) -> float:
+    """Play a match; when it began on the screen, in seconds of the page."""
+    page.get_by_role("button", name="Play").first.click()
+    page.locator(".play-outcome").wait_for()
+    return page.evaluate("performance.getEntriesByName('match-shown').at(-1).startTime") / 1000
+
+
+def _of_processes(file: str, word: bytes = b"") -> Iterator[str]:
+    for pid in descendants(os.getpid()):
+        with suppress(OSError):
+            if word in Path(f"/proc/{pid}/cmdline").read_bytes():
+                yield Path(f"/proc/{pid}/{file}").read_text()
+
+
+def _processor_time() -> float:
+    """Of all processes of the browser, with its compilers."""
+    ticks = (text.rpartition(")")[2].split()[11:13] for text in _of_processes("stat"))
+    return sum(int(user) + int(system) for user, system in ticks) / os.sysconf("SC_CLK_TCK")
+
+
+def _memory(field: str) -> float:
+    texts = "".join(_of_processes("status", b"--type=renderer"))
+    return max(map(int, re.findall(rf"{field}:\s*(\d+)", texts))) / 1024
+
+
+class _Line(ThreadingTCPServer):
+    daemon_threads = True
+    request_queue_size = 64
+
+    def __init__(self, port: int) -> None:
+        super().__init__(("127.0.0.1", 0), _Connection)
+        self.port, self.url = port, f"http://127.0.0.1:{self.server_address[1]}"
+        self.bytes, self.wire = 0, Lock()
+
+
+class _Connection(BaseRequestHandler):
+    def handle(self) -> None:
+        line, near = self.server, self.request
+        near.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        with socket.create_connection(("127.0.0.1", line.port)) as far, suppress(OSError):
+            while data := (end := select([near, far], [], [])[0][0]).recv(65_536):
+                if end is near:
+                    time.sleep(DELAY)
+                else:
+                    with line.wire:
+                        line.bytes += len(data)
+                        time.sleep(len(data) / BYTES_A_SECOND)
+                (far if end is near else near).sendall(data)

@@ -1,0 +1,50 @@
+"""All our teams against each other in all three hosts: moves, fuel, output and digests are equal.
+
+    python -m benchmarks.soak.hosts [MATCHES] [BROWSER...]
+
+Exit code 1 if anything differs.
+"""
+
+from __future__ import annotations
+
+import argparse
+import sys
+import tempfile
+from collections import Counter
+from contextlib import ExitStack
+from itertools import combinations_with_replacement, cycle
+from pathlib import Path
+
+from benchmarks._slots import fill, in_host, in_python
+from pacman_engine.agents import team_names
+from pacman_engine.job_documents import MATCHES
+from pacman_engine.layout import layout_names
+from pacman_engine.runtime import current_image
+from tests.packaging.host import native, tab
+
+
+def main(arguments: list[str]) -> int:
+    """Play as many matches as asked for, each in every host."""
+    parser = argparse.ArgumentParser("python -m benchmarks.soak.hosts")
+    parser.add_argument("matches", type=int, nargs="?", default=500)
+    parser.add_argument("browsers", nargs="*", default=["chromium"])
+    options = parser.parse_args(arguments)
+    image, pairs = current_image(), cycle(combinations_with_replacement(team_names(), 2))
+    counts = Counter(matches=0, moves=0, differences=0)
+    with ExitStack() as stack:
+        slot = Path(stack.enter_context(tempfile.TemporaryDirectory()))
+        tabs = {name: stack.enter_context(tab.opened(name)) for name in options.browsers}
+        for number, pair in zip(range(0, options.matches, MATCHES), pairs, strict=False):
+            expected = in_python(slot, fill(slot, pair, layout_names(), str(number)))
+            counts.update(matches=MATCHES, moves=sum(match["moves"] for match in expected))
+            hosts = {name: tab.Host(one, slot, image) for name, one in tabs.items()}
+            for name, host in {"native": native.Host(slot, image), **hosts}.items():
+                if in_host(host) != expected:
+                    counts["differences"] += 1
+                    print(f"{name} differs in the job of {pair} with the secret {number}")
+    print(*(f"{name:<36} {value:>12,}" for name, value in counts.items()), sep="\n")
+    return 1 if counts["differences"] else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

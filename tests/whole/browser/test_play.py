@@ -1,0 +1,189 @@
+"""The page Play and the proof of a match, as a visitor uses them."""
+
+from __future__ import annotations
+
+import io
+import re
+import zipfile
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Browser, Page, expect
+
+from pacman_engine.teams.archive import TeamArchive
+from tests.fill import PASSWORD
+from tests.stack import Site
+from tests.whole.browser.conftest import LIMIT_MS, OpenPage, picture
+from tests.whole.browser.test_upload import drag
+
+pytestmark = [pytest.mark.stack, pytest.mark.browser]
+AGENT = """\
+from captureAgents import CaptureAgent
+def createTeam(first, second, isRed):
+    return [Mine(first), Mine(second)]
+class Mine(CaptureAgent):
+    def chooseAction(self, state):
+        {}
+        return "Stop"
+"""
+CRASHES = AGENT.format("print('<b>grüß</b>'); assert state.data.timeleft > 1190, '<i>late</i>'")
+
+
+def write(page: Page, text: str) -> None:
+    page.get_by_role("textbox", name="Code of").press("Control+a")
+    page.keyboard.press("Delete")
+    page.keyboard.insert_text(text)
+
+
+def press(page: Page, name: str) -> None:
+    page.get_by_role("button", name=name, exact=True).first.click()
+
+
+def says(page: Page, words: str) -> None:
+    expect(page.locator("#status")).to_contain_text(re.compile(words))
+
+
+def from_menu(page: Page, name: str) -> None:
+    page.get_by_text("Files", exact=True).click()
+    press(page, name)
+
+
+def visit(page: Page) -> Page:
+    page.goto("/play/")
+    expect(page.locator("#start")).to_be_enabled()
+    from_menu(page, "Begin again with the starter")
+    return page
+
+
+@pytest.fixture
+def stranger(open_page: OpenPage, browser: Browser, site: Site) -> Iterator[Page]:
+    """A browser that was never here, and whose console may tell of what goes wrong."""
+    with browser.new_context(base_url=site.url) as context:
+        context.set_default_timeout(LIMIT_MS)
+        yield context.new_page()
+
+
+def test_a_newcomer_on_a_phone_plays_mends_a_line_and_hands_in(open_page: OpenPage, site: Site):
+    page = visit(open_page(width=360))
+    press(page, "Play")
+    says(page, r"(Won|Lost) by \d+ against baseline")
+    expect(page.locator(".viewer canvas")).to_be_in_viewport()
+    picture(page, "play-phone")
+
+    write(page, CRASHES)
+    press(page, "Hand in")
+    says(page, "It failed the check, and was not handed in")
+    expect(page.locator(".play-faulty")).to_contain_text("assert state")
+    press(page, "Hand it in all the same")
+    dialog = page.get_by_role("dialog")
+    fields = {"User name": "pia", "E-mail": "pia@uni.example", "Password": PASSWORD}
+    for label, value in fields.items():
+        dialog.get_by_label(label).fill(value)
+    press(page, "Sign up")
+    dialog.get_by_label("Name of the team").fill("Pia's Pack")
+    press(page, "Found the team")
+    dialog.get_by_label("I agree").check()
+    dialog.get_by_role("button", name="Hand in").click()
+    page.get_by_role("link", name="Mend line 6").click()
+    sha256 = TeamArchive({"myTeam.py": CRASHES.encode()}, "myTeam.py").sha256
+    assert site.value("SELECT state FROM agents_agent WHERE sha256 = ?", sha256) == "rejected"
+
+    says(page, "Pia's Pack v1 is open")
+    expect(page.locator(".play-faulty")).to_contain_text("assert state")
+    write(page, AGENT.format("pass"))
+    press(page, "Hand in")
+    expect(dialog).to_contain_text("It passed the check. It becomes the next version of Pia's Pack")
+
+
+def test_errors_and_prints_stay_text_and_versions_outlast_the_page(open_page: OpenPage):
+    page = visit(open_page())
+    write(page, CRASHES)
+    page.keyboard.press("Control+Enter")
+    says(page, "Lost by forfeit")
+    expect(page.locator(".play-faulty + .play-error")).to_have_text("AssertionError: <i>late</i>")
+    expect(page.locator(".viewer-notes")).to_contain_text("<b>grüß</b>")
+    picture(page, "play-fault")
+    write(page, "the_next_one")
+    page.keyboard.press("Control+Enter")
+    expect(page.locator("#findings")).to_contain_text("NameError")
+    page.keyboard.press("Escape")
+    page.keyboard.press("Tab")
+    expect(page.get_by_role("link", name="What an agent can ask")).to_be_focused()
+    page.once("dialog", lambda leaving: leaving.accept())
+    page.reload()
+    expect(page.locator(".cm-content")).to_have_text("the_next_one")
+    page.get_by_label("Version in this browser").select_option(index=1)
+    expect(page.locator(".cm-content")).to_contain_text("grüß")
+
+
+def test_a_slow_match_is_seen_while_it_is_played_and_can_be_stopped(open_page: OpenPage):
+    page = visit(open_page())
+    write(page, AGENT.format("print('sum', sum(range(3 * 10**6)))"))
+    press(page, "Play")
+    expect(page.locator(".viewer-notes")).to_contain_text("sum 4499998500000")
+    expect(page.locator(".viewer-summary")).to_have_text("Still playing.")
+    press(page, "Stop")
+    expect(page.locator(".viewer-summary")).to_have_text("Stopped before its end.")
+    says(page, "Stopped")
+
+
+def test_a_folder_is_dropped_in_plays_and_is_taken_out_whole(open_page: OpenPage, tmp_path: Path):
+    files = {
+        "myTeam.py": AGENT.format("import größe").replace("\n", "\r\n").encode(),
+        "größe.py": b"\xef\xbb\xbf\nraise ValueError(open('weights.bin', 'rb').read())",
+        "weights.bin": b"\0\xff",
+    }
+    TeamArchive({**files, "__pycache__/a.pyc": b"x"}, "").extract(tmp_path / "mine")
+    page = visit(open_page())
+    drag(page, page.locator("#editor"), tmp_path / "mine")
+    says(page, "mine.zip is open")
+    press(page, "Play")
+    expect(page.locator(".play-error")).to_have_text(r"ValueError: b'\x00\xff'")
+    expect(page.get_by_label("File", exact=True)).to_have_value("größe.py")
+    with page.expect_download() as download:
+        from_menu(page, "Download as a zip")
+    with zipfile.ZipFile(io.BytesIO(download.value.path().read_bytes())) as archive:
+        assert {name: archive.read(name) for name in archive.namelist()} == files
+
+
+def test_what_keeps_a_browser_from_playing_is_a_sentence_and_loses_nothing(stranger: Page):
+    page, image = stranger, "**/images/*.wasm"
+    page.add_init_script("indexedDB.open = () => { throw new DOMException('forbidden'); }")
+    page.context.route(image, lambda route: route.abort())
+    write(visit(page), CRASHES)
+    says(page, "cannot be reached")
+    expect(page.get_by_role("alert").first).to_contain_text("storage is full or forbidden")
+    answers = {
+        "has another sandbox by now": {"status": 404},
+        "did not arrive whole": {"body": "other", "headers": {"Image-Length": "5"}},
+    }
+    for words, answer in answers.items():
+        page.context.route(image, lambda route, request, answer=answer: route.fulfill(**answer))
+        press(page, "Play")
+        says(page, words)
+    page.evaluate("window.able = WebAssembly.validate; WebAssembly.validate = () => false; 0")
+    press(page, "Play")
+    says(page, "too old")
+    page.evaluate("WebAssembly.validate = able; 0")
+    page.context.unroute_all()
+    page.context.route(image, lambda route: route.fulfill(status=503), times=1)
+    press(page, "Play")
+    expect(page.locator(".play-error")).to_contain_text("late")
+
+
+def test_a_match_is_proved_or_its_first_difference_is_told(open_page: OpenPage, site: Site):
+    page = open_page()
+    ((moves, digest),) = site.rows("SELECT moves, evidence_digest FROM tournaments_match LIMIT 1")
+
+    def proved(words: str) -> None:
+        page.goto("/matches/1/")
+        press(page, "Play this match again on your computer")
+        expect(page.locator("[data-proof]")).to_contain_text(re.compile(words))
+
+    proved(f"Same {moves} moves, same digest.*{digest}")
+    page.route("**/images/*.wasm", lambda route: route.abort())  # the browser has kept it
+    plan = page.request.get("/matches/1/proof.json").json()
+    plan["replay"]["score"] = 99
+    page.route("**/proof.json", lambda route: route.fulfill(json=plan))
+    proved("It comes out differently here.*the replay says 99")
