@@ -21,10 +21,7 @@ from pacman_engine.teams.archive import ArchiveError, TeamArchive, read_upload
 from pacman_engine.teams.stored import parse_archive
 
 Document = dict[str, Any]
-_NO_CODEC = (
-    "Names or sources in it are in an encoding that this page cannot read: drop the folder "
-    "instead of a zip, with its files saved as UTF-8. The upload on My team reads it as it is."
-)
+_NO_CODEC = "A source in it is in an encoding that this page cannot read: save it as UTF-8."
 
 
 @dataclass(frozen=True)

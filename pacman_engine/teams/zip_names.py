@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import re
 import struct
 import unicodedata
@@ -37,13 +38,22 @@ def spelled(infos: Sequence[ZipInfo]) -> list[str]:
     known = [_told(info) for info in infos]
     raw = [_bytes(info) for info, name in zip(infos, known, strict=True) if name is None]
     page = max(
-        _CODE_PAGES,
+        filter(_is_known, _CODE_PAGES),
         key=lambda page: sum(_looks_right(name[:_ENOUGH], page) for name in raw[:_ENOUGH]),
     )
     return [
         _bytes(info).decode(page, "replace") if name is None else name
         for info, name in zip(infos, known, strict=True)
     ]
+
+
+def _is_known(page: str) -> bool:
+    """In a browser this runs inside an image, which has only the Western ones."""
+    try:
+        codecs.lookup(page)
+    except LookupError:
+        return False
+    return True
 
 
 def _told(info: ZipInfo) -> str | None:

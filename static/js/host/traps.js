@@ -1,6 +1,6 @@
 // What ends a guest, in the words of wasmtime: from these a program tells whose doing it was
 // (pymw_bridge/interpreter/verdicts.py). Each engine has words of its own.
-const NO_FUNCTION = /null function|call to null|null table entry|signature/;
+const NO_FUNCTION = /null function|call to null|null table entry|signature that does not match/;
 // How Chromium, Firefox and Safari write the functions of modules in a stack.
 const FRAMES = [
   /^ *at (?:(?<module>\S+?\.(?:so|wasm))\.)?(?<name>.*) \(.*wasm-function\[/,

@@ -1,7 +1,9 @@
 """The host of `static/js/host/` in a real browser, which needs no driver for it.
 
 Its page (`tab.js`) asks a small server what to do next, and brings the answer with the next
-question. BROWSERS=webkit adds WebKitGTK, which stands for Safari.
+question. BROWSERS=webkit adds WebKitGTK, which stands for Safari: it has no JSPI, so it fails where
+a guest recurses deepest. Chromium's headless shell, unlike the browser, crashes when any module
+reads behind its memory.
 """
 
 from __future__ import annotations

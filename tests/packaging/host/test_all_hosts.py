@@ -33,7 +33,7 @@ NAMES = [
 
 BODIES = {
     **{name: TABLE[name].body for name in NAMES},
-    "fills its memory with a text": "text = 'x' * 10**6\nwhile True:\n    text += 'x' * 10**7",
+    "fills its memory with a text": "text = 'x'\nwhile True: text += text",
     "leaves no memory for its reply": """
         import guest_entry
         guest_entry.answer = lambda request: 'x' * 150_000_000
@@ -50,6 +50,7 @@ THROUGH_C = """
     sys.setrecursionlimit(50_000)
     deep(0)
     """
+LONG_CHAIN = TABLE["raises the limit and recurses"].body
 IN_C_ALONE = TABLE["nests too deep for its native stack"].body
 
 
@@ -69,8 +70,9 @@ def test_an_attack_ends_the_same_way_in_all_hosts(name, wit_world):
     assert played(BODIES[name], wit_world, limits) == played(BODIES[name], limits=limits)
 
 
-def test_a_recursion_through_c_gets_as_deep_in_all_hosts(wit_world):
-    assert played(THROUGH_C, wit_world) == played(THROUGH_C)
+@pytest.mark.parametrize("body", [THROUGH_C, LONG_CHAIN], ids=["through C", "50 000 frames"])
+def test_a_recursion_gets_as_deep_in_all_hosts(body, wit_world):
+    assert played(body, wit_world) == played(body)
 
 
 def test_the_native_host_has_our_stack(native_talk):

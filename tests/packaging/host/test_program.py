@@ -12,8 +12,10 @@ from pacman_engine.runtime import current_image
 from pacman_engine.teams.archive import TeamArchive
 from pymw_bridge.boinc.documents import WorkunitDocument, read_output
 from pymw_bridge.interpreter.constants import WASMTIME
-from tests.packaging.host import native, tab
+from tests.packaging.host import native
+from tests.packaging.host.tab import IN_BROWSERS, Host
 from tests.pacman_engine.remote import host
+from tests.pacman_engine.remote.test_page import zipped
 from tests.pacman_engine.test_job import LAYOUTS
 
 TALKER = b"""\
@@ -77,11 +79,11 @@ def without_seconds(result):
     return {**result, "matches": [{**match, "seconds": 0} for match in result["matches"]]}
 
 
-@pytest.fixture(params=["python", "native", *tab.IN_BROWSERS])
+@pytest.fixture(params=["python", "native", *IN_BROWSERS])
 def host_of(request, tab_in):
     """host_of(slot, image) -> what runs the task there: in Python, in C or in a browser."""
     ours = {"python": host.Host, "native": native.Host}
-    return ours.get(request.param) or partial(tab.Host, tab_in(request.param))
+    return ours.get(request.param) or partial(Host, tab_in(request.param))
 
 
 def test_a_job_comes_out_the_same_but_for_its_seconds(slot, host_of, monkeypatch):
@@ -103,3 +105,11 @@ def test_what_is_no_task_for_it_is_refused(host_of, tmp_path):
     (tmp_path / "task").write_bytes(WorkunitDocument("os:system", args=["true"]).dump())
     word, why = host_of(tmp_path, current_image()).run()
     assert (word, why) == ("refused", b"This program knows no function os:system.")
+
+
+def test_a_zip_of_windows_is_opened_with_the_few_codecs_of_an_image(tab):
+    files = {"myTeam.py": TALKER, "gr_n.py": b""}
+    upload = zipped(files)["upload"].replace(b"gr_n", "grün".encode("cp850"))
+    question = json.dumps({"do": "open", "name": "a.zip", "main": ""}).encode()
+    told = tab.run([current_image()], "question", {"question": question, "upload": upload})
+    assert [name for name, _ in json.loads(told["rest"])["files"]] == ["grün.py", "myTeam.py"]

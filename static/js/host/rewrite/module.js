@@ -11,10 +11,12 @@ const SECTIONS = ["custom", "types", "imports", "functions", "tables", "memories
 const FUNCTION = 0, TABLE = 1, MEMORY = 2, GLOBAL = 3;
 const MUTABLE = 1, EMPTY = Uint8Array.of(0);
 
+const nameOf = (id, content) => (!id && new Reader(content).name() === "name" ? "names" : SECTIONS[id]);
+
 // { file, pages }: the new module as a Blob, and how large its own memory began; 0 if it had none.
 export function rewritten(bytes, { stacks = false } = {}) {
   const all = sections(bytes);
-  const parts = Object.fromEntries(all.map(([id, content]) => [SECTIONS[id], content]));
+  const parts = Object.fromEntries(all.map(([id, content]) => [nameOf(id, content), content]));
   if (!parts.code) return { file: withSections(bytes, all), pages: 0 };
   if (!parts.imports) all.splice(all.findIndex(([id]) => SECTIONS[id] === "functions"), 0, [SECTIONS.indexOf("imports")]);
   const outline = outlineOf(parts);
@@ -22,10 +24,10 @@ export function rewritten(bytes, { stacks = false } = {}) {
   const ours = (name, ...type) => new Writer().name("host").name(name).bytes(...type);
   const more = [ours("fuel", GLOBAL, I64, MUTABLE), ours("pages", GLOBAL, I32, MUTABLE)];
   if (parts.memories) more.push(ours("memory", MEMORY, 0).number(pages));
-  const changed = { functions: parts.functions, imports: longer(parts.imports ?? EMPTY, ...more), memories: EMPTY };
+  const changed = { functions: parts.functions, names: parts.names, imports: longer(parts.imports ?? EMPTY, ...more), memories: EMPTY };
   for (const name of Object.keys(ITEM)) if (parts[name]) changed[name] = eachItem(parts[name], ITEM[name], outline);
   if (stacks && !parts.memories) withStacks(changed, outline); // what makes the memory only passes calls on
-  return { file: withSections(bytes, all.map(([id, content]) => [id, changed[SECTIONS[id]] ?? content])), pages };
+  return { file: withSections(bytes, all.map(([id, content]) => [id, changed[nameOf(id, content)] ?? content])), pages };
 }
 
 function listed(section, read) {
