@@ -41,7 +41,10 @@ rest)
     }
     step "the site on MariaDB" $bin/python -m tests.mariadb \
         $bin/pytest -q -n auto --dist worksteal -m "database and $quick" tests/tournament
-    tests "systems, kernels and neighbours" loadgroup "(stack or browser or system) and not journey"
+    others="(stack or browser or system) and not journey"
+    tests "systems, kernels and neighbours" loadgroup "$others" --ignore=tests/whole/attacks
+    # They watch their whole process, in which no browser and no broker may come or go meanwhile.
+    tests "attacks on jails" worksteal "$others" tests/whole/attacks
     step "numpy for the sandbox" built
     step "tests with numpy" $bin/pytest -q -n auto -m numpy tests/whole tests/pymw_bridge/interpreter
     ;;

@@ -11,6 +11,7 @@ import pytest
 from pacman_engine import trial
 from pacman_engine.cli import main
 from pacman_engine.faults import FaultKind, Side
+from pacman_engine.play_again import play_again
 from pacman_engine.teams.archive import find_team
 from pacman_engine.trial import faults, new_trial, play, waiting
 from pacman_engine.trial_words import again, ordinal, outcome, title, told
@@ -193,3 +194,11 @@ def test_the_command_names_the_file_that_was_chosen(late, capsys):
 def test_the_quick_check_plays_no_whole_matches(late, capsys):
     assert main(["check", "late.py", "--sandbox", "none", "--quick", "--json", "-"]) == 0
     assert "trial" not in json.loads(capsys.readouterr().out)
+
+
+def test_a_whole_match_in_the_sandbox_can_be_played_again(runtime_image):
+    team, how = attacker(LATE), {"backend": "wasm", "image": runtime_image}
+    replay = play(match(), team, **how, keep=lambda replay, logs: {"replay": replay})["replay"]
+    teams = [find_team("baseline"), team]
+    assert replay["evidence"]["archives"] == [one.sha256 for one in teams]
+    assert play_again(replay, teams, runtime_image) == replay

@@ -2,12 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
-from csp.constants import NONCE, SELF
-from csp.decorators import csp_update
 from django.http import Http404, HttpRequest, HttpResponse
-from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, render
 from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
@@ -15,7 +10,7 @@ from django.views.decorators.http import require_safe
 from pacman_engine.agents import BASELINE, good_team_names
 from pacman_engine.cli.new import STYLES, starter
 from pacman_engine.layout import DEFAULT_LAYOUT
-from tournament.accounts.permissions import Resource, View, require, requires
+from tournament.accounts.permissions import Resource, require, requires
 from tournament.accounts.purposes import purpose
 from tournament.agents.forms import UploadForm
 from tournament.agents.models import Agent
@@ -23,24 +18,24 @@ from tournament.agents.steps import TITLES
 from tournament.agents.views.matches import FOR_THE_TEAM
 from tournament.background.backends import missing_numpy
 from tournament.files import store
+from tournament.files.policy import with_editor
 from tournament.guide.hint_places import places
-from tournament.layouts.selectors import layouts_ahead, offered_layouts
+from tournament.layouts.selectors import offered_layouts
 
 from . import selectors
 
-# The editor brings a style sheet of its own.
-_with_editor: Callable[[View], View] = csp_update({"style-src": [SELF, NONCE]})
 
-
+@with_editor
 @require_safe
 @requires(Resource.PLAY)
-def page(request: HttpRequest) -> HttpResponseBase:
+def page(request: HttpRequest) -> HttpResponse:
     return _page(request, None)
 
 
+@with_editor
 @require_safe
 @purpose(FOR_THE_TEAM)
-def version(request: HttpRequest, pk: int) -> HttpResponseBase:
+def version(request: HttpRequest, pk: int) -> HttpResponse:
     """With ?file=NAME&line=NUMBER its script opens it there."""
     agent = get_object_or_404(Agent.objects.select_related("team"), pk=pk)
     require(request.user, Resource.SOURCE, agent.team)
@@ -59,23 +54,20 @@ def team(request: HttpRequest, sha256: str) -> HttpResponse:
     return HttpResponse(content, content_type="application/zip")
 
 
-@_with_editor
 def _page(request: HttpRequest, agent: Agent | None) -> HttpResponse:
-    ahead, baselines = layouts_ahead(), selectors.baselines()
-    boards = {layout.name: layout.text for layout in (*ahead, *offered_layouts())}
+    baselines = selectors.baselines()
     context = {
         "agent": agent,
         "baselines": {name: baselines[name] for name in good_team_names()},
         "published": selectors.published(),
-        "board": ahead[0].name if ahead else DEFAULT_LAYOUT,
+        "board": DEFAULT_LAYOUT,
         "upload": UploadForm(),
         "given": {
             "images": selectors.images(),
             "withoutNumpy": missing_numpy(),
             "starter": starter(STYLES[0]),
             "baseline": selectors.address_of(baselines[BASELINE].sha256),
-            "boards": boards,
-            "checkedOn": [layout.name for layout in ahead],
+            "boards": {layout.name: layout.text for layout in offered_layouts()},
             "steps": TITLES,
             "hintPlaces": places(),
         },

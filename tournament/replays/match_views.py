@@ -11,12 +11,14 @@ from django.views.decorators.http import require_safe
 
 from pacman_engine.faults import Side
 from tournament.accounts.permissions import Resource, allowed, is_member, require, requires
+from tournament.files.policy import with_sandbox
 from tournament.tournaments.models import Entry, Match
 from tournament.tournaments.words import end_words
 
 from .watching import Viewer, send_film, send_notes, send_proof
 
 
+@with_sandbox
 @require_safe
 @requires(Resource.REPLAY)
 def match(request: HttpRequest, pk: int) -> HttpResponse:

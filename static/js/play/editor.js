@@ -50,10 +50,12 @@ export class Editor {
       cm.indentUnit.of(unitOf(doc)),
       isText && path.endsWith(".py") ? cm.pythonLanguage : [],
     ];
-    this.states.set(this.path, this.view.state);
+    const { state } = this.view;
+    this.states.set(this.path, state);
     const before = this.states.get(path);
     this.path = path;
-    this.view.setState(before?.doc.toString() === doc ? before : cm.EditorState.create({ doc, extensions }));
+    const next = before?.doc.toString() === doc ? before : cm.EditorState.create({ doc, extensions });
+    if (next !== state) this.view.setState(next);
     this.unmark();
   }
 
@@ -64,7 +66,8 @@ export class Editor {
     const below = words ? [cm.Decoration.widget({ widget: new Message(words), block: true, side: 1 }).range(to)] : [];
     const all = cm.Decoration.set([cm.Decoration.line({ class: "play-faulty" }).range(from), ...below]);
     view.dispatch({ selection: { anchor: to - text.trimStart().length }, effects: setMarks.of(all) });
-    view.scrollDOM.scrollTo(0, view.lineBlockAt(from).top - view.scrollDOM.clientHeight / 3);
+    const { lineHeight } = getComputedStyle(view.scrollDOM);
+    view.scrollDOM.scrollTo(0, number * parseFloat(lineHeight) - view.scrollDOM.clientHeight / 3);
   }
 
   unmark() {
@@ -74,7 +77,7 @@ export class Editor {
   focus() {
     this.view.dom.scrollIntoView({ block: "nearest" });
     this.view.focus();
-    this.view.dispatch({ scrollIntoView: true });
+    this.view.dispatch({ effects: cm.EditorView.scrollIntoView(this.view.state.selection.main.head, { yMargin: 80 }) });
   }
 
   // For keyboards on a screen, which have no keys for these.

@@ -31,8 +31,8 @@ export function play(team, address, match, work) {
   return against(address, team, { do: "play", match: { ...match, layout: given.boards[match.board] } }, work);
 }
 
-export function check(team, work) {
-  return against(given.baseline, team, { do: "check", layouts: given.checkedOn.map((name) => [name, given.boards[name]]) }, work);
+export function check(team, board, work) {
+  return against(given.baseline, team, { do: "check", layouts: [[board, given.boards[board]]] }, work);
 }
 
 // The team in a file as the site would read it, with `warnings`.

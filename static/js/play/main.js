@@ -94,7 +94,7 @@ const check = () => doing("Checking…", async (work) => {
     say(`Checking: ${steps[soFar.steps[place].name].toLowerCase()}…`);
     part("bar").value = place / soFar.steps.length;
   };
-  const found = await game.check(team, { ...work, told }).catch((error) => { anyway("It was not checked here."); throw error; });
+  const found = await game.check(team, part("board").value, { ...work, told }).catch((error) => { anyway("It was not checked here."); throw error; });
   report(team, lacksNumpy(found.fault) ? { ...found, warnings: [] } : found);
   if (found.verdict !== "ready") {
     say("It failed the check, and was not handed in.", "bad");

@@ -43,6 +43,12 @@ export class Client {
     this.changed();
   }
 
+  // A page that goes away cannot wait for its turn.
+  leave() {
+    this.stop();
+    if (this.jobs.length) this.call();
+  }
+
   // With fewer, what runs is finished first.
   allow(cores) {
     this.cores = cores;
@@ -54,12 +60,12 @@ export class Client {
   async call() {
     const { account, host, cores, jobs, isStopped } = this;
     const wanted = host.id ? Math.max(0, Math.ceil(1.5 * cores) - this.open.length) : 0;
-    host.calls += 1;
+    if (!isStopped) host.calls += 1; // a last call may overtake the one before it
     host.keep();
     const body = request({ ...account, host, computer, cores, wanted, jobs, isLeaving: isStopped });
     const read = async (answer) => readReply(await answer.text());
     const reply = await asked(account.scheduler, read, { method: "POST", body, keepalive: isStopped }).catch(() => null);
-    if (!this.isStopped) this.words = reply ? reply.words : AWAY;
+    if (!this.isStopped) this.words = reply ? reply.words.replace(", then update the project", "") : AWAY;
     if (reply) this.hear(reply);
     this.changed();
     return reply;

@@ -27,7 +27,7 @@ function show() {
   part("given").hidden = false;
   write("jobs", String(given.jobs));
   write("time", given.seconds < 100 ? `${Math.round(given.seconds)} s` : `${Math.round(given.seconds / 60)} min`);
-  write("credit", given.credit.toFixed(1));
+  write("credit", given.credit.toFixed(2));
   if (!isOn()) keepAwake();
 }
 
@@ -61,7 +61,7 @@ part("cores").addEventListener("change", ({ target }) => client?.allow(Number(ta
 part("awake").parentElement.hidden = !navigator.wakeLock;
 part("awake").addEventListener("change", keepAwake);
 document.addEventListener("visibilitychange", keepAwake);
-window.addEventListener("pagehide", () => client?.stop());
+window.addEventListener("pagehide", () => client?.leave());
 
 let starting;
 part("form").addEventListener("submit", (event) => {

@@ -28,6 +28,7 @@ from pymw_bridge.interpreter.images import Image
 from tests.patience import PLENTY
 from tests.programs import await_gone, descendants, program
 from tests.stack import ROOT, free_port
+from tournament.files.policy import OF_WORKERS, SCRIPTS
 
 from .talk import Refused
 
@@ -36,6 +37,7 @@ IN_BROWSERS = [
     pytest.param(name, marks=[pytest.mark.browser, pytest.mark.xdist_group(name)])
     for name in BROWSERS
 ]
+_POLICY = f"default-src 'self'; script-src {' '.join(SCRIPTS)}"
 _PAGE = b'<!doctype html><script type="module" src="/tests/packaging/host/tab.js"></script>'
 
 
@@ -110,6 +112,7 @@ class _Handler(BaseHTTPRequestHandler):
     def _send(self, content: bytes, kind: str) -> None:
         self.send_response(200)
         self.send_header("Content-Type", kind)
+        self.send_header("Content-Security-Policy", OF_WORKERS.get(self.path, _POLICY))
         self.send_header("Cache-Control", "max-age=3600")
         for name in ("Content-Length", "Image-Length"):
             self.send_header(name, str(len(content)))

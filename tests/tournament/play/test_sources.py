@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 
 import pytest
 
@@ -103,7 +104,10 @@ def test_what_no_browser_can_play_again_is_held_to_the_rules(replay, ada, change
     assert reason in proof.plan({**replay, "evidence": evidence}, [], ada)["reason"]
 
 
-def test_only_workers_may_compile_and_that_of_guests_has_no_network(anonymous):
-    assert "unsafe" not in anonymous.get("/play/")["Content-Security-Policy"]
+def test_only_pages_that_play_may_have_webassembly_and_guests_have_no_network(match, anonymous):
+    playing = ["/play/", "/volunteer/", f"/matches/{match.pk}/"]
+    for path in (*playing, "/", "/accounts/sign-in/"):
+        allowed = re.findall(r"[\w-]*unsafe[\w-]*", anonymous.get(path)["Content-Security-Policy"])
+        assert allowed == ["wasm-unsafe-eval"] * (path in playing)
     policy = anonymous.head("/static/js/host/worker.js")["Content-Security-Policy"]
     assert policy == "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'"

@@ -17,9 +17,16 @@ from tests.whole.volunteers.conftest import run_site as run_site
 pytestmark = [pytest.mark.stack, pytest.mark.browser, pytest.mark.long]
 RESULTS = """SELECT username, outcome, validate_state FROM volunteers_result
     JOIN accounts_user ON accounts_user.id = user_id ORDER BY username"""
+LEAVES = """() => {
+    const [real, sent] = [fetch, []];
+    window.fetch = (path, options) => { sent.push(options.keepalive); return real(path, options); };
+    dispatchEvent(new Event("pagehide"));
+    return [...sent];
+}"""
+"""What a page sends in the last moment that it has: whether each request outlasts it."""
 
 
-def test_two_tabs_and_a_client_agree_while_a_third_tab_stops(
+def test_two_tabs_and_a_client_agree_after_others_have_given_the_job_back(
     run_site, browser: Browser, tmp_path: Path
 ):
     site = run_site(VOLUNTEER_QUORUM="3")
@@ -46,6 +53,8 @@ def test_two_tabs_and_a_client_agree_while_a_third_tab_stops(
         with leaver.expect_response(lambda told: "<result>" in (told.request.post_data or "")):
             leaver.get_by_role("button", name="Stop").click()
         expect(leaver.locator("#tab-status")).to_have_text("Stopped.")
+        site.volunteer(ada, "lea")
+        assert tab("lea", "**/boinc/download/**").evaluate(LEAVES) == [True]
         tabs = []
         for user, held in (("tabea", "**/boinc/scheduler"), ("tom", "**/file_upload_handler/**")):
             tabs.append(tab(user, held))
@@ -54,7 +63,7 @@ def test_two_tabs_and_a_client_agree_while_a_third_tab_stops(
             expect(page.locator("#tab-jobs")).to_have_text("1")
         site.wait_for(site.is_finished, "the tournament is finished")
         picture(tabs[0], "volunteer-tab")
-    stopped, *agreeing = site.rows(RESULTS)
-    assert stopped[:2] == ("ada", Outcome.CLIENT_ERROR)
+    stopped, left, *agreeing = site.rows(RESULTS)
+    assert stopped[1] == left[1] == Outcome.CLIENT_ERROR
     assert agreeing == [(name, Outcome.SUCCESS, ValidateState.VALID) for name in keys]
     assert site.value("SELECT SUM(errors) FROM volunteers_host") == 0

@@ -16,6 +16,7 @@ from pacman_engine.faults import Side
 from pacman_engine.trial_words import outcome, title
 from tournament.accounts.permissions import Resource, is_member, require
 from tournament.accounts.purposes import purpose
+from tournament.files.policy import with_sandbox
 from tournament.replays.watching import Viewer, send_film, send_notes, send_proof
 
 from ..models import Agent
@@ -24,6 +25,7 @@ FOR_THE_TEAM = "The reports, matches and files of an agent are for its team."
 _SAME = ("board", "opponent", "side", "seed")
 
 
+@with_sandbox
 @require_safe
 @purpose(FOR_THE_TEAM)
 def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:

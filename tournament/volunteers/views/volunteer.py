@@ -15,6 +15,7 @@ from django.views.decorators.http import require_POST, require_safe
 from pymw_bridge.interpreter.constants import MEMORY
 from tournament.accounts.permissions import Resource, requires
 from tournament.accounts.requests import SignedInRequest
+from tournament.files.policy import with_sandbox
 from tournament.tournaments.who_computes import volunteers_help
 
 from .. import attaching
@@ -31,6 +32,7 @@ IN_YOUR_NAME = "Your computers compute in your name, so that you see what they g
 SANDBOX_MEGABYTES = MEMORY // 2**20
 
 
+@with_sandbox
 @never_cache
 @require_safe
 @requires(Resource.VOLUNTEERS, IN_YOUR_NAME)
@@ -38,6 +40,7 @@ def start(request: SignedInRequest) -> HttpResponse:
     return _page(request, DeviceForm())
 
 
+@with_sandbox
 @require_POST
 @requires(Resource.ACCOUNT)
 def add_device(request: SignedInRequest) -> HttpResponse:
