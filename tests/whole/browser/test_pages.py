@@ -56,7 +56,7 @@ PAGES = {
 }
 LARGEST = 150_000
 """Bytes of a page with its styles and scripts, without GIFs."""
-WITH_EDITOR = 650_000
+WITH_EDITOR = 750_000  # and with the scripts of both Workers, which may have begun
 
 LOOK = """() => ({
     headings: [...document.querySelectorAll('h1,h2,h3,h4')].map(h => Number(h.tagName[1])),
