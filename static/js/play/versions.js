@@ -9,6 +9,7 @@ export class Versions {
   current = null;
   draft = null; // the one that typing changes
   unsaved = new Set();
+  loaded = new Set();
   store = new Store("play");
 
   // `changed()` hears of another list or current one, `kept(yes)` whether storage works.
@@ -20,6 +21,7 @@ export class Versions {
   async load() {
     const found = await this.store.all().catch(() => { this.kept(false); return []; });
     this.all = found.filter(({ format }) => format === FORMAT).sort((one, other) => one.number - other.number);
+    this.loaded = new Set(this.all);
     return this.all.reduce((last, one) => (last?.at > one.at ? last : one), null);
   }
 
@@ -69,6 +71,12 @@ export class Versions {
     return !this.saving && !this.unsaved.size;
   }
 
+  // The tab that began a version may have typed on in it since it was loaded here.
+  async write(version) {
+    const { files, main } = (this.loaded.has(version) && await this.store.get(version.key)) || version;
+    await this.store.put({ ...version, files, main });
+  }
+
   // What cannot be written now is tried again with the next change.
   async save(version, at = Date.now()) {
     if (!this.all.includes(version)) return;
@@ -78,7 +86,7 @@ export class Versions {
     for (this.saving of this.unsaved) {
       this.unsaved.delete(this.saving);
       try {
-        await this.store.put(this.saving);
+        await this.write(this.saving);
       } catch {
         this.unsaved.add(this.saving);
         break;

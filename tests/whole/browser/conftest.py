@@ -33,8 +33,9 @@ LIMIT_MS = 120_000
 """The longest wait for anything, in milliseconds; also for what a test expects to see."""
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def browser() -> Iterator[Browser]:
+    """It ends with this folder's tests: beside its event loop Django touches no database."""
     path = shutil.which("chromium-headless-shell") or shutil.which("chromium")
     assert path, "chromium is missing: apt-get install chromium-headless-shell"
     flags = [*FLAGS, *(["--no-sandbox"] if os.geteuid() == 0 else [])]
@@ -90,7 +91,7 @@ def watched(page: Page, test: pytest.Item, **watches: Callable[[Any], object]) -
         page.remove_listener(event, watch)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="package")
 def tab_of(browser: Browser, site: Site) -> Callable[[str, bool], Page]:
     """tab_of(user, scripts): the same one for all tests, because each new tab is a new process."""
 

@@ -20,7 +20,7 @@ from pacman_engine.state import State
 from tests.pacman_engine.playouts import corridor, random_replay
 from tests.stack import ROOT
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.xdist_group("viewer")]
 GAMES, AT_ONCE = 1000, 100
 ODD = """
 %%%%%%%%%%%%%

@@ -117,6 +117,24 @@ def test_errors_and_prints_stay_text_and_versions_outlast_the_page(open_page: Op
     expect(page.locator(".cm-content")).to_contain_text("grüß")
 
 
+def test_a_second_tab_never_writes_over_what_is_typed_in_the_first(open_page: OpenPage):
+    page = open_page()
+    page.goto("/guide/")
+    kept = page.evaluate("""async () => {
+        const { Versions } = await import("/static/js/play/versions.js");
+        let saved;
+        const [first, second] = [1, 2].map(() => new Versions(() => {}, () => saved()));
+        const after = (act) => new Promise((done) => { saved = done; act(); });
+        first.show({ files: new Map(), main: "a.py" });
+        await after(() => first.edit(({ files }) => files.set("a.py", "early")));
+        const loaded = await second.load();
+        await after(() => first.edit(({ files }) => files.set("a.py", "late")));
+        await after(() => second.note(loaded, "won"));
+        return (await first.load()).files.get("a.py");
+    }""")
+    assert kept == "late"
+
+
 def test_a_slow_match_is_seen_while_it_is_played_and_can_be_stopped(open_page: OpenPage):
     page = visit(open_page())
     write(page, AGENT.format("print('sum', sum(range(3 * 10**6)))"))
@@ -170,6 +188,11 @@ def test_what_keeps_a_browser_from_playing_is_a_sentence_and_loses_nothing(stran
     page.context.route(image, lambda route: route.fulfill(status=503), times=1)
     press(page, "Play")
     expect(page.locator(".play-error")).to_contain_text("late")
+    hurried = "(tick) => setTimeout(() => { for (let n = 0; n < 999; n++) tick(); })"
+    page.evaluate(f"window.setInterval = {hurried}; 0")
+    write(page, AGENT.format("while True: pass"))
+    press(page, "Play")
+    says(page, "took far longer.*no fault of the code")
 
 
 def test_a_match_is_proved_or_its_first_difference_is_told(open_page: OpenPage, site: Site):

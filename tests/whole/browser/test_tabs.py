@@ -17,6 +17,8 @@ from tests.whole.volunteers.conftest import run_site as run_site
 pytestmark = [pytest.mark.stack, pytest.mark.browser, pytest.mark.long]
 RESULTS = """SELECT username, outcome, validate_state FROM volunteers_result
     JOIN accounts_user ON accounts_user.id = user_id ORDER BY username"""
+WAKE_LOCKS = """window.held = 0;
+    navigator.wakeLock.request = async () => { held++; return { release: () => held-- }; };"""
 LEAVES = """() => {
     const [real, sent] = [fetch, []];
     window.fetch = (path, options) => { sent.push(options.keepalive); return real(path, options); };
@@ -40,6 +42,7 @@ def test_two_tabs_and_a_client_agree_after_others_have_given_the_job_back(
         page = stack.enter_context(browser.new_context(base_url=site.url)).new_page()
         page.set_default_timeout(LIMIT_MS)
         sign_in(page, user)
+        page.add_init_script(WAKE_LOCKS)
         page.route(held, lambda route: route.abort())
         page.goto("/volunteer/")
         with page.expect_request(held):
@@ -50,9 +53,13 @@ def test_two_tabs_and_a_client_agree_after_others_have_given_the_job_back(
         client = stack.enter_context(RealClient(tmp_path / "client"))
         attach(client, site.project, keys["vera"], site.image())
         leaver = tab("ada", "**/boinc/download/**")
+        assert leaver.evaluate("held") == 0
+        leaver.get_by_label("Keep the screen awake").check()
+        assert leaver.evaluate("held") == 1
         with leaver.expect_response(lambda told: "<result>" in (told.request.post_data or "")):
             leaver.get_by_role("button", name="Stop").click()
         expect(leaver.locator("#tab-status")).to_have_text("Stopped.")
+        assert leaver.evaluate("held") == 0
         site.volunteer(ada, "lea")
         assert tab("lea", "**/boinc/download/**").evaluate(LEAVES) == [True]
         tabs = []

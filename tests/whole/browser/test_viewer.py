@@ -19,7 +19,7 @@ from pacman_engine.teams.driver import CallOutput, Output, TeamFault
 from tests.pacman_engine.film.matches import match
 from tests.whole.browser.conftest import picture, watched
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.xdist_group("viewer")]
 RAID = "EEEEEESWW"
 CRASH = Fault(Side.RED, 0, 36, FaultKind.CRASH)
 Open = Callable[..., Page]
