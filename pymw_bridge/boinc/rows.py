@@ -38,7 +38,10 @@ _ABORTED_EXITS = frozenset({202, 203})
 
 @dataclass(frozen=True, slots=True)
 class Device:
-    """Whom a valid account key belongs to. `admitted`: whether this person's hosts get work."""
+    """Whom a valid account key belongs to. `admitted`: whether this person's hosts get work.
+
+    With `batches` they get only workunits of these.
+    """
 
     id: int
     owner: int
@@ -47,6 +50,7 @@ class Device:
     admitted: bool
     created: float = 0.0
     credit: float = 0.0
+    batches: frozenset[str] | None = None
 
 
 @dataclass(slots=True)

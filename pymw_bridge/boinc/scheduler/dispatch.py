@@ -61,10 +61,11 @@ def assign(
     settings: ProjectSettings,
     *,
     now: float,
+    batches: Collection[str] | None = None,
 ) -> Chosen:
     """Take results out of the queue for a host, write them, and say which they are, with files."""
     host = allowance.host
-    chosen = _gather(store, allowance, versions, settings, now)
+    chosen = _gather(store, allowance, versions, settings, now, batches)
     if not chosen.assignments:
         return chosen
     sent = [_sent(each, host, versions[each.workunit.app_name], now) for each in chosen.assignments]
@@ -134,6 +135,7 @@ def _gather(
     versions: Mapping[str, AppVersion],
     settings: ProjectSettings,
     now: float,
+    batches: Collection[str] | None,
 ) -> Chosen:
     """Page through the queue; a page that is not full is the last one."""
     host = allowance.host
@@ -143,13 +145,15 @@ def _gather(
     def draw(subject: str) -> float:
         return lot(settings.secret, f"pairing|{host.id}|{host.rpc_seqno}|{now}|{subject}")
 
+    def fits(each: Assignment) -> bool:
+        is_theirs = batches is None or each.workunit.batch in batches
+        return is_theirs and eligible(each, host, versions, settings, now)
+
     for number in range(_PAGES + _LEAPS):
         trusted = host.trusted or settings.believe_all
         page = store.unsent(trusted=trusted, limit=_WINDOW, after=after)
         had = _had(store, page, host, settings, now)
-        found = choose(
-            page, had, allowance, lambda e: eligible(e, host, versions, settings, now), draw
-        )
+        found = choose(page, had, allowance, fits, draw)
         chosen.assignments += found.assignments
         chosen.refusal = found.refusal or chosen.refusal or Refusal.NOTHING_WAITS
         full = found.refusal is Refusal.FULL or allowance.limit()

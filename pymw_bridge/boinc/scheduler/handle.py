@@ -193,7 +193,7 @@ class _Call:
             delay = self.settings.refusal_delay
             reply = _saying(replace(reply, next_rpc_delay=delay), excluded, notice=True)
         elif not self.request.dont_send_work:
-            reply = self._work(reply, contact.host, intake, versions)
+            reply = self._work(reply, contact.host, intake, versions, device)
         self.store.save_host(contact.host)
         return reply
 
@@ -203,6 +203,7 @@ class _Call:
         host: Host,
         intake: Intake,
         versions: Mapping[str, AppVersion],
+        device: Device,
     ) -> SchedulerReply:
         """The reply with what was lost and what is new; counts the new on the host."""
         allowance = Allowance(
@@ -215,7 +216,7 @@ class _Call:
         again = intake.missing[: self.settings.most_per_request]
         for each in again:
             allowance.send(each.workunit)
-        chosen = self._new(allowance, versions)
+        chosen = self._new(allowance, versions, device)
         given = host.jobs_today if host.day == day_of(self.now) else 0
         host.day, host.jobs_today = day_of(self.now), given + len(chosen.assignments)
         assignments: list[Assignment] = [*again, *chosen.assignments]
@@ -245,13 +246,17 @@ class _Call:
         idle = self.settings.next_rpc_delay
         return min(idle, max(_SOONEST, lasts / 2)) if lasts and gets_on else idle
 
-    def _new(self, allowance: Allowance, versions: Mapping[str, AppVersion]) -> Chosen:
+    def _new(
+        self, allowance: Allowance, versions: Mapping[str, AppVersion], device: Device
+    ) -> Chosen:
         if not self.request.wants_work or allowance.satisfied:
             return Chosen()
         limit = allowance.limit() if versions else Refusal.PLATFORM
         if limit is not None:
             return Chosen(refusal=limit)
-        return assign(self.store, allowance, versions, self.settings, now=self.now)
+        return assign(
+            self.store, allowance, versions, self.settings, now=self.now, batches=device.batches
+        )
 
     def _greeting(self, device: Device, contact: Contact, intake: Intake) -> SchedulerReply:
         """All of a reply but work."""
