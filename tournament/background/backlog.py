@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import Any
 
-from django.db.models import Count, Max, Q
+from django.db.models import Count, Max, Q, QuerySet, Value
 
 from tournament.background import work
 from tournament.background.work import WorkState
@@ -22,18 +23,19 @@ class Backlog:
 
 
 def backlogs() -> list[Backlog]:
-    """The kinds of work that somebody should know about. One query for each kind."""
-    found = [_backlog(kind) for kind in work.kinds()]
+    """The kinds of work that somebody should know about. One query."""
+    first, *others = map(_counts, work.kinds())
+    found = [Backlog(*row) for row in sorted(first.union(*others))]
     return [backlog for backlog in found if backlog.failed or backlog.reason]
 
 
-def _backlog(kind: work.Kind) -> Backlog:
+def _counts(kind: work.Kind) -> QuerySet[Any, Any]:
     waiting = Q(state=WorkState.QUEUED)
-    counts = kind.model._default_manager.aggregate(
+    rows = kind.model._default_manager.order_by().values(
+        kind=Value(kind.name), words=Value(kind.words)
+    )
+    return rows.annotate(
         failed=Count("pk", filter=Q(state=WorkState.FAILED)),
         waiting=Count("pk", filter=waiting),
-        reason=Max("error", filter=waiting & Q(rests_until__isnull=False)),
-    )
-    return Backlog(
-        kind.name, kind.words, counts["failed"], counts["waiting"], counts["reason"] or ""
-    )
+        reason=Max("error", filter=waiting & Q(rests_until__isnull=False), default=""),
+    ).values_list("kind", "words", "failed", "waiting", "reason")
