@@ -15,12 +15,14 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[1]
 FILES = [ROOT / name for name in ("requirements.txt", "requirements-dev.txt", "constraints.txt")]
 SANDBOX = {"wasmtime", "componentize-py"}
-PIN = re.compile(r"^(?P<name>[\w.-]+)==(?P<version>[\w.]+)(?P<space> *)", re.MULTILINE)
+PIN = re.compile(
+    r"^(?P<name>[\w.-]+(?:\[[\w,]+\])?)==(?P<version>[\w.]+)(?P<space> *)", re.MULTILINE
+)
 
 
 def key(name: str) -> str:
     """A package's name as pip compares it."""
-    return re.sub(r"[-_.]+", "-", name).lower()
+    return re.sub(r"[-_.]+", "-", name.partition("[")[0]).lower()
 
 
 def wanted(name: str, version: str) -> str:
