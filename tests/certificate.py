@@ -8,17 +8,17 @@ from pathlib import Path
 
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.asymmetric import ec, rsa
 from cryptography.x509.oid import NameOID
 from django.utils import timezone
 
 
-def certificate(folder: Path) -> tuple[Path, Path]:
+def certificate(folder: Path, key: rsa.RSAPrivateKey | None = None) -> tuple[Path, Path]:
     """The files of a certificate, which signs itself, and of its key.
 
     A program trusts it if SSL_CERT_FILE names the first.
     """
-    key = ec.generate_private_key(ec.SECP256R1())
+    key = key or ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "127.0.0.1")])
     here = [x509.IPAddress(ip_address("127.0.0.1")), x509.DNSName("localhost")]
     now = timezone.now()

@@ -6,12 +6,15 @@ from contextlib import closing
 from typing import Any
 
 import pytest
-from django.db import connection, connections
+from django.db import connection, connections, transaction
 from django.test import Client
 
 from tests.tournament.database.locking import watched_locks
 from tournament.accounts.models import User
 from tournament.accounts.permissions import Audience
+from tournament.courses.models import FIRST, Course
+from tournament.courses.services.courses import create_course
+from tournament.courses.services.enrolling import appoint, lock
 
 DATABASE = {"db", "transactional_db", "database_file"}
 
@@ -50,6 +53,32 @@ def database_file(transactional_db: None, tmp_path: Any) -> Iterator[None]:
 
 
 @pytest.fixture
-def people(ada: User, bob: User, eve: User, client_of: Any) -> dict[Audience, Client]:
+def course(db: None) -> Course:
+    """The one that every site has."""
+    return Course.objects.get(pk=FIRST)
+
+
+@pytest.fixture
+def ida(make_user: Any) -> User:
+    """The owner of `robotics`, who has nothing to do with the first course."""
+    user = make_user("ida")
+    with transaction.atomic():
+        lock(FIRST).enrolments.filter(user=user).delete()
+    return user
+
+
+@pytest.fixture
+def robotics(ida: User) -> Course:
+    """A second course. Whoever gets an account after it is in neither."""
+    return create_course(name="Robotics", owner=ida)
+
+
+@pytest.fixture
+def people(
+    ada: User, bob: User, eve: User, make_user: Any, client_of: Any
+) -> dict[Audience, Client]:
     """Whom the walks over all addresses are made as; the member is bob."""
-    return dict(zip(Audience, (Client(), *map(client_of, (eve, bob, ada))), strict=True))
+    tom, oda = make_user("tom"), make_user("oda")
+    appoint(course=FIRST, user=tom, role="assistant")
+    appoint(course=FIRST, user=oda, role="owner")
+    return dict(zip(Audience, (Client(), *map(client_of, (eve, bob, tom, ada, oda))), strict=True))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from django.db import transaction
@@ -14,7 +14,8 @@ from django.urls import URLPattern, URLResolver, get_resolver
 
 from tournament.accounts.permissions import Audience
 
-A, S, M, I = Audience  # anonymous, student of another team, member, instructor  # noqa: E741
+# Anonymous, student of another team, member, teaching assistant, instructor, owner.
+A, S, M, T, I, O = Audience  # noqa: E741
 
 
 @dataclass(frozen=True)
@@ -27,7 +28,9 @@ class Stop:
 
 
 def to(*audiences: Audience) -> frozenset[Audience]:
-    return frozenset(audiences)
+    """Assistants go where students do, and owners where instructors do."""
+    also = {S: T, I: O}
+    return frozenset({*audiences, *(also[one] for one in audiences if one in also)})
 
 
 def unwalked(
@@ -61,6 +64,17 @@ def walk(
         if not _is_right(answer, stop, audience):
             wrong.append(f"{audience} {stop.method} {stop.path}: {answer.status_code}")
     return wrong
+
+
+def trespass(stops: Iterable[Stop], names: Mapping[str, Any], client: Client) -> list[str]:
+    """The same for the owner of the course Robotics, who is a student at most in the first one:
+    also where an address of one of its things names Robotics."""
+    closed = [stop for stop in stops if S not in stop.open_to]
+    ways = [replace(stop, path=f"/courses/first{stop.path}") for stop in closed]
+    things = [stop for stop in closed if "{" in stop.path]
+    ways += [*things, *(replace(stop, path=f"/courses/robotics{stop.path}") for stop in things)]
+    assert things
+    return walk(ways, names, S, client)
 
 
 def _is_right(answer: HttpResponse, stop: Stop, audience: Audience) -> bool:

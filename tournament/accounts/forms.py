@@ -10,11 +10,12 @@ from django.contrib.auth import password_validation
 from django.contrib.auth.forms import AuthenticationForm, PasswordResetForm
 from django.core.exceptions import NON_FIELD_ERRORS, ValidationError
 from django.core.mail import get_connection
+from django.db.models import Q
 from django.http import HttpRequest
 
 from . import throttle
-from .models import User
-from .names import MAX_USERNAME, clean_email, clean_username
+from .models import MAX_SHOWN_NAME, User
+from .names import MAX_USERNAME, clean_email, clean_title, clean_username, same_name_key
 
 log = logging.getLogger(__name__)
 
@@ -46,23 +47,27 @@ class SignUpForm(forms.ModelForm):
             "last_name": FOR_GRADES,
         }
 
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, is_invited: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        self.registration = "open" if is_invited else settings.REGISTRATION
         self.fields["username"].widget.attrs.update(autocomplete="username", autocapitalize="none")
         self.fields["email"].widget.attrs["autocomplete"] = "email"
-        if settings.REGISTRATION != "invite":
+        if self.registration != "invite":
             del self.fields["invite_code"]
-        if settings.REGISTRATION == "domain":
+        if self.registration == "domain":
             domains = " or ".join(f"@{domain}" for domain in settings.REGISTRATION_DOMAINS)
             self.fields["email"].help_text = f"An address that ends with {domains}."
 
     def clean_username(self) -> str:
-        return clean_username(self.cleaned_data["username"])
+        name = clean_username(self.cleaned_data["username"])
+        if User.objects.filter(shown_key=name).exists():
+            raise ValidationError("This user name is taken. Choose another one.")
+        return name
 
     def clean_email(self) -> str:
         email = clean_email(self.cleaned_data["email"])
         domain = email.rpartition("@")[2]
-        if settings.REGISTRATION == "domain" and domain not in settings.REGISTRATION_DOMAINS:
+        if self.registration == "domain" and domain not in settings.REGISTRATION_DOMAINS:
             raise ValidationError("Use your address at the course's institution.", code="domain")
         return email
 
@@ -93,12 +98,29 @@ class SignUpForm(forms.ModelForm):
 
 
 class NameForm(forms.ModelForm):
-    """How somebody is called on lists for grades."""
+    """How somebody is called on pages, and on lists for grades."""
 
     class Meta:
         model = User
-        fields = NAMES
-        help_texts = {"last_name": FOR_GRADES}
+        fields = ["shown_name", *NAMES]
+        labels = {"shown_name": "Name that others see"}
+        help_texts = {
+            "shown_name": "In any script. Empty: your user name.",
+            "last_name": FOR_GRADES,
+        }
+
+    def clean_shown_name(self) -> str:
+        name = self.cleaned_data["shown_name"]
+        name = name and clean_title(name, longest=MAX_SHOWN_NAME)
+        key = same_name_key(name)
+        others = User.objects.exclude(pk=self.instance.pk).filter(
+            Q(shown_key=key) | Q(username=key)
+        )
+        # Some databases take "zoë" for the user name "zoe".
+        if any(key in names for names in others.values_list("shown_key", "username")):
+            raise ValidationError("Somebody else is called so here. Choose another name.")
+        self.instance.shown_key = key or None
+        return name
 
 
 class SignInForm(AuthenticationForm):
@@ -204,3 +226,22 @@ class EmailForm(forms.Form):
         if User.objects.filter(email=email).exclude(pk=self.user.pk).exists():
             raise ValidationError("There is an account with this address already.")
         return email
+
+
+class DeleteForm(forms.Form):
+    """Confirmed by the password; by the user name where the university has the password."""
+
+    proof = forms.CharField(label="Your password", widget=forms.PasswordInput, strip=False)
+
+    def __init__(self, user: User, *args: Any) -> None:
+        super().__init__(*args)
+        self.user = user
+        if not user.has_usable_password():
+            self.fields["proof"] = forms.CharField(label=f"Type your user name, {user.username}")
+
+    def clean_proof(self) -> None:
+        proof = self.cleaned_data["proof"]
+        if self.user.has_usable_password() and not self.user.check_password(proof):
+            raise ValidationError("This is not your password.")
+        if not self.user.has_usable_password() and proof != self.user.username:
+            raise ValidationError("This is not your user name.")

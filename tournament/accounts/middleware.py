@@ -8,6 +8,9 @@ from urllib.parse import urlsplit
 from django.contrib import messages
 from django.contrib.auth.views import redirect_to_login
 from django.http import HttpRequest, HttpResponse
+from django.urls import reverse
+
+from tournament.courses.addresses import split
 
 from .permissions import SignInNeeded
 
@@ -36,6 +39,6 @@ def _page_before(request: HttpRequest) -> str:
     """The page that a form stood on; My team, whose forms are sent to other addresses."""
     before = urlsplit(request.headers.get("Referer", ""))
     is_ours = before.netloc == request.get_host()
-    if not is_ours or before.path.startswith(MY_TEAM):
-        return MY_TEAM
+    if not is_ours or split(before.path)[1].startswith(MY_TEAM):
+        return reverse("agents:my_team")
     return before._replace(scheme="", netloc="", fragment="").geturl()

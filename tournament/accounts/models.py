@@ -1,11 +1,21 @@
 from __future__ import annotations
 
+import secrets
+
 from django.contrib.auth.models import AbstractUser, UserManager
-from django.core.exceptions import ObjectDoesNotExist
 from django.db import models
-from django.utils.functional import cached_property
+
+from tournament.database.fields import ExactField
 
 from .names import MAX_USERNAME, clean_email, clean_username
+
+MAX_SHOWN_NAME = 40
+_NOWHERE = "@nobody.invalid"
+
+
+def no_address() -> str:
+    """What stands in `User.email`, which is unique, for somebody who has none."""
+    return secrets.token_hex(12) + _NOWHERE
 
 
 class Role(models.TextChoices):
@@ -25,7 +35,7 @@ class Users(UserManager["User"]):
 
 
 class User(AbstractUser):
-    """A person with an account. Signing up makes a student; only instructors make instructors."""
+    """A person with an account. Rights come from courses; `role` says whether they teach any."""
 
     username = models.CharField(
         max_length=MAX_USERNAME,
@@ -41,6 +51,12 @@ class User(AbstractUser):
     # Signed up with the code that instructors give out.
     invited = models.BooleanField(default=False, editable=False)
     is_demo = models.BooleanField(default=False, editable=False)
+    # Stands for somebody of a roster until they come; nobody signs in with it.
+    is_placeholder = models.BooleanField(default=False, db_default=False, editable=False)
+    shown_name = models.CharField(max_length=MAX_SHOWN_NAME, blank=True, default="", db_default="")
+    shown_key: models.CharField[str | None, str | None] = ExactField(
+        max_length=160, null=True, unique=True, editable=False
+    )
 
     objects = Users()
 
@@ -48,7 +64,8 @@ class User(AbstractUser):
         ordering = ["username"]
 
     def __str__(self) -> str:
-        return self.username
+        """The name that others see."""
+        return self.shown_name or self.username
 
     def clean(self) -> None:
         self.username = clean_username(self.username)
@@ -60,13 +77,24 @@ class User(AbstractUser):
     def is_instructor(self) -> bool:
         return self.role == Role.INSTRUCTOR
 
-    @cached_property
-    def team_id(self) -> int | None:
-        """The team this person is in; looked up once per request."""
-        try:
-            return self.membership.team_id
-        except ObjectDoesNotExist:
-            return None
+    @property
+    def address(self) -> str:
+        """Where mail reaches them; empty if nowhere."""
+        return "" if self.email.endswith(_NOWHERE) else self.email
+
+
+class Identity(models.Model):
+    """As whom a university knows somebody: by provider and identifier, letter for letter."""
+
+    user = models.ForeignKey(User, on_delete=models.CASCADE, related_name="identities")
+    provider = ExactField(max_length=255)
+    uid = ExactField(max_length=255)
+
+    class Meta:
+        constraints = [models.UniqueConstraint(fields=["provider", "uid"], name="identity_once")]
+
+    def __str__(self) -> str:
+        return f"{self.uid} at {self.provider}"
 
 
 class Attempts(models.Model):

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from itertools import count
 
 from django.core.exceptions import ValidationError
+from django.utils.text import slugify
 
 from .unseen import UNSEEN, all_seen, is_picture, without_stray_selectors
 
@@ -50,3 +52,11 @@ def clean_title(text: str, *, longest: int) -> str:
 def same_name_key(name: str) -> str:
     """Names with the same key count as the same name, whatever is not seen in them."""
     return unicodedata.normalize("NFKC", UNSEEN.sub("", name)).casefold()
+
+
+def free_slug(name: str, taken: set[str], otherwise: str, longest: int = 50) -> str:
+    """The name as a part of an address that is not among `taken`, to which it is added."""
+    stem = slugify(name)[:longest] or otherwise
+    slugs = (f"{stem}-{number}" if number > 1 else stem for number in count(1))
+    taken.add(slug := next(one for one in slugs if one not in taken))
+    return slug

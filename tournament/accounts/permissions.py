@@ -1,6 +1,6 @@
 """Who may see and do what: one table, asked by every view.
 
-    require(request.user, Resource.LOGS, team=agent.team)
+    require(request.user, Resource.LOGS, agent.team)
 
 Anonymous visitors who lack a right are sent to the sign-in page, everybody else gets a 403.
 """
@@ -10,11 +10,18 @@ from __future__ import annotations
 from collections.abc import Callable
 from enum import StrEnum
 from functools import wraps
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING
 
 from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest
 from django.http.response import HttpResponseBase
+
+from tournament.agents.models import Team
+from tournament.courses.addresses import course_of
+from tournament.courses.models import (
+    Course,
+)
+from tournament.courses.roles import Part, parts_of
 
 from .purposes import Purpose, purpose
 
@@ -30,9 +37,11 @@ class Audience(StrEnum):
     """As whom somebody comes; a person can be several of these at once."""
 
     ANONYMOUS = "anonymous"
-    STUDENT = "student"
+    STUDENT = "student"  # whoever has signed in and is not of the course's staff
     MEMBER = "member"
+    ASSISTANT = "assistant"
     INSTRUCTOR = "instructor"
+    OWNER = "owner"
 
 
 class Resource(StrEnum):
@@ -49,12 +58,17 @@ class Resource(StrEnum):
     LOGS = "logs"  # of one team: output, tracebacks, check reports
     SOURCE = "source"  # of one team: the uploaded files
     UPLOAD = "upload"  # of one team: new versions, invitations
-    MANAGE = "manage"  # tournaments, people, the state of the site
+    STAFF = "staff"  # reading: people's names, audits, grades, all sources
+    TEAMS = "teams"  # who is in which team; reminders
+    MANAGE = "manage"  # tournaments, rosters, roles, baselines, layouts, volunteers
+    SEQUEL = "sequel"  # beginning a course that takes over from this one
+    OWN = "own"  # archiving the course; deleting its students' accounts
 
 
 EVERYBODY = frozenset(Audience)
-SIGNED_IN = frozenset({Audience.STUDENT, Audience.MEMBER, Audience.INSTRUCTOR})
-TEAM_AND_INSTRUCTORS = frozenset({Audience.MEMBER, Audience.INSTRUCTOR})
+SIGNED_IN = EVERYBODY - {Audience.ANONYMOUS}
+INSTRUCTORS = frozenset({Audience.INSTRUCTOR, Audience.OWNER})
+STAFF = INSTRUCTORS | {Audience.ASSISTANT}
 
 TABLE: dict[Resource, frozenset[Audience]] = {
     Resource.STANDINGS: EVERYBODY,
@@ -65,15 +79,22 @@ TABLE: dict[Resource, frozenset[Audience]] = {
     Resource.BOINC: EVERYBODY,
     Resource.VOLUNTEERS: EVERYBODY,
     Resource.ACCOUNT: SIGNED_IN,
-    Resource.LOGS: TEAM_AND_INSTRUCTORS,
-    Resource.SOURCE: TEAM_AND_INSTRUCTORS,
+    Resource.LOGS: STAFF | {Audience.MEMBER},
+    Resource.SOURCE: STAFF | {Audience.MEMBER},
     Resource.UPLOAD: frozenset({Audience.MEMBER}),
-    Resource.MANAGE: frozenset({Audience.INSTRUCTOR}),
+    Resource.STAFF: STAFF,
+    Resource.TEAMS: STAFF,
+    Resource.MANAGE: INSTRUCTORS,
+    Resource.SEQUEL: INSTRUCTORS,
+    Resource.OWN: frozenset({Audience.OWNER}),
 }
+CHANGES = frozenset({Resource.UPLOAD, Resource.TEAMS, Resource.MANAGE})
+"""In an archived course these are for nobody."""
 
 
 PURPOSES = {
     Resource.ACCOUNT: "This page needs an account.",
+    Resource.STAFF: "This page is for instructors and assistants.",
     Resource.MANAGE: "This page is for instructors.",
 }
 """What visitors read who are asked to sign in, unless a view says more."""
@@ -83,35 +104,47 @@ class SignInNeeded(Exception):
     """The visitor must sign in before anything can be said about their rights."""
 
 
-class HasId(Protocol):
-    """A team, as far as this module cares."""
-
-    pk: int
+Where = Course | Team | None
+"""What is asked about: a course, or a team and so its course. Outside of both nobody is staff."""
 
 
-def audiences(user: Person, team: HasId | None = None) -> frozenset[Audience]:
-    """As whom `user` comes, as far as `team` is concerned."""
+def allowed(user: Person, resource: Resource, where: Where = None) -> bool:
+    """What may this person do in this course? True if the table gives them `resource` there."""
+    if resource in CHANGES and where and _part(user, where).course.archived_at:
+        return False
+    return not TABLE[resource].isdisjoint(audiences(user, where))
+
+
+def may(request: HttpRequest, resource: Resource) -> bool:
+    """The same of a request's sender, in the course that it is about."""
+    return allowed(request.user, resource, course_of(request))
+
+
+def audiences(user: Person, where: Where = None) -> frozenset[Audience]:
+    """As whom `user` comes there."""
     if not user.is_authenticated:
         return frozenset({Audience.ANONYMOUS})
-    found = {Audience.INSTRUCTOR if user.is_instructor else Audience.STUDENT}
-    if team is not None and user.team_id == team.pk:
+    if where is None:
+        return frozenset({Audience.STUDENT})
+    part = _part(user, where)
+    found = {Audience(part.role or Audience.STUDENT)}
+    if isinstance(where, Team) and part.team == where.pk:
         found.add(Audience.MEMBER)
     return frozenset(found)
 
 
-def is_member(user: Person, team: HasId) -> bool:
+def _part(user: Person, where: Course | Team) -> Part:
+    return parts_of(user)[where.course_id if isinstance(where, Team) else where.pk]
+
+
+def is_member(user: Person, team: Team) -> bool:
     """True if `user` is in `team`."""
     return Audience.MEMBER in audiences(user, team)
 
 
-def allowed(user: Person, resource: Resource, team: HasId | None = None) -> bool:
-    """True if the table gives `user` the right to `resource` (of `team`)."""
-    return not TABLE[resource].isdisjoint(audiences(user, team))
-
-
-def require(user: Person, resource: Resource, team: HasId | None = None) -> None:
+def require(user: Person, resource: Resource, where: Where = None) -> None:
     """Raises SignInNeeded or PermissionDenied unless `allowed`."""
-    if allowed(user, resource, team):
+    if allowed(user, resource, where):
         return
     if not user.is_authenticated:
         raise SignInNeeded
@@ -130,7 +163,8 @@ def requires(resource: Resource, told: Purpose = "") -> Callable[[View], View]:
     def decorate(view: View) -> View:
         @wraps(view)
         def guarded(request: HttpRequest, *args: object, **kwargs: object) -> HttpResponseBase:
-            require(request.user, resource)
+            by_course = not TABLE[resource] >= SIGNED_IN
+            require(request.user, resource, course_of(request) if by_course else None)
             return view(request, *args, **kwargs)
 
         return purpose(told or PURPOSES.get(resource, ""))(guarded)

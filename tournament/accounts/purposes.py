@@ -14,6 +14,8 @@ from urllib.parse import urlsplit
 from django.http.response import HttpResponseBase
 from django.urls import Resolver404, resolve
 
+from tournament.courses.addresses import split
+
 Purpose = str | Callable[..., str]
 """A sentence, or what makes one out of the arguments that the view gets from the address."""
 View = TypeVar("View", bound=Callable[..., HttpResponseBase])
@@ -32,7 +34,7 @@ def purpose(told: Purpose) -> Callable[[View], View]:
 def purpose_of(address: str) -> str:
     """What one signs in for who wants to go to this address of the site; "" if nothing says it."""
     try:
-        found = resolve(urlsplit(address).path)
+        found = resolve(split(urlsplit(address).path)[1])
     except Resolver404:
         return ""
     told: Purpose = getattr(found.func, "purpose", "")

@@ -2,10 +2,18 @@
 
 from __future__ import annotations
 
-from .models import Role, User
+from tournament.agents.refusals import Refusal
+from tournament.courses.models import (
+    FIRST,
+    Course,
+    CourseRole,
+)
+from tournament.courses.services.enrolling import appoint, owners_of
+
+from .models import User
 
 
-class UnknownPerson(LookupError):
+class UnknownPerson(Refusal, LookupError):
     """Nobody has this user name or address."""
 
 
@@ -18,15 +26,23 @@ def sign_up(*, username: str, email: str, password: str) -> User:
     return user
 
 
-def make_instructor(*, name: str) -> User:
-    """Makes the person with this user name or e-mail address an instructor."""
+def find_person(name: str) -> User:
+    """The account with this user name or e-mail address; raises UnknownPerson."""
     wanted = name.strip().lower()
     field = "email" if "@" in wanted else "username"
-    user = User.objects.filter(**{field: wanted}).first()
+    user = User.objects.filter(is_placeholder=False, **{field: wanted}).first()
     if user is None:
         raise UnknownPerson(f"Nobody here is called {name.strip()}. Names are listed under People.")
-    user.role = Role.INSTRUCTOR
-    user.save(update_fields=["role"])
+    return user
+
+
+def make_instructor(*, name: str, course: Course | None = None, owner: bool = False) -> User:
+    """Of the oldest course that is not archived, unless one is named; its first one owns it."""
+    user = find_person(name)
+    where = course or Course.objects.filter(archived_at=None).first() or FIRST
+    owners = owners_of(where)
+    owns = owner or not owners or user.pk in owners
+    appoint(course=where, user=user, role=CourseRole.OWNER if owns else CourseRole.INSTRUCTOR)
     return user
 
 

@@ -2,6 +2,9 @@ from __future__ import annotations
 
 from django.urls import path
 
+from tournament.privacy import views as privacy
+from tournament.sso.views import connect
+
 from . import views
 
 app_name = "accounts"
@@ -13,6 +16,9 @@ urlpatterns = [
     path("accounts/name/", views.change_name, name="change_name"),
     path("accounts/email/", views.change_email, name="change_email"),
     path("accounts/password/", views.change_password, name="change_password"),
+    path("accounts/connect/", connect, name="connect"),
+    path("accounts/data.zip", privacy.data, name="data"),
+    path("accounts/delete/", privacy.delete, name="delete"),
     path("accounts/reset/", views.Reset.as_view(), name="reset"),
     path("accounts/reset/sent/", views.ResetSent.as_view(), name="reset_sent"),
     path(

@@ -7,11 +7,16 @@ from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
 
+from pacman_engine.agents import good_team_names
+from pacman_engine.teams.archive import ArchiveError, Limits, our_team, read_upload
 from pacman_engine.teams.junk import ASIDE_SUFFIXES, JUNK_FOLDERS
 from pacman_engine.teams.unzip import megabytes
 from tournament.accounts.names import clean_title
+from tournament.courses.selectors import COUNTED, people
 
-from .models import MAX_TEAM_NAME
+from .models import MAX_TEAM_NAME, Team
+from .selectors import teams_matching
+from .services.teams import MAX_MEMBERS
 
 CONSENT = (
     "I agree that this code runs on the machines of the course and, if a tournament says so,"
@@ -28,6 +33,62 @@ class TeamForm(forms.Form):
 
     def clean_name(self) -> str:
         return clean_title(self.cleaned_data["name"], longest=MAX_TEAM_NAME)
+
+
+class MergeForm(forms.Form):
+    into = forms.ModelChoiceField(
+        Team.objects.none(),
+        label="Merge into",
+        empty_label="Choose a team",
+        help_text="All members go there. Versions and results stay here, for staff to read.",
+    )
+
+    def __init__(self, *args: Any, team: Team) -> None:
+        super().__init__(*args)
+        self.fields["into"].queryset = teams_matching("", team.course_id).exclude(pk=team.pk)
+
+
+class MemberForm(forms.Form):
+    person = forms.ModelChoiceField(
+        None, label="Add a student without a team", empty_label="Choose somebody"
+    )
+
+    def __init__(self, *args: Any, team: Team) -> None:
+        super().__init__(*args)
+        self.fields["person"].queryset = people(team.course_id, "alone").filter(COUNTED)
+
+
+class LotForm(forms.Form):
+    size = forms.IntegerField(
+        label="People in a team", min_value=1, max_value=MAX_MEMBERS, initial=2
+    )
+
+
+class BaselineForm(TeamForm):
+    """Gives `name`, `archive` and `filename`."""
+
+    name = forms.CharField(
+        max_length=200,
+        help_text="Under the name of a baseline that is there it becomes its next version.",
+    )
+    shipped = forms.ChoiceField(
+        label="A team that comes with the game",
+        required=False,
+        choices=lambda: [("", "None"), *((name, name) for name in good_team_names())],
+    )
+    file = forms.FileField(label="Or a .py or .zip file", required=False, max_length=1000)
+
+    def clean(self) -> dict[str, Any]:
+        shipped, file = self.cleaned_data.pop("shipped", ""), self.cleaned_data.pop("file", None)
+        limits = Limits(upload_bytes=settings.UPLOAD_MAX_BYTES)
+        if bool(shipped) == bool(file):
+            most = megabytes(limits.upload_bytes)
+            raise ValidationError(f"Choose either a team of the game or a file of at most {most}.")
+        try:
+            archive = read_upload(file.read(), file.name, limits) if file else our_team(shipped)
+        except ArchiveError as error:
+            raise ValidationError(error.sentence) from error
+        return {**self.cleaned_data, "archive": archive, "filename": file.name if file else shipped}
 
 
 class InviteForm(forms.Form):

@@ -15,7 +15,7 @@ log = logging.getLogger(__name__)
 
 def send_invitation(invitation: Invitation) -> None:
     """Tells the invited person, by the address of the invitation or of their account."""
-    address = invitation.email or invitation.invitee.email
+    address = invitation.email or invitation.invitee.address
     text = render_to_string("agents/invitation_mail.txt", {"invitation": invitation})
     try:
         send_mail(f"Join {invitation.team} in the Pacman tournament", text, None, [address])

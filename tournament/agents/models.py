@@ -11,6 +11,10 @@ from django.utils import timezone
 
 from tournament.accounts.names import same_name_key
 from tournament.background.work import Work
+from tournament.courses.models import (
+    FIRST,
+    Course,
+)
 from tournament.database.fields import ExactField
 from tournament.requests.punctuality import arrived
 
@@ -24,9 +28,17 @@ LINK_SALT = "tournament.agents.invitation"
 class Team(models.Model):
     """Students who hand in together. A team is never deleted: its results stay."""
 
+    course = models.ForeignKey(
+        Course, on_delete=models.PROTECT, default=FIRST, related_name="teams"
+    )
     name = models.CharField(max_length=MAX_TEAM_NAME)
-    name_key = ExactField(max_length=160, unique=True, editable=False)
+    name_key = ExactField(max_length=160, editable=False)
     slug = models.SlugField(max_length=60, unique=True)
+    # The key of its name before it was first renamed, which rosters go on using.
+    former_key = ExactField(max_length=160, blank=True, default="", editable=False)
+    # An agent of the course: it has no members and no place. Only such a one is ever retired.
+    is_baseline = models.BooleanField(default=False)
+    retired = models.BooleanField(default=False)
     created_at = models.DateTimeField(auto_now_add=True)
     members = models.ManyToManyField(
         settings.AUTH_USER_MODEL, through="Membership", related_name="teams"
@@ -34,6 +46,9 @@ class Team(models.Model):
 
     class Meta:
         ordering = ["name"]
+        constraints = [
+            models.UniqueConstraint(fields=["course", "name_key"], name="team_named_once")
+        ]
 
     def __str__(self) -> str:
         return self.name
@@ -46,21 +61,31 @@ class Team(models.Model):
         return reverse("agents:team", args=[self.slug])
 
 
-class Membership(models.Model):
-    """One person in one team; everybody is in one team at most. The lead may remove others."""
+PLAYS = models.Q(memberships__isnull=False) | models.Q(is_baseline=True, retired=False)
+"""The teams that enter a tournament for all; others only where an instructor chooses them."""
 
+
+class Membership(models.Model):
+    """One person in one team; at most one in each course. The lead may remove others."""
+
+    course = models.ForeignKey(Course, on_delete=models.PROTECT, default=FIRST, related_name="+")
     team = models.ForeignKey(Team, on_delete=models.PROTECT, related_name="memberships")
-    user = models.OneToOneField(
-        settings.AUTH_USER_MODEL, on_delete=models.CASCADE, related_name="membership"
+    user = models.ForeignKey(
+        settings.AUTH_USER_MODEL, on_delete=models.CASCADE, related_name="memberships"
     )
     is_lead = models.BooleanField(default=False)
     joined_at = models.DateTimeField(auto_now_add=True)
 
     class Meta:
         ordering = ["joined_at", "pk"]
+        constraints = [models.UniqueConstraint(fields=["course", "user"], name="one_team_a_course")]
 
     def __str__(self) -> str:
         return f"{self.user} in {self.team}"
+
+    def save(self, *args: Any, **kwargs: Any) -> None:
+        self.course_id = self.team.course_id
+        super().save(*args, **kwargs)
 
 
 class Invitation(models.Model):

@@ -6,23 +6,30 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from django.db.models import Count, OuterRef, Q, QuerySet, Subquery
+from django.db.models import Count, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models.functions import Concat, Trim
 from django.utils import timezone
 
 from tournament.accounts.models import User
 from tournament.background.work import WorkState
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+    Enrolment,
+)
+from tournament.courses.selectors import people
 
 from .lineup import by_turn, playing
-from .models import Agent, Check, Invitation, Membership, Team
+from .models import PLAYS, Agent, Check, Invitation, Membership, Team
 from .states import AgentState, InvitationState
 
 if TYPE_CHECKING:
     from .lineup import AgentInTurn
 
 
-def ready_agents() -> QuerySet[Agent]:
-    """The version that plays of every team that still has members, by team name. One query."""
-    teams = Team.objects.filter(memberships__isnull=False).distinct()
+def ready_agents(course: AnyCourse = FIRST) -> QuerySet[Agent]:
+    """The version that plays of each baseline and team with members, by team name. One query."""
+    teams = Team.objects.filter(PLAYS, course=course).distinct()
     ready = Agent.objects.filter(state=AgentState.READY)
     return playing(teams, ready).order_by("team__name")
 
@@ -43,11 +50,9 @@ def latest_ready_agent(team: Team) -> Agent | None:
     return team.agents.filter(state=AgentState.READY).order_by("-version").first()
 
 
-def team_of(user: User) -> Team | None:
-    """The team that `user` is in."""
-    if user.team_id is None:
-        return None
-    return Team.objects.get(pk=user.team_id)
+def team_of(user: User, course: AnyCourse = FIRST) -> Team | None:
+    """The team that `user` is in. One query."""
+    return Team.objects.filter(course=course, members=user).first()
 
 
 def versions(team: Team) -> QuerySet[Agent]:
@@ -60,8 +65,12 @@ def versions(team: Team) -> QuerySet[Agent]:
 
 
 def members(team: Team) -> QuerySet[Membership]:
-    """The members in the order they came. One query."""
-    return team.memberships.select_related("user")
+    """The members in the order they came, with `enrolment` (a key) and `roster_name`. One query."""
+    enrolled = Enrolment.objects.filter(course=team.course_id, user=OuterRef("user"))
+    name = Trim(Concat("first_name", Value(" "), "last_name"))
+    return team.memberships.select_related("user").annotate(
+        enrolment=Subquery(enrolled.values("pk")), roster_name=Subquery(enrolled.values(name=name))
+    )
 
 
 def open_invitations(team: Team) -> QuerySet[Invitation]:
@@ -69,12 +78,14 @@ def open_invitations(team: Team) -> QuerySet[Invitation]:
     return _open(Invitation.objects.filter(team=team)).select_related("invitee", "team")
 
 
-def invitations_for(user: User, held: int | None = None) -> QuerySet[Invitation]:
+def invitations_for(
+    user: User, held: int | None = None, course: AnyCourse = FIRST
+) -> QuerySet[Invitation]:
     """What `user` may answer. One query.
 
     `held` is the key of an invitation by mail whose link they have opened.
     """
-    found = Invitation.objects.filter(addressed_to(user, held))
+    found = Invitation.objects.filter(addressed_to(user, held), team__course=course)
     return _open(found).select_related("team", "invited_by")
 
 
@@ -92,44 +103,39 @@ class TeamLine:
     """A team as the instructor sees it: its people and its last version, if it has one."""
 
     team: Team
-    people: list[User]
+    people: list[Enrolment]
     latest: Agent | None
 
 
 def team_lines(teams: Iterable[Team]) -> list[TeamLine]:
     """One line per given team, in their order. Two queries."""
     teams = list(teams)
-    people: dict[int, list[User]] = {team.pk: [] for team in teams}
-    for member in Membership.objects.filter(team__in=teams).select_related("user"):
-        people[member.team_id].append(member.user)
+    members: dict[int, list[Enrolment]] = {team.pk: [] for team in teams}
+    own = Membership.objects.filter(course=OuterRef("course"), user=OuterRef("user"))
+    enrolled = Enrolment.objects.filter(course__in={team.course_id for team in teams})
+    placed = enrolled.annotate(team=Subquery(own.values("team"))).select_related("user")
+    for person in placed.filter(team__in=members):
+        members[person.team].append(person)
     newest = Agent.objects.filter(team=OuterRef("team")).order_by("-version").values("pk")[:1]
     agents = Agent.objects.filter(team__in=teams, pk=Subquery(newest))
     agents = agents.select_related("check_row").defer("check_row__report")
     latest = {agent.team_id: agent for agent in agents}
-    return [TeamLine(team, people[team.pk], latest.get(team.pk)) for team in teams]
+    return [TeamLine(team, members[team.pk], latest.get(team.pk)) for team in teams]
 
 
-def teams_matching(words: str) -> QuerySet[Team]:
+def teams_matching(words: str, course: AnyCourse = FIRST) -> QuerySet[Team]:
     """Teams by part of their name or of a member's; all for an empty text."""
-    teams = Team.objects.order_by("name_key")
+    teams = Team.objects.filter(course=course, is_baseline=False).order_by("name_key")
     if not words:
         return teams
-    found = Q(name__icontains=words) | Q(members__username__icontains=words)
+    found = Q(name__icontains=words) | Q(members__in=people(course, words=words).values("user"))
     return teams.filter(found).distinct()
 
 
-def people_matching(words: str) -> QuerySet[User]:
-    """People by part of their name or address; instructors first."""
-    people = User.objects.select_related("membership__team").order_by("role", "username")
-    if not words:
-        return people
-    return people.filter(Q(username__icontains=words) | Q(email__icontains=words))
-
-
-def failed_checks() -> QuerySet[Check]:
+def failed_checks(course: AnyCourse = FIRST) -> QuerySet[Check]:
     """Checks that broke through a fault of ours and need somebody."""
     return (
-        Check.objects.filter(state=WorkState.FAILED)
+        Check.objects.filter(state=WorkState.FAILED, agent__team__course=course)
         .select_related("agent__team")
         .defer("report")
         .order_by("-finished_at")

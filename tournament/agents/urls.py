@@ -2,7 +2,9 @@ from __future__ import annotations
 
 from django.urls import path
 
-from .views import instructor, invitations, matches, team, uploads
+from tournament.courses.views import people
+
+from .views import baselines, instructor, invitations, matches, placing, team, uploads
 
 _MATCH = "agents/<int:pk>/matches/<int:number>/"
 
@@ -21,6 +23,11 @@ urlpatterns = [
     path("invitations/<str:token>/", invitations.by_link, name="invitation"),
     path("teams/<slug:slug>/", team.team, name="team"),
     path("teams/<slug:slug>/give/", invitations.give, name="give"),
+    path("teams/<slug:slug>/add/", placing.add, name="add"),
+    path("teams/<slug:slug>/rename/", placing.rename, name="rename"),
+    path("teams/<slug:slug>/merge/", placing.merge, name="merge"),
+    path("teams/<slug:slug>/retire/", baselines.retire, name="retire"),
+    path("memberships/<int:pk>/lead/", placing.make_lead, name="make_lead"),
     path("agents/<int:pk>/", uploads.report, name="agent"),
     path("agents/<int:pk>/report/", uploads.report_part, name="report"),
     path("agents/<int:pk>/source/", uploads.source, name="source"),
@@ -35,8 +42,10 @@ urlpatterns = [
     path("instructor/", instructor.overview, name="instructor"),
     path("instructor/work/again/", instructor.work_again, name="work_again"),
     path("instructor/teams/", instructor.teams, name="teams"),
+    path("instructor/teams/draw/", placing.draw, name="draw"),
+    path("instructor/baselines/", baselines.index, name="baselines"),
     path("instructor/teams.csv", instructor.teams_table, {"form": "csv"}, name="teams_csv"),
     path("instructor/teams.xlsx", instructor.teams_table, {"form": "xlsx"}, name="teams_xlsx"),
-    path("instructor/people/", instructor.people, name="people"),
-    path("instructor/people/promote/", instructor.promote, name="promote"),
+    path("instructor/people/", people.index, name="people"),
+    path("instructor/people/promote/", people.promote, name="promote"),
 ]

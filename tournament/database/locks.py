@@ -5,14 +5,20 @@ them, and, on databases that lock rows, where it adds a row that refers to them:
 tournament, its job and its actor. Within a table rows are locked by ascending key. What a
 transaction has locked already it may lock again at any time.
 
-`tests/tournament/locking.py` watches every transaction of the site's tests on MariaDB.
+`tests/tournament/database/locking.py` watches every transaction of the site's tests.
 """
 
 from __future__ import annotations
 
+from typing import Any
+
+from django.db.models import QuerySet
+
 ORDER = (
     "tournaments.MasterSeat",
-    # Hosts first: whoever decides about them holds them, so that they get nothing meanwhile.
+    # People and teams of a course change one at a time.
+    "courses.Course",
+    # Hosts early: whoever decides about them holds them, so that they get nothing meanwhile.
     "volunteers.Host",
     "volunteers.Device",
     "volunteers.Volunteer",
@@ -38,8 +44,10 @@ ORDER = (
     "agents.Choice",
     # People late: whatever somebody does refers to them.
     "accounts.User",
+    "accounts.Identity",
     "agents.Membership",
     "agents.Invitation",
+    "courses.InvitationMail",
     "accounts.Attempts",
     # What a tournament comes to is kept at the end of every change of it.
     "standings.SiteTotals",
@@ -47,6 +55,7 @@ ORDER = (
 """Models whose rows are locked, first to last."""
 
 GUARDED = {
+    "courses.Enrolment": "courses.Course",
     "tournaments.Entry": "tournaments.Tournament",
     "tournaments.Participant": "tournaments.Tournament",
     "standings.EntryTotals": "standings.SiteTotals",
@@ -70,3 +79,8 @@ EXCEPTIONS = {
     "agents.Team": frozenset({"accounts.User", "standings.SiteTotals"}),
 }
 """By model, after which others it may be locked all the same."""
+
+
+def hold(rows: QuerySet[Any]) -> None:
+    """Locks these rows until the end of the transaction."""
+    list(rows.select_for_update().order_by("pk").values_list("pk"))

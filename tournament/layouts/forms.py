@@ -12,6 +12,10 @@ from django.utils.datastructures import MultiValueDict
 from pacman_engine.layout import MAX_SIDE, Layout, LayoutError
 from pacman_engine.layout_file import MAX_BYTES, layout_text, read_layout
 from pacman_engine.layout_flaws import flaws
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+)
 from tournament.layouts.models import MAX_NAME
 from tournament.layouts.services import clean_name, refuse_twin
 
@@ -51,8 +55,12 @@ class LayoutForm(forms.Form):
     )
 
     def __init__(
-        self, data: QueryDict | None = None, files: MultiValueDict[str, Any] | None = None
+        self,
+        data: QueryDict | None = None,
+        files: MultiValueDict[str, Any] | None = None,
+        course: AnyCourse = FIRST,
     ) -> None:
+        self.course = course
         file = files.get("file") if files else None
         self.has_file = data is not None and isinstance(file, UploadedFile)
         self._unreadable = ""
@@ -84,8 +92,8 @@ class LayoutForm(forms.Form):
         self.remarks = found.unfair
         if found.useless:
             raise ValidationError(found.useless)
-        refuse_twin(self.layout)
+        refuse_twin(self.layout, self.course)
         return text
 
     def clean_name(self) -> str:
-        return clean_name(self.cleaned_data["name"])
+        return clean_name(self.cleaned_data["name"], self.course)

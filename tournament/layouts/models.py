@@ -5,6 +5,10 @@ from django.db import models
 from django.utils import timezone
 
 from pacman_engine.layout import Layout
+from tournament.courses.models import (
+    FIRST,
+    Course,
+)
 from tournament.database.fields import ExactField
 
 MAX_NAME = 40
@@ -13,9 +17,12 @@ MAX_NAME = 40
 class CourseLayout(models.Model):
     """A layout that an instructor added. Its text never changes: its name stands for one board."""
 
+    course = models.ForeignKey(
+        Course, on_delete=models.PROTECT, default=FIRST, related_name="layouts"
+    )
     name = models.CharField(max_length=MAX_NAME)
     # Names that people, or the file systems of some computers, would take for the same.
-    name_key = ExactField(max_length=160, unique=True, editable=False)
+    name_key = ExactField(max_length=160, editable=False)
     text = models.TextField()
     retired = models.BooleanField(default=False)
     added_by = models.ForeignKey(
@@ -25,6 +32,9 @@ class CourseLayout(models.Model):
 
     class Meta:
         ordering = ["name_key"]
+        constraints = [
+            models.UniqueConstraint(fields=["course", "name_key"], name="layout_named_once")
+        ]
 
     def __str__(self) -> str:
         return self.name

@@ -7,17 +7,23 @@ from contextlib import suppress
 from functools import cache
 
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+)
 from tournament.layouts.models import CourseLayout
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.states import COMING_STATES, LIVE_STATES
 
 
-def offered_layouts(keep: Iterable[str] = (), *, retired: bool = False) -> list[Layout]:
+def offered_layouts(
+    keep: Iterable[str] = (), *, retired: bool = False, course: AnyCourse = FIRST
+) -> list[Layout]:
     """What a tournament can choose: the course's own layouts first, then the shipped ones.
 
     Of the retired ones only those to `keep`, which it has already; all of them with `retired`.
     """
-    kept, own = set(keep), list(CourseLayout.objects.all())
+    kept, own = set(keep), list(CourseLayout.objects.filter(course=course))
     chosen = [row.layout for row in own if retired or not row.retired or row.name in kept]
     return chosen + shipped(own)
 
@@ -33,22 +39,28 @@ def _of_the_game() -> list[Layout]:
     return [load_layout(name) for name in layout_names()]
 
 
-def layouts_named(names: Iterable[str]) -> list[Layout]:
+def layouts_named(names: Iterable[str], course: AnyCourse = FIRST) -> list[Layout]:
     """The boards of a tournament by their names; raises `LayoutError` if one is gone."""
     wanted = list(names)
     # The course's own come first: a name means the same, whatever later versions are shipped with.
-    own = {row.name: row.layout for row in CourseLayout.objects.filter(name__in=wanted)}
+    own = {
+        row.name: row.layout for row in CourseLayout.objects.filter(course=course, name__in=wanted)
+    }
     return [own.get(name) or load_layout(name) for name in wanted]
 
 
-def layouts_ahead() -> list[Layout]:
+def layouts_ahead(course: AnyCourse = FIRST) -> list[Layout]:
     """The boards of the tournaments that are played or prepared, the course's own first.
 
     One that is gone is left out.
     """
-    ahead = Tournament.objects.filter(state__in=(*LIVE_STATES, *COMING_STATES)).order_by("pk")
+    ahead = Tournament.objects.filter(
+        course=course, state__in=(*LIVE_STATES, *COMING_STATES)
+    ).order_by("pk")
     names = {name: None for layouts in ahead.values_list("layouts", flat=True) for name in layouts}
-    own = {row.name: row.layout for row in CourseLayout.objects.filter(name__in=names)}
+    own = {
+        row.name: row.layout for row in CourseLayout.objects.filter(course=course, name__in=names)
+    }
     found = [own[name] for name in names if name in own]
     for name in names:
         with suppress(LayoutError):
@@ -56,10 +68,14 @@ def layouts_ahead() -> list[Layout]:
     return found
 
 
-def tournaments_on(names: Iterable[str], *, drafts: bool = True) -> dict[str, list[Tournament]]:
+def tournaments_on(
+    names: Iterable[str], *, drafts: bool = True, course: AnyCourse = FIRST
+) -> dict[str, list[Tournament]]:
     """The tournaments that have each of these layouts, the latest first. One query."""
     found: dict[str, list[Tournament]] = {name: [] for name in names}
-    tournaments = Tournament.objects.only("name", "slug", "state", "layouts", "started_at")
+    tournaments = Tournament.objects.filter(course=course).only(
+        "name", "slug", "state", "layouts", "started_at"
+    )
     for tournament in tournaments if drafts else tournaments.filter(started_at__isnull=False):
         for name in found.keys() & set(tournament.layouts):
             found[name].append(tournament)

@@ -8,6 +8,11 @@ from django.db import IntegrityError, transaction
 from pacman_engine.layout import RANDOM_PREFIX, Layout, layout_names
 from tournament.accounts.models import User
 from tournament.accounts.names import clean_title, same_name_key
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+    key_of,
+)
 from tournament.layouts.models import MAX_NAME, CourseLayout
 from tournament.layouts.selectors import offered_layouts, tournaments_on
 
@@ -19,7 +24,7 @@ class InUse(Exception):
     """A tournament names this layout, so it must stay."""
 
 
-def clean_name(text: str) -> str:
+def clean_name(text: str, course: AnyCourse = FIRST) -> str:
     """The name of a new layout; raises ValidationError with what to change."""
     name = clean_title(text, longest=MAX_NAME)
     odd = next((here for here in name if here in _NO_FILE_HAS), "")
@@ -28,27 +33,36 @@ def clean_name(text: str) -> str:
     if name.upper().startswith(RANDOM_PREFIX):
         raise ValidationError(f"Names with {RANDOM_PREFIX} are those of mazes. Choose another one.")
     key = same_name_key(name)
-    if key in layout_names() or CourseLayout.objects.filter(name_key=key).exists():
+    if key in layout_names() or CourseLayout.objects.filter(course=course, name_key=key).exists():
         raise ValidationError("There is a layout of this name. Choose another one.")
     return name
 
 
-def refuse_twin(layout: Layout) -> None:
+def refuse_twin(layout: Layout, course: AnyCourse = FIRST) -> None:
     """Raises ValidationError if the same board is here under another name.
 
     A job is played on two boards, so a tournament on two names of one would need a third.
     """
-    twin = next((other.name for other in offered_layouts(retired=True) if other == layout), None)
+    twin = next(
+        (other.name for other in offered_layouts(retired=True, course=course) if other == layout),
+        None,
+    )
     if twin is not None:
         raise ValidationError(f"This layout is here already: it is called {twin}.")
 
 
-def add_layout(*, name: str, layout: Layout, actor: User | None) -> CourseLayout:
+def add_layout(
+    *, name: str, layout: Layout, actor: User | None, course: AnyCourse = FIRST
+) -> CourseLayout:
     """Adds a board under a name that `clean_name` returned; raises ValidationError."""
     try:
         with transaction.atomic():
             return CourseLayout.objects.create(
-                name=name, name_key=same_name_key(name), text=layout.text, added_by=actor
+                course_id=key_of(course),
+                name=name,
+                name_key=same_name_key(name),
+                text=layout.text,
+                added_by=actor,
             )
     except IntegrityError as error:
         raise ValidationError("There is a layout of this name. Choose another one.") from error
@@ -61,6 +75,6 @@ def retire(layout: CourseLayout, *, retired: bool = True) -> None:
 
 def remove(layout: CourseLayout) -> None:
     """Deletes a layout that no tournament has; raises InUse."""
-    if tournaments_on([layout.name])[layout.name]:
+    if tournaments_on([layout.name], course=layout.course_id)[layout.name]:
         raise InUse(f"A tournament has {layout}, so it stays. Retire it instead.")
     CourseLayout.objects.filter(pk=layout.pk).delete()

@@ -15,7 +15,9 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from pacman_engine.layout import Layout
-from tournament.accounts.permissions import Resource, allowed, requires
+from tournament.accounts.permissions import Resource, may, requires
+from tournament.accounts.requests import SignedInRequest
+from tournament.courses.addresses import course_of
 from tournament.layouts import services
 from tournament.layouts.drawing import Drawing
 from tournament.layouts.forms import LayoutForm
@@ -41,9 +43,11 @@ class Card:
 @requires(Resource.STANDINGS)
 def index(request: HttpRequest) -> HttpResponse:
     """All layouts; the retired ones for instructors only."""
-    may_manage = allowed(request.user, Resource.MANAGE)
-    rows = list(CourseLayout.objects.select_related("added_by"))
-    played = tournaments_on([row.name for row in rows], drafts=may_manage)
+    may_manage = may(request, Resource.MANAGE)
+    rows = list(course_of(request).layouts.select_related("added_by"))
+    played = tournaments_on(
+        [row.name for row in rows], drafts=may_manage, course=course_of(request)
+    )
     cards = [
         Card(row.layout, row, tuple(played[row.name]))
         for row in rows
@@ -59,20 +63,20 @@ def index(request: HttpRequest) -> HttpResponse:
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
-def add(request: HttpRequest) -> HttpResponse:
+def add(request: SignedInRequest) -> HttpResponse:
     if request.method != "POST":
         return render(request, "layouts/form.html", {"form": LayoutForm()})
-    form = LayoutForm(request.POST, request.FILES)
+    form = LayoutForm(request.POST, request.FILES, course_of(request))
     if form.is_valid() and _added(request, form):
         return redirect("layouts:list")
     return render(request, "layouts/form.html", _looked_at(form), status=400)
 
 
-def _added(request: HttpRequest, form: LayoutForm) -> bool:
+def _added(request: SignedInRequest, form: LayoutForm) -> bool:
     assert form.layout is not None  # noqa: S101 - the form is valid
     name = form.cleaned_data["name"]
     try:
-        services.add_layout(name=name, layout=form.layout, actor=request.user)  # type: ignore[arg-type]
+        services.add_layout(name=name, layout=form.layout, actor=request.user, course=form.course)
     except ValidationError as error:
         form.add_error("name", error)
         return False
@@ -87,7 +91,9 @@ def _added(request: HttpRequest, form: LayoutForm) -> bool:
 def look(request: HttpRequest) -> HttpResponse:
     """How a layout looks while it is being drawn, and what is wrong with it."""
     return render(
-        request, "layouts/_look.html", _looked_at(LayoutForm(request.POST, request.FILES))
+        request,
+        "layouts/_look.html",
+        _looked_at(LayoutForm(request.POST, request.FILES, course_of(request))),
     )
 
 
@@ -123,7 +129,9 @@ def control(request: HttpRequest, pk: int, action: str) -> HttpResponse:
 @requires(Resource.STANDINGS)
 def download(request: HttpRequest, name: str) -> HttpResponseBase:
     """The file of one of the course's own layouts."""
-    row = CourseLayout.objects.filter(name=name).first()
+    # Some databases also find names with other accents.
+    found = course_of(request).layouts.filter(name=name)
+    row = next((one for one in found if one.name == name), None)
     if row is None:
         raise Http404("There is no such layout.")
     return _file(f"{row.text}\n".encode(), f"{row.name}.lay", "text/plain")
@@ -135,7 +143,7 @@ def download_all(request: HttpRequest) -> HttpResponseBase:
     """A zip of the course's own layouts that are not retired."""
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
-        for row in CourseLayout.objects.filter(retired=False):
+        for row in course_of(request).layouts.filter(retired=False):
             archive.writestr(f"{row.name}.lay", f"{row.text}\n")
     return _file(packed.getvalue(), "layouts.zip", "application/zip")
 

@@ -7,9 +7,13 @@ from typing import Any
 
 from django.conf import settings
 from django.http import HttpRequest
+from django.urls import reverse
 from django.utils.functional import SimpleLazyObject
 
 from tournament import __version__
+from tournament.accounts.permissions import Resource, may
+from tournament.courses.addresses import course_of, part_of
+from tournament.courses.roles import parts_of
 from tournament.tournaments.progress import live_strip
 
 SHEETS = [
@@ -60,8 +64,9 @@ def navigation(request: HttpRequest) -> list[Item]:
     """The entries of the top bar (on a phone the bottom bar) for this visitor."""
     user = request.user
 
-    def item(word: str, url: str, icon: str, **more: Any) -> Item:
-        return Item(word, url, icon, request.path.startswith(url), **more)
+    def item(word: str, path: str, icon: str, **more: Any) -> Item:
+        url = path if more.get("apart") else _home(request) + path[1:]
+        return Item(word, url, icon, request.path_info.startswith(path), **more)
 
     items = [
         item("Play", "/play/", "play"),
@@ -70,10 +75,10 @@ def navigation(request: HttpRequest) -> list[Item]:
         item("My team", "/my-team/", "team"),
         item("Volunteer", "/volunteer/", "volunteer"),
     ]
-    if user.is_authenticated and user.is_instructor:
+    if may(request, Resource.STAFF):
         items.append(item("Instructor", "/instructor/", "instructor", short="Staff"))
     if user.is_authenticated:
-        items.append(item(user.username, "/accounts/", "account", apart=True, short="Account"))
+        items.append(item(str(user), "/accounts/", "account", apart=True, short="Account"))
     else:
         items.append(item("Sign in", "/accounts/sign-in/", "account", apart=True))
     return items
@@ -81,17 +86,28 @@ def navigation(request: HttpRequest) -> list[Item]:
 
 def frame(request: HttpRequest) -> dict[str, Any]:
     """Context processor: everything base.html prints around the content, looked up when used."""
-    return {"frame": SimpleLazyObject(lambda: _frame(request))}
+    return {
+        "frame": SimpleLazyObject(lambda: _frame(request)),
+        "here": SimpleLazyObject(lambda: part_of(request)),
+        "may": SimpleLazyObject(lambda: {one: may(request, one) for one in Resource}),
+    }
+
+
+def _home(request: HttpRequest) -> str:
+    return course_of(request).get_absolute_url() if len(parts_of(request.user)) > 1 else "/"
 
 
 def _frame(request: HttpRequest) -> dict[str, Any]:
-    user = request.user
     return {
+        "home": _home(request),
+        "several": len(parts_of(request.user)) > 1,
+        "universities": [
+            (provider["APP"]["name"], reverse(f"{kind}_login", args=["university"]))
+            for kind, provider in settings.SOCIALACCOUNT_PROVIDERS.items()
+        ],
         "nav": navigation(request),
-        "strip": live_strip(),
-        "light_isolation": settings.SANDBOX == "process"
-        and user.is_authenticated
-        and user.is_instructor,
+        "strip": live_strip(course_of(request)),
+        "light_isolation": settings.SANDBOX == "process" and may(request, Resource.MANAGE),
         "version": __version__,
         "sheets": SHEETS,
         "scripts": SCRIPTS,

@@ -11,8 +11,10 @@ from django.templatetags.static import static
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
+from tournament.accounts.permissions import Resource, may
 from tournament.agents import selectors as agents
 from tournament.agents.views.team import held_invitation, outcome_context, status_context
+from tournament.courses.addresses import course_of
 from tournament.replays.selectors import latest_gif
 from tournament.standings.selectors import entries_of, history, leaderboard
 from tournament.tournaments import progress
@@ -29,35 +31,38 @@ SOON = 3
 @require_safe
 def home(request: HttpRequest) -> HttpResponse:
     """The first page: what this is for visitors, how it stands for the signed in."""
-    lines = leaderboard()
+    course = course_of(request)
+    lines = leaderboard(course=course)
     context: dict[str, Any] = {
-        "top": lines[:TOP],
-        "gif": latest_gif(),
-        "running": tournaments.visible_tournaments(drafts=False).filter(
+        "top": [line for line in lines if line.rank][:TOP],
+        "gif": latest_gif(course),
+        "running": tournaments.visible_tournaments(drafts=False, course=course).filter(
             state=TournamentState.RUNNING
         )[:5],
-        "coming": tournaments.coming_tournaments()[:SOON],
+        "coming": tournaments.coming_tournaments(course)[:SOON],
         "helpers": volunteers_now() if volunteers_help() else None,
     }
     if not request.user.is_authenticated:
         context["scheduler_url"] = f"{settings.SITE_URL}{reverse('boinc:scheduler')}"
         return render(request, "home.html", context)
-    team = agents.team_of(request.user)
+    team = agents.team_of(request.user, course)
     if team is not None:
         del context["coming"]  # its own status tells which version would play there
         seasons = history(entries_of(team)[:1])
         context |= {**status_context(team, lines), **outcome_context(seasons)}
     else:
-        context["invitations"] = agents.invitations_for(request.user, held_invitation(request))
-    if request.user.is_instructor:
-        context["needs"] = [*tournaments.attention(), *staff.needs()]
+        context["invitations"] = agents.invitations_for(
+            request.user, held_invitation(request), course
+        )
+    if may(request, Resource.MANAGE):
+        context["needs"] = [*tournaments.attention(course), *staff.needs(course)]
     return render(request, "home_signed_in.html", context)
 
 
 @require_safe
 def live_strip(request: HttpRequest) -> HttpResponse:
     """The live strip as a fragment; empty when nothing runs."""
-    strip = progress.live_strip()
+    strip = progress.live_strip(course_of(request))
     if strip is None:
         return HttpResponse("")
     return render(request, "pieces/live_strip.html", {"strip": strip})

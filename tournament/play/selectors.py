@@ -10,6 +10,10 @@ from pacman_engine.agents import team_names
 from pacman_engine.teams.archive import TeamArchive, our_team
 from tournament.agents.models import Agent
 from tournament.background.backends import current_image_or_none
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+)
 
 
 def images() -> dict[str, str]:
@@ -40,7 +44,9 @@ def address_of(sha256: str) -> str:
     return reverse("play:team", args=[sha256])
 
 
-def published() -> list[Agent]:
+def published(course: AnyCourse = FIRST) -> list[Agent]:
     """The published versions that a browser can play against. One query."""
-    agents = Agent.objects.filter(published=True, native_only=False).select_related("team")
+    agents = Agent.objects.filter(
+        team__course=course, published=True, native_only=False
+    ).select_related("team")
     return list(agents.order_by("team__name_key", "-version"))

@@ -17,6 +17,7 @@ from tournament.agents.models import Agent
 from tournament.agents.steps import TITLES
 from tournament.agents.views.matches import FOR_THE_TEAM
 from tournament.background.backends import missing_numpy
+from tournament.courses.addresses import course_of
 from tournament.files import store
 from tournament.files.policy import with_editor
 from tournament.guide.hint_places import places
@@ -59,7 +60,7 @@ def _page(request: HttpRequest, agent: Agent | None) -> HttpResponse:
     context = {
         "agent": agent,
         "baselines": {name: baselines[name] for name in good_team_names()},
-        "published": selectors.published(),
+        "published": selectors.published(course_of(request)),
         "board": DEFAULT_LAYOUT,
         "upload": UploadForm(),
         "given": {
@@ -67,7 +68,9 @@ def _page(request: HttpRequest, agent: Agent | None) -> HttpResponse:
             "withoutNumpy": missing_numpy(),
             "starter": starter(STYLES[0]),
             "baseline": selectors.address_of(baselines[BASELINE].sha256),
-            "boards": {layout.name: layout.text for layout in offered_layouts()},
+            "boards": {
+                layout.name: layout.text for layout in offered_layouts(course=course_of(request))
+            },
             "steps": TITLES,
             "hintPlaces": places(),
         },

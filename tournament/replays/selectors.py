@@ -3,16 +3,24 @@ from __future__ import annotations
 from django.db.models import Exists, OuterRef
 
 from tournament.background.work import WorkState
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+)
 from tournament.tournaments.models import Match
 from tournament.tournaments.states import STARTED_STATES
 
 from .models import Gif
 
 
-def latest_gif() -> Gif | None:
+def latest_gif(course: AnyCourse = FIRST) -> Gif | None:
     """The picture that was finished last, for the front page, with its match, job and teams. Two
     queries."""
-    shown = Match.objects.filter(pk=OuterRef("match"), job__tournament__state__in=STARTED_STATES)
+    shown = Match.objects.filter(
+        pk=OuterRef("match"),
+        job__tournament__state__in=STARTED_STATES,
+        job__tournament__course=course,
+    )
     # No join: the database is to go through the pictures from the latest on, and stop at the first.
     drawn = Gif.objects.filter(Exists(shown), state=WorkState.DONE)
     latest = drawn.order_by("-finished_at", "-pk").values_list("pk", flat=True).first()

@@ -54,7 +54,12 @@ def tallies(jobs: Iterable[Played]) -> dict[int, Tally]:
 def places(entries: Iterable[Entry], table: Mapping[int, Tally]) -> list[Place]:
     """The entries that take part, with their teams, in order of their ranks; no query."""
     return rank(
-        Place(key=entry.pk, name=entry.team.name, tally=table.get(entry.pk, Tally()))
+        Place(
+            key=entry.pk,
+            name=entry.team.name,
+            tally=table.get(entry.pk, Tally()),
+            is_baseline=entry.team.is_baseline,
+        )
         for entry in entries
         if entry.is_active
     )

@@ -6,6 +6,10 @@ from typing import Any
 
 from django.core.paginator import Paginator
 
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+)
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.words import duration, end_words, fault_words
 
@@ -15,10 +19,12 @@ MILLION = 1_000_000
 LAYOUTS = 50  # on a page; every random maze is one
 
 
-def figures(tournament: Tournament | None = None, *, page: str | None = None) -> dict[str, Any]:
+def figures(
+    tournament: Tournament | None = None, *, page: str | None = None, course: AnyCourse = FIRST
+) -> dict[str, Any]:
     """The template's context, over one tournament or over all; what there is most of comes first,
     except for the ends of matches."""
-    found = statistics(tournament)
+    found = statistics(tournament, course)
     total = found.total
     layouts = sorted(found.layouts.items(), key=lambda item: (-item[1].matches, item[0]))
     many = total.moves >= MILLION

@@ -1,6 +1,6 @@
 """Keeping what finished tournaments come to.
 
-A tournament's own totals are written anew from its rows; those of its teams and of the site change
+A tournament's own totals are written anew from its rows; those of its teams and its course change
 by the difference.
 """
 
@@ -47,7 +47,8 @@ def keep_totals(tournament: Tournament) -> None:
     after = _entries(tournament) if finished else []
     EntryTotals.objects.bulk_create(after, batch_size=BATCH)
     _change_teams(before, after, counts=tournament.counts)
-    total = Statistics.of(site.statistics)
+    course = str(tournament.course_id)
+    total = Statistics.of(site.statistics.get(course, {}))
     for row in kept:
         total -= Statistics.of(row.statistics)
     kept.delete()
@@ -55,7 +56,7 @@ def keep_totals(tournament: Tournament) -> None:
         matches = count_matches(tournament.pk)
         TournamentTotals.objects.create(tournament=tournament, statistics=matches.document())
         total += matches
-    site.statistics = total.document()
+    site.statistics[course] = total.document()
     site.save()
 
 
@@ -91,10 +92,11 @@ def _entries(tournament: Tournament) -> list[EntryTotals]:
         _merge(against[first.pk], {str(second.team_id): tally_of(job, first=True).numbers}, add)
         _merge(against[second.pk], {str(first.team_id): tally_of(job, first=False).numbers}, add)
     faults = counting.fault_counts(tournament)
+    teams = sum(not place.is_baseline for place in places.values())
     rows = []
     for entry in entries.values():
         place = places.get(entry.pk)
-        row = EntryTotals(entry=entry, rank=place.rank if place else None, teams=len(places))
+        row = EntryTotals(entry=entry, rank=place.rank if place else None, teams=teams)
         row.tally = place.tally if place else Tally()
         row.against, row.faults = against[entry.pk], faults.get(entry.pk, 0)
         rows.append(row)

@@ -82,7 +82,10 @@ class TournamentTotals(models.Model):
 
 
 class SiteTotals(models.Model):
-    """The one row for the matches of all finished tournaments. Whoever changes totals locks it."""
+    """The one row for the matches of finished tournaments, by the key of their course.
+
+    Whoever changes totals locks it.
+    """
 
     THE_SITE = 1
 

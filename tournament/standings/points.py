@@ -75,13 +75,14 @@ class Played:
 
 @dataclass
 class Place:
-    """A line of a table: `rank` is shared by teams that nothing separates."""
+    """A line of a table: `rank` is shared by teams that nothing separates, and 0 for baselines."""
 
     key: int
     tally: Tally
     name: str = ""
     rank: int = 0
     extra: dict[str, object] = field(default_factory=dict)
+    is_baseline: bool = False
 
 
 def tally_of(played: Played, *, first: bool) -> Tally:
@@ -117,7 +118,7 @@ def rank(places: Iterable[Place], *, by_average: bool = False) -> list[Place]:
     ordered.sort(key=worth, reverse=True)
     position = 1
     for _, group in groupby(ordered, key=worth):
-        tied = list(group)
+        tied = [place for place in group if not place.is_baseline]
         for place in tied:
             place.rank = position
         position += len(tied)

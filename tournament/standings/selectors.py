@@ -10,6 +10,10 @@ from dataclasses import dataclass
 from django.db.models import QuerySet
 
 from tournament.agents.models import Team
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+)
 from tournament.standings import counting
 from tournament.standings.models import TeamTotals
 from tournament.standings.points import Place, Tally, rank
@@ -75,11 +79,14 @@ def standings(tournament: Tournament) -> list[Line]:
     return lines + [Line(entry, NO_TALLY, faults.get(entry.pk, 0), None) for entry in out]
 
 
-def leaderboard(limit: int | None = None) -> list[LeaderboardLine]:
-    """All teams over all finished tournaments that count, the best first. One query."""
+def leaderboard(limit: int | None = None, course: AnyCourse = FIRST) -> list[LeaderboardLine]:
+    """A course's teams over its finished tournaments that count, the best first. One query."""
     rows = TeamTotals.objects.filter(tournaments__gt=0).select_related("team").defer("against")
-    totals = {row.pk: row for row in rows}
-    places = [Place(key=key, name=row.team.name, tally=row.tally) for key, row in totals.items()]
+    totals = {row.pk: row for row in rows.filter(team__course=course)}
+    places = [
+        Place(key=key, name=row.team.name, tally=row.tally, is_baseline=row.team.is_baseline)
+        for key, row in totals.items()
+    ]
     return [
         LeaderboardLine(
             totals[place.key].team, place.tally, totals[place.key].tournaments, place.rank
@@ -132,7 +139,9 @@ def _live_season(entry: Entry, field: list[Entry], table: dict[int, Tally]) -> S
     places = counting.places(field, table)
     ranks = {place.key: place.rank for place in places}
     tally = table.get(entry.pk, NO_TALLY)
-    return Season(entry=entry, tally=tally, rank=ranks.get(entry.pk), teams=len(places))
+    return Season(
+        entry=entry, tally=tally, rank=ranks.get(entry.pk), teams=sum(map(bool, ranks.values()))
+    )
 
 
 def _entries(tournament: Tournament) -> QuerySet[Entry]:

@@ -11,6 +11,11 @@ from typing import Any
 from django.db.models import BigIntegerField, Count, F, Q, Sum
 from django.db.models.functions import Abs, Cast, Round
 
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+    key_of,
+)
 from tournament.standings.models import SiteTotals, TournamentTotals
 from tournament.tournaments.models import Fault, Match, Tournament, Winner
 from tournament.tournaments.states import LIVE_STATES
@@ -96,11 +101,12 @@ class Statistics:
         return cls(layouts, document.get("ends", {}), document.get("faults", {}))
 
 
-def statistics(tournament: Tournament | None = None) -> Statistics:
-    """Over one tournament, or over all that are live or finished. Five queries at most."""
+def statistics(tournament: Tournament | None = None, course: AnyCourse = FIRST) -> Statistics:
+    """Over one tournament, or the live and finished ones of a course. Five queries at most."""
     if tournament is None:
-        tournaments = Tournament.objects.filter(state__in=LIVE_STATES).values_list("pk", flat=True)
-        return Statistics.of(SiteTotals.row().statistics) + count_matches(*tournaments)
+        live = Tournament.objects.filter(course=course, state__in=LIVE_STATES)
+        finished = SiteTotals.row().statistics.get(str(key_of(course)), {})
+        return Statistics.of(finished) + count_matches(*live.values_list("pk", flat=True))
     kept = TournamentTotals.objects.filter(tournament=tournament).first()
     if kept is not None:
         return Statistics.of(kept.statistics)

@@ -14,6 +14,10 @@ from typing import Any, BinaryIO
 from django.conf import settings
 from django.db.models import QuerySet
 
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+)
 from tournament.database.snapshot import snapshot
 from tournament.standings.selectors import standings
 from tournament.tournaments import people
@@ -32,7 +36,7 @@ FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
 def standings_rows(tournament: Tournament) -> list[Row]:
     return [
         {
-            "rank": line.rank,
+            "rank": line.rank or None,
             "team": line.entry.team.name,
             "version": line.entry.agent.version,
             "state": line.entry.state,
@@ -46,6 +50,7 @@ def standings_rows(tournament: Tournament) -> list[Row]:
             "matches_lost": line.tally.matches_lost,
             "score_difference": line.tally.score,
             "faults": line.faults,
+            "baseline": line.entry.team.is_baseline,
         }
         for line in standings(tournament)
     ]
@@ -142,7 +147,7 @@ TABLES = {
     "matches": matches_rows,
     "people": people.of_tournament,
 }
-FOR_INSTRUCTORS = frozenset({"people"})
+FOR_STAFF = frozenset({"people"})
 
 
 KINDS = {"csv": "text/csv; charset=utf-8", "json": "application/json", "xlsx": WORKBOOK}
@@ -160,12 +165,12 @@ def write(tournament: Tournament, table: str, form: str) -> BinaryIO:
         else:
             _fill(file, table, rows, form)
 
-    return _file_of(fill)
+    return file_of(fill)
 
 
-def write_everybody(form: str) -> BinaryIO:
+def write_everybody(form: str, course: AnyCourse = FIRST) -> BinaryIO:
     """The same with all people and their teams, as CSV or workbook."""
-    return _file_of(lambda file: _fill(file, "teams", people.everybody(), form))
+    return file_of(lambda file: _fill(file, "teams", people.everybody(course), form))
 
 
 def _fill(file: BinaryIO, name: str, rows: Iterable[Row], form: str) -> None:
@@ -175,7 +180,7 @@ def _fill(file: BinaryIO, name: str, rows: Iterable[Row], form: str) -> None:
         file.writelines(piece.encode() for piece in as_csv(rows))
 
 
-def _file_of(fill: Callable[[BinaryIO], None]) -> BinaryIO:
+def file_of(fill: Callable[[BinaryIO], None]) -> BinaryIO:
     """Written whole before anybody gets it: a slow line keeps neither the database nor a
     transaction."""
     file = tempfile.TemporaryFile(dir=settings.VAR)  # noqa: SIM115 - whoever gets it closes it

@@ -14,10 +14,14 @@ from django.utils.timezone import get_current_timezone_name
 from pacman_engine.layout import Layout
 from pacman_engine.teams.limits import TimeLimits
 from tournament.accounts.names import clean_title, same_name_key
-from tournament.agents.models import Agent, Membership, Team
+from tournament.agents.models import PLAYS, Agent, Team
 from tournament.agents.selectors import ready_agents
 from tournament.agents.states import AgentState
 from tournament.background.backends import Standing, offered
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+)
 from tournament.layouts.selectors import offered_layouts
 from tournament.tournaments.models import (
     MAX_LENGTH,
@@ -170,7 +174,14 @@ class TournamentForm(forms.Form):
         initial=True,
     )
 
-    def __init__(self, *args: Any, tournament: Tournament | None = None, **kwargs: Any) -> None:
+    def __init__(
+        self,
+        *args: Any,
+        tournament: Tournament | None = None,
+        course: AnyCourse = FIRST,
+        **kwargs: Any,
+    ) -> None:
+        self.course = tournament.course_id if tournament else course
         self.tournament = tournament
         kwargs.setdefault("initial", _initial(tournament))
         super().__init__(*args, **kwargs)
@@ -183,10 +194,10 @@ class TournamentForm(forms.Form):
         handed_in = Q(agents__state__in=[AgentState.READY, AgentState.CHECKING])
         if tournament is not None:
             handed_in |= Q(pk__in=tournament.teams.all())
-        teams = Team.objects.filter(handed_in).distinct().order_by("name")
+        teams = Team.objects.filter(handed_in, course=self.course).distinct().order_by("name")
         self.fields["teams"].queryset = teams  # type: ignore[attr-defined]
         self.fields["teams"].widget.choices = teams.values_list("pk", "name")  # type: ignore[attr-defined]
-        layouts = offered_layouts(keep=tournament.layouts if tournament else ())
+        layouts = offered_layouts(keep=tournament.layouts if tournament else (), course=self.course)
         self.fields["layouts"].choices = [  # type: ignore[attr-defined]
             (layout.name, _layout_label(layout)) for layout in layouts
         ]
@@ -227,17 +238,15 @@ class TournamentForm(forms.Form):
     def ready_teams(self) -> int:
         """How many teams would take part if every team with a ready agent did."""
         ready = Agent.objects.filter(state=AgentState.READY, native_only=False)
-        return Team.objects.filter(
-            Exists(Membership.objects.filter(team=OuterRef("pk"))),
-            Exists(ready.filter(team=OuterRef("pk"))),
-        ).count()
+        has_one = Exists(ready.filter(team=OuterRef("pk")))
+        return Team.objects.filter(PLAYS, has_one, course=self.course).distinct().count()
 
     @cached_property
     def native_teams(self) -> int:
         """How many teams' version that plays can do so only in a native tournament."""
         if not Agent.objects.filter(native_only=True).exists():
             return 0
-        return ready_agents().filter(native_only=True).count()
+        return ready_agents(self.course).filter(native_only=True).count()
 
     def _number(self, name: str) -> float:
         default = self.get_initial_for_field(self.fields[name], name)
@@ -250,7 +259,7 @@ class TournamentForm(forms.Form):
 
     def clean_name(self) -> str:
         name = clean_title(self.cleaned_data["name"], longest=MAX_NAME)
-        same = Tournament.objects.filter(name_key=same_name_key(name))
+        same = Tournament.objects.filter(course=self.course, name_key=same_name_key(name))
         if self.tournament is not None:
             same = same.exclude(pk=self.tournament.pk)
         if same.exists():

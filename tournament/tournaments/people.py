@@ -4,60 +4,76 @@ from __future__ import annotations
 
 from typing import Any
 
-from django.db.models import F
 from django.utils import timezone
 
-from tournament.accounts.models import User
 from tournament.agents.models import Membership
 from tournament.agents.selectors import ready_agents
+from tournament.courses.models import (
+    FIRST,
+    TEACHING,
+    AnyCourse,
+    CourseRole,
+    Enrolment,
+)
+from tournament.courses.selectors import COUNTED
 from tournament.standings.selectors import standings
 from tournament.tournaments.models import Participant, Tournament
 
 Row = dict[str, Any]
 
 
-def everybody() -> list[Row]:
+def everybody(course: AnyCourse = FIRST) -> list[Row]:
     """All people by team, with the version that plays; at the end those without a team."""
-    versions: dict[int | None, int] = dict(ready_agents().values_list("team", "version"))
-    people = User.objects.filter(is_active=True).select_related("membership__team")
-    by_team = F("membership__team__name_key").asc(nulls_last=True)
-    return [
-        {**_person(user, _membership(user)), "version": versions.get(user.team_id)}
-        for user in people.order_by(by_team, "membership__joined_at", "username")
+    versions = dict(ready_agents(course).values_list("team", "version"))
+    people = Enrolment.objects.filter(COUNTED, course=course, has_left=False).select_related("user")
+    rest = {one.user_id: one for one in people.order_by("user__username")}
+    members = Membership.objects.filter(course=course).select_related("team")
+    in_teams = [
+        _person(rest.pop(one.user_id), one, versions.get(one.team_id))
+        for one in members.order_by("team__name_key", "joined_at", "pk")
+        if one.user_id in rest
     ]
+    return in_teams + [_person(one, None, None) for one in rest.values()]
+
+
+def participants(tournament: Tournament) -> dict[int, list[Participant]]:
+    """By entry, who was in the team when the tournament began. One query."""
+    found: dict[int, list[Participant]] = {}
+    entered = Participant.objects.filter(entry__tournament=tournament)
+    for one in entered.select_related("user", "entry__team"):
+        found.setdefault(one.entry_id, []).append(one)
+    return found
 
 
 def of_tournament(tournament: Tournament) -> list[Row]:
-    """Who was in the teams when the tournament began, with what their team came to, the best
-    first."""
-    people: dict[int, list[Participant]] = {}
-    entered = Participant.objects.filter(entry__tournament=tournament)
-    for one in entered.select_related("user", "entry__team"):
-        people.setdefault(one.entry_id, []).append(one)
+    """The same people with what their team came to, the best first."""
+    people = participants(tournament)
+    enrolled = Enrolment.objects.filter(course=tournament.course_id).select_related("user")
+    known = {one.user_id: one for one in enrolled}
     return [
         {
             "rank": line.rank,
             "points": line.tally.points,
-            **_person(one.user, one),
-            "version": line.entry.agent.version,
+            **_person(
+                known.get(one.user_id) or Enrolment(user=one.user), one, line.entry.agent.version
+            ),
         }
         for line in standings(tournament)
         for one in people.get(line.entry.pk, [])
     ]
 
 
-def _membership(user: User) -> Membership | None:
-    return user.membership if user.team_id else None
-
-
-def _person(user: User, part: Membership | Participant | None) -> Row:
+def _person(person: Enrolment, part: Membership | Participant | None, version: int | None) -> Row:
     """Somebody, and their `part` in a team: today's, or the one in a tournament."""
     return {
-        "user": user.username,
-        "full_name": user.get_full_name(),
-        "email": user.email,
-        "role": user.role,
+        "user": "" if person.user.is_placeholder else person.user.username,
+        "full_name": person.full_name,
+        "email": person.address,
+        "role": CourseRole.INSTRUCTOR.value if person.role in TEACHING else str(person.role),
         "team": part.team.name if part else "",
         "lead": part.is_lead if part else None,
         "joined": timezone.localdate(part.joined_at).isoformat() if part else "",
+        "version": version,
+        "login": person.login,
+        "number": person.number,
     }

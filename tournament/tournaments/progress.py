@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from django.db.models import Count, Sum
+from django.db.models import Count, Subquery, Sum
 
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+)
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.planning.estimate import MATCHES_PER_JOB, Estimate, remaining
 from tournament.tournaments.states import JobState, TournamentState
@@ -63,12 +67,16 @@ def progress(tournament: Tournament) -> Progress:
 
 
 def version_of(tournament: Tournament) -> str:
-    """Another word whenever a job began or ended, or somebody decided something. Two queries, both
-    answered by an index: pages ask every two seconds."""
-    counts = _counts(tournament)
-    moving = [counts.get(state, 0) for state in (JobState.DONE, JobState.RUNNING)]
+    """Another word whenever a job began or ended, or somebody decided something. One query,
+    answered by indexes: pages ask every two seconds."""
+    moving = [tournament.jobs.filter(state=state) for state in (JobState.DONE, JobState.RUNNING)]
     # Whatever else counts is an event, of which none is ever taken away.
-    return ".".join(map(str, (tournament.pk, tournament.events.count(), *moving)))
+    counts = [
+        Subquery(rows.order_by().values("tournament").annotate(n=Count("pk")).values("n"))
+        for rows in (tournament.events.all(), *moving)
+    ]
+    numbers = Tournament.objects.values_list("pk", *counts).get(pk=tournament.pk)
+    return ".".join(str(number or 0) for number in numbers)
 
 
 def _counts(tournament: Tournament) -> dict[str, int]:
@@ -87,10 +95,10 @@ class Strip:
     eta: str
 
 
-def live_strip() -> Strip | None:
+def live_strip(course: AnyCourse = FIRST) -> Strip | None:
     """The tournament that is being played, the oldest of several. At most five queries."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING).order_by("started_at", "pk")
-    tournament = running.first()
+    tournament = running.filter(course=course).first()
     if tournament is None:
         return None
     found = progress(tournament)

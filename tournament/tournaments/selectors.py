@@ -12,6 +12,10 @@ from django.utils import timezone
 
 from tournament.agents.models import Agent, Check, Team
 from tournament.background.work import WorkState
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+)
 from tournament.tournaments.audit import GIVEN_UP
 from tournament.tournaments.models import AuditEvent, Entry, Job, Tournament
 from tournament.tournaments.planning.field import Place, awaited, is_broken, places_of
@@ -31,20 +35,22 @@ HELD = "hold"
 TURNS = ("pause", "resume", HELD, "edit", "wait", "recall", GIVEN_UP)
 
 
-def visible_tournaments(*, drafts: bool) -> QuerySet[Tournament]:
+def visible_tournaments(*, drafts: bool, course: AnyCourse = FIRST) -> QuerySet[Tournament]:
     """Tournaments with their number of teams, the latest first; drafts for instructors."""
     entries = Entry.objects.filter(tournament=OuterRef("pk")).order_by().values("tournament")
     number = Subquery(entries.annotate(number=Count("pk")).values("number"))
-    found = Tournament.objects.annotate(team_count=Coalesce(number, 0))
+    found = Tournament.objects.filter(course=course).annotate(team_count=Coalesce(number, 0))
     found = found.order_by("-created_at", "-pk")
     if drafts:
         return found
     return found.exclude(state=TournamentState.DRAFT).exclude(started_at__isnull=True)
 
 
-def coming_tournaments() -> QuerySet[Tournament]:
+def coming_tournaments(course: AnyCourse = FIRST) -> QuerySet[Tournament]:
     """What every team may still hand in for, by a deadline; the next one first."""
-    drafts = Tournament.objects.filter(state=TournamentState.DRAFT, all_ready=True)
+    drafts = Tournament.objects.filter(
+        state=TournamentState.DRAFT, all_ready=True, course=course, course__archived_at=None
+    )
     return drafts.filter(submissions_close_at__gt=timezone.now()).order_by("submissions_close_at")
 
 
@@ -118,7 +124,9 @@ def cups_of(team: Team, newest: Agent | None) -> list[Cup]:
     recently = timezone.now() - FORGOTTEN
     draft = Q(state=TournamentState.DRAFT, submissions_close_at__gt=recently)
     cups = (
-        Tournament.objects.filter(draft | Q(state__in=UNDER_WAY))
+        Tournament.objects.filter(
+            draft | Q(state__in=UNDER_WAY), course=team.course_id, course__archived_at=None
+        )
         .filter(Q(all_ready=True) | Q(teams=team))
         .annotate(played=Subquery(entered.values("agent__version")[:1]))
         .order_by("pk")
@@ -198,10 +206,9 @@ def _undecided(tournament: Tournament, jobs: int) -> list[Need]:
     return [Need(f"{words} your decision", url)]
 
 
-def _held(tournaments: QuerySet[Tournament] | None = None) -> list[tuple[Tournament, str]]:
+def _held(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, str]]:
     """What the site itself has paused, or could not start, with its reasons. One query."""
-    found = Tournament.objects.all() if tournaments is None else tournaments
-    found = found.filter(state__in=(TournamentState.PAUSED, TournamentState.DRAFT))
+    found = tournaments.filter(state__in=(TournamentState.PAUSED, TournamentState.DRAFT))
     events = AuditEvent.objects.filter(tournament=OuterRef("pk"), action__in=TURNS).order_by("-pk")
     last = {
         "last_action": Subquery(events.values("action")[:1]),
@@ -212,8 +219,8 @@ def _held(tournaments: QuerySet[Tournament] | None = None) -> list[tuple[Tournam
     return [(t, t.last_sentence) for t in found.annotate(**last).filter(paused | given_up)]
 
 
-def attention() -> list[Need]:
-    """What all tournaments together need from an instructor.
+def attention(course: AnyCourse = FIRST) -> list[Need]:
+    """What the tournaments of a course need from an instructor.
 
     A fixed number of queries, and at most three for each tournament that waits to start.
     """
@@ -223,8 +230,9 @@ def attention() -> list[Need]:
     number = Subquery(mine.annotate(number=Count("pk")).values("number"))
     waiting = Job.objects.filter(tournament=OuterRef("pk"), state=JobState.WAITING)
     under_way = (TournamentState.RUNNING, TournamentState.STARTING)
+    tournaments = Tournament.objects.filter(course=course)
     found = (
-        Tournament.objects.exclude(state=TournamentState.CANCELLED)
+        tournaments.exclude(state=TournamentState.CANCELLED)
         .filter(Q(pk__in=undecided.values("tournament")) | Q(state__in=under_way))
         .annotate(undecided=Coalesce(number, 0), waits=Exists(waiting))
         .order_by("-started_at")
@@ -234,7 +242,9 @@ def attention() -> list[Need]:
         for t in found
         for need in _undecided(t, t.undecided) + _start_needs(t)
     ]
-    needs += [Need(f"{t.name}: {sentence}", t.get_absolute_url()) for t, sentence in _held()]
+    needs += [
+        Need(f"{t.name}: {sentence}", t.get_absolute_url()) for t, sentence in _held(tournaments)
+    ]
     stuck = any(t.state == TournamentState.RUNNING and t.waits for t in found)
     if stuck and _nobody_plays():
         needs.append(NO_MASTER)

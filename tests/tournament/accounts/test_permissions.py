@@ -14,7 +14,7 @@ from django.test import Client
 from django.utils.html import escape
 
 from tests.tournament.agents.uploads import ready_agent
-from tests.tournament.walking import A, I, M, S, Stop, to, unwalked, walk
+from tests.tournament.walking import A, I, M, O, S, Stop, T, to, trespass, unwalked, walk
 from tournament.accounts.models import User
 from tournament.accounts.permissions import TABLE, Audience, Resource, allowed, audiences
 from tournament.accounts.purposes import purpose_of
@@ -47,32 +47,60 @@ WALK = [
     Stop("/my-team/upload/", to(S, M, I), "post"),
     Stop("/my-team/invite/", to(S, M, I), "post"),
     Stop("/teams/{slug}/", to(A, S, M, I)),
-    Stop("/teams/{slug}/give/", to(I), "post"),
-    Stop("/agents/{agent}/", to(M, I)),
-    Stop("/agents/{agent}/report/", to(M, I)),
-    Stop("/agents/{agent}/source/", to(M, I)),
-    Stop("/agents/{agent}/film.gif", to(M, I)),
-    Stop("/agents/{agent}/matches/1/", to(M, I)),
-    Stop("/agents/{agent}/matches/1/film.json", to(M, I)),
-    Stop("/agents/{agent}/matches/1/notes-red.json", to(M, I)),
-    Stop("/agents/{agent}/matches/1/proof.json", to(M, I)),
-    Stop("/agents/{agent}/play/", to(M, I)),
+    Stop("/teams/{slug}/give/", to(T, I), "post"),
+    Stop("/agents/{agent}/", to(M, T, I)),
+    Stop("/agents/{agent}/report/", to(M, T, I)),
+    Stop("/agents/{agent}/source/", to(M, T, I)),
+    Stop("/agents/{agent}/film.gif", to(M, T, I)),
+    Stop("/agents/{agent}/matches/1/", to(M, T, I)),
+    Stop("/agents/{agent}/matches/1/film.json", to(M, T, I)),
+    Stop("/agents/{agent}/matches/1/notes-red.json", to(M, T, I)),
+    Stop("/agents/{agent}/matches/1/proof.json", to(M, T, I)),
+    Stop("/agents/{agent}/play/", to(M, T, I)),
     Stop("/agents/{agent}/publish/", to(I), "post"),
     Stop("/play/", to(A, S, M, I)),
     Stop(f"/play/teams/{'0' * 64}.zip", to(A, S, M, I)),
-    Stop("/agents/{agent}/again/", to(M, I), "post"),
+    Stop("/agents/{agent}/again/", to(M, T, I), "post"),
     Stop("/agents/{agent}/choose/", to(M), "post"),
-    Stop("/memberships/{membership}/remove/", to(M, I), "post"),
+    Stop("/memberships/{membership}/remove/", to(M, T, I), "post"),
     Stop("/invitations/{invitation}/revoke/", to(M), "post"),
     Stop("/invitations/{token}/", to(A, S, M, I)),
     Stop("/invitations/{token}/", to(S, M, I), "post"),
-    Stop("/instructor/", to(I)),
+    Stop("/instructor/", to(T, I)),
     Stop("/instructor/work/again/", to(I), "post"),
-    Stop("/instructor/teams/", to(I)),
-    Stop("/instructor/teams.csv", to(I)),
-    Stop("/instructor/teams.xlsx", to(I)),
-    Stop("/instructor/people/", to(I)),
+    Stop("/instructor/teams/", to(T, I)),
+    Stop("/instructor/teams.csv", to(T, I)),
+    Stop("/instructor/teams.xlsx", to(T, I)),
+    Stop("/instructor/people/", to(T, I)),
     Stop("/instructor/people/promote/", to(I), "post"),
+    Stop("/instructor/people/import/", to(I)),
+    Stop("/instructor/people/remind/", to(T, I), "post"),
+    Stop("/instructor/teams/draw/", to(T, I), "post"),
+    Stop("/instructor/baselines/", to(T, I)),
+    Stop("/instructor/baselines/", to(I), "post"),
+    Stop("/instructor/course/", to(T, I)),
+    Stop("/instructor/course/", to(I), "post"),
+    Stop("/instructor/course/archive/", to(O), "post"),
+    Stop("/teams/{slug}/add/", to(T, I), "post"),
+    Stop("/teams/{slug}/rename/", to(T, I), "post"),
+    Stop("/teams/{slug}/merge/", to(T, I), "post"),
+    Stop("/teams/{slug}/retire/", to(I), "post"),
+    Stop("/memberships/{membership}/lead/", to(T, I), "post"),
+    Stop("/people/{person}/", to(T, I)),
+    Stop("/people/{person}/remind/", to(T, I), "post"),
+    Stop("/people/{person}/team/", to(T, I), "post"),
+    Stop("/people/{person}/role/", to(I), "post"),
+    Stop("/people/{person}/account/", to(I), "post"),
+    Stop("/people/{person}/remove/", to(I), "post"),
+    Stop("/people/{person}/delete/", to(O), "post"),
+    Stop("/courses/", to(A, S, M, I)),
+    Stop("/courses/first", to(A, S, M, I)),
+    Stop("/new-course/", to(I)),
+    Stop("/join/", to(S, M, I), "post"),
+    Stop("/join/abc/", to(A, S, M, I)),
+    Stop("/accounts/connect/", to(S, M, I)),
+    Stop("/accounts/data.zip", to(S, M, I)),
+    Stop("/accounts/delete/", to(S, M, I)),
 ]
 
 
@@ -83,6 +111,7 @@ def names(bob: User, bobs_team: Any, eves_team: Any, vic: User) -> dict[str, Any
     return {
         "slug": bobs_team.slug,
         "agent": agent.pk,
+        "person": bob.enrolments.get().pk,
         "membership": Membership.objects.get(user=bob).pk,
         "invitation": invitation.pk,
         "token": invitation.link.rstrip("/").rpartition("/")[2],
@@ -188,11 +217,16 @@ def test_a_form_that_was_sent_signed_out_leads_back_to_its_page(anonymous: Clien
     assert sent_from("/my-team/invite/").endswith("?next=/my-team/")
 
 
+def test_owning_another_course_opens_nothing(names, robotics, ida, client_of):
+    assert trespass(WALK, names, client_of(ida)) == []
+
+
 def test_every_address_is_walked() -> None:
     elsewhere = ["/accounts/sign-out/", "/accounts/reset/MQ/token/", "/invitations/1/answer/"]
     elsewhere += [f"/images/{'0' * 64}.wasm", "/favicon.ico", "/kit/a.whl"]
     names = {"slug": "owls", "agent": 1, "membership": 1, "invitation": 1, "token": "x"}
-    assert unwalked(WALK, "", "accounts", "agents", "play", elsewhere=elsewhere, **names) == []
+    apps = ("", "accounts", "agents", "play", "courses", "course", "rosters")
+    assert unwalked(WALK, *apps, person=1, elsewhere=elsewhere, **names) == []
 
 
 def test_agents_of_nobody_are_not_found(client_of: Any, ada: User) -> None:

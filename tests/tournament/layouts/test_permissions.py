@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.tournament.layouts.boards import added
-from tests.tournament.walking import A, I, M, S, Stop, to, unwalked, walk
+from tests.tournament.walking import A, I, M, S, Stop, to, trespass, unwalked, walk
 from tournament.accounts.permissions import Audience
 
 pytestmark = pytest.mark.django_db
@@ -23,6 +23,10 @@ WALK = [
 @pytest.mark.parametrize("audience", list(Audience))
 def test_the_walk(audience, people, bobs_team):
     assert walk(WALK, {"pk": added().pk}, audience, people[audience]) == []
+
+
+def test_owning_another_course_opens_nothing(robotics, ida, client_of):
+    assert trespass(WALK, {"pk": added().pk}, client_of(ida)) == []
 
 
 def test_every_address_is_walked():

@@ -12,12 +12,11 @@ from pacman_engine.match_log import TeamLog
 from pacman_engine.replay import parse_replay
 from tests.pacman_engine.film import matches
 from tests.tournament.season import enter, finish, give_agent, make_tournament
-from tests.tournament.walking import Stop, to, walk
+from tests.tournament.walking import A, I, M, O, S, Stop, T, to, walk
 from tournament.accounts.permissions import Audience
 from tournament.files import store
 
 pytestmark = pytest.mark.django_db
-A, S, M, I = Audience  # anonymous, student of another team, member, instructor  # noqa: E741
 
 
 def said(text):
@@ -44,17 +43,12 @@ def match(bobs_team, make_team):
     return found
 
 
-@pytest.fixture
-def people(ada, bob, eve, eves_team, anonymous, client_of):
-    return {A: anonymous, S: client_of(eve), M: client_of(bob), I: client_of(ada)}
-
-
 WALK = [
     Stop("/matches/{match}/", to(A, S, M, I)),
     Stop("/matches/{match}/film.json", to(A, S, M, I)),
     Stop("/matches/{match}/replay.json", to(A, S, M, I)),
-    Stop("/matches/{match}/notes-blue.json", to(M, I)),
-    Stop("/matches/{match}/notes-red.json", to(I)),
+    Stop("/matches/{match}/notes-blue.json", to(M, T, I)),
+    Stop("/matches/{match}/notes-red.json", to(T, I)),
     Stop("/matches/{match}/picture/", to(I), "post"),
 ]
 
@@ -83,7 +77,7 @@ def test_the_page_offers_each_visitor_what_they_may_read(match, people):
     offered = {
         who: [c for c in ("red", "blue") if f"data-notes-{c}" in pages[who]] for who in pages
     }
-    assert offered == {A: [], S: [], M: ["blue"], I: ["red", "blue"]}
+    assert offered == {A: [], S: [], M: ["blue"], **{one: ["red", "blue"] for one in (T, I, O)}}
     assert 'data-own="blue" data-open="blue"' in pages[M]
     assert 'data-own="" data-open=""' in pages[I]
 

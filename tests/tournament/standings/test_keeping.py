@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 
 from tests.tournament.season import enter, finish, keep, make_teams, make_tournament, season
 from tests.tournament.standings.by_hand import tallies
+from tournament.courses.models import FIRST
 from tournament.standings.keeping import keep_missing
 from tournament.standings.models import EntryTotals, SiteTotals, TeamTotals, TournamentTotals
 from tournament.standings.points import Played, Tally
@@ -61,7 +62,7 @@ def assert_kept_as_it_is():
     assert kept() == expected()
     over = Tournament.objects.filter(state=TournamentState.FINISHED)
     found = count_matches(*(tournament.pk for tournament in over))
-    assert Statistics.of(SiteTotals.row().statistics) == found
+    assert Statistics.of(SiteTotals.row().statistics.get(str(FIRST), {})) == found
     assert set(TournamentTotals.objects.values_list("pk", flat=True)) == {t.pk for t in over}
     assert EntryTotals.objects.count() == Entry.objects.filter(tournament__in=over).count()
 

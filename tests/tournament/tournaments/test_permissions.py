@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.tournament.walking import A, I, M, S, Stop, to, unwalked, walk
+from tests.tournament.walking import A, I, M, S, Stop, T, to, trespass, unwalked, walk
 from tournament.accounts.permissions import Audience
 
 pytestmark = pytest.mark.django_db
@@ -20,7 +20,8 @@ OPEN = (
     *("/matches/{match}/", "/matches/{match}/film.json", "/matches/{match}/replay.json"),
     "/matches/{match}/proof.json",
 )
-TAUGHT = ("/tournaments/new/", *(f"{HERE}{page}/" for page in ("live/waits", "audit", "edit")))
+TAUGHT = ("/tournaments/new/", *(f"{HERE}{page}/" for page in ("live/waits", "edit")))
+READ = ("audit/", "people.csv", "sources.zip", "similar/", "similar/1-2/")
 DONE = (
     *(f"{HERE}pause/", f"{HERE}entries/1/out/", f"{HERE}entries/1/in/"),
     *("/jobs/{job}/requeue/", "/jobs/{job}/drop/", "/jobs/{job}/count/"),
@@ -28,10 +29,11 @@ DONE = (
 )
 WALK = [
     *(Stop(path, to(A, S, M, I)) for path in OPEN),
-    *(Stop(path, to(I)) for path in (*TAUGHT, f"{HERE}people.csv")),
+    *(Stop(path, to(I)) for path in TAUGHT),
+    *(Stop(HERE + page, to(T, I)) for page in READ),
     *(Stop(path, to(I), "post") for path in DONE),
     Stop(f"{HERE}settings/", to(I)),
-    Stop("/matches/{match}/notes-{side}.json", to(M, I)),
+    Stop("/matches/{match}/notes-{side}.json", to(M, T, I)),
 ]
 
 
@@ -47,6 +49,10 @@ def test_the_walk(audience, names, people):
     assert walk(WALK, names, audience, people[audience]) == []
 
 
+def test_owning_another_course_opens_nothing(names, robotics, ida, client_of):
+    assert trespass(WALK, names, client_of(ida)) == []
+
+
 def test_every_address_is_walked():
     names = {"slug": "cup", "job": 1, "match": 1, "side": "red"}
-    assert unwalked(WALK, "tournaments", "standings", "replays", **names) == []
+    assert unwalked(WALK, "tournaments", "standings", "replays", "similarity", **names) == []

@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from itertools import count
 
+from tournament.courses.models import FIRST
 from tournament.templatetags.pieces import moment
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.keys import new_nonce
@@ -31,7 +32,9 @@ UBUNTU = {
 
 def make_volunteer(user, *, admitted=True, **fields):
     values = {"admitted": admitted, "nonce": new_nonce(), **fields}
-    return Volunteer.objects.update_or_create(user=user, defaults=values)[0]
+    volunteer, _ = Volunteer.objects.update_or_create(user=user, defaults=values)
+    volunteer.courses.set([FIRST] if admitted else [])
+    return volunteer
 
 
 def make_device(user, name="laptop", **fields):

@@ -40,6 +40,11 @@ PAGES = {
     "job": ("bob", "/jobs/1/"),
     "instructor": ("ada", "/instructor/"),
     "people": ("ada", "/instructor/people/"),
+    "person": ("ada", "/people/2/"),
+    "roster": ("ada", "/instructor/people/import/"),
+    "course": ("ada", "/instructor/course/"),
+    "baselines": ("ada", "/instructor/baselines/"),
+    "similar": ("ada", f"{CUP}similar/"),
     "teams": ("ada", "/instructor/teams/"),
     "volunteer": ("", "/volunteer/"),
     "volunteer-signed-in": ("bob", "/volunteer/"),
@@ -145,6 +150,22 @@ def test_a_layout_is_shown_while_it_is_drawn(open_page: OpenPage):
     page.get_by_label("The layout").fill(board.replace("o", "#"))
     expect(looks).to_contain_text("Write % for a wall")
     expect(looks.locator(".layout-unknown")).to_be_visible()
+
+
+def test_a_dropped_roster_is_read_at_once_and_its_plan_follows_each_choice(open_page: OpenPage):
+    page = open_page("ada", width=360)
+    visit(page, "/instructor/people/import/")
+    dropped = page.evaluate_handle(
+        "text => { const d = new DataTransfer(); d.items.add(new File([text], 'a')); return d; }",
+        "Name;Vorname;E-Mail;Tisch\nGröße;Zoë;zoe@uni.example;7",
+    )
+    with page.expect_navigation():
+        page.dispatch_event("main", "drop", {"dataTransfer": dropped})
+    expect(page.get_by_role("rowheader")).to_have_text("Größe")
+    page.get_by_label("Tisch").select_option("Team")
+    expect(page.get_by_role("cell", name="Team 7")).to_be_visible()
+    wide, seen = page.evaluate(OVERFLOW)
+    assert wide <= seen
 
 
 def test_the_worst_case_follows_what_is_typed(open_page: OpenPage):

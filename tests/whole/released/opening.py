@@ -74,6 +74,7 @@ def site(folder: Path) -> Iterator[str]:
     expected = json.loads((folder / "expected.json").read_text("utf-8"))
     yield from rows(expected)
     yield from versions()
+    yield from course()
     for user, addresses in expected["pages"].items():
         client = Client(headers=HOST)
         if user and not client.login(username=user, password=PASSWORD):
@@ -118,6 +119,23 @@ def rows(expected: dict[str, Any]) -> Iterator[str]:
         found = model._default_manager.order_by("pk").values_list(*values["fields"])
         plain = json.loads(json.dumps(list(found), default=str))
         yield from difference(f"values of {label}", plain, values["rows"])
+
+
+def course() -> Iterator[str]:
+    """All of it is one course, with everybody in it as what they were."""
+    from tournament.accounts.models import User
+    from tournament.courses.models import Course
+    from tournament.standings.statistics import statistics
+    from tournament.tournaments.models import Match
+    from tournament.volunteers.models import Volunteer
+
+    only = Course.objects.get()
+    roles = {one.pk: "owner" if one.is_instructor else "student" for one in User.objects.all()}
+    yield from difference("roles", dict(only.enrolments.values_list("user", "role")), roles)
+    admitted = list(Volunteer.objects.filter(admitted=True))
+    yield from difference("volunteers", list(Volunteer.objects.filter(courses=only)), admitted)
+    matches = Match.objects.exclude(job__tournament__state="cancelled").count()
+    yield from difference("statistics", statistics(course=only).total.matches, matches)
 
 
 def versions() -> Iterator[str]:

@@ -79,7 +79,7 @@ def run_check(check: Check) -> None:
 def _checked(archive: TeamArchive, agent: Agent, show: Callable[[Report], None]) -> Report:
     """The report of the engine, made in the lab if a machine is free there."""
     image = image_for_team(archive) if settings.SANDBOX == "wasm" else None
-    layouts = layouts_ahead()
+    layouts = layouts_ahead(agent.team.course_id)
     if image is not None and not offers_native():
         with suppress(lab.NobodyFree):
             report: Report = lab.lend_a_hand(

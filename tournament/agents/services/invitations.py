@@ -11,6 +11,9 @@ from django.utils import timezone
 
 from tournament.accounts.models import User
 from tournament.accounts.names import clean_email
+from tournament.courses.models import (
+    Course,
+)
 from tournament.database.transactions import atomically
 
 from ..mail import send_invitation
@@ -27,6 +30,7 @@ CLOSED = "This invitation is answered, withdrawn or too old. Ask the team for a 
 @transaction.atomic
 def invite(*, team: Team, by: User, who: str) -> Invitation:
     """Invites a user name or an e-mail address; mail goes out after the commit. Raises Refusal."""
+    teams.lock_for_students(team.course_id)
     team = teams.lock(team.pk)
     _check_room(team)
     who = who.strip().lower()
@@ -72,11 +76,13 @@ def from_token(token: str) -> Invitation | None:
 
 def words(invitation: Invitation) -> str:
     """Who invites, into what."""
+    team = invitation.team
+    into = f"{team} of the course {team.course}" if Course.objects.count() > 1 else team
     if invitation.invited_by_id is None:
-        return f"You are invited into the team {invitation.team}."
+        return f"You are invited into the team {into}."
     if invitation.invited_by_id == invitation.invitee_id:
-        return f"You can come back into the team {invitation.team}."
-    return f"{invitation.invited_by} invites you into the team {invitation.team}."
+        return f"You can come back into the team {into}."
+    return f"{invitation.invited_by} invites you into the team {into}."
 
 
 def _check_room(team: Team) -> None:

@@ -1,15 +1,22 @@
-"""Teams: founding, leaving, removing. Everybody is in one team at most."""
+"""Teams: founding, leaving, removing. Everybody is in one team of a course at most."""
 
 from __future__ import annotations
 
+from collections.abc import Collection, Sequence
 from datetime import timedelta
 
 from django.db import IntegrityError, transaction
 from django.utils import timezone
-from django.utils.text import slugify
 
 from tournament.accounts.models import User
-from tournament.accounts.names import clean_title
+from tournament.accounts.names import clean_title, free_slug, same_name_key
+from tournament.accounts.permissions import Resource, allowed
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+    Course,
+)
+from tournament.courses.services import enrolling
 from tournament.volunteers.services.give_up import hold_hosts
 from tournament.volunteers.services.parties import keep_from_own_jobs
 
@@ -20,27 +27,60 @@ MAX_MEMBERS = 5
 WAY_BACK = timedelta(days=365)
 """So long a team that nobody is in any more is kept for who left it last."""
 ALREADY = "You are in a team already. Leave it first, then you can go to another one."
+TAKEN = "There is a team of this name already. Choose another name."
+BY_STAFF = "In this course the staff makes the teams. Ask them."
 
 
-def found_team(*, user: User, name: str) -> Team:
+@transaction.atomic
+def found_team(*, user: User, name: str, course: AnyCourse = FIRST) -> Team:
     """Makes a team with `user` as its lead; raises Refusal, or ValidationError for a bad name."""
     name = clean_title(name, longest=MAX_TEAM_NAME)
-    try:
-        with transaction.atomic():
-            _lock_person(user)
-            team = Team.objects.create(name=name, slug=_free_slug(name))
-            Membership.objects.create(team=team, user=user, is_lead=True)
-    except IntegrityError as error:
-        raise Refusal("There is a team of this name already. Choose another name.") from error
+    course = lock_for_students(course)
+    _let_in(user, course)
+    (team,) = new_teams(course, [name])
+    Membership.objects.create(team=team, user=user, is_lead=True)
     return team
+
+
+def new_teams(course: Course, names: Sequence[str], *, is_baseline: bool = False) -> list[Team]:
+    """Empty teams of a locked course, in the order of their clean names. Raises Refusal."""
+    taken = set(Team.objects.order_by().values_list("slug", flat=True))
+    slugs = [free_slug(name, taken, "team") for name in names]
+    try:
+        Team.objects.bulk_create(
+            Team(
+                course=course,
+                name=name,
+                name_key=same_name_key(name),
+                slug=slug,
+                is_baseline=is_baseline,
+            )
+            for name, slug in zip(names, slugs, strict=True)
+        )
+    except IntegrityError as error:
+        raise Refusal(TAKEN) from error
+    made = Team.objects.in_bulk(slugs, field_name="slug")
+    return [made[slug] for slug in slugs]
+
+
+@transaction.atomic
+def rename(*, team: Team, name: str) -> None:
+    """Its address stays. Raises Refusal."""
+    others = enrolling.lock(team.course_id).teams.exclude(pk=team.pk)
+    if others.filter(name_key=same_name_key(name)).exists():
+        raise Refusal(TAKEN)
+    row = lock(team.pk)
+    row.name, row.former_key = name, row.former_key or row.name_key
+    row.save()
 
 
 def join(*, team: Team, user: User) -> Membership:
     """Puts `user` into the team, whose row is locked from then on. Raises Refusal."""
+    course = lock_for_students(team.course_id)
     hold_hosts(user=user)
     keep_from_own_jobs(user=user, team=team)
     team = lock(team.pk)
-    _lock_person(user)
+    _let_in(user, course)
     if team.memberships.count() >= MAX_MEMBERS:
         raise Refusal(f"{team} is full: a team has at most {MAX_MEMBERS} members.")
     first = not team.memberships.exists()
@@ -48,12 +88,12 @@ def join(*, team: Team, user: User) -> Membership:
 
 
 @transaction.atomic
-def leave(*, user: User) -> Team:
+def leave(*, user: User, course: AnyCourse = FIRST) -> Team:
     """Takes `user` out of their team; its uploads and results stay. Raises Refusal.
 
     Who leaves as the last member is invited to come back.
     """
-    membership = Membership.objects.filter(user=user).select_related("team").first()
+    membership = Membership.objects.filter(user=user, course=lock_for_students(course)).first()
     if membership is None:
         raise Refusal("You are in no team.")
     team = lock(membership.team_id)
@@ -67,10 +107,12 @@ def leave(*, user: User) -> Team:
 
 @transaction.atomic
 def remove(*, member: Membership, by: User) -> None:
-    """Takes somebody else out; the team's lead and instructors may. Raises Refusal."""
+    """Takes somebody else out; the team's lead and staff may. Raises Refusal."""
+    is_staff = allowed(by, Resource.TEAMS, member.team)
+    (enrolling.lock if is_staff else lock_for_students)(member.course_id)
     lock(member.team_id)
     leads = Membership.objects.filter(team_id=member.team_id, user=by, is_lead=True).exists()
-    if not (leads or by.is_instructor):
+    if not (leads or is_staff):
         raise Refusal("Only the lead of the team can remove members. Ask them.")
     _take_out(member)
 
@@ -80,24 +122,28 @@ def lock(pk: int) -> Team:
     return Team.objects.select_for_update().get(pk=pk)
 
 
-def _lock_person(user: User) -> None:
+def lock_for_students(course: AnyCourse) -> Course:
+    """Locks a course whose students choose their teams; raises Refusal for any other."""
+    row = enrolling.lock(course)
+    if not row.students_choose_teams:
+        raise Refusal(BY_STAFF)
+    return row
+
+
+def name_leads(teams: Collection[int]) -> None:
+    """In those of these teams that have no lead, whoever came first becomes it."""
+    members = Membership.objects.filter(team__in=teams, user__is_placeholder=False)
+    first = dict(members.order_by("is_lead", "-joined_at", "-pk").values_list("team", "pk"))
+    Membership.objects.filter(pk__in=first.values(), is_lead=False).update(is_lead=True)
+
+
+def _let_in(user: User, course: Course) -> None:
     User.objects.select_for_update().get(pk=user.pk)
-    if Membership.objects.filter(user=user).exists():
+    if Membership.objects.filter(user=user, course=course).exists():
         raise Refusal(ALREADY)
+    enrolling.enrol(course=course, user=user)
 
 
 def _take_out(member: Membership) -> None:
     member.delete()
-    rest = Membership.objects.filter(team_id=member.team_id).order_by("joined_at", "pk")
-    if member.is_lead and not rest.filter(is_lead=True).exists():
-        heir = rest.first()
-        if heir is not None:
-            heir.is_lead = True
-            heir.save(update_fields=["is_lead"])
-
-
-def _free_slug(name: str) -> str:
-    base = slugify(name)[:50] or "team"
-    taken = set(Team.objects.filter(slug__startswith=base).values_list("slug", flat=True))
-    numbers = range(2, len(taken) + 3)
-    return next(s for s in (base, *(f"{base}-{n}" for n in numbers)) if s not in taken)
+    name_leads([member.team_id])

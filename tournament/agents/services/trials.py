@@ -42,7 +42,7 @@ def queue(*, agent: Agent) -> None:
     """Has the whole matches of a version played; call it in the transaction that makes it ready."""
     from pacman_engine.trial import new_trial
 
-    trial = Trial.objects.create(agent=agent, report=new_trial(layouts_ahead()))
+    trial = Trial.objects.create(agent=agent, report=new_trial(layouts_ahead(agent.team.course_id)))
     transaction.on_commit(lambda: work.wake(KIND, trial.pk))
 
 

@@ -36,6 +36,11 @@ def upload(*, team: Team, user: User, filename: str, data: bytes, main: str = ""
     """
     check_quota(team)
     archive = read_upload(data, filename, Limits(upload_bytes=settings.UPLOAD_MAX_BYTES), main)
+    return add_version(team=team, user=user, filename=filename, archive=archive)
+
+
+def add_version(*, team: Team, user: User | None, filename: str, archive: TeamArchive) -> Agent:
+    """The same for what was read already; the versions of baselines are nobody's."""
     content = archive.to_zip()
     sha256 = store.put(content)
     with transaction.atomic():

@@ -2,22 +2,20 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django.contrib import messages
-from django.core.paginator import Page, Paginator
-from django.db.models import QuerySet
+from django.core.paginator import Paginator
+from django.db.models import Count, Q
 from django.http import Http404, HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import redirect, render
 from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_POST, require_safe
 
-from tournament.accounts.models import User
-from tournament.accounts.permissions import Resource, requires
-from tournament.accounts.services import UnknownPerson, make_instructor
+from tournament.accounts.permissions import Resource, may, requires
 from tournament.background import work
 from tournament.background.backlog import backlogs
+from tournament.courses.addresses import course_of
+from tournament.courses.selectors import COUNTED, people
 from tournament.files.downloads import download
 from tournament.tournaments.exports import KINDS, write_everybody
 from tournament.tournaments.selectors import attention
@@ -25,24 +23,28 @@ from tournament.volunteers.page_selectors import staff
 
 from .. import selectors
 from ..condition import failing
-from ..models import Team
+from ..forms import LotForm
 
 PER_PAGE = 50
 
 
-@requires(Resource.MANAGE)
+@requires(Resource.STAFF)
 @require_safe
 def overview(request: HttpRequest) -> HttpResponse:
-    ready = list(selectors.ready_agents())
+    course = course_of(request)
+    ready = list(selectors.ready_agents(course))
+    absent = Count("pk", filter=Q(user__is_placeholder=True))
     context = {
-        "people": User.objects.filter(is_active=True).count(),
-        "teams": Team.objects.count(),
+        **people(course).filter(COUNTED).aggregate(people=Count("pk"), absent=absent),
+        "teams": course.teams.filter(is_baseline=False).count(),
         "ready": len(ready),
         "failing": _fail(len(failing(ready))),
         "checks": selectors.check_counts(),
-        "needs": [*attention(), *staff.needs()],
+        "needs": [*attention(course), *staff.needs(course)]
+        if may(request, Resource.MANAGE)
+        else [],
         "backlogs": backlogs(),
-        "failed": selectors.failed_checks()[:20],
+        "failed": selectors.failed_checks(course)[:20],
         "tab": "overview",
     }
     return render(request, "agents/instructor/overview.html", context)
@@ -65,56 +67,35 @@ def work_again(request: HttpRequest) -> HttpResponse:
     return redirect("agents:instructor")
 
 
-@requires(Resource.MANAGE)
+@requires(Resource.STAFF)
 @require_safe
 def teams(request: HttpRequest) -> HttpResponse:
     words = request.GET.get("q", "").strip()[:100]
-    page = _page(request, selectors.teams_matching(words))
+    course = course_of(request)
+    pages = Paginator(selectors.teams_matching(words, course), PER_PAGE)
+    page = pages.get_page(request.GET.get("page"))
     lines = selectors.team_lines(page)
     context = {
         "page": page,
         "lines": lines,
         "failing": failing(line.latest for line in lines if line.latest),
         "words": words,
+        "alone": people(course, "alone").filter(COUNTED).count(),
+        "lot": LotForm(),
         "tab": "teams",
     }
     return render(request, "agents/instructor/teams.html", context)
 
 
-@requires(Resource.MANAGE)
+@requires(Resource.STAFF)
 @require_safe
 def teams_table(request: HttpRequest, form: str) -> HttpResponseBase:
     """Who is in which team."""
     response = download(
-        request, lambda: write_everybody(form), name=f"teams.{form}", kind=KINDS[form]
+        request,
+        lambda: write_everybody(form, course_of(request)),
+        name=f"teams.{form}",
+        kind=KINDS[form],
     )
     patch_cache_control(response, no_store=True)
     return response
-
-
-@requires(Resource.MANAGE)
-@require_safe
-def people(request: HttpRequest) -> HttpResponse:
-    words = request.GET.get("q", "").strip()[:100]
-    context = {
-        "page": _page(request, selectors.people_matching(words)),
-        "words": words,
-        "tab": "people",
-    }
-    return render(request, "agents/instructor/people.html", context)
-
-
-def _page(request: HttpRequest, rows: QuerySet[Any]) -> Page[Any]:
-    return Paginator(rows, PER_PAGE).get_page(request.GET.get("page"))
-
-
-@requires(Resource.MANAGE)
-@require_POST
-def promote(request: HttpRequest) -> HttpResponse:
-    """Makes somebody an instructor."""
-    try:
-        user = make_instructor(name=request.POST.get("name", ""))
-        messages.success(request, f"{user} is an instructor now.")
-    except UnknownPerson as error:
-        messages.error(request, str(error))
-    return redirect("agents:people")

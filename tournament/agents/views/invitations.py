@@ -11,19 +11,21 @@ from django.views.decorators.http import require_http_methods, require_POST
 from tournament.accounts.permissions import Resource, require, requires
 from tournament.accounts.purposes import purpose
 from tournament.accounts.requests import SignedInRequest
+from tournament.courses.addresses import course_of
 
 from .. import selectors
 from ..forms import InviteForm, UploadForm
 from ..models import Invitation, Team
 from ..refusals import Refusal
 from ..services import invitations
+from .outcomes import told
 from .team import HELD, held_invitation, team_page
 
 
 @requires(Resource.ACCOUNT)
 @require_POST
 def send(request: SignedInRequest) -> HttpResponse:
-    team = selectors.team_of(request.user)
+    team = selectors.team_of(request.user, course_of(request))
     if team is None:
         return redirect("agents:my_team")
     form = InviteForm(request.POST)
@@ -38,17 +40,15 @@ def send(request: SignedInRequest) -> HttpResponse:
     return team_page(request, team, UploadForm(), form, status=422)
 
 
-@requires(Resource.MANAGE)
+@requires(Resource.TEAMS)
 @require_POST
 def give(request: SignedInRequest, slug: str) -> HttpResponse:
-    """An instructor invites somebody into a team that nobody is in any more."""
-    team = get_object_or_404(Team, slug=slug, memberships=None)
+    """Staff invites somebody into a team that nobody is in any more."""
+    team = get_object_or_404(Team, slug=slug, memberships=None, is_baseline=False)
     form = InviteForm(request.POST)
-    try:
+    with told(request):
         who = form.cleaned_data["who"] if form.is_valid() else ""
         messages.success(request, _sent(invitations.invite(team=team, by=request.user, who=who)))
-    except Refusal as refusal:
-        messages.error(request, str(refusal))
     return redirect(team)
 
 
@@ -89,15 +89,13 @@ def answer(request: SignedInRequest, pk: int) -> HttpResponseBase:
 
 @requires(Resource.ACCOUNT)
 def _answer(request: SignedInRequest, invitation: Invitation) -> HttpResponse:
-    try:
+    with told(request):
         if request.POST.get("answer") == "accept":
             team = invitations.accept(invitation=invitation, user=request.user)
             messages.success(request, f"Welcome to {team}.")
         else:
             invitations.decline(invitation=invitation, user=request.user)
             messages.success(request, "The invitation is declined.")
-    except Refusal as refusal:
-        messages.error(request, str(refusal))
     return redirect("agents:my_team")
 
 
@@ -106,9 +104,7 @@ def _answer(request: SignedInRequest, invitation: Invitation) -> HttpResponse:
 def revoke(request: HttpRequest, pk: int) -> HttpResponse:
     invitation = get_object_or_404(Invitation.objects.select_related("team"), pk=pk)
     require(request.user, Resource.UPLOAD, invitation.team)
-    try:
+    with told(request):
         invitations.revoke(invitation=invitation)
         messages.success(request, "The invitation is withdrawn.")
-    except Refusal as refusal:
-        messages.error(request, str(refusal))
     return redirect("agents:my_team")

@@ -12,8 +12,11 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.accounts.permissions import Resource, allowed, require, requires
+from tournament.accounts.permissions import Resource, allowed, may, require, requires
 from tournament.accounts.requests import SignedInRequest
+from tournament.courses.addresses import course_of, part_of
+from tournament.courses.selectors import places_for
+from tournament.courses.services.enrolling import ARCHIVED, why_not_in
 from tournament.standings.selectors import (
     LeaderboardLine,
     Season,
@@ -26,7 +29,7 @@ from tournament.tournaments.selectors import cups_of, recent_jobs
 
 from .. import losses, selectors
 from ..condition import failing
-from ..forms import InviteForm, TeamForm, UploadForm
+from ..forms import InviteForm, MemberForm, MergeForm, TeamForm, UploadForm
 from ..history_plot import history_plot
 from ..models import Agent, Membership, Team
 from ..queue_place import place_of
@@ -35,6 +38,7 @@ from ..services import choosing, teams
 from ..services.uploads import open_checks
 from ..steps import steps_of
 from ..whole_matches import whole_matches
+from .outcomes import told
 
 MY_TEAM = "My team is where you found a team or join one, upload agents and see how they do."
 UNTIL = (
@@ -50,7 +54,7 @@ SHOWN_SEASONS = 20
 @requires(Resource.ACCOUNT, MY_TEAM)
 @require_safe
 def my_team(request: SignedInRequest) -> HttpResponse:
-    team = selectors.team_of(request.user)
+    team = selectors.team_of(request.user, course_of(request))
     if team is None:
         return no_team(request, TeamForm())
     agreed = Agent.objects.filter(uploaded_by=request.user).exists()
@@ -65,8 +69,14 @@ def held_invitation(request: HttpRequest) -> int | None:
 
 def no_team(request: SignedInRequest, form: TeamForm, status: int = 200) -> HttpResponse:
     """The page of somebody without a team: found one or accept an invitation."""
-    invitations = selectors.invitations_for(request.user, held_invitation(request))
-    context = {"form": form, "invitations": invitations}
+    course = course_of(request)
+    closed = ARCHIVED.format(course) if course.archived_at else why_not_in(course, request.user)
+    context = {
+        "form": form,
+        "invitations": selectors.invitations_for(request.user, held_invitation(request), course),
+        "roster_places": places_for(request.user),
+        "closed": closed or ("" if course.students_choose_teams else teams.BY_STAFF),
+    }
     return render(request, "agents/no_team.html", context, status=status)
 
 
@@ -75,13 +85,14 @@ def team_page(
 ) -> HttpResponse:
     """The page of a member; the forms may come back with their errors."""
     members = list(selectors.members(team))
-    record = record_context(team)
+    course, record = course_of(request), record_context(team)
     versions = versions_context(team)
     context = {
-        **status_context(team, leaderboard(), versions["versions"]),
+        **status_context(team, leaderboard(course=team.course_id), versions["versions"]),
         **versions,
         "members": members,
         "is_lead": any(m.is_lead and m.user_id == request.user.pk for m in members),
+        "is_free": course.students_choose_teams and not course.archived_at,
         "places_left": teams.MAX_MEMBERS - len(members),
         "invitations": selectors.open_invitations(team),
         "upload": upload,
@@ -130,7 +141,7 @@ def status_context(
         "cups": [cup for cup in cups if not cup.is_open],
         "coming_cups": [cup for cup in cups if cup.is_open],
         "place": next((line for line in lines if line.team.pk == team.pk), None),
-        "places": len(lines),
+        "places": sum(bool(line.rank) for line in lines),
         "whole": whole,
         "failing": failing({*versions, latest} if latest else ()),
         "lost_whole": losses.in_trial(latest) if latest else None,
@@ -161,7 +172,7 @@ def versions_context(team: Team) -> dict[str, Any]:
 @require_safe
 def versions(request: SignedInRequest) -> HttpResponse:
     """The live table of versions on My team."""
-    team = selectors.team_of(request.user)
+    team = selectors.team_of(request.user, course_of(request))
     if team is None:
         return HttpResponse(status=404)
     shown = versions_context(team)
@@ -179,10 +190,12 @@ def versions(request: SignedInRequest) -> HttpResponse:
 @require_safe
 def status(request: SignedInRequest) -> HttpResponse:
     """The live part of My team."""
-    team = selectors.team_of(request.user)
+    team = selectors.team_of(request.user, course_of(request))
     if team is None:
         return HttpResponse(status=404)
-    return render(request, "agents/status.html", status_context(team, leaderboard()))
+    return render(
+        request, "agents/status.html", status_context(team, leaderboard(course=team.course_id))
+    )
 
 
 @require_POST
@@ -190,11 +203,9 @@ def choose(request: SignedInRequest, pk: int) -> HttpResponse:
     """Lets a version play."""
     agent = get_object_or_404(Agent.objects.select_related("team"), pk=pk)
     require(request.user, Resource.UPLOAD, agent.team)
-    try:
+    with told(request):
         choosing.choose(agent=agent, user=request.user)
         messages.success(request, f"v{agent.version} plays now. {UNTIL}")
-    except Refusal as refusal:
-        messages.error(request, str(refusal))
     return redirect("agents:my_team")
 
 
@@ -204,7 +215,9 @@ def found(request: SignedInRequest) -> HttpResponse:
     form = TeamForm(request.POST)
     if form.is_valid():
         try:
-            teams.found_team(user=request.user, name=form.cleaned_data["name"])
+            teams.found_team(
+                user=request.user, name=form.cleaned_data["name"], course=course_of(request)
+            )
             return redirect("agents:my_team")
         except (Refusal, ValidationError) as error:
             form.add_error("name", str(error))
@@ -214,12 +227,10 @@ def found(request: SignedInRequest) -> HttpResponse:
 @requires(Resource.ACCOUNT)
 @require_POST
 def leave(request: SignedInRequest) -> HttpResponse:
-    try:
-        team = teams.leave(user=request.user)
+    with told(request):
+        team = teams.leave(user=request.user, course=course_of(request))
         kept = "" if team.memberships.exists() else " It is kept for you: see below."
         messages.success(request, f"You have left {team}.{kept}")
-    except Refusal as refusal:
-        messages.error(request, str(refusal))
     return redirect("agents:my_team")
 
 
@@ -227,14 +238,12 @@ def leave(request: SignedInRequest) -> HttpResponse:
 @require_POST
 def remove(request: SignedInRequest, pk: int) -> HttpResponse:
     member = get_object_or_404(Membership.objects.select_related("team", "user"), pk=pk)
-    if not request.user.is_instructor:
+    if not may(request, Resource.TEAMS):
         require(request.user, Resource.UPLOAD, member.team)
-    try:
+    with told(request):
         teams.remove(member=member, by=request.user)
         messages.success(request, f"{member.user} is no longer in {member.team}.")
-    except Refusal as refusal:
-        messages.error(request, str(refusal))
-    back = request.user.team_id == member.team_id
+    back = part_of(request).team == member.team_id
     return redirect("agents:my_team") if back else redirect(member.team)
 
 
@@ -244,7 +253,6 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, slug=slug)
     require(request.user, Resource.STANDINGS)
     inside = allowed(request.user, Resource.LOGS, team)
-    manages = allowed(request.user, Resource.MANAGE)
     versions = selectors.versions(team) if inside else None
     context = {
         "team": team,
@@ -253,8 +261,10 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
         "versions": versions,
         "failing": failing(versions or []),
         "may_choose": allowed(request.user, Resource.UPLOAD, team),
-        "may_remove": manages,
-        "give": InviteForm() if manages else None,
+        "give": InviteForm(),
+        "rename": TeamForm(initial={"name": team.name}),
+        "merge": MergeForm(team=team),
+        "add": MemberForm(team=team),
         **record_context(team, request.GET.get("page")),
         "opponents": head_to_head(team),
     }

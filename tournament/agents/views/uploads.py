@@ -16,6 +16,7 @@ from pacman_engine.teams.archive import ArchiveError
 from tournament.accounts.permissions import Resource, require, requires
 from tournament.accounts.purposes import purpose
 from tournament.accounts.requests import SignedInRequest
+from tournament.courses.addresses import course_of, part_of
 from tournament.files import store
 from tournament.tournaments.time_use import TimeUse, time_plot
 
@@ -32,6 +33,7 @@ from ..services.uploads import upload
 from ..steps import steps_of
 from ..whole_matches import whole_matches
 from .matches import FOR_THE_TEAM
+from .outcomes import told
 from .team import sender_of, team_page
 
 _LARGE = Lock()  # one large file at a time is read into memory
@@ -48,7 +50,7 @@ ELSEWHERE = (
 def send(request: SignedInRequest) -> HttpResponse:
     """Takes an upload; answers in JSON to the script of the drop zone, else with pages."""
     scripted = "application/json" in request.headers.get("Accept", "")
-    team = selectors.team_of(request.user)
+    team = selectors.team_of(request.user, course_of(request))
     if team is None and scripted:
         return JsonResponse({"error": NO_TEAM, "reload": True}, status=422)
     if team is None:
@@ -124,7 +126,7 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
         "queued": place_of(check),
         "live": not check.is_over or (whole is not None and whole.live),
         "plot": time_plot(TimeUse.of_check(check.report.get("time"))),
-        "own": request.user.team_id == agent.team_id,
+        "own": part_of(request).team == agent.team_id,
         "playing": selectors.playing_agent(agent.team),
         "gif_url": reverse("agents:film", args=[agent.pk]) if store.has(check.gif_sha256) else "",
     }
@@ -158,10 +160,8 @@ def _stored(sha256: str, content_type: str, attachment: str = "") -> HttpRespons
 def again(request: HttpRequest, pk: int) -> HttpResponse:
     """Checks a version again whose check broke through a fault of ours."""
     agent = _agent(request, pk, Resource.LOGS)
-    try:
+    with told(request):
         check_again(agent=agent)
-    except Refusal as refusal:
-        messages.error(request, str(refusal))
     return redirect(agent)
 
 

@@ -11,6 +11,10 @@ from django.db.models import Q
 from django.urls import reverse
 from django.utils import timezone
 
+from tournament.courses.models import (
+    FIRST,
+    Course,
+)
 from tournament.database.fields import ExactField
 from tournament.tournaments.states import (
     ENTRY_TRANSITIONS,
@@ -56,9 +60,12 @@ class Tournament(models.Model):
 
     TRANSITIONS = TOURNAMENT_TRANSITIONS
 
+    course = models.ForeignKey(
+        Course, on_delete=models.PROTECT, default=FIRST, related_name="tournaments"
+    )
     name = models.CharField(max_length=MAX_NAME)
     # Names that people would take for the same are the same (see accounts.names).
-    name_key = ExactField(max_length=160, unique=True, editable=False)
+    name_key = ExactField(max_length=160, editable=False)
     slug = models.SlugField(max_length=90, unique=True)
     state = models.CharField(
         max_length=10, choices=TournamentState.choices, default=TournamentState.DRAFT
@@ -104,6 +111,7 @@ class Tournament(models.Model):
         ordering = ["-created_at", "-pk"]
         indexes = [models.Index(fields=["state", "finished_at"], name="tournament_by_state")]
         constraints = [
+            models.UniqueConstraint(fields=["course", "name_key"], name="tournament_named_once"),
             models.CheckConstraint(
                 condition=Q(length__gte=MIN_LENGTH, length__lte=MAX_LENGTH),
                 name="tournament_length_is_bounded",

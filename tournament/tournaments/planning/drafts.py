@@ -8,11 +8,10 @@ from typing import Any
 
 from django.conf import settings
 from django.db import transaction
-from django.utils.text import slugify
 
 from pacman_engine.teams.limits import TimeLimits
 from tournament.accounts.models import User
-from tournament.accounts.names import same_name_key
+from tournament.accounts.names import free_slug, same_name_key
 from tournament.agents.models import Team
 from tournament.tournaments.audit import record
 from tournament.tournaments.models import Tournament
@@ -44,7 +43,8 @@ def create_tournament(
         **fields,
     )
     with transaction.atomic():
-        tournament.slug = _free_slug(name)
+        taken = {*RESERVED_SLUGS, *Tournament.objects.order_by().values_list("slug", flat=True)}
+        tournament.slug = free_slug(name, taken, "tournament", 80)
         tournament.full_clean()
         tournament.save()
         tournament.teams.set(teams)
@@ -78,15 +78,6 @@ def update_draft(
 def _changes(name: str, teams: list[Team], fields: Mapping[str, Any]) -> dict[str, Any]:
     named = {"name": name, "name_key": same_name_key(name)}
     return {**fields, **named, "all_ready": not teams}
-
-
-def _free_slug(name: str) -> str:
-    stem = slugify(name)[:80] or "tournament"
-    taken = set(Tournament.objects.filter(slug__startswith=stem).values_list("slug", flat=True))
-    number, slug = 2, stem
-    while slug in taken or slug in RESERVED_SLUGS:
-        slug, number = f"{stem}-{number}", number + 1
-    return slug
 
 
 RESERVED_SLUGS = frozenset({"new", "live"})

@@ -16,7 +16,7 @@ from django.db.models import F, OuterRef, Q, QuerySet, Subquery
 from django.db.models.functions import Coalesce
 
 from tournament.agents import lineup
-from tournament.agents.models import Agent, Team
+from tournament.agents.models import PLAYS, Agent, Team
 from tournament.agents.states import AgentState
 from tournament.background.work import WorkState
 from tournament.tournaments.models import Backend, Tournament
@@ -168,11 +168,10 @@ def _in_time(tournament: Tournament) -> Q:
 
 def _candidates(tournament: Tournament) -> QuerySet[Team]:
     if tournament.all_ready:
-        # A team that everybody has left enters only where an instructor chooses it.
-        teams = Team.objects.filter(memberships__isnull=False).distinct()
+        teams = Team.objects.filter(PLAYS, course=tournament.course_id).distinct()
     else:
         teams = tournament.teams.all()
-    return teams.only("name", "slug")
+    return teams.only("name", "slug", "is_baseline")
 
 
 def _eligible(tournament: Tournament) -> QuerySet[Agent]:

@@ -35,7 +35,7 @@ def specs_of(
 def layouts_of(tournament: Tournament) -> list[Layout]:
     """The boards; raises CannotStart if one is gone."""
     try:
-        return layouts_named(tournament.layouts)
+        return layouts_named(tournament.layouts, tournament.course_id)
     except LayoutError as error:
         raise CannotStart(f"Edit the layouts of the draft: {error}") from error
 

@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.views.decorators.http import require_safe
 
 from pacman_engine.match_log import opened_log
-from tournament.accounts.permissions import Resource, allowed, requires
+from tournament.accounts.permissions import Resource, allowed, may, requires
 from tournament.agents.plain_text import plain_document
 from tournament.files import store
 from tournament.replays.models import Gif
@@ -23,7 +23,7 @@ from tournament.tournaments.models import Entry, Job, Match
 from tournament.tournaments.states import JobWinner
 from tournament.tournaments.time_use import TimePlot, TimeUse, time_plot
 from tournament.tournaments.words import duration, end_words, fault_words
-from tournament.volunteers.page_selectors.of_job import Player, players, whereabouts
+from tournament.volunteers.page_selectors.of_job import Player, Visitor, players, whereabouts
 
 
 @dataclass(frozen=True)
@@ -84,7 +84,8 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
     if gif is not None:
         draw_now(gif=gif)
     first, second = job.first.team.name, job.second.team.name
-    may_manage = allowed(request.user, Resource.MANAGE)
+    may_manage = may(request, Resource.MANAGE)
+    visitor = Visitor(request.user.pk, may_manage)
     filmed = next((m for m in job.matches.all() if m.number == job.representative), None)
     return {
         "job": job,
@@ -104,13 +105,13 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
         "count_url": reverse("tournaments:count_again", args=[job.pk]),
         "is_live": not job.is_final or (gif is not None and not gif.is_over),
         "logs": _logs(request, job),
-        "where": whereabouts(job, request.user),
-        "before": _before(job, request.user) if may_manage else None,
+        "where": whereabouts(job, visitor),
+        "before": _before(job, visitor) if may_manage else None,
         "may_manage": may_manage,
     }
 
 
-def _before(job: Job, viewer: object) -> Before | None:
+def _before(job: Job, viewer: Visitor) -> Before | None:
     if job.former is None:
         return None
     was = job.former

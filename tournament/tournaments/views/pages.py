@@ -14,7 +14,8 @@ from django.utils import timezone
 from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_safe
 
-from tournament.accounts.permissions import Resource, allowed, require, requires
+from tournament.accounts.permissions import Resource, may, require, requires
+from tournament.courses.addresses import course_of, part_of
 from tournament.files.downloads import download
 from tournament.standings.cross_table import blocks
 from tournament.standings.figures import figures
@@ -35,10 +36,10 @@ OF_A_PLAN = 25
 @require_safe
 @requires(Resource.STANDINGS)
 def index(request: HttpRequest) -> HttpResponse:
-    drafts = allowed(request.user, Resource.MANAGE)
-    pages = Paginator(selectors.visible_tournaments(drafts=drafts), PER_PAGE)
+    course, drafts = course_of(request), may(request, Resource.MANAGE)
+    pages = Paginator(selectors.visible_tournaments(drafts=drafts, course=course), PER_PAGE)
     page = pages.get_page(request.GET.get("page"))
-    context = {"page": page, "may_manage": drafts, "coming": selectors.coming_tournaments()}
+    context = {"page": page, "may_manage": drafts, "coming": selectors.coming_tournaments(course)}
     return render(request, "tournaments/list.html", context)
 
 
@@ -131,7 +132,7 @@ def numbers(request: HttpRequest, slug: str) -> HttpResponse:
 
 
 @require_safe
-@requires(Resource.MANAGE)
+@requires(Resource.STAFF)
 def audit(request: HttpRequest, slug: str) -> HttpResponse:
     tournament = find(request, slug)
     found = Paginator(selectors.events_of(tournament), PER_PAGE)
@@ -142,8 +143,8 @@ def audit(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def export(request: HttpRequest, slug: str, table: str, form: str) -> HttpResponseBase:
-    if table in exports.FOR_INSTRUCTORS:
-        require(request.user, Resource.MANAGE)
+    if table in exports.FOR_STAFF:
+        require(request.user, Resource.STAFF, course_of(request))
     tournament = find(request, slug)
     response = download(
         request,
@@ -159,7 +160,7 @@ def find(request: HttpRequest, slug: str) -> Tournament:
     """The tournament; a draft exists for instructors only."""
     tournament = Tournament.objects.filter(slug=slug).first()
     hidden = tournament is None or tournament.started_at is None
-    if tournament is None or (hidden and not allowed(request.user, Resource.MANAGE)):
+    if tournament is None or (hidden and not may(request, Resource.MANAGE)):
         raise Http404("There is no such tournament.")
     return tournament
 
@@ -171,7 +172,7 @@ def own_team(request: HttpRequest, tournament: Tournament) -> int | None:
         return None
     took_part = Participant.objects.filter(user=request.user, entry__tournament=tournament)
     team: int | None = took_part.values_list("entry__team", flat=True).first()
-    return team or request.user.team_id
+    return team or part_of(request).team
 
 
 def page(
@@ -184,7 +185,7 @@ def page(
 
 def head_of(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
     found = progress(tournament)
-    manage = allowed(request.user, Resource.MANAGE)
+    manage = may(request, Resource.MANAGE)
     teams = tournament.entries.count()
     return {
         "tournament": tournament,
@@ -256,8 +257,12 @@ def _tabs(request: HttpRequest, tournament: Tournament, current: str) -> list[di
     ]
     if tournament.started_at is None:
         tabs = [("draft", "Plan", "")]
-    if allowed(request.user, Resource.MANAGE):
-        tabs += [("audit", "Audit", "audit/"), ("settings", "Settings", "settings/")]
+    elif may(request, Resource.STAFF):
+        tabs.append(("similar", "Similar sources", "similar/"))
+    if may(request, Resource.STAFF):
+        tabs.append(("audit", "Audit", "audit/"))
+    if may(request, Resource.MANAGE):
+        tabs.append(("settings", "Settings", "settings/"))
     return [
         {"url": base + path, "word": word, "current": name == current} for name, word, path in tabs
     ]

@@ -20,6 +20,7 @@ from tournament.standings.cell_words import rows_in_words
 from tournament.standings.cross_table import cross_table
 from tournament.standings.selectors import standings
 from tournament.tournaments.models import Tournament
+from tournament.tournaments.people import participants
 from tournament.tournaments.progress import version_of
 
 
@@ -57,7 +58,9 @@ class Table:
 
 def standings_table(tournament: Tournament) -> Table:
     def make() -> str:
-        context = {"tournament": tournament, "lines": standings(tournament)}
+        people = participants(tournament) if tournament.has_ended else {}
+        lines = [(line, people.get(line.entry.pk)) for line in standings(tournament)]
+        context = {"tournament": tournament, "lines": lines}
         return render_to_string("tournaments/_standings.html", context)
 
     return Table(tournament, "standings", make)

@@ -15,6 +15,9 @@ from django.db.backends.base.operations import BaseDatabaseOperations
 from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.store import Convert, Database, StoreUnavailable, columns
 from tournament.accounts.models import Role, User
+from tournament.courses.models import (
+    Course,
+)
 from tournament.database import transactions
 from tournament.volunteers import models
 
@@ -29,6 +32,7 @@ _MODELS: dict[type, type[fields.Model]] = {
     rows.Result: models.Result,
 }
 _OTHERS: dict[str, type[fields.Model]] = {
+    "Course": Course,
     "Device": models.Device,
     "Person": models.Volunteer,
     "ProjectEvent": models.ProjectEvent,

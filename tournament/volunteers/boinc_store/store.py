@@ -11,13 +11,15 @@ from django.utils import timezone
 from pymw_bridge.boinc.rows import AppVersion, Device, Host
 from pymw_bridge.boinc.store import Store, Tables
 from tournament.volunteers import keys, models
+from tournament.volunteers.selectors import batches_for
 
 from .database import ADMITTED, SiteDatabase, answering
 
 _TABLES = Tables(SiteDatabase())
 _SEEN_EVERY = 60  # seconds
 _DEVICE = f"""
-    SELECT d.nonce, d.last_seen, d.created_at, d.user_id, username, email, {ADMITTED}, v.credit
+    SELECT d.nonce, d.last_seen, d.created_at, d.user_id, username, email, {ADMITTED}, v.credit,
+        (SELECT COUNT(*) FROM Course)
     FROM Device AS d JOIN User AS u ON u.id = d.user_id LEFT JOIN Person AS v ON v.user_id = u.id
     WHERE d.id = ? AND d.revoked_at IS NULL AND is_active = 1"""  # noqa: S608 - ours
 
@@ -41,11 +43,12 @@ class DjangoStore(Store):
         if number is None:
             return None
         found = self._db.rows(_DEVICE, [number])
-        for nonce, seen, created, owner, name, email, admitted, credit in found:
+        for nonce, seen, created, owner, name, email, admitted, credit, courses in found:
             if keys.is_key_of(key, number=number, nonce=nonce):
                 _note_seen(number, _seconds(seen))
                 about = (owner, name, email, bool(admitted))
-                return Device(number, *about, created=_seconds(created), credit=credit or 0.0)
+                batches = batches_for(owner) if courses > 1 else None
+                return Device(number, *about, _seconds(created), credit or 0.0, batches)
         return None
 
     def _make_server_host(self) -> Host:

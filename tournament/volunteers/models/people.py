@@ -16,7 +16,7 @@ NONCE = 32
 class Volunteer(models.Model):
     """A person in the part of somebody who gives computing time; made when first needed.
 
-    `admitted` is stored for those who need it: instructors always are (see `is_admitted`).
+    `admitted`: by any of the `courses`. Instructors need no admission to their own.
     `nonce` makes the password for attaching by e-mail (see `keys`).
     """
 
@@ -24,6 +24,8 @@ class Volunteer(models.Model):
         settings.AUTH_USER_MODEL, on_delete=models.CASCADE, related_name="volunteer"
     )
     admitted = models.BooleanField(default=False)
+    # Without a constraint, so that a new row locks no course.
+    courses = models.ManyToManyField("courses.Course", related_name="+", db_constraint=False)
     admitted_by = models.ForeignKey(
         settings.AUTH_USER_MODEL, on_delete=models.PROTECT, null=True, related_name="+"
     )

@@ -8,11 +8,13 @@ from datetime import datetime
 from django.db.models import Count, Q, QuerySet, Sum
 
 from tournament.accounts.models import User
+from tournament.courses.models import FIRST, AnyCourse
 from tournament.templatetags.pieces import moment
 
 from ..models import Device, Host, Result, Volunteer
 from ..phases import Phase, in_phase
 from ..presence import is_here
+from ..selectors import admitted_to
 from ..states import ServerState, ValidateState
 from ..words import trust_words
 from .lines import ResultLine, lines_of
@@ -58,11 +60,12 @@ def volunteer_of(user: User) -> Volunteer | None:
     return Volunteer.objects.filter(user=user).select_related("user").first()
 
 
-def is_admitted(user: User, volunteer: Volunteer | None) -> bool:
-    """Whether the person's hosts get work, or will as soon as they begin; no query."""
+def is_admitted(user: User, volunteer: Volunteer | None, course: AnyCourse = FIRST) -> bool:
+    """Whether their hosts get work of the course, or will as soon as they begin. One query."""
     if volunteer is None:
-        return user.is_instructor or user.invited
-    return volunteer.is_admitted
+        own = user.enrolments.filter(course=course, has_left=False)
+        return (own if user.invited else own.filter(admitted_to(course))).exists()
+    return Volunteer.objects.filter(admitted_to(course), pk=volunteer.pk).exists()
 
 
 def contribution_of(user: User) -> Contribution:

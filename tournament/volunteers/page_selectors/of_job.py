@@ -23,6 +23,14 @@ HERE = {
 
 
 @dataclass(frozen=True)
+class Visitor:
+    """Who looks: the key of their account, and whether they manage the job's course."""
+
+    user: int | None
+    manages: bool
+
+
+@dataclass(frozen=True)
 class Player:
     """Whose host plays or played a job, as far as a visitor may know; `url` is that of its page,
     "" if that is not for them."""
@@ -47,7 +55,7 @@ class Whereabouts:
     remembered: list[Player] = field(default_factory=list)
 
 
-def whereabouts(job: Job, viewer: object) -> Whereabouts | None:
+def whereabouts(job: Job, viewer: Visitor | None) -> Whereabouts | None:
     """None if no host was ever meant to get the job. At most two queries."""
     workunit = Workunit.objects.filter(key=job.task_key).order_by("-pk").first()
     if workunit is None:
@@ -61,13 +69,13 @@ def whereabouts(job: Job, viewer: object) -> Whereabouts | None:
     return Whereabouts(lines, "" if here else waits_for, workunit.canonical, here)
 
 
-def _remembered(job: Job, viewer: object) -> Whereabouts | None:
+def _remembered(job: Job, viewer: Visitor | None) -> Whereabouts | None:
     if job.state != JobState.DONE or not job.hosts:
         return None
     return Whereabouts(remembered=players(job.hosts, viewer))
 
 
-def players(hosts: Sequence[int], viewer: object) -> list[Player]:
+def players(hosts: Sequence[int], viewer: Visitor | None) -> list[Player]:
     """Whose these hosts are (their numbers, as in `Job.hosts`). One query."""
     found = Host.objects.filter(pk__in=hosts).select_related("user__volunteer")
     return [_player(host, host.user, viewer) for host in found.order_by("pk")]
@@ -82,21 +90,21 @@ def _waits_for(lines: list[ResultLine]) -> str:
     return "a second host to return the same"
 
 
-def player_of(result: Result, viewer: object) -> Player:
+def player_of(result: Result, viewer: Visitor | None) -> Player:
     """Whose host has the result; no query if it was read with its host, user and volunteer."""
     if result.host is None:
         return Player("a trusted host" if result.for_trusted else "a host")
     return _player(result.host, result.user, viewer)
 
 
-def _player(host: Host, owner: User | None, viewer: object) -> Player:
+def _player(host: Host, owner: User | None, viewer: Visitor | None) -> Player:
     if host.is_server:
         return Player("this server")
-    if isinstance(viewer, User):
+    if viewer is not None:
         page = reverse("volunteers:host", args=[host.pk])
-        if owner == viewer:
+        if owner and owner.pk == viewer.user:
             return Player(f"your computer {host}", page)
-        if viewer.is_instructor:
+        if viewer.manages:
             return Player(f"computer {host} of {owner}", page)
     return Player(f"a computer of {_public_name(owner)}")
 

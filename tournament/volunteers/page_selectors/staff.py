@@ -10,6 +10,12 @@ from datetime import datetime
 from django.db.models import Case, Count, Exists, Max, OuterRef, Q, QuerySet, When
 from django.urls import reverse
 
+from tournament.courses.models import (
+    FIRST,
+    TEACHING,
+    AnyCourse,
+    Enrolment,
+)
 from tournament.templatetags.pieces import moment
 from tournament.tournaments.models import Job
 from tournament.tournaments.seat import current_master
@@ -20,7 +26,7 @@ from ..models import Device, Host, ProjectEvent, Result, Volunteer, Workunit
 from ..phases import Phase, in_phase, phase_of
 from ..presence import here
 from ..project import playable_apps
-from ..selectors import admitted
+from ..selectors import admitted_to, foreign_batches, known_to
 from ..states import AssimilateState, Reach, ServerState
 from ..waiting import Attempt, Present, Waiting, why_it_waits
 from .everybody import able_hosts
@@ -30,7 +36,7 @@ from .mine import HostLine, host_line
 # --- People ------------------------------------------------------------------------------------
 
 
-def people(*, show: str = "") -> QuerySet[Volunteer]:
+def people(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Volunteer]:
     """Everybody who has begun to volunteer, those who wait first, with hosts and last contact.
 
     `show` is waiting, admitted or "" for all.
@@ -38,8 +44,12 @@ def people(*, show: str = "") -> QuerySet[Volunteer]:
     found = Volunteer.objects.select_related("user", "admitted_by").annotate(
         host_count=Count("user__hosts", filter=Q(user__hosts__merged_into=0)),
         last_rpc=Max("user__hosts__last_rpc"),
-        is_in=Case(When(admitted("user"), then=True), default=False),
+        is_in=Case(When(admitted_to(course), then=True), default=False),
+        teaches=Exists(
+            Enrolment.objects.filter(course=course, user=OuterRef("user"), role__in=TEACHING)
+        ),
     )
+    found = found.filter(known_to(course))
     if show == "waiting":
         found = found.filter(user__is_active=True, is_in=False)
     elif show == "admitted":
@@ -47,15 +57,15 @@ def people(*, show: str = "") -> QuerySet[Volunteer]:
     return found.order_by("is_in", "-created_at", "-pk")
 
 
-def waiting_people() -> int:
+def waiting_people(course: AnyCourse = FIRST) -> int:
     """How many people have a device and are not admitted. One query."""
     has_device = Exists(Device.objects.filter(user=OuterRef("user"), revoked_at=None))
-    return people(show="waiting").filter(has_device).count()
+    return people(show="waiting", course=course).filter(has_device).count()
 
 
-def needs() -> list[Need]:
+def needs(course: AnyCourse = FIRST) -> list[Need]:
     """What volunteers need from an instructor. One query at most."""
-    waiting = waiting_people() if volunteers_help() else 0
+    waiting = waiting_people(course) if volunteers_help() else 0
     if not waiting:
         return []
     words = "1 person waits" if waiting == 1 else f"{waiting} people wait"
@@ -71,9 +81,9 @@ HOST_FILTERS = {
 }
 
 
-def all_hosts(*, show: str = "") -> QuerySet[Host]:
+def all_hosts(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Host]:
     """Hosts of volunteers, the one seen last first; `show` is a key of HOST_FILTERS or ""."""
-    found = Host.objects.filter(merged_into=0, user__isnull=False)
+    found = Host.objects.filter(known_to(course), merged_into=0, user__isnull=False)
     if show == "here":
         found = found.filter(here())
     elif show == "trusted":
@@ -110,15 +120,23 @@ class QueueLine:
         return moment(self.workunit.created)
 
 
-def open_workunits() -> QuerySet[Workunit]:
+def workunits_of(course: AnyCourse) -> QuerySet[Workunit]:
+    return Workunit.objects.exclude(batch__in=foreign_batches(course))
+
+
+def _results_of(course: AnyCourse) -> QuerySet[Result]:
+    return Result.objects.exclude(workunit__batch__in=foreign_batches(course))
+
+
+def open_workunits(course: AnyCourse = FIRST) -> QuerySet[Workunit]:
     """Workunits whose outcome was not yet handed over, the oldest first."""
     under_way = (AssimilateState.INIT, AssimilateState.READY)
-    return Workunit.objects.filter(assimilate_state__in=under_way).order_by("pk")
+    return workunits_of(course).filter(assimilate_state__in=under_way).order_by("pk")
 
 
-def workunit_counts() -> dict[str, int]:
+def workunit_counts(course: AnyCourse = FIRST) -> dict[str, int]:
     """How many workunits are under way, ended, and without a result. One query."""
-    rows = Workunit.objects.aggregate(
+    rows = workunits_of(course).aggregate(
         open=Count("pk", filter=~Q(assimilate_state=AssimilateState.DONE)),
         done=Count("pk", filter=Q(canonical__gt=0)),
         failed=Count("pk", filter=~Q(error_mask=0)),
@@ -126,24 +144,24 @@ def workunit_counts() -> dict[str, int]:
     return dict(rows)
 
 
-def result_counts() -> dict[Phase, int]:
+def result_counts(course: AnyCourse = FIRST) -> dict[Phase, int]:
     """Results by phase. One query."""
     states = ("server_state", "outcome", "validate_state")
-    rows = Result.objects.order_by().values_list(*states).annotate(n=Count("pk"))
+    rows = _results_of(course).order_by().values_list(*states).annotate(n=Count("pk"))
     found: Counter[Phase] = Counter()
     for *numbers, n in rows:
         found[phase_of(*numbers)] += n
     return dict(found)
 
 
-def queue_lines(workunits: list[Workunit]) -> list[QueueLine]:
+def queue_lines(workunits: list[Workunit], course: AnyCourse = FIRST) -> list[QueueLine]:
     """The workunits with their results, jobs, and why they wait. Five queries."""
     results: dict[int, list[Result]] = {workunit.pk: [] for workunit in workunits}
     rows = Result.objects.filter(workunit__in=workunits).select_related("host", "user")
     for row in rows.defer("stderr").order_by("pk"):
         results[row.workunit_id].append(row)
     jobs = jobs_by_key(workunit.key for workunit in workunits)
-    present, master = present_hosts(), current_master() is not None
+    present, master = present_hosts(course), current_master() is not None
     apps = playable_apps()
     lines = []
     for workunit in workunits:
@@ -167,30 +185,33 @@ def _waiting(workunit: Workunit, lines: list[ResultLine], apps: set[str]) -> Wai
     )
 
 
-def present_hosts() -> list[Present]:
+def present_hosts(course: AnyCourse = FIRST) -> list[Present]:
     """The hosts that are here and may get work; busy = a job for every core. One query."""
     under_way = Count("results", filter=Q(results__server_state=ServerState.IN_PROGRESS))
     return [
         Present(host.user_id or 0, host.trusted, host.under_way >= host.ncpus)
-        for host in able_hosts().annotate(under_way=under_way)
+        for host in able_hosts().filter(admitted_to(course)).annotate(under_way=under_way)
     ]
 
 
-def results_in(phase: Phase | None) -> QuerySet[Result]:
+def results_in(phase: Phase | None, course: AnyCourse = FIRST) -> QuerySet[Result]:
     """All results or those of one phase, the latest first."""
-    found = Result.objects.filter(in_phase(phase)) if phase else Result.objects.all()
+    found = _results_of(course).filter(in_phase(phase) if phase else Q())
     return found.select_related("workunit", "host", "user").defer("stderr").order_by("-pk")
 
 
 # --- Who did what ------------------------------------------------------------------------------
 
 
-def events() -> QuerySet[ProjectEvent]:
-    return ProjectEvent.objects.select_related("actor", "user", "host__user", "workunit")
+def events(course: AnyCourse = FIRST) -> QuerySet[ProjectEvent]:
+    strangers = Volunteer.objects.exclude(known_to(course)).values("user")
+    foreign = Q(user__in=strangers) | Q(host__user__in=strangers)
+    found = ProjectEvent.objects.exclude(foreign | Q(workunit__batch__in=foreign_batches(course)))
+    return found.select_related("actor", "user", "host__user", "workunit")
 
 
-def oldest_wait() -> float | None:
+def oldest_wait(course: AnyCourse = FIRST) -> float | None:
     """For how many seconds the oldest unsent result has waited; None if none waits. One query."""
-    unsent = Result.objects.filter(server_state=ServerState.UNSENT).order_by("created")
+    unsent = _results_of(course).filter(server_state=ServerState.UNSENT).order_by("created")
     created = unsent.values_list("created", flat=True).first()
     return None if created is None else max(0.0, time.time() - created)

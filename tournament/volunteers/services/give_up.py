@@ -7,6 +7,7 @@ from typing import Any
 
 from django.db.models import Q
 
+from tournament.database.locks import hold
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.models import Host, Result
 from tournament.volunteers.states import Outcome, ServerState
@@ -15,7 +16,7 @@ from tournament.volunteers.states import Outcome, ServerState
 def hold_hosts(**which: Any) -> None:
     """Until the end of the transaction these hosts get nothing: what they are getting at this
     moment is found after this, and they hear only afterwards what has changed. Call it first."""
-    list(Host.objects.select_for_update().filter(**which).order_by("pk").values_list("pk"))
+    hold(Host.objects.filter(**which))
 
 
 def give_up_results(*conditions: Q, **which: Any) -> int:

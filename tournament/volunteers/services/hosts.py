@@ -8,6 +8,7 @@ from django.db.models import Q
 
 from pymw_bridge.boinc.rows import Workunit
 from tournament.accounts.models import User
+from tournament.database.locks import hold
 from tournament.database.transactions import atomically
 from tournament.tournaments.controls import play_afresh
 from tournament.tournaments.models import Job, Tournament
@@ -86,7 +87,7 @@ def after_distrust(
     jobs = _jobs({workunit.key for workunit in unconfirmed})
     # All tournaments before the first is changed: changes wait for each other at the site's totals.
     touched = Tournament.objects.filter(pk__in={job.tournament_id for job in jobs})
-    list(touched.select_for_update().order_by("pk").values_list("pk"))
+    hold(touched)
     again = [job for job in jobs if _play_again(job, host, actor)]
     sentence = f"Distrusted {host}: {reason.rstrip('.')}. {_played_again(len(again))}"
     record(action="distrust", sentence=sentence, actor=actor, host=host)
@@ -121,7 +122,7 @@ def _jobs(task_keys: set[str]) -> list[Job]:
     found = [job for job in jobs.order_by("tournament", "pk") if job.task_key in task_keys]
     # All of them now: what the first comes to is kept before the second is changed.
     concerned = Tournament.objects.filter(pk__in={job.tournament_id for job in found})
-    list(concerned.select_for_update().order_by("pk").values_list("pk"))
+    hold(concerned)
     return found
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from django.db import transaction
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 
 from tournament.accounts.models import User
 from tournament.agents.models import Team
@@ -20,7 +20,12 @@ def keep_from_own_jobs(*, user: User, team: Team) -> int:
     counts for nothing; returns how many workunits that are."""
     plays = Q(first__team=team) | Q(second__team=team)
     jobs = Job.objects.filter(plays, state__in=OPEN_JOB_STATES)
-    open_ones = Workunit.objects.filter(canonical=0, error_mask=0, label__in=jobs.values("key"))
+    return keep_from(user, Workunit.objects.filter(label__in=jobs.values("key")))
+
+
+def keep_from(user: User, workunits: QuerySet[Workunit]) -> int:
+    """The same for those of these workunits that are not decided."""
+    open_ones = workunits.filter(canonical=0, error_mask=0)
     # Found first, and locked by their numbers: a locking search locks whatever it looks at.
     numbers = list(open_ones.values_list("pk", flat=True))
     locked = Workunit.objects.select_for_update().filter(pk__in=numbers).order_by("pk")

@@ -8,42 +8,59 @@ from django.db import transaction
 from django.utils import timezone
 
 from tournament.accounts.models import User
+from tournament.courses.models import (
+    FIRST,
+    AnyCourse,
+    key_of,
+)
 from tournament.database.transactions import atomically
 from tournament.volunteers.events import record
 from tournament.volunteers.keys import new_nonce
-from tournament.volunteers.models import Volunteer
+from tournament.volunteers.models import Volunteer, Workunit
+from tournament.volunteers.selectors import admitted_to, foreign_batches
 
 from .give_up import give_up_results, hold_hosts
+from .parties import keep_from
 
 
 def volunteer_of(*, user: User) -> Volunteer:
     """This person as a volunteer; admitted from the start who signed up with an invitation code."""
-    volunteer, _ = Volunteer.objects.get_or_create(
+    volunteer, is_new = Volunteer.objects.get_or_create(
         user=user, defaults={"nonce": new_nonce(), **_welcome(user)}
     )
+    if is_new and volunteer.admitted:
+        volunteer.courses.set(
+            user.enrolments.filter(has_left=False).values_list("course", flat=True)
+        )
     return volunteer
 
 
-def admit(*, user: User, actor: User) -> None:
-    """Lets the hosts of this person get work; once is enough."""
+def admit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
+    """Lets the hosts of this person get work of the course; once is enough."""
     with transaction.atomic():
         volunteer = _locked(user)
-        if not volunteer.admitted:
+        if not (volunteer.admitted and volunteer.courses.filter(pk=key_of(course)).exists()):
+            volunteer.courses.add(key_of(course))
             _save(volunteer, admitted=True, admitted_by=actor, admitted_at=timezone.now())
             record(action="admit", sentence=f"Admitted {user}.", actor=actor, user=user)
 
 
-def unadmit(*, user: User, actor: User) -> None:
-    """The hosts of this person get no work any more, nothing of them counts from now on, and what
-    they are computing goes to others."""
+def unadmit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
+    """The hosts of this person get no work of the course any more, nothing of them counts there
+    from now on, and what they are computing goes to others."""
 
     def change() -> None:
         hold_hosts(user=user)
         volunteer = _locked(user)
         if volunteer.admitted:
-            _save(volunteer, admitted=False, admitted_by=None, admitted_at=None)
+            volunteer.courses.remove(key_of(course))
+            if not volunteer.courses.exists():
+                _save(volunteer, admitted=False, admitted_by=None, admitted_at=None)
             if not volunteer.is_admitted:
                 give_up_results(user=user)
+            elif not Volunteer.objects.filter(admitted_to(course), user=user).exists():
+                had = Workunit.objects.filter(results__user=user)
+                keep_from(user, had.exclude(batch__in=foreign_batches(course)))
             sentence = f"{user} is no volunteer any more."
             record(action="unadmit", sentence=sentence, actor=actor, user=user)
 

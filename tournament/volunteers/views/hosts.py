@@ -11,13 +11,15 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
-from tournament.accounts.permissions import Resource, allowed, requires
+from tournament.accounts.permissions import Resource, may, requires
 from tournament.accounts.requests import SignedInRequest
+from tournament.courses.addresses import course_of
 from tournament.tournaments.words import duration
 
 from ..models import Host
 from ..page_selectors import mine
 from ..page_selectors.lines import lines_of
+from ..selectors import known_to
 from .volunteer import IN_YOUR_NAME, tabs
 
 HOSTS_PER_PAGE = 20
@@ -60,7 +62,9 @@ def _lead_of_all() -> str:
 
 def _hosts(request: SignedInRequest) -> dict[str, Any]:
     page = Paginator(mine.hosts_of(request.user), HOSTS_PER_PAGE).get_page(request.GET.get("page"))
-    is_admitted = mine.is_admitted(request.user, mine.volunteer_of(request.user))
+    is_admitted = mine.is_admitted(
+        request.user, mine.volunteer_of(request.user), course_of(request)
+    )
     found = mine.host_lines(list(page), admitted=is_admitted)
     devices = [] if found else mine.devices_of(request.user)
     return {
@@ -78,14 +82,17 @@ def _host(request: HttpRequest, pk: int) -> dict[str, Any]:
     found = Host.objects.select_related("user", "device").filter(pk=pk, merged_into=0).first()
     if found is None:
         raise Http404("There is no such host.")
-    manage = allowed(request.user, Resource.MANAGE)
+    known = Host.objects.filter(known_to(course_of(request)), pk=pk)
+    manage = may(request, Resource.MANAGE) and known.exists()
     if found.user_id != request.user.pk and not manage:
         raise PermissionDenied("The host belongs to somebody else.")
     page = Paginator(mine.last_results(found), RESULTS_PER_PAGE).get_page(request.GET.get("page"))
     results = lines_of(page)
     running = mine.running_on([found])
     owner = found.user
-    admitted = owner is None or mine.is_admitted(owner, mine.volunteer_of(owner))
+    admitted = owner is None or mine.is_admitted(
+        owner, mine.volunteer_of(owner), course_of(request)
+    )
     return {
         "host": found,
         "line": mine.host_line(found, running, admitted=admitted),

@@ -17,15 +17,17 @@ from django.views.decorators.http import require_POST, require_safe
 
 from tournament.accounts.permissions import Resource, requires
 from tournament.accounts.requests import SignedInRequest
+from tournament.courses.addresses import course_of
 from tournament.tournaments.seat import current_master
 from tournament.tournaments.words import duration
 
 from ..forms import ReasonForm
-from ..models import Host, Volunteer, Workunit
+from ..models import Host, Volunteer
 from ..page_selectors import staff
 from ..page_selectors.everybody import platforms, platforms_in_words
 from ..page_selectors.lines import lines_of
 from ..phases import Phase
+from ..selectors import known_to
 from ..services import hosts as trusting
 from ..services import people as admitting
 from ..services import workunits
@@ -47,8 +49,8 @@ HOST_FILTERS = {"": "All", **staff.HOST_FILTERS}
 @requires(Resource.MANAGE)
 def people(request: HttpRequest) -> HttpResponse:
     show = _choice(request, PEOPLE_FILTERS)
-    page = _pages(request, staff.people(show=show))
-    waiting = [str(one.pk) for one in page if not one.is_admitted]
+    page = _pages(request, staff.people(show=show, course=course_of(request)))
+    waiting = [str(one.pk) for one in page if not one.is_in]
     context = {"page": page, "show": show, "waiting": ",".join(waiting), "count": len(waiting)}
     return _part(request, "people", filters=_filters(PEOPLE_FILTERS, show), **context)
 
@@ -57,7 +59,7 @@ def people(request: HttpRequest) -> HttpResponse:
 @requires(Resource.MANAGE)
 def hosts(request: HttpRequest) -> HttpResponse:
     show = _choice(request, HOST_FILTERS)
-    page = _pages(request, staff.all_hosts(show=show))
+    page = _pages(request, staff.all_hosts(show=show, course=course_of(request)))
     lines = staff.host_rows(list(page))
     context = {"page": page, "lines": lines, "show": show, "platforms": platforms_in_words()}
     return _part(request, "all_hosts", filters=_filters(HOST_FILTERS, show), **context)
@@ -66,12 +68,12 @@ def hosts(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.MANAGE)
 def queue(request: HttpRequest) -> HttpResponse:
-    page = _pages(request, staff.open_workunits())
-    wait = staff.oldest_wait()
+    page = _pages(request, staff.open_workunits(course_of(request)))
+    wait = staff.oldest_wait(course_of(request))
     context = {
         "page": page,
-        "lines": staff.queue_lines(list(page)),
-        "counts": staff.workunit_counts(),
+        "lines": staff.queue_lines(list(page), course_of(request)),
+        "counts": staff.workunit_counts(course_of(request)),
         "oldest": "" if wait is None else duration(wait),
         "master": current_master() is not None,
         "platforms": platforms(),
@@ -87,8 +89,8 @@ def queue(request: HttpRequest) -> HttpResponse:
 def results(request: HttpRequest) -> HttpResponse:
     words = {"": "All", **dict(Phase.choices)}
     show = _choice(request, words)
-    page = _pages(request, staff.results_in(Phase(show) if show else None))
-    counts = {str(phase): n for phase, n in staff.result_counts().items()}
+    page = _pages(request, staff.results_in(Phase(show) if show else None, course_of(request)))
+    counts = {str(phase): n for phase, n in staff.result_counts(course_of(request)).items()}
     counts[""] = sum(counts.values())
     shown = {value: word for value, word in words.items() if counts.get(value) or value == show}
     keep_days = settings.VOLUNTEER_KEEP_DAYS
@@ -99,14 +101,14 @@ def results(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.MANAGE)
 def log(request: HttpRequest) -> HttpResponse:
-    return _part(request, "log", page=_pages(request, staff.events()))
+    return _part(request, "log", page=_pages(request, staff.events(course_of(request))))
 
 
 @require_POST
 @requires(Resource.MANAGE)
 def admit(request: SignedInRequest, pk: int) -> HttpResponse:
-    volunteer = _volunteer(pk)
-    admitting.admit(user=volunteer.user, actor=request.user)
+    volunteer = _volunteer(request, pk)
+    admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
     messages.success(
         request,
         f"{volunteer} is admitted{NEXT_CALL}",
@@ -120,9 +122,9 @@ def admit_all(request: SignedInRequest) -> HttpResponse:
     """Admits the people whom the page showed as waiting; who came since then goes on waiting."""
     words = request.POST.get("people", "").split(",")[:PER_PAGE]
     shown = [int(pk) for pk in words if re.fullmatch(r"\d{1,9}", pk, re.ASCII)]
-    waiting = staff.people(show="waiting").filter(pk__in=shown)
+    waiting = staff.people(show="waiting", course=course_of(request)).filter(pk__in=shown)
     for volunteer in waiting:
-        admitting.admit(user=volunteer.user, actor=request.user)
+        admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
     count = len(waiting)
     people_are = "1 person is" if count == 1 else f"{count} people are"
     messages.success(
@@ -135,8 +137,8 @@ def admit_all(request: SignedInRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def dismiss(request: SignedInRequest, pk: int) -> HttpResponse:
-    volunteer = _volunteer(pk)
-    admitting.unadmit(user=volunteer.user, actor=request.user)
+    volunteer = _volunteer(request, pk)
+    admitting.unadmit(user=volunteer.user, actor=request.user, course=course_of(request))
     messages.success(request, f"{volunteer} is admitted no longer.")
     return redirect("volunteers:people")
 
@@ -152,7 +154,7 @@ JUDGEMENTS: dict[str, tuple[Callable[..., object], str]] = {
 @requires(Resource.MANAGE)
 def judge(request: HttpRequest, pk: int, action: str) -> HttpResponse:
     """Trust, untrust or restore a host."""
-    host = _host(pk)
+    host = _host(request, pk)
     act, done = JUDGEMENTS[action]
     try:
         act(host=host, actor=request.user)
@@ -167,7 +169,7 @@ def judge(request: HttpRequest, pk: int, action: str) -> HttpResponse:
 @requires(Resource.MANAGE)
 def distrust(request: SignedInRequest, pk: int) -> HttpResponse:
     """Believes a host no more; its owner reads why."""
-    host = _host(pk)
+    host = _host(request, pk)
     form = ReasonForm(request.POST)
     if not form.is_valid():
         messages.error(request, "Say why you distrust it: its owner reads the reason.")
@@ -188,7 +190,7 @@ WORKUNIT_ACTIONS: dict[str, tuple[Callable[..., object], str]] = {
 @requires(Resource.MANAGE)
 def workunit(request: HttpRequest, pk: int, action: str) -> HttpResponse:
     """Abort or issue again what is under way."""
-    found = get_object_or_404(Workunit, pk=pk)
+    found = get_object_or_404(staff.workunits_of(course_of(request)), pk=pk)
     act, done = WORKUNIT_ACTIONS[action]
     try:
         act(workunit=found, actor=request.user)
@@ -201,7 +203,7 @@ def workunit(request: HttpRequest, pk: int, action: str) -> HttpResponse:
 
 def _part(request: HttpRequest, current: str, **context: Any) -> HttpResponse:
     """One of the pages with the head that they share."""
-    waiting = staff.waiting_people()
+    waiting = staff.waiting_people(course_of(request))
     context["parts"] = [
         {
             "url": reverse(f"volunteers:{name}"),
@@ -243,9 +245,11 @@ def _filters(
     ]
 
 
-def _volunteer(pk: int) -> Volunteer:
-    return get_object_or_404(Volunteer.objects.select_related("user"), pk=pk)
+def _volunteer(request: HttpRequest, pk: int) -> Volunteer:
+    return get_object_or_404(
+        Volunteer.objects.select_related("user"), known_to(course_of(request)), pk=pk
+    )
 
 
-def _host(pk: int) -> Host:
-    return get_object_or_404(Host, pk=pk, merged_into=0, user__isnull=False)
+def _host(request: HttpRequest, pk: int) -> Host:
+    return get_object_or_404(staff.all_hosts(course=course_of(request)), pk=pk)

@@ -15,6 +15,7 @@ from django.views.decorators.http import require_POST, require_safe
 from pymw_bridge.interpreter.constants import MEMORY
 from tournament.accounts.permissions import Resource, requires
 from tournament.accounts.requests import SignedInRequest
+from tournament.courses.addresses import course_of
 from tournament.files.policy import with_sandbox
 from tournament.tournaments.who_computes import volunteers_help
 
@@ -149,7 +150,7 @@ def _own(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
     device = _chosen(request, keys)
     return {
         "volunteer": volunteer,
-        "admitted": mine.is_admitted(request.user, volunteer),
+        "admitted": mine.is_admitted(request.user, volunteer, course_of(request)),
         "devices": keys,
         "device": device,
         "key": device_key(device) if device else "",

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import pytest
 
+from tests.tournament.season import make_tournament
 from tests.tournament.volunteers.project import (
     make_device,
     make_host,
     make_volunteer,
     make_workunit,
 )
-from tests.tournament.walking import A, I, M, S, Stop, to, unwalked, walk
+from tests.tournament.walking import A, I, M, S, Stop, to, trespass, unwalked, walk
 from tournament.accounts.permissions import Audience
 
 pytestmark = pytest.mark.django_db
@@ -52,13 +53,17 @@ def numbers(bob):
         "volunteer": make_volunteer(bob).pk,
         "device": make_device(bob).pk,
         "host": make_host(bob).pk,
-        "workunit": make_workunit().pk,
+        "workunit": make_workunit(batch=make_tournament().slug).pk,
     }
 
 
 @pytest.mark.parametrize("audience", list(Audience))
 def test_the_walk(audience, numbers, people):
     assert walk(WALK, numbers, audience, people[audience]) == []
+
+
+def test_owning_another_course_opens_nothing(numbers, robotics, ida, client_of):
+    assert trespass(WALK, numbers, client_of(ida)) == []
 
 
 def test_every_address_is_walked():

@@ -1,0 +1,31 @@
+// Importing a roster: a file dropped anywhere on the page is read at once, and the plan follows
+// each choice. Without this script buttons do both.
+const list = document.querySelector("[data-roster]");
+const review = document.querySelector("[data-review]");
+
+for (const name of list ? ["dragover", "dragleave", "drop"] : []) {
+  document.addEventListener(name, (event) => {
+    if (!event.dataTransfer.types.includes("Files")) return;
+    event.preventDefault();
+    list.querySelector(".drop").classList.toggle("is-over", name === "dragover");
+    if (name !== "drop") return;
+    list.elements.file.files = event.dataTransfer.files;
+    list.requestSubmit();
+  });
+}
+
+let turn = 0;
+review?.addEventListener("change", async ({ target }) => {
+  if (!target.matches("select, [type=radio]")) return;
+  const mine = ++turn;
+  const sent = fetch(location.href, { method: "POST", body: new FormData(review) });
+  const html = await sent.then((answer) => answer.text()).catch(() => "");
+  if (mine !== turn) return;
+  const page = new DOMParser().parseFromString(html, "text/html");
+  const focused = document.activeElement.id;
+  for (const part of page.querySelectorAll("[data-follows]")) {
+    for (const box of part.querySelectorAll("[type=checkbox]")) box.checked = document.getElementById(box.id)?.checked ?? box.checked;
+    document.getElementById(part.id).replaceWith(part);
+  }
+  document.getElementById(focused)?.focus();
+});

@@ -1,0 +1,186 @@
+"""Lists are read as they are written; no database is needed for that."""
+
+from __future__ import annotations
+
+import csv
+import io
+from contextlib import suppress
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+from xlsxwriter import Workbook
+
+from tests.tournament.rosters.importing import SAMPLES
+from tournament.rosters.columns import doubts, guess
+from tournament.rosters.grouping import teams_of
+from tournament.rosters.lines import Do, read_lines
+from tournament.rosters.table import Unreadable, read_file
+
+
+def rows(name):
+    lines = (SAMPLES / name).read_text("utf-8").splitlines()
+    return list(csv.DictReader(lines, delimiter="\t", quoting=csv.QUOTE_NONE))
+
+
+def read(data, **more):
+    table = read_file(data.encode() if isinstance(data, str) else data)
+    return [line for line in read_lines(table, guess(table), **more) if line.do != Do.SKIP]
+
+
+def cells(one):
+    return [one.first_name, one.last_name, one.email, one.login, one.number, one.group]
+
+
+def people(data, **more):
+    return ["|".join(cells(one)).rstrip("|") for one in read(data, **more)]
+
+
+def workbook(*sheets):
+    file = io.BytesIO()
+    with Workbook(file) as book:
+        for sheet in sheets:
+            page = book.add_worksheet()
+            for at, row in sheet.items():
+                page.write_row(at, row)
+    return file.getvalue()
+
+
+@pytest.mark.parametrize("name", [row["file"] for row in rows("files.tsv")])
+def test_the_list_of_a_platform_is_read_as_expected(name):
+    found = [
+        [name, str(one.line), one.do, *cells(one), "staff" if one.is_staff else "student"]
+        for one in read((SAMPLES / name).read_bytes())
+    ]
+    wanted = [row for row in rows("expected.tsv") if row["file"] == name and row["do"] != "skip"]
+    assert wanted
+    assert found == [list(row.values())[:-1] for row in wanted]
+
+
+@pytest.mark.parametrize(
+    ("text", "found"),
+    [
+        (
+            'Prénom:Nom:Numéro d\'identification:"Devoir: a"\nLéa:Roy:0071234:8,5',
+            ["Léa|Roy|||0071234"],
+        ),
+        ("Nombre,Apellido(s),Dirección de correo\nAna,Gil Paz,a@x.es", ["Ana|Gil Paz|a@x.es"]),
+        (
+            'LastName;FirstName;ID;SIS Login ID;Section\n"=""=A1""";Al;90001;al1;B',
+            ["Al|=A1||al1||B"],
+        ),
+        (
+            "course_id,user_id,role,status\nAI,260001,student,active\nAI,2,student,deleted",
+            ["||||260001"],
+        ),
+        (
+            'To: "Li, Yan" <Y@x.edu>; Rao, Uma <u@x.edu>, k@x.edu',
+            ["Yan|Li|y@x.edu", "Uma|Rao|u@x.edu", "||k@x.edu"],
+        ),
+        ("a@x.edu b@x.edu\n\no'c@x.edu\n", ["||a@x.edu", "||b@x.edu", "||o'c@x.edu"]),
+        ("Matrikelnummer\n2600001\n2600002", ["||||2600001", "||||2600002"]),
+        ("Yan Li    y@x.edu\nUma Rao   u@x.edu", ["|Yan Li|y@x.edu", "|Uma Rao|u@x.edu"]),
+        ("Yan Li y@x.edu\nUma de Rao u@x.edu", ["|Yan Li|y@x.edu", "|Uma de Rao|u@x.edu"]),
+        ("Login,Name\nal1,Al\nLogin,Name\nbo2,Bo\nTotal,2", ["|Al||al1", "|Bo||bo2"]),
+        ("Name,Login\nSum Ting,st1", ["|Sum Ting||st1"]),
+        ('Name,Email\n"Al King, Jr.",mailto:a@x.edu', ["|Al King, Jr.|a@x.edu"]),
+        ("Name,Email,Login\nAl,al king@x.edu,al1", ["|Al||al1"]),
+        ("sep=;\r\nNimi;Sähköposti\r\nنیک\u200cبخت;a@x.fi", ["|نیک\u200cبخت|a@x.fi"]),
+    ],
+)
+def test_other_shapes_are_read(text, found):
+    assert people(text) == found
+
+
+@pytest.mark.parametrize(
+    ("header", "name", "encodings"),
+    [
+        ("Prénom;Nom", "Zoë;Größe", "cp1252 mac_roman cp850 utf-16 utf-16-be utf-16-le utf-32"),
+        ("Imię;Nazwisko", "Łucja;Żółć", "cp1250"),
+        ("Имя;Фамилия", "Иван;Юдин", "cp1251"),
+    ],
+)
+def test_the_encoding_is_found(header, name, encodings):
+    for encoding in encodings.split():
+        data = f"{header};Mail\r{name};a@x.edu".encode(encoding)
+        assert people(data) == [f"{name.replace(';', '|')}|a@x.edu"], encoding
+
+
+def test_of_a_workbook_the_sheet_with_people_is_read():
+    sheet = {
+        "A5": ["startHISsheet"],
+        "A6": ["Examplan.id", "Titel", "Nachname", "Vorname", "Matrikelnummer", "Status"],
+        "A7": [881234, "KI", "Größe", "Zoë", 2600021, "AN"],
+        "A8": ["endHISsheet"],
+    }
+    assert people(workbook({"A1": ["Read me"]}, sheet)) == ["Zoë|Größe|||2600021"]
+
+
+def test_roles_are_read_in_the_words_of_ilias():
+    found = read("Rolle/Status,Benutzername,Vorname\nKursmitglied,a1,\nKurstutor,b2,Bo")
+    assert [one.is_staff for one in found] == [False, True]
+
+
+@pytest.mark.parametrize(
+    ("make", "why"),
+    [
+        (lambda: b" \n,,\n", "empty"),
+        (lambda: b"%PDF-1.7", "cannot be read as a table"),
+        (lambda: b"PK\3\4 cut off", "cannot be read as a table"),
+        (lambda: workbook({"A1": ["a"], "XFD1048576": ["b"]}), "cannot be read as a table"),
+        (lambda: b"Name,Email\n" + b"Al,a@x.edu\n" * 10_000, "at most 5000 lines"),
+        (lambda: b"a@x.edu, " * 10_000, "at most 5000 lines"),
+        (lambda: b"a" * 4_000_001, "at most 4 MB"),
+        (lambda: b'Name,Email\n"Al,a@x.edu\nBo,b@x.edu\n', "Line 2 opens a quotation mark"),
+    ],
+)
+def test_what_is_no_list_is_refused_with_its_cause(make, why):
+    with pytest.raises(Unreadable, match=why):
+        read_file(make())
+
+
+PIECES = st.sampled_from([*';,\t\n"<> =', "Name", "Email", "ID", "Team", "a@x.edu", "260001", "é"])
+
+
+@given(st.binary() | st.lists(PIECES, max_size=40).map("".join))
+def test_whatever_is_given_nobody_is_taken_twice_or_without_an_identifier(data):
+    with suppress(Unreadable):
+        taken = [one.keys for one in read(data) if one.do == Do.TAKE]
+        keys = [key for keys in taken for key in keys]
+        assert all(taken)
+        assert len(keys) == len(set(keys))
+
+
+def test_private_columns_are_gone_before_anything_is_shown():
+    table = read_file(b"Email,Password,Geburtsdatum,Home address\na@x.edu,s3@cret,1.2.03,Elm St")
+    assert table.rows == [(2, ["a@x.edu"])]
+
+
+def test_what_is_guessed_or_damaged_is_said():
+    table = read_file((SAMPLES / "28-no-header.csv").read_bytes())
+    assert "family name" in doubts(table, guess(table))[0]
+    number, team = read((SAMPLES / "29-damaged-by-excel.csv").read_bytes())[0].notes
+    assert "damaged the number" in number
+    assert "date of the team" in team
+    assert read("Email,Student ID\na@x.edu,No. 26")[0].notes == ["“No. 26” is no student number"]
+
+
+def test_a_rule_makes_the_addresses_that_are_missing():
+    found = read("Login,Email,Student ID\nal1,,\nbo2,b@y.edu,\n,,2601", rule="LOGIN@x.edu")
+    assert [one.email for one in found] == ["al1@x.edu", "b@y.edu", ""]
+
+
+@pytest.mark.parametrize(
+    ("heading", "groups", "found"),
+    [
+        ("Gruppe", ["3", "Owls, Inc."], ["Team 3", "Owls, Inc."]),
+        ("Groups", ["Lab B, Owls", *["Lab B"] * 5], ["Owls"]),
+        ("Groups", ["Team 1", "Team 1, Lab B"], ["Team 1", "Team 1"]),
+        ("Section", ["AI 01"], []),
+        ("Team", ["x" * 41], []),
+    ],
+)
+def test_only_small_groups_are_teams(heading, groups, found):
+    lines = [f"Email;{heading}", *(f"s{n}@x.edu;{group}" for n, group in enumerate(groups))]
+    table = read_file("\n".join(lines).encode())
+    assert list(teams_of(read_lines(table, guess(table)), guess(table)).values()) == found

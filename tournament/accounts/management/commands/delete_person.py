@@ -1,0 +1,23 @@
+from __future__ import annotations
+
+from argparse import ArgumentParser
+from typing import Any
+
+from django.core.management.base import BaseCommand, CommandError
+
+from tournament.accounts.services import find_person
+from tournament.agents.refusals import Refusal
+from tournament.privacy.deletion import delete_person
+
+
+class Command(BaseCommand):
+    help = "Erase a person from all courses, for ever. Their matches stay."
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        parser.add_argument("name", help="a user name or an e-mail address")
+
+    def handle(self, *args: Any, **options: Any) -> None:
+        try:
+            self.stdout.write(delete_person(user=find_person(options["name"])))
+        except Refusal as error:
+            raise CommandError(str(error), returncode=2) from error

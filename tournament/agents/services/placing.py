@@ -1,0 +1,107 @@
+"""Staff puts people into teams. Each function raises Refusal, and then has changed nothing."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Collection, Mapping
+from itertools import count, cycle, islice
+
+from django.db import transaction
+from django.db.models import Count
+
+from tournament.accounts.models import User
+from tournament.accounts.names import same_name_key
+from tournament.courses.models import Course
+from tournament.courses.selectors import COUNTED, people
+from tournament.courses.services.enrolling import lock
+from tournament.database.locks import hold
+from tournament.database.transactions import atomically
+from tournament.tournaments.states import LIVE_STATES
+from tournament.volunteers.services.give_up import hold_hosts
+from tournament.volunteers.services.parties import keep_from_own_jobs
+
+from ..models import Invitation, Membership, Team
+from ..refusals import Refusal
+from ..states import InvitationState
+from . import teams
+
+
+def place(course: Course, moves: Mapping[User, Team | None]) -> None:
+    """Moves people of a locked course, all at once; None is out of their team.
+
+    Its tournaments are locked from then on: none begins with half of the moves.
+    """
+    now = Membership.objects.filter(course=course, user__in=list(moves))
+    before = dict(now.values_list("user", "team"))
+    joins = {user: team for user, team in moves.items() if team and before.get(user.pk) != team.pk}
+    hold_hosts(user__in=list(joins))
+    if course.tournaments.filter(state__in=LIVE_STATES).exists():
+        for user in joins:
+            if not user.is_placeholder:
+                keep_from_own_jobs(user=user, team=joins[user])
+    touched = {*before.values(), *(team.pk for team in joins.values())}
+    hold(course.tournaments.all())
+    hold(Team.objects.filter(pk__in=touched))
+    hold(User.objects.filter(pk__in=[user.pk for user in moves]))
+    now.filter(user__in=[user for user in moves if user in joins or not moves[user]]).delete()
+    Membership.objects.bulk_create(
+        Membership(course=course, user=user, team=team) for user, team in joins.items()
+    )
+    _refuse_crowds(touched)
+    teams.name_leads(touched)
+
+
+def move(*, course: Course, user: User, to: Team | str | None) -> None:
+    """Into a team, a new one of this name, or none."""
+
+    def change() -> None:
+        if not people(lock(course)).filter(user=user).exists():
+            raise Refusal("This person has left the course, or has just come. Look again, please.")
+        place(course, {user: teams.new_teams(course, [to])[0] if isinstance(to, str) else to})
+
+    atomically(change)
+
+
+def merge(*, team: Team, into: Team) -> None:
+    """All members go over; versions and results stay with the team that is empty then."""
+
+    def change() -> None:
+        place(lock(team.course_id), dict.fromkeys(team.members.all(), into))
+        sent = Invitation.objects.filter(team=team, state=InvitationState.OPEN)
+        sent.update(state=InvitationState.REVOKED)
+
+    atomically(change)
+
+
+def draw(*, course: Course, size: int) -> list[Team]:
+    """New teams by lot of all students without one, as equal as can be; nobody is left alone."""
+
+    def change() -> list[Team]:
+        users = [one.user for one in people(lock(course), "alone").filter(COUNTED)]
+        if not users:
+            raise Refusal("Every student is in a team already.")
+        random.SystemRandom().shuffle(users)
+        number = max(1, len(users) // 2) if size == 2 else -(-len(users) // size)
+        taken = set(course.teams.values_list("name_key", flat=True))
+        free = (name for n in count(1) if same_name_key(name := f"Team {n}") not in taken)
+        made = teams.new_teams(course, list(islice(free, number)))
+        place(course, dict(zip(users, cycle(made))))
+        return made
+
+    return atomically(change)
+
+
+@transaction.atomic
+def make_lead(*, member: Membership) -> None:
+    lock(member.course_id)
+    Membership.objects.filter(team=member.team_id).update(is_lead=False)
+    if not Membership.objects.filter(pk=member.pk).update(is_lead=True):
+        raise Refusal(f"{member.user} is no longer in this team.")
+
+
+def _refuse_crowds(keys: Collection[int]) -> None:
+    sizes = Team.objects.filter(pk__in=keys).annotate(size=Count("memberships"))
+    if team := sizes.filter(size__gt=teams.MAX_MEMBERS).order_by("pk").first():
+        raise Refusal(
+            f"{team} would have {team.size} members, and a team has at most {teams.MAX_MEMBERS}."
+        )

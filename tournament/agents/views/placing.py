@@ -1,0 +1,65 @@
+"""What staff does to teams."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect
+from django.template.defaultfilters import pluralize
+from django.views.decorators.http import require_POST
+
+from tournament.accounts.permissions import Resource, requires
+from tournament.courses.addresses import course_of
+
+from ..forms import LotForm, MemberForm, MergeForm, TeamForm
+from ..models import Membership, Team
+from ..services import placing, teams
+from .outcomes import cleaned, told
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def add(request: HttpRequest, slug: str) -> HttpResponse:
+    team = get_object_or_404(Team, slug=slug, is_baseline=False)
+    with told(request, "The team has one member more."):
+        person = cleaned(MemberForm(request.POST, team=team))["person"]
+        placing.move(course=team.course, user=person.user, to=team)
+    return redirect(team)
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def rename(request: HttpRequest, slug: str) -> HttpResponse:
+    team = get_object_or_404(Team, slug=slug)
+    with told(request, "The team is renamed; its address stays."):
+        teams.rename(team=team, **cleaned(TeamForm(request.POST)))
+    return redirect(team)
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def merge(request: HttpRequest, slug: str) -> HttpResponse:
+    team = get_object_or_404(Team, slug=slug, is_baseline=False)
+    with told(request, f"The members of {team} are in this team now."):
+        into = cleaned(MergeForm(request.POST, team=team))["into"]
+        placing.merge(team=team, into=into)
+        team = into
+    return redirect(team)
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def make_lead(request: HttpRequest, pk: int) -> HttpResponse:
+    member = get_object_or_404(Membership, pk=pk, user__is_placeholder=False)
+    with told(request, f"{member.user} leads the team now."):
+        placing.make_lead(member=member)
+    return redirect(member.team)
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def draw(request: HttpRequest) -> HttpResponse:
+    with told(request):
+        made = len(placing.draw(course=course_of(request), **cleaned(LotForm(request.POST))))
+        messages.success(request, f"The lot made {made} team{pluralize(made)}.")
+    return redirect("agents:teams")

@@ -1,0 +1,76 @@
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from django import forms
+
+from tournament.accounts.names import clean_title
+from tournament.agents.models import MAX_TEAM_NAME, Team
+
+from .models import MAX_NAME, Course, CourseRole
+
+
+class CourseForm(forms.Form):
+    name = forms.CharField(max_length=200, help_text="With its term, such as “AI, winter 2027”.")
+    anyone_joins = forms.BooleanField(
+        label="Anybody with an account can take part",
+        help_text="Otherwise only the people of the roster, and those who are in already.",
+        required=False,
+        initial=True,
+    )
+    students_choose_teams = forms.BooleanField(
+        label="Students found, join and leave teams themselves",
+        help_text="Otherwise teams come from the roster, the lot or the staff.",
+        required=False,
+        initial=True,
+    )
+
+    def clean_name(self) -> str:
+        return clean_title(self.cleaned_data["name"], longest=MAX_NAME)
+
+
+class NewCourseForm(CourseForm):
+    def __init__(self, *args: Any, taught: Sequence[int], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["follows"] = forms.ModelChoiceField(
+            Course.objects.filter(pk__in=taught),
+            label="Take over from",
+            empty_label="No course",
+            help_text="Its layouts and baselines; no people, teams or results.",
+            required=False,
+        )
+        self.fields["best"] = forms.IntegerField(
+            label="Its best published agents as baselines",
+            help_text="So many, by its leaderboard.",
+            min_value=0,
+            max_value=10,
+            initial=3,
+        )
+
+
+class RoleForm(forms.Form):
+    role = forms.ChoiceField(
+        choices=CourseRole.choices,
+        help_text="Assistants see all sources and grades, and change teams. Instructors also run"
+        " tournaments and give roles. Owners also archive the course.",
+    )
+
+
+class AddForm(RoleForm):
+    name = forms.CharField(label="User name or e-mail address", max_length=254)
+    field_order = ["name", "role"]
+
+
+class MoveForm(forms.Form):
+    name = forms.CharField(label="Or a new team called", required=False, max_length=200)
+
+    def __init__(self, *args: Any, course: Course, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        teams = Team.objects.filter(course=course, is_baseline=False)
+        self.fields["team"] = forms.ModelChoiceField(teams, empty_label="No team", required=False)
+        self.order_fields(["team"])
+
+    def clean_name(self) -> str:
+        name = self.cleaned_data["name"]
+        return clean_title(name, longest=MAX_TEAM_NAME) if name else ""

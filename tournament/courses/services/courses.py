@@ -1,0 +1,73 @@
+"""Beginning a course, changing it, and ending it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+from django.db import IntegrityError, transaction
+from django.utils import timezone
+
+from tournament.accounts.models import User
+from tournament.accounts.names import free_slug
+from tournament.agents.refusals import Refusal
+from tournament.agents.services import baselines
+from tournament.layouts.models import CourseLayout
+from tournament.tournaments.selectors import UNDER_WAY
+
+from ..models import Course, CourseRole
+from .enrolling import appoint, lock
+
+
+def create_course(
+    *, name: str, owner: User, follows: Course | None = None, best: int = 3, **rules: bool
+) -> Course:
+    """A course without students. Raises Refusal.
+
+    Of the one that it `follows` it has layouts and baselines, and the `best` published agents as
+    further baselines.
+    """
+    with _named_once():
+        slug = free_slug(name, set(Course.objects.values_list("slug", flat=True)), "course")
+        course = Course.objects.create(name=name, slug=slug, **rules)
+        if follows is not None:
+            CourseLayout.objects.bulk_create(
+                CourseLayout(course=course, name=one.name, name_key=one.name_key, text=one.text)
+                for one in follows.layouts.filter(retired=False)
+            )
+            baselines.inherit(course=course, former=follows, best=best)
+        appoint(course=course, user=owner, role=CourseRole.OWNER)
+    return course
+
+
+def change_course(*, course: Course, **fields: str | bool) -> None:
+    """Raises Refusal."""
+    with _named_once():
+        row = lock(course)
+        for name, value in fields.items():
+            setattr(row, name, value)
+        row.save()
+
+
+@transaction.atomic
+def archive(*, course: Course) -> None:
+    """Raises Refusal while a tournament is under way."""
+    row = lock(course)
+    for tournament in row.tournaments.select_for_update().order_by("pk"):
+        if tournament.state in UNDER_WAY:
+            raise Refusal(f"{tournament} is not over. Let it finish, or cancel it, first.")
+    row.archived_at = timezone.now()
+    row.save()
+
+
+def reopen(*, course: Course) -> None:
+    Course.objects.filter(pk=course.pk).update(archived_at=None)
+
+
+@contextmanager
+def _named_once() -> Iterator[None]:
+    try:
+        with transaction.atomic():
+            yield
+    except IntegrityError as error:
+        raise Refusal("There is a course of this name. Add the term or the year.") from error

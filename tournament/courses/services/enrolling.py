@@ -1,0 +1,87 @@
+"""Getting into a course, and roles in it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.db import transaction
+
+from tournament.accounts.models import Role, User
+from tournament.agents.refusals import Refusal
+
+from ..models import TEACHING, AnyCourse, Course, CourseRole, Enrolment, key_of
+
+ARCHIVED = "{} is archived: it can be read, but nothing in it changes."
+
+
+def lock(course: AnyCourse) -> Course:
+    """Whoever changes people or teams of a course does this first. Raises Refusal."""
+    row = Course.objects.select_for_update().get(pk=key_of(course))
+    if row.archived_at:
+        raise Refusal(ARCHIVED.format(row))
+    return row
+
+
+def into_the_only_course(*, instance: User, created: bool, raw: bool, **_: Any) -> None:
+    """On a site with one course a new account is in it, unless only its roster may be."""
+    courses = list(Course.objects.all()[:2]) if created and not raw else []
+    if len(courses) == 1 and courses[0].anyone_joins and not courses[0].archived_at:
+        Enrolment.objects.create(course=courses[0], user=instance, role=instance.role)
+
+
+def why_not_in(course: Course, user: User) -> str:
+    """Why somebody can take no part in the course; "" if they can. One query."""
+    known = course.enrolments.filter(user=user).first()
+    if known and known.has_left:
+        return f"You are no longer in {course}. Its instructors can take you back in."
+    if not known and not course.anyone_joins:
+        return f"{course} is for the people of its roster. Follow your invitation, or ask for one."
+    return ""
+
+
+def enrol(*, course: Course, user: User) -> None:
+    """Lets somebody into a locked course by their own wish. Raises Refusal."""
+    if why := why_not_in(course, user):
+        raise Refusal(why)
+    Enrolment.objects.get_or_create(course=course, user=user)
+
+
+@transaction.atomic
+def appoint(*, course: AnyCourse, user: User, role: str, by: User | None = None) -> None:
+    """Gives somebody a role, who is in the course from then on. Raises Refusal.
+
+    `by` is None for the operator, who may do everything.
+    """
+    course = lock(course)
+    User.objects.select_for_update().get(pk=user.pk)
+    person, _ = Enrolment.objects.get_or_create(course=course, user=user)
+    if role == CourseRole.OWNER and not user.is_active:
+        raise Refusal(f"{person} cannot sign in yet, and so cannot own the course.")
+    check_change(person, role, by)
+    person.role, person.has_left = role, False
+    person.save(update_fields=["role", "has_left"])
+    mirror_role(user)
+
+
+def check_change(person: Enrolment, role: str, by: User | None) -> None:
+    """Raises Refusal unless the course keeps an owner, and only owners decide about owners."""
+    owners = owners_of(person.course_id)
+    if by and owners and by.pk not in owners and CourseRole.OWNER in (role, person.role):
+        raise Refusal("Only an owner of the course decides who owns it.")
+    if role != CourseRole.OWNER and owners == {person.user_id}:
+        raise Refusal(
+            f"{person} is the only owner of {person.course}. Make somebody else an owner first."
+        )
+
+
+def owners_of(course: AnyCourse) -> set[int]:
+    """The keys of those who can sign in."""
+    owners = Enrolment.objects.filter(course=course, role=CourseRole.OWNER, user__is_active=True)
+    return set(owners.values_list("user", flat=True))
+
+
+def mirror_role(user: User) -> None:
+    """`User.role` says whether somebody is an instructor or owner of any course."""
+    teaches = user.enrolments.filter(role__in=TEACHING).exists()
+    user.role = Role.INSTRUCTOR if teaches else Role.STUDENT
+    user.save(update_fields=["role"])

@@ -1,0 +1,27 @@
+from __future__ import annotations
+
+from django.urls import path
+from django.views.generic import RedirectView
+
+from .views import courses, joining, people
+
+app_name = "courses"
+urlpatterns = [
+    path("courses/", courses.index, name="list"),
+    path("courses/<slug:slug>", RedirectView.as_view(url="/courses/%(slug)s/")),
+    path("new-course/", courses.create, name="create"),
+    path("join/", joining.send_again, name="send_again"),
+    path("join/<slug:token>/", joining.by_link, name="join"),
+]
+of_a_course = [
+    path("instructor/course/", courses.settings, name="settings"),
+    path("instructor/course/archive/", courses.archive, name="archive"),
+    path("instructor/people/remind/", people.remind, name="remind"),
+    path("people/<int:pk>/", people.person, name="person"),
+    path("people/<int:pk>/remind/", people.remind, name="remind"),
+    path("people/<int:pk>/team/", people.move, name="move"),
+    path("people/<int:pk>/role/", people.role, name="role"),
+    path("people/<int:pk>/account/", people.give_place, name="give_place"),
+    path("people/<int:pk>/remove/", people.remove, name="remove"),
+    path("people/<int:pk>/delete/", people.delete, name="delete"),
+]

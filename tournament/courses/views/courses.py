@@ -1,0 +1,75 @@
+"""The list of courses; beginning one, its settings, its end."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.core.exceptions import PermissionDenied
+from django.forms import model_to_dict
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
+
+from tournament.accounts.permissions import PURPOSES, Resource, allowed, require, requires
+from tournament.accounts.requests import SignedInRequest
+from tournament.agents.refusals import Refusal
+from tournament.agents.views.outcomes import cleaned, told
+
+from ..addresses import course_of, urlconf_of
+from ..forms import CourseForm, NewCourseForm
+from ..roles import parts_of
+from ..services import courses
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def index(request: HttpRequest) -> HttpResponse:
+    latest_first = reversed(parts_of(request.user).values())
+    parts = sorted(latest_first, key=lambda one: (bool(one.course.archived_at), not one.role))
+    return render(request, "courses/list.html", {"parts": parts})
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.ACCOUNT, PURPOSES[Resource.MANAGE])
+def create(request: SignedInRequest) -> HttpResponse:
+    user = request.user
+    taught = [
+        pk for pk, one in parts_of(user).items() if allowed(user, Resource.SEQUEL, one.course)
+    ]
+    if not taught:
+        raise PermissionDenied("Instructors begin courses.")
+    form = NewCourseForm(request.POST or None, taught=taught, initial=request.GET.dict())
+    if form.is_valid():
+        try:
+            course = courses.create_course(owner=user, **form.cleaned_data)
+        except Refusal as refusal:
+            form.add_error("name", str(refusal))
+        else:
+            names = ", ".join(course.teams.values_list("name", flat=True)) or "none yet"
+            messages.success(request, f"{course} has begun. Its baselines: {names}.")
+            return redirect(reverse("agents:people", urlconf_of(course.slug)))
+    return render(request, "courses/new.html", {"form": form}, status=422 if form.errors else 200)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.STAFF)
+def settings(request: HttpRequest) -> HttpResponse:
+    course = course_of(request)
+    if request.method == "POST":
+        require(request.user, Resource.MANAGE, course)
+        with told(request, "Saved."):
+            courses.change_course(course=course, **cleaned(CourseForm(request.POST)))
+        return redirect("course:settings")
+    return render(
+        request, "courses/settings.html", {"form": CourseForm(initial=model_to_dict(course))}
+    )
+
+
+@require_POST
+@requires(Resource.OWN)
+def archive(request: HttpRequest) -> HttpResponse:
+    """Or opens it again."""
+    ends = bool(request.POST.get("archived"))
+    with told(request, "The course is archived." if ends else "The course is open again."):
+        (courses.archive if ends else courses.reopen)(course=course_of(request))
+    return redirect("course:settings")

@@ -1,0 +1,73 @@
+"""Where an invitation into a course leads."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.contrib.auth import login
+from django.db import transaction
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.cache import never_cache
+from django.views.decorators.http import require_http_methods, require_POST
+
+from tournament.accounts.forms import SignUpForm
+from tournament.accounts.permissions import Resource, requires
+from tournament.accounts.purposes import purpose
+from tournament.accounts.requests import SignedInRequest
+from tournament.agents.views.outcomes import told
+
+from ..addresses import urlconf_of
+from ..models import Enrolment
+from ..selectors import invitation_words, open_places, places_for
+from ..services import enrolling, mail, people
+
+
+def _told(token: str) -> str:
+    place = open_places().filter(token=token).first()
+    return invitation_words(place) if place else ""
+
+
+@never_cache
+@require_http_methods(["GET", "HEAD", "POST"])
+@purpose(_told)
+def by_link(request: HttpRequest, token: str) -> HttpResponse:
+    """Who invites into what; a POST accepts, with a new account if nobody is signed in."""
+    own = Enrolment.objects.filter(token=token, user=request.user.pk or 0, has_left=False).first()
+    if own:
+        messages.success(request, f"{invitation_words(own)} You are in.")
+        page = "agents:my_team" if own.role == "student" else "agents:instructor"
+        return redirect(reverse(page, urlconf_of(own.course.slug)))
+    place = open_places().filter(token=token).first()
+    if place is None:
+        return render(request, "courses/join.html", {"words": people.USED}, status=404)
+    form = SignUpForm(request.POST or None, initial={"email": place.email}, is_invited=True)
+    del form.fields["first_name"], form.fields["last_name"]
+    if request.method == "POST" and (request.user.is_authenticated or form.is_valid()):
+        with told(request):
+            _accept(request, place, form)
+        return redirect(request.path)
+    context = {"place": place, "words": invitation_words(place), "form": form, "next": request.path}
+    return render(request, "courses/join.html", context, status=422 if form.errors else 200)
+
+
+def _accept(request: HttpRequest, place: Enrolment, form: SignUpForm) -> None:
+    if request.user.is_authenticated:
+        return people.claim(place=place, user=request.user)
+    user = form.save(commit=False)
+    user.first_name, user.last_name = place.first_name, place.last_name
+    with transaction.atomic():
+        enrolling.lock(place.course_id)
+        user.save()
+        people.claim(place=place, user=user)
+    return login(request, user)
+
+
+@require_POST
+@requires(Resource.ACCOUNT)
+def send_again(request: SignedInRequest) -> HttpResponse:
+    """For whoever signed up by themselves, and is on a roster."""
+    with told(request, f"The link goes to {request.user.email}. Look into the spam folder, too."):
+        for place in places_for(request.user):
+            mail.invite(course=place.course_id, people=[place.pk])
+    return redirect("agents:my_team")

@@ -1,0 +1,1 @@
+"""What the site knows of a person: handing it over, and erasing it."""

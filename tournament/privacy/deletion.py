@@ -1,0 +1,124 @@
+"""Deleting a person. Their row stays without anything of them in it, so that results stay whole."""
+
+from __future__ import annotations
+
+import re
+import secrets
+from collections.abc import Mapping
+from typing import Any
+
+from django.db.models import Q, QuerySet
+from django.utils import timezone
+
+from tournament.accounts.models import Role, User, no_address
+from tournament.agents.models import Agent, Invitation, Membership, Team
+from tournament.agents.refusals import Refusal
+from tournament.agents.services.teams import name_leads
+from tournament.courses.models import Course, CourseRole, Enrolment
+from tournament.courses.services.enrolling import check_change
+from tournament.database.locks import hold
+from tournament.database.transactions import atomically
+from tournament.tournaments.models import AuditEvent, Participant
+from tournament.volunteers.models import ProjectEvent, Result, Volunteer
+from tournament.volunteers.services.give_up import give_up_results
+
+NOBODY = "a deleted person"
+
+
+def delete_person(*, user: User) -> str:
+    """Returns what was done, in words. Raises Refusal for the only owner of a running course."""
+    return atomically(lambda: _delete(user.pk))
+
+
+def delete_student(*, person: Enrolment) -> str:
+    """The same by the owner of a course, who can put any account into it: so only where the
+    account is of this course alone."""
+    user, others = person.user, Course.objects.exclude(pk=person.course_id)
+    computes = Volunteer.objects.filter(user=user, courses__in=others).exists()
+    if computes or user.enrolments.filter(course__in=others).exists():
+        raise Refusal(
+            f"{person} is in another course too: they, or the site's operator, must do it."
+        )
+    if person.role != CourseRole.STUDENT:
+        raise Refusal(f"{person} is of the staff. Make them a student first.")
+    return delete_person(user=user)
+
+
+def _delete(pk: int) -> str:
+    hold(Course.objects.all())
+    user = User.objects.filter(pk=pk).first()
+    if user is None:
+        raise Refusal("This person has just come or gone. Look again, please.")
+    for person in user.enrolments.filter(course__archived_at=None):
+        check_change(person, CourseRole.STUDENT, None)
+    _forget_computers(user)
+    teams = list(user.memberships.values_list("team", flat=True))
+    renamed = _forget_teams(user)
+    Agent.objects.filter(uploaded_by=user).update(filename="upload", published=False)
+    addresses = {user.email, *user.enrolments.values_list("email", flat=True)} - {""}
+    _forget_account(user)
+    user.memberships.all().delete()
+    name_leads(teams)
+    Invitation.objects.filter(
+        Q(invitee=user) | Q(email__in=addresses) | Q(team__in=renamed)
+    ).delete()
+    user.enrolments.all().delete()
+    left = [f"Nobody else was in the team: its matches stay, as those of {one}." for one in renamed]
+    return " ".join(["The account is deleted.", *left])
+
+
+def _forget_computers(user: User) -> None:
+    hosts = {host.domain_name: f"host {host.pk}" for host in user.hosts.all() if host.domain_name}
+    user.hosts.update(domain_name="", ip="", cpid="", os_version="", cpu_model="", trusted=False)
+    user.devices.update(name="deleted", revoked_at=timezone.now())
+    Volunteer.objects.filter(user=user).update(admitted=False, shows_name=False)
+    give_up_results(user=user)
+    Result.objects.filter(user=user).update(stderr="")
+    ProjectEvent.objects.filter(user=user).update(sentence=f"Decided about {NOBODY}.")
+    _reword(ProjectEvent.objects.filter(host__user=user), hosts)
+    computed = {f"{old} had computed": f"{new} had computed" for old, new in hosts.items()}
+    _reword(AuditEvent.objects.filter(action="requeue"), computed)
+
+
+def _forget_teams(user: User) -> list[Team]:
+    """A team that was theirs alone may be named after them."""
+    theirs = {
+        *user.memberships.values_list("team", flat=True),
+        *user.participations.values_list("entry__team", flat=True),
+        *Agent.objects.filter(uploaded_by=user).values_list("team", flat=True),
+        *user.invitations.filter(invited_by=user).values_list("team", flat=True),
+    }
+    members = Membership.objects.exclude(user=user).values("team")
+    played = (
+        Participant.objects.filter(user__is_active=True).exclude(user=user).values("entry__team")
+    )
+    alone = list(Team.objects.filter(pk__in=theirs).exclude(Q(pk__in=members) | Q(pk__in=played)))
+    for team in alone:
+        mark = secrets.token_hex(3)
+        old, team.name, team.slug = team.name, f"Former team {mark}", f"former-team-{mark}"
+        team.former_key = ""
+        _reword(AuditEvent.objects.filter(tournament__course=team.course_id), {old: team.name})
+    for team in alone:
+        team.save()
+    return alone
+
+
+def _forget_account(user: User) -> None:
+    user.username, user.email = f"deleted-{secrets.token_hex(6)}", no_address()
+    user.shown_name, user.shown_key = NOBODY, None
+    user.first_name = user.last_name = ""
+    user.is_active = user.is_placeholder = False
+    user.role, user.last_login = Role.STUDENT, None
+    user.set_unusable_password()
+    user.save()
+    user.identities.all().delete()
+
+
+def _reword(events: QuerySet[Any], names: Mapping[str, str]) -> None:
+    for old, new in names.items():
+        for event in events.filter(sentence__contains=old):
+            longest = event._meta.get_field("sentence").max_length
+            event.sentence = re.sub(rf"(?<!\w){re.escape(old)}(?!\w)", new, event.sentence)[
+                :longest
+            ]
+            event.save(update_fields=["sentence"])

@@ -1,0 +1,66 @@
+"""Everything that the site keeps of a person, as one archive."""
+
+from __future__ import annotations
+
+import json
+import zipfile
+from typing import Any, BinaryIO
+
+from django.core.serializers.json import DjangoJSONEncoder
+from django.db.models import Q, QuerySet
+
+from tournament.accounts.models import User
+from tournament.agents.models import Agent, Choice, Invitation
+from tournament.files import store
+from tournament.tournaments.models import AuditEvent
+from tournament.volunteers.models import ProjectEvent, Volunteer
+
+
+def write_data(file: BinaryIO, user: User) -> None:
+    """`data.json` and what they uploaded; no passwords or keys."""
+    uploads = Agent.objects.filter(uploaded_by=user).order_by("pk")
+    tables: dict[str, tuple[QuerySet[Any], str]] = {
+        "account": (
+            User.objects.filter(pk=user.pk),
+            "username shown_name first_name last_name email date_joined last_login",
+        ),
+        "sign_ins": (user.identities.all(), "provider uid"),
+        "courses": (
+            user.enrolments.all(),
+            "course__name role has_left first_name last_name email login number roster_team",
+        ),
+        "teams": (user.memberships.all(), "course__name team__name is_lead joined_at"),
+        "invitations": (
+            Invitation.objects.filter(Q(invitee=user) | Q(invited_by=user)),
+            "team__name state created_at",
+        ),
+        "uploads": (uploads, "team__name version filename sha256 state uploaded_at consent_at"),
+        "choices": (Choice.objects.filter(chosen_by=user), "team__name agent__version chosen_at"),
+        "tournaments": (
+            user.participations.all(),
+            "entry__tournament__name entry__team__name entry__agent__version entry__totals__rank",
+        ),
+        "actions": (AuditEvent.objects.filter(actor=user), "tournament__name at sentence"),
+        "volunteer": (Volunteer.objects.filter(user=user), "admitted shows_name credit created_at"),
+        "devices": (user.devices.all(), "name created_at revoked_at last_seen"),
+        "hosts": (
+            user.hosts.all(),
+            "domain_name ip os_name os_version cpu_model ncpus memory trusted distrusted credit",
+        ),
+        "decisions": (
+            ProjectEvent.objects.filter(Q(user=user) | Q(host__user=user)),
+            "at sentence",
+        ),
+    }
+    data = {name: _rows(rows, fields.split()) for name, (rows, fields) in tables.items()}
+    with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
+        text = json.dumps(data, cls=DjangoJSONEncoder, ensure_ascii=False, indent=1)
+        archive.writestr("data.json", text)
+        for slug, version, sha256 in uploads.values_list("team__slug", "version", "sha256"):
+            if store.has(sha256):
+                archive.writestr(f"uploads/{slug}-v{version}.zip", store.get(sha256))
+
+
+def _rows(rows: QuerySet[Any], fields: list[str]) -> list[dict[str, Any]]:
+    names = [field.removesuffix("__name").rpartition("__")[2] for field in fields]
+    return [dict(zip(names, row, strict=True)) for row in rows.values_list(*fields)]

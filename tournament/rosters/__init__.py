@@ -1,0 +1,1 @@
+"""Lists of people as registrars and learning platforms write them."""

@@ -1,0 +1,117 @@
+"""The two steps of an import. Between them the list lies in the page, not on the server."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import astuple
+from typing import Any
+
+from django import forms
+from django.core import signing
+from django.core.exceptions import ValidationError
+from django.http import QueryDict
+
+from tournament.courses.models import Course
+
+from .columns import GROUPING, guess
+from .headings import Meaning
+from .lines import address_in, read_lines
+from .plan import Plan, plan_of
+from .table import ENCODINGS, MOST_BYTES, TOO_LARGE, Table, Unreadable, read_file, read_text
+
+_SALT = "tournament.rosters"
+
+
+class ListForm(forms.Form):
+    """Gives `table`."""
+
+    file = forms.FileField(
+        label="Drop the file here, or choose it", required=False, allow_empty_file=True
+    )
+    text = forms.CharField(
+        label="Or paste the list",
+        help_text="Cells of a spreadsheet, or the recipients of a mail.",
+        required=False,
+        strip=False,
+        widget=forms.Textarea(attrs={"rows": 6, "wrap": "off", "spellcheck": "false"}),
+    )
+    encoding = forms.ChoiceField(
+        label="Encoding of the file", required=False, choices=[("", "Find out"), *ENCODINGS.items()]
+    )
+
+    def clean(self) -> dict[str, Any]:
+        file, text, encoding = (self.cleaned_data.get(name) or "" for name in self.fields)
+        if not file and not text:
+            raise ValidationError(f"Choose a file or paste a list. {TOO_LARGE}")
+        try:
+            data = self.cleaned_data["file"].read(MOST_BYTES + 1) if file else b""
+            return {"table": read_file(data, encoding) if file else read_text(text)}
+        except Unreadable as error:
+            raise ValidationError(str(error)) from error
+
+
+class ReviewForm(forms.Form):
+    """What the columns mean, and what else is decided. Raises BadSignature for a foreign list."""
+
+    table = forms.CharField(widget=forms.HiddenInput)
+    rule = forms.CharField(
+        label="Rule for missing addresses",
+        help_text="Such as LOGIN@example.edu or s-NUMBER@example.edu.",
+        required=False,
+        max_length=100,
+    )
+    invite = forms.BooleanField(label="Invite them by mail now", required=False)
+    remove = forms.BooleanField(
+        label="Take them out of the course and their teams",
+        help_text="Their part in past tournaments stays.",
+        required=False,
+    )
+
+    def __init__(self, data: QueryDict) -> None:
+        super().__init__(data)
+        self.sheet = Table(*signing.loads(data.get("table", ""), salt=_SALT))
+        self.names = [f"column-{at}" for at in range(len(self.sheet.header))]
+        for at, name in enumerate(self.names):
+            label = self.sheet.header[at] or f"Column {at + 1}"
+            self.fields[name] = forms.ChoiceField(
+                label=label, choices=Meaning.choices, required=False
+            )
+
+    @classmethod
+    def of(cls, table: Table) -> ReviewForm:
+        """Filled in as the table was understood."""
+        data = QueryDict("invite=on", mutable=True)
+        data["table"] = signing.dumps(astuple(table), salt=_SALT, compress=True)
+        data.update({f"column-{at}": meaning for at, meaning in enumerate(guess(table))})
+        return cls(data)
+
+    def clean_rule(self) -> str:
+        local, at, domain = self.cleaned_data["rule"].partition("@")
+        local = re.sub(r"(?i)[{<]?(login|number)[}>]?", lambda word: word[1].upper(), local)
+        rule = f"{local}{at}{domain.lower()}"
+        if rule and rule != "LOGIN" and not (address_in(rule) and re.search("LOGIN|NUMBER", rule)):
+            raise ValidationError("Write an address with LOGIN or NUMBER in it.")
+        return rule
+
+    def clean(self) -> None:
+        chosen = [Meaning.TEAM if one in GROUPING else one for one in self.meanings if one]
+        if twice := next((one for one in chosen if chosen.count(one) > 1), None):
+            raise ValidationError(f"Two columns mean “{twice.label}”. Choose one.")
+
+    @property
+    def meanings(self) -> list[Meaning]:
+        return [Meaning(self.cleaned_data.get(name, "")) for name in self.names]
+
+    def columns(self) -> list[tuple[forms.BoundField, list[str]]]:
+        """The field of each, and some of its cells."""
+        rows = [cells for _, cells in self.sheet.rows[:20]]
+        return [
+            (self[name], [row[at] for row in rows if row[at]][:3])
+            for at, name in enumerate(self.names)
+        ]
+
+    def plan(self, course: Course) -> Plan:
+        """Of what is valid in the form."""
+        answers = {line: self.data.get(f"line-{line}", "") for line, _ in self.sheet.rows}
+        lines = read_lines(self.sheet, self.meanings, self.cleaned_data.get("rule", ""), answers)
+        return plan_of(course, lines, self.meanings)

@@ -1,0 +1,97 @@
+"""What the headings of columns, and some words in cells, mean."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+
+from django.db import models
+
+
+class Meaning(models.TextChoices):
+    NOTHING = "", "Not needed"
+    FIRST = "first", "Given name"
+    LAST = "last", "Family name"
+    NAME = "name", "Whole name"
+    EMAIL = "email", "E-mail address"
+    LOGIN = "login", "Login"
+    NUMBER = "number", "Student number"
+    IDENTIFIER = "identifier", "Address, login or number"
+    TEAM = "team", "Team"
+    GROUPS = "groups", "Groups, one is the team"
+    SECTION = "section", "Section (makes no teams)"
+    ROLE = "role", "Role"
+    STATUS = "status", "Status"
+
+
+def key(text: str) -> str:
+    """Without case, accents, spaces and punctuation."""
+    return "".join(c for c in unicodedata.normalize("NFKD", text).casefold() if c.isalnum())
+
+
+def _keys(words: str) -> list[str]:
+    return [key(word) for word in words.split("|")]
+
+
+# Of two columns with one meaning, the one whose heading stands first here has it.
+_HEADINGS = {
+    Meaning.FIRST: """first name|first names|given name|given names|forename|forenames|first|Vorname
+        |Vornamen|prénom|prénoms|voornaam|roepnaam|imię|imiona|jméno|křestní jméno|förnamn|fornavn
+        |etunimi|keresztnév|prenume|ad\u0131|ad|имя|ім'я|όνομα|名|nombres""",
+    Meaning.LAST: """last name|surname|family name|last|Nachname|Familienname|Zuname|nom de famille
+        |apellidos|apellido|cognome|sobrenome|apelido|achternaam|nazwisko|příjmení|efternamn
+        |etternavn|efternavn|sukunimi|vezetéknév|soyad\u0131|soyad|фамилия|прізвище|επώνυμο|姓""",
+    Meaning.NAME: """sortable name|full name|student name|vollständiger Name|nom complet
+        |nombre completo|nome completo|apellidos y nombre|imię i nazwisko|name|nom|naam|nombre|nome
+        |student|display name|participant|Teilnehmer|Teilnehmer/in|étudiant|ФИО|姓名|氏名""",
+    Meaning.EMAIL: """e-mail|email address|E-Mail-Adresse|mail|adresse de courriel|courriel
+        |adresse e-mail|dirección de correo|correo|correo electrónico|почта|邮箱""",
+    Meaning.LOGIN: """SIS Login ID|login id|login|login name|user name|Benutzername|Nutzername
+        |Nutzernamen|Anmeldename|Kennung|Benutzerkennung|NetID|nom d'utilisateur|identifiant
+        |nombre de usuario|usuario|gebruikersnaam|логин""",
+    Meaning.NUMBER: """student number|student no.|student ID|Matrikelnummer|Matrikelnr.|Matr.-Nr.
+        |Mat.-Nr.|Matrikel|mtknr|matriculation number|SIS User ID|OrgDefinedId|ID number|ID-Nummer
+        |numéro d'identification|N° étudiant|no étudiant|numéro étudiant|numéro d'étudiant|matricule
+        |número de ID|matrícula|matricola|studentnummer|nr albumu|nr indeksu|学号
+        |user id|ID|number""",
+    Meaning.IDENTIFIER: "identifier",
+    Meaning.TEAM: """team|team name|team no.|team number|group|group name|group1|group number|Gruppe
+        |Gruppenname|équipe|groupe|equipo|grupo|gruppo|groep|zespół|grupa|команда|группа""",
+    Meaning.GROUPS: "groups|teams|Gruppen|groupes|grupos|gruppi|groepen",
+    Meaning.SECTION: "section|sections|section id|Übungsgruppe",
+    Meaning.ROLE: "role|roles|role1|Rolle|Rollen|Rolle/Status|role/status|rol|ruolo|rola",
+    Meaning.STATUS: "status|statut|estado",
+}
+_KNOWN = {word: meaning for meaning, words in _HEADINGS.items() for word in _keys(words)}
+_RANKS = {word: place for place, word in enumerate(_KNOWN)}
+_NAMES = {Meaning.FIRST, Meaning.LAST, Meaning.NAME}
+PRIVATE = re.compile(
+    "passw|kennwort|motdepasse|contrasena|wachtwoord|senha|пароль|^pwd?$|^pin$|birth|^dob$|geburt"
+    "|^gebdat|naissance|nacimiento|address|adress|anschrift|direccion|privat|street|strasse|phone"
+    "|telefon|mobil|gender|geschlecht"
+)
+"""Keys of headings whose cells are dropped unread."""
+STAFF = re.compile(
+    "teacher|instructor|lecturer|prof|assist|tutor|tuteur|trainer|dozent|docent|lehr|leiter|admin"
+    "|enseignant|manager|staff|grader|^ta$"
+)
+GONE = set(
+    _keys("deleted|dropped|withdrawn|inactive|abgemeldet|storniert|Warteliste|awaiting|observer")
+)
+TOTALS = set(_keys("total|totals|sum|average|mean|count|Summe|gesamt|Anzahl|Durchschnitt|moyenne"))
+
+
+def meaning_of(heading: str) -> Meaning:
+    """By the heading alone."""
+    if "@" in heading:
+        return Meaning.NOTHING
+    if found := _KNOWN.get(key(heading)) or _KNOWN.get(key(heading.partition("(")[0])):
+        return found
+    parts = {_KNOWN.get(key(part)) for part in re.split("[,/]", heading)}
+    if len(parts) > 1 and parts <= _NAMES:
+        return Meaning.NAME
+    return _KNOWN.get(key(heading).removeprefix("student"), Meaning.NOTHING)
+
+
+def rank_of(heading: str) -> int:
+    return _RANKS.get(key(heading), len(_RANKS))

@@ -1,0 +1,103 @@
+"""Importing a list: all of it, or nothing."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable
+
+from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX
+
+from tournament.accounts.models import User, no_address
+from tournament.accounts.names import same_name_key
+from tournament.agents.models import Team
+from tournament.agents.refusals import Refusal
+from tournament.agents.services import placing, teams
+from tournament.courses.models import Course, CourseRole, Enrolment, InvitationMail
+from tournament.courses.services import enrolling, mail, people
+from tournament.database.transactions import atomically
+
+from .lines import Do
+from .plan import Plan, Step
+
+OTHER = (
+    "Nothing was imported yet: your choices, or somebody else meanwhile, changed what would happen."
+    " Look at it again, then import."
+)
+PLACEHOLDER = "somebody invited"
+
+
+def import_roster(
+    *, course: Course, plan: Callable[[], Plan], seen: str, by: User, invite: bool, remove: bool
+) -> Plan:
+    """Carries out the plan if its digest is still the one that was `seen`. Raises Refusal.
+
+    With `invite` those of it get a mail who had none; with `remove` whoever it lacks leaves.
+    """
+
+    def change() -> Plan:
+        enrolling.lock(course)
+        now = plan()
+        if open_one := next((line for line in now.lines if line.do == Do.ASK), None):
+            raise Refusal(f"Nothing was imported yet: line {open_one.line} needs your answer.")
+        if now.digest != seen:
+            raise Refusal(OTHER)
+        users = _carry_out(course, now, by, now.missing if remove else [])
+        if invite:
+            unwritten = course.enrolments.filter(user__in=users, mail=None)
+            mail.invite(course=course, people=list(unwritten.values_list("pk", flat=True)))
+        return now
+
+    return atomically(change)
+
+
+def _carry_out(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) -> list[User]:
+    """Returns everybody of the list."""
+    known = plan.teams | {team.name_key: team for team in teams.new_teams(course, plan.new_teams)}
+    new = list(zip(_placeholders(len(plan.new)), plan.new, strict=True))
+    everybody = [*new, *((step.person.user, step) for step in plan.steps if step.person)]
+    moves: dict[User, Team | None] = {
+        user: known[same_name_key(step.team)]
+        for user, step in everybody
+        if "roster_team" in step.changes
+    }
+    placing.place(course, moves | {one.user: None for one in leaving})
+    Enrolment.objects.bulk_create((_new(course, user, step, by) for user, step in new), 500)
+    for step in plan.steps:
+        if step.person and step.words:
+            _change(step.person, step.changes)
+    people.mark_left(leaving)
+    return [user for user, _ in everybody]
+
+
+def _placeholders(number: int) -> list[User]:
+    names = [f"invited-{secrets.token_hex(10)}" for _ in range(number)]
+    alike = {"password": UNUSABLE_PASSWORD_PREFIX, "is_active": False, "is_placeholder": True}
+    made = (
+        User(username=name, email=no_address(), shown_name=PLACEHOLDER, **alike) for name in names
+    )
+    User.objects.bulk_create(made, 500)
+    return list(User.objects.filter(username__in=names).order_by("pk"))
+
+
+def _new(course: Course, user: User, step: Step, by: User) -> Enrolment:
+    role = CourseRole.ASSISTANT if step.line.is_staff else CourseRole.STUDENT
+    return Enrolment(
+        course=course,
+        user=user,
+        role=role,
+        on_roster=True,
+        token=_token(),
+        invited_by=by,
+        **step.changes,
+    )
+
+
+def _change(person: Enrolment, changes: dict[str, str]) -> None:
+    if "email" in changes and person.email:  # the old link may have gone to somebody else
+        changes = changes | {"token": _token()}
+        InvitationMail.objects.filter(enrolment=person).delete()
+    Enrolment.objects.filter(pk=person.pk).update(on_roster=True, has_left=False, **changes)
+
+
+def _token() -> str:
+    return secrets.token_hex(16)

@@ -1,0 +1,227 @@
+"""From bytes or pasted text to rows of cells: encoding, separator, header. No file name counts."""
+
+from __future__ import annotations
+
+import codecs
+import csv
+import io
+import json
+import re
+import subprocess
+import sys
+import unicodedata
+from collections import Counter
+from contextlib import suppress
+from dataclasses import dataclass, field
+from email.utils import parseaddr
+from itertools import islice
+
+from . import workbook
+from .headings import PRIVATE, Meaning, key, meaning_of
+
+MOST_LINES, MOST_BYTES, MOST_COLUMNS = 5_000, 4_000_000, 30
+ENCODINGS = {
+    "cp1252": "Western European",
+    "cp1250": "Central European",
+    "cp1251": "Cyrillic",
+    "cp1253": "Greek",
+    "cp1254": "Turkish",
+    "cp1256": "Arabic, Persian",
+    "mac_roman": "Macintosh",
+    "cp850": "MS-DOS",
+    "gb18030": "Chinese",
+    "cp932": "Japanese",
+}
+TOO_LARGE = f"A list has at most {MOST_BYTES // 10**6} MB. Leave out the columns of grades."
+_TOO_LONG = f"A list has at most {MOST_LINES} lines. Import it in parts: they add up."
+_NO_TABLE = "This file cannot be read as a table. Save it as CSV or .xlsx, without a password."
+_HEAD = 50  # lines that tell how all are written
+_MARKS = {
+    codecs.BOM_UTF32_LE: "utf-32",
+    codecs.BOM_UTF32_BE: "utf-32",
+    codecs.BOM_UTF16_LE: "utf-16",
+    codecs.BOM_UTF16_BE: "utf-16",
+}
+_UNSEEN = re.compile(
+    "[\x00-\x08\x0e-\x1f\x7f-\x9f\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]"
+)
+_MISREAD = re.compile("[£¯³¹¥¾\ufffd][a-zó]")  # Polish or Czech letters, read as Western ones
+_RECIPIENT = re.compile(
+    r'[\s,;]*+(?:("[^"]*+"\s*+|[^<>@;\n]*+)<([^<>]++)>|([^\s<>,;"@]++@[^\s<>,;"]++))[\s,;]*+'
+)
+
+Rows = list[tuple[int, list[str]]]
+"""Cells, after the number of their line."""
+
+
+class Unreadable(Exception):
+    """`str()` says why, and what to do."""
+
+
+@dataclass
+class Table:
+    """`rows` are those below the header, all as wide as it; without one its cells are empty."""
+
+    header: list[str]
+    rows: Rows
+    notes: list[str] = field(default_factory=list)
+
+
+def read_file(data: bytes, encoding: str = "") -> Table:
+    """`encoding` is for text that is not Unicode. Raises Unreadable."""
+    if len(data) > MOST_BYTES:
+        raise Unreadable(TOO_LARGE)
+    if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
+        return _of_workbook(data)
+    with suppress(UnicodeDecodeError):
+        return read_text(data.decode(_unicode(data)))
+    encoding = encoding or max(ENCODINGS, key=lambda name: _sense(data[:20_000], name))
+    table = read_text(data.decode(encoding, "replace"))
+    table.notes.append(
+        f"The file was read as {ENCODINGS[encoding]} text. If names look wrong, go back and choose"
+        " its encoding."
+    )
+    return table
+
+
+def read_text(text: str) -> Table:
+    """Raises Unreadable."""
+    text = text.lstrip("\ufeff").rstrip("\0\x1a")
+    if text.count("\0") > 2 or text.lstrip().lower().startswith(
+        ("%pdf", "<?xml", "<!doc", "<html", "<table")
+    ):
+        raise Unreadable(_NO_TABLE)
+    if recipients := _recipients(text):
+        return _table([(0, ["Name", "E-mail"]), *recipients])
+    rows = _split(text)
+    for line, cells in rows:
+        if any(cell.count("\n") > 1 and cell.count("@") > 1 for cell in cells):
+            raise Unreadable(f"Line {line} opens a quotation mark and does not close it.")
+    return _table(rows)
+
+
+def _unicode(data: bytes) -> str:
+    marked = next((name for mark, name in _MARKS.items() if data.startswith(mark)), "")
+    unmarked = "utf-16-le" if data[1:4:2] == b"\0\0" else "utf-16-be"
+    return marked or (unmarked if data[:4].count(0) == 2 else "utf-8")
+
+
+def _sense(data: bytes, encoding: str) -> tuple[int, bool]:
+    """How many headings are known in this encoding, and whether its words are of letters."""
+    text = data.decode(encoding, "replace")
+    return _fit(_split(text))[0], encoding in ("cp1252", "cp1250") and not _MISREAD.search(text)
+
+
+def _of_workbook(data: bytes) -> Table:
+    command = [sys.executable, "-P", workbook.__file__]
+    try:
+        done = subprocess.run(command, input=data, capture_output=True, timeout=60, check=True)  # noqa: S603
+    except subprocess.SubprocessError as error:
+        raise Unreadable(_NO_TABLE) from error
+    found = json.loads(done.stdout)
+    sheets = {name: list(enumerate(rows, 1)) for name, rows in found.items() if rows} or {"": []}
+    name = max(sheets, key=lambda name: _fit(sheets[name])[0] > 1)
+    table = _table(sheets[name])
+    if len(sheets) > 1:
+        table.notes.append(f"Of {len(sheets)} sheets only “{name}” was read.")
+    return table
+
+
+def _recipients(text: str) -> Rows:
+    """Names and addresses, if the text is nothing but what mail programs have under "To"."""
+    text = re.sub(r"(?im)^(to|cc|bcc|an):", "", text)
+    rows: Rows = []
+    at = 0
+    while len(rows) <= MOST_LINES and (found := _RECIPIENT.match(text, at)):
+        name = (found[1] or "").strip()
+        name = parseaddr(f"{name} <a@b>")[0] if name.startswith('"') else name
+        rows.append((len(rows) + 1, ["" if "@" in name else name, found[2] or found[3]]))
+        at = found.end()
+    return rows if at == len(text) or len(rows) > MOST_LINES else []
+
+
+def _split(text: str) -> Rows:
+    """By the separator that gives most known headings, then most rows of one width."""
+    text = re.sub(r"\r+\n?", "\n", text)
+    ways = [(text, separator) for separator in "\t;,|:"]
+    ways.append((re.sub(r" {2,}| (?=[^\s@]++@)", "\t", text), "\t"))  # typed by hand
+    best = max(ways, key=lambda way: _fit(_rows(way[0][:20_000], way[1], _HEAD)))
+    return _rows(*best, most=2 * MOST_LINES)
+
+
+def _rows(text: str, separator: str, most: int) -> Rows:
+    reader = csv.reader(io.StringIO(text), delimiter=separator, skipinitialspace=True)
+    try:
+        return list(islice((row for row in enumerate(reader, 1) if any(row[1])), most))
+    except csv.Error as error:
+        raise Unreadable(
+            f"Line {reader.line_num} is too long, or a quotation mark is open."
+        ) from error
+
+
+def _fit(rows: Rows) -> tuple[int, int]:
+    widths = Counter(len(cells) for _, cells in rows[:_HEAD] if len(cells) > 1)
+    known = max((len(_known(cells)) for _, cells in rows[:_HEAD]), default=0)
+    return known if known > 1 else 0, max(widths.values(), default=0)
+
+
+def _known(cells: list[str]) -> set[Meaning]:
+    """The meanings of a row's cells, if it were the header; a person can be called Student."""
+    if any("@" in cell for cell in cells):
+        return set()
+    return {meaning_of(cell[:80]) for cell in cells[:200]} - {Meaning.NOTHING}
+
+
+def _header_at(rows: Rows) -> int:
+    """-1 if there is none."""
+    head = [cells for _, cells in rows[:_HEAD]]
+    first = next((at for at, cells in enumerate(head) if "@" in "".join(cells)), 1)
+    best = max(range(len(head)), key=lambda at: len(_known(head[at])))
+    if len(_known(head[best])) > 1:
+        return best
+    # In another language, it is a full row without numbers above the first address.
+    above = head[first - 1] if 0 < first < len(head) else []
+    is_full = above and sum(map(bool, above)) >= sum(map(bool, head[first]))
+    is_other = above and (_known(above) or "@" in "".join(head[first]))
+    return first - 1 if is_full and is_other and not re.search(r"\d", "".join(above)) else -1
+
+
+def _table(rows: Rows) -> Table:
+    rows = [(line, cells) for line, cells in rows if re.search(r"\w", "".join(cells))]
+    if not rows:
+        raise Unreadable("The list is empty.")
+    at = _header_at(rows)
+    header, body = rows[at][1] if at >= 0 else [], rows[at + 1 :]
+    if len(body) > MOST_LINES:
+        raise Unreadable(_TOO_LONG)
+    width = min(200, max(len(cells) for _, cells in rows))
+    names = [_cell(header, column) for column in range(width)]
+    sample = [cells for _, cells in body[:_HEAD]]
+    private = [
+        c for c, name in enumerate(names) if _is_private(name, [_cell(r, c) for r in sample])
+    ]
+    kept = [
+        column
+        for column, name in enumerate(names)
+        if column not in private and (column < MOST_COLUMNS or meaning_of(name))
+        if any(_cell(cells, column) for _, cells in body)
+    ]
+    return Table(
+        [names[column] for column in kept],
+        [(line, [_cell(cells, column) for column in kept]) for line, cells in body],
+        [f"Dropped unread: {', '.join(names[column] for column in private)}."] if private else [],
+    )
+
+
+def _is_private(heading: str, cells: list[str]) -> bool:
+    is_mail = re.search("add?ress|direccion", key(heading)) and any("@" in cell for cell in cells)
+    return bool(PRIVATE.search(key(heading))) and not meaning_of(heading) and not is_mail
+
+
+def _cell(cells: list[str], column: int) -> str:
+    """Its text, without what protects it from spreadsheets."""
+    text = cells[column][: workbook.LONGEST] if column < len(cells) else ""
+    text = unicodedata.normalize("NFC", " ".join(_UNSEEN.sub("", text).split()))
+    if text.startswith('="') and text.endswith('"'):
+        return text[2:-1].replace('""', '"')
+    return text[1:] if text.startswith(("'=", "'+", "'-", "'@")) else text

@@ -1,0 +1,8 @@
+from __future__ import annotations
+
+from django.urls import path
+
+from . import views
+
+app_name = "rosters"
+urlpatterns = [path("instructor/people/import/", views.page, name="import")]

@@ -1,0 +1,68 @@
+from __future__ import annotations
+
+from typing import Any
+
+from django.core.paginator import Paginator
+from django.http import HttpRequest, HttpResponse
+from django.http.response import HttpResponseBase
+from django.shortcuts import get_object_or_404, render
+from django.views.decorators.cache import never_cache
+from django.views.decorators.http import require_safe
+
+from tournament.accounts.permissions import Resource, requires
+from tournament.files.downloads import download
+from tournament.tournaments.exports import file_of
+from tournament.tournaments.models import Entry
+from tournament.tournaments.views.pages import PER_PAGE, find, page
+
+from .passages import Files, Passage, passages, prints_of
+from .sources import code_of, comparison, entries_of, write_sources
+
+SHOWN, LONGEST = 30, 20_000  # passages, and characters of each
+
+
+@never_cache
+@require_safe
+@requires(Resource.STAFF)
+def archive(request: HttpRequest, slug: str) -> HttpResponseBase:
+    tournament = find(request, slug)
+    return download(
+        request,
+        lambda: file_of(lambda file: write_sources(file, tournament)),
+        name=f"{tournament.slug}-sources.zip",
+        kind="application/zip",
+    )
+
+
+@require_safe
+@requires(Resource.STAFF)
+def pairs(request: HttpRequest, slug: str) -> HttpResponse:
+    tournament = find(request, slug)
+    entries = {entry.number: entry for entry in entries_of(tournament)}
+    found = [(one, entries[one.first], entries[one.second]) for one in comparison(tournament)[0]]
+    context = {
+        "page": Paginator(found, PER_PAGE).get_page(request.GET.get("page")),
+        "published": sum(entry.agent.published for entry in entries.values()),
+    }
+    return page(request, tournament, "similar", "similarity/pairs.html", **context)
+
+
+@require_safe
+@requires(Resource.STAFF)
+def pair(request: HttpRequest, slug: str, first: int, second: int) -> HttpResponse:
+    tournament = find(request, slug)
+    entries = [get_object_or_404(entries_of(tournament), number=one) for one in (first, second)]
+    code = [code_of(entry.agent) for entry in entries]
+    found = passages(prints_of(code[0]), prints_of(code[1]), comparison(tournament)[1])
+    context = {
+        "tournament": tournament,
+        "title": " and ".join(entry.team.name for entry in entries),
+        "passages": [list(map(_side, entries, code, both)) for both in found[:SHOWN]],
+        "more": len(found[SHOWN:]),
+    }
+    return render(request, "similarity/pair.html", context)
+
+
+def _side(entry: Entry, code: Files, passage: Passage) -> dict[str, Any]:
+    lines = code[passage.file].split("\n")[passage.first - 1 : passage.last]
+    return {"entry": entry, "passage": passage, "text": "\n".join(lines)[:LONGEST]}

@@ -1,0 +1,35 @@
+"""Where django-allauth ends and the site takes over; imported only if a provider is set.
+
+allauth's own accounts stay unused: on MySQL they take identifiers for equal that differ in case,
+they keep all that a provider says, and they hold on to an address that has changed.
+"""
+
+from __future__ import annotations
+
+from typing import Any, NoReturn
+
+from allauth.core.exceptions import ImmediateHttpResponse
+from allauth.socialaccount.adapter import DefaultSocialAccountAdapter
+from django.http import HttpRequest
+
+from tournament.agents.refusals import Refusal
+
+from . import claims, views
+from .config import SAML
+
+
+class Adapter(DefaultSocialAccountAdapter):  # type: ignore[misc]
+    def pre_social_login(self, request: HttpRequest, sociallogin: Any) -> NoReturn:
+        provider = sociallogin.provider
+        read = claims.of_saml if provider.id == SAML else claims.of_oidc
+        try:
+            said = read(sociallogin.account.extra_data, provider.app.settings)
+            response = views.arrived(request, said, sociallogin.get_redirect_url(request))
+        except Refusal as refusal:
+            response = views.failed(request, str(refusal))
+        raise ImmediateHttpResponse(response)
+
+    def on_authentication_error(
+        self, request: HttpRequest, provider: Any, exception: Exception | None = None, **_: Any
+    ) -> NoReturn:
+        raise ImmediateHttpResponse(views.broke(request, exception))

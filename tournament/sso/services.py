@@ -1,0 +1,85 @@
+"""Whose account a sign-in opens. Only provider and identifier open one; an address never does."""
+
+from __future__ import annotations
+
+import secrets
+from contextlib import suppress
+
+from django.db import transaction
+from django.db.models import Q
+
+from tournament.accounts.models import Identity, User, no_address
+from tournament.agents.refusals import Refusal
+from tournament.courses.models import Course
+from tournament.courses.selectors import open_places
+from tournament.courses.services.people import claim
+from tournament.database.locks import hold
+
+from .claims import Claims
+
+
+def sign_in(claims: Claims) -> User | None:
+    """Their account, new if need be. Raises Refusal.
+
+    None if an account has their address that they may have made themselves: see `connect`.
+    """
+    user = _account(claims)
+    if user is not None:
+        take_places(claims, user)
+    return user
+
+
+def owner_of(claims: Claims) -> User | None:
+    return User.objects.filter(
+        identities__provider=claims.provider, identities__uid=claims.uid
+    ).first()
+
+
+def connect(claims: Claims, user: User) -> None:
+    """For somebody who has shown both that they are `user` and whom the provider means."""
+    if user.identities.filter(provider=claims.provider).exclude(uid=claims.uid).exists():
+        raise Refusal("This account is connected to somebody else of the university.")
+    key = {"provider": claims.provider, "uid": claims.uid}
+    if Identity.objects.get_or_create({"user": user}, **key)[0].user_id != user.pk:
+        raise Refusal("This sign-in of the university opens another account here.")
+    take_places(claims, user)
+
+
+def take_places(claims: Claims, user: User) -> None:
+    """Rosters know them by their address, else by their login."""
+    for which in (Q(email__in=claims.emails), Q(login=claims.login) & ~Q(login="")):
+        for place in open_places().filter(which):
+            with suppress(Refusal):  # they have a place in that course
+                claim(place=place, user=user)
+
+
+@transaction.atomic
+def _account(claims: Claims) -> User | None:
+    hold(Course.objects.all())  # a new account may enter one, and two tabs make one account
+    user = owner_of(claims)
+    if user is not None and not user.is_active:
+        raise Refusal("This account is closed. Ask your instructor.")
+    holders = User.objects.filter(email__in=claims.emails).exclude(pk=user.pk if user else 0)
+    for former in holders.filter(identities__provider=claims.provider):
+        # The university gave the address away: a new password must not be sent there.
+        User.objects.filter(pk=former.pk).update(email=no_address())
+    is_taken = holders.exists()
+    if user is None:
+        return None if is_taken else _new(claims)
+    if claims.emails and user.email not in claims.emails:
+        user.email = no_address() if is_taken else claims.emails[0]
+        user.save(update_fields=["email"])
+    return user
+
+
+def _new(claims: Claims) -> User:
+    """Its user name, which everybody sees, says nothing of the person."""
+    names = iter(lambda: f"player-{secrets.randbelow(900_000) + 100_000}", "")
+    user = User.objects.create_user(
+        username=next(name for name in names if not User.objects.filter(username=name).exists()),
+        email=next(iter(claims.emails), no_address()),
+        first_name=claims.first_name,
+        last_name=claims.last_name,
+    )
+    Identity.objects.create(user=user, provider=claims.provider, uid=claims.uid)
+    return user

@@ -1,0 +1,90 @@
+"""What people see when they come back from their university."""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable
+from dataclasses import asdict
+from functools import wraps
+
+from django.conf import settings
+from django.contrib import messages
+from django.contrib.auth import login
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_http_methods
+
+from tournament.accounts.permissions import Resource, requires
+from tournament.accounts.requests import SignedInRequest
+from tournament.agents.views.outcomes import told
+
+from . import services
+from .claims import Claims
+
+log = logging.getLogger(__name__)
+
+PENDING, PATIENCE = "university", 900  # a key of the session, and seconds for which it holds
+AWAY = "The university's sign-in does not answer just now. Nothing has changed: try again later."
+FAILED = "The sign-in at the university was broken off, or its answer did not hold. Try again."
+HAS_ACCOUNT = (
+    "An account here has your address. Sign in to it once as you did before, or get a new"
+    " password: then your university's sign-in can open it."
+)
+View = Callable[..., HttpResponse]
+
+
+def arrived(request: HttpRequest, claims: Claims, target: str | None) -> HttpResponse:
+    """Raises Refusal."""
+    target = target or settings.LOGIN_REDIRECT_URL
+    connects = request.user.is_authenticated and services.owner_of(claims) != request.user
+    user = None if connects else services.sign_in(claims)
+    if user is None:
+        request.session[PENDING] = [asdict(claims), target, time.time() + PATIENCE]
+        return redirect("accounts:connect")
+    if user.last_login is None:
+        messages.success(
+            request, f"Others see you as {user}. Choose a name on your account's page."
+        )
+    login(request, user)
+    return redirect(target)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.ACCOUNT, HAS_ACCOUNT)
+def connect(request: SignedInRequest) -> HttpResponse:
+    """Asks first: the browser may be signed in at the university as somebody else."""
+    said, target, until = request.session.get(PENDING, ({}, "", 0))
+    if until < time.time():
+        messages.warning(request, "That took too long. Connect your university's sign-in here.")
+        return redirect("accounts:account")
+    if request.method != "POST":
+        return render(request, "sso/connect.html", {"claims": said})
+    del request.session[PENDING]
+    with told(request, "Your university's sign-in opens this account from now on."):
+        services.connect(Claims(**said), request.user)
+    return redirect(target)
+
+
+def failed(request: HttpRequest, sentence: str, status: int = 401) -> HttpResponse:
+    return render(request, "sso/failed.html", {"sentence": sentence}, status=status)
+
+
+def broke(request: HttpRequest, error: Exception | None) -> HttpResponse:
+    log.warning("a sign-in at the university failed: %r", error)
+    return failed(request, AWAY, 503) if isinstance(error, OSError) else failed(request, FAILED)
+
+
+def guarded(view: View) -> View:
+    """A provider that is away, or sends nonsense, makes three libraries raise what they like."""
+
+    @wraps(view)
+    def guard(request: HttpRequest, **names: str) -> HttpResponse:
+        try:
+            return view(request, **names)
+        except Http404:
+            raise
+        except Exception as error:
+            return broke(request, error)
+
+    return guard
