@@ -21,7 +21,7 @@ log = logging.getLogger(__name__)
 
 
 NAMES = ["first_name", "last_name"]
-FOR_GRADES = "Only your instructors see your name: it stands on their lists for grades."
+FOR_GRADES = "Only the staff of your course sees your name: it stands on their lists for grades."
 
 
 class SignUpForm(forms.ModelForm):

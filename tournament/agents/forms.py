@@ -62,6 +62,7 @@ class LotForm(forms.Form):
     size = forms.IntegerField(
         label="People in a team", min_value=1, max_value=MAX_MEMBERS, initial=2
     )
+    roster_only = forms.BooleanField(label="Only people of the roster", required=False)
 
 
 class BaselineForm(TeamForm):

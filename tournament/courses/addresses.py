@@ -82,9 +82,12 @@ def _of_the_thing(request: HttpRequest) -> int | None:
 
 
 def _own(request: HttpRequest) -> Part:
-    """One that is not archived, that they are in, that they looked at last, the oldest."""
+    """A running one that they are in or looked at last, else a former one of theirs, else the
+    oldest that runs."""
     last = request.COOKIES.get(COOKIE) if request.method in ("GET", "HEAD") else None
-    return max(
-        parts_of(request.user).values(),
-        key=lambda one: (not one.course.archived_at, bool(one.role), one.course.slug == last),
-    )
+
+    def nearness(part: Part) -> tuple[bool, ...]:
+        runs, is_in = not part.course.archived_at, bool(part.role)
+        return runs and is_in, runs and part.course.slug == last, is_in, runs
+
+    return max(parts_of(request.user).values(), key=nearness)

@@ -58,5 +58,6 @@ def invitation_words(person: Enrolment) -> str:
     by, team = person.invited_by, team_of(person)
     who = f"{by.get_full_name() or by} invites you" if by and by.is_active else "You are invited"
     staff = "" if person.role == CourseRole.STUDENT else f" as an {person.role}"
-    into = f", and into the team {team}" if team else ""
+    word = "" if team and team.name_key.startswith("team ") else "the team "
+    into = f", and into {word}{team}" if team else ""
     return f"{who} into the course {person.course}{staff}{into}."

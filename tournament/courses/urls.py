@@ -14,6 +14,7 @@ urlpatterns = [
     path("join/<slug:token>/", joining.by_link, name="join"),
 ]
 of_a_course = [
+    path("my-team/enrol/", joining.enrol, name="enrol"),
     path("instructor/course/", courses.settings, name="settings"),
     path("instructor/course/archive/", courses.archive, name="archive"),
     path("instructor/people/remind/", people.remind, name="remind"),

@@ -54,7 +54,8 @@ def _delete(pk: int) -> str:
     _forget_computers(user)
     teams = list(user.memberships.values_list("team", flat=True))
     renamed = _forget_teams(user)
-    Agent.objects.filter(uploaded_by=user).update(filename="upload", published=False)
+    theirs = Q(uploaded_by=user) | Q(pk__in=[agent.pk for agent in _copies(user)])
+    Agent.objects.filter(theirs).update(filename="upload", published=False)
     addresses = {user.email, *user.enrolments.values_list("email", flat=True)} - {""}
     _forget_account(user)
     user.memberships.all().delete()
@@ -93,14 +94,22 @@ def _forget_teams(user: User) -> list[Team]:
         Participant.objects.filter(user__is_active=True).exclude(user=user).values("entry__team")
     )
     alone = list(Team.objects.filter(pk__in=theirs).exclude(Q(pk__in=members) | Q(pk__in=played)))
-    for team in alone:
+    names = tuple(team.name for team in alone)
+    heirs = {agent.team for agent in _copies(user) if agent.team.name.startswith(names)}
+    for team in (*alone, *heirs):
         mark = secrets.token_hex(3)
         old, team.name, team.slug = team.name, f"Former team {mark}", f"former-team-{mark}"
         team.former_key = ""
         _reword(AuditEvent.objects.filter(tournament__course=team.course_id), {old: team.name})
-    for team in alone:
+    for team in (*alone, *heirs):
         team.save()
     return alone
+
+
+def _copies(user: User) -> QuerySet[Agent]:
+    """What later courses took over of their uploads."""
+    contents = Agent.objects.filter(uploaded_by=user).values("sha256")
+    return Agent.objects.filter(team__is_baseline=True, sha256__in=contents).select_related("team")
 
 
 def _forget_account(user: User) -> None:

@@ -91,6 +91,9 @@ def plan_of(course: Course, lines: Sequence[Line], meanings: Sequence[Meaning]) 
     students = [one for one in people if one.on_roster and one.role == CourseRole.STUDENT]
     rows = list(course.teams.filter(is_baseline=False))
     teams = {team.former_key: team for team in rows} | {team.name_key: team for team in rows}
+    for step in steps:
+        if "roster_team" in step.changes and (team := teams.get(same_name_key(step.team))):
+            step.line.notes.append(f"{team} is there already, and keeps its members and versions")
     return Plan(
         lines, steps, [one for one in students if not one.has_left and one not in met], teams
     )

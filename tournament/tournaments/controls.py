@@ -85,7 +85,7 @@ def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> 
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         if published and row.state != TournamentState.FINISHED:
             raise IllegalTransition(what=str(row), old=row.state, new="published")
-        agents = list(row.entries.values_list("agent", flat=True))
+        agents = list(row.entries.filter(team__is_baseline=False).values_list("agent", flat=True))
         publishing.publish(agents=agents, published=published)
         sentence = "Published the sources." if published else "Made the sources private again."
         record(tournament=row, actor=actor, action="publish", sentence=sentence)

@@ -45,11 +45,15 @@ def participants(tournament: Tournament) -> dict[int, list[Participant]]:
     return found
 
 
+def enrolled(tournament: Tournament) -> dict[int, Enrolment]:
+    """By user, what its course knows of people; nothing of the deleted. One query."""
+    found = Enrolment.objects.filter(course=tournament.course_id).select_related("user")
+    return {one.user_id: one for one in found}
+
+
 def of_tournament(tournament: Tournament) -> list[Row]:
-    """The same people with what their team came to, the best first."""
-    people = participants(tournament)
-    enrolled = Enrolment.objects.filter(course=tournament.course_id).select_related("user")
-    known = {one.user_id: one for one in enrolled}
+    """Its participants with what their team came to, the best first."""
+    people, known = participants(tournament), enrolled(tournament)
     return [
         {
             "rank": line.rank,

@@ -43,6 +43,7 @@ WALK = [
     Stop("/my-team/status/", to(S, M, I)),
     Stop("/my-team/versions/", to(S, M, I)),
     Stop("/my-team/found/", to(S, M, I), "post"),
+    Stop("/my-team/enrol/", to(S, M, I), "post"),
     Stop("/my-team/leave/", to(S, M, I), "post"),
     Stop("/my-team/upload/", to(S, M, I), "post"),
     Stop("/my-team/invite/", to(S, M, I), "post"),

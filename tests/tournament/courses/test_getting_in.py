@@ -91,5 +91,13 @@ def test_grades_name_whoever_was_in_the_team_however_late_they_come_or_early_the
     assert "zoe,Zoë Größe,zoe@uni.example,student,Foxes" in grades
     assert ",,Yan Li,yan@uni.example,student,Foxes" in grades
     assert "yl2,0012346" in grades
+    assert "Yan Li" in text_of(staff.get(f"{cup.get_absolute_url()}settings/"))
     assert "<bdi>zoe</bdi>" in text_of(staff.get(cup.get_absolute_url()))
     assert client.get(place("yan").link).status_code == 404
+
+
+def test_the_lot_can_keep_to_the_roster(staff, vic):
+    imported(staff, "First name,Email\nAl,al@uni.example")
+    assert staff.get("/instructor/teams/").context["lot"]["roster_only"].value()
+    staff.post("/instructor/teams/draw/", {"size": 2, "roster_only": "on"})
+    assert teams()["Team 1"] == {"Al"}

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
+from django.core.management import call_command
 
 from tests.tournament.agents.uploads import READY, checked, form, ready_agent
 from tests.tournament.layouts.boards import added
@@ -19,7 +20,7 @@ from tests.tournament.season import (
 )
 from tests.tournament.volunteers.project import make_host, make_volunteer, make_workunit
 from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit
-from tournament.agents.models import Agent
+from tournament.agents.models import Agent, Team
 from tournament.courses.models import Course
 from tournament.courses.services.courses import archive
 from tournament.courses.services.enrolling import appoint
@@ -88,7 +89,7 @@ def test_an_address_without_a_course_means_the_visitors_own(
     client.get(THERE, headers={"Accept": "text/html"})
     assert shown(client) == robotics
     archive(course=robotics)
-    assert shown(client) == course
+    assert (shown(client), shown(client_of(ida))) == (course, robotics)
     assert client.get("/courses/none/").status_code == 404
     assert client.get("/courses/robotics").url == THERE
     assert client.get(f"{THERE}leaderboard").url == f"{THERE}leaderboard/"
@@ -151,6 +152,35 @@ def test_the_next_course_begins_with_the_best_published_agents(cup, owner, cours
     assert dict(found) == {"Boss": False, f"{best} (Pacman)": True}
     assert (new.layouts.get().name, leaderboard(course=new)) == ("Old yard", [])
     assert "course of this name" in text_of(owner.post("/new-course/", {"name": "NEXT", "best": 0}))
+
+
+def test_publishing_a_tournament_keeps_its_baselines_private(cup, owner):
+    owner.post(f"{cup.get_absolute_url()}publish/")
+    assert Agent.objects.get(published=False).team.name == "Boss"
+
+
+def test_the_baseline_that_was_a_deleted_persons_agent_loses_name_and_publication(
+    cup, owner, course
+):
+    Agent.objects.filter(team__slug="night-owls").update(published=True)
+    owner.post("/new-course/", {"name": "Next", "follows": course.pk, "best": 1})
+    call_command("delete_person", "bob")
+    assert not Agent.objects.filter(published=True).exists()
+    assert not Team.objects.filter(slug__contains="owls").exists()
+
+
+def test_people_get_into_a_course_without_a_team(course, robotics, make_user, client_of):
+    client = client_of(sam := make_user("sam"))
+    assert "Join Robotics" in text_of(client.get(f"{THERE}my-team/"))
+    client.post(f"{THERE}my-team/enrol/")
+    archive(course=course)
+    assert sam.enrolments.get().course == make_user("next").enrolments.get().course == robotics
+
+
+def test_the_operator_gives_an_archived_course_an_owner(course, bob):
+    archive(course=course)
+    call_command("make_instructor", "bob", course="first")
+    assert bob.enrolments.get().role == "owner"
 
 
 def test_nobody_takes_over_from_a_course_that_they_do_not_teach(course, robotics, ida, client_of):

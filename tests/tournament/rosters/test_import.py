@@ -94,6 +94,7 @@ def test_questions_must_be_answered(staff):
 
 def test_a_team_that_would_be_too_large_leaves_nothing_half_done(staff, make_team, make_user):
     make_team("foxes", *map(make_user, "abcd"))
+    assert "foxes is there already" in text_of(review(staff, CLASS))
     assert "foxes would have 6 members" in text_of(imported(staff))
     assert (User.objects.count(), Team.objects.count()) == (5, 1)
 
@@ -112,7 +113,8 @@ def test_a_whole_class_takes_few_queries(staff, django_assert_max_num_queries):
     page = review(staff, "\n".join(["Email,Team", *lines]))
     with django_assert_max_num_queries(60):
         confirm(staff, page)
-    assert Team.objects.count() == 60
+    listed = staff.get("/instructor/teams/").context["page"].paginator.object_list
+    assert [team.name for team in listed] == [f"Team {n}" for n in range(60)]
 
 
 def test_of_two_instructors_at_once_one_imports_and_one_is_told(database_file, client_of, ada):

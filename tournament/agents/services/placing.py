@@ -73,13 +73,16 @@ def merge(*, team: Team, into: Team) -> None:
     atomically(change)
 
 
-def draw(*, course: Course, size: int) -> list[Team]:
+def draw(*, course: Course, size: int, roster_only: bool = False) -> list[Team]:
     """New teams by lot of all students without one, as equal as can be; nobody is left alone."""
 
     def change() -> list[Team]:
-        users = [one.user for one in people(lock(course), "alone").filter(COUNTED)]
+        alone = people(lock(course), "alone").filter(COUNTED)
+        users = [one.user for one in alone if one.on_roster or not roster_only]
         if not users:
-            raise Refusal("Every student is in a team already.")
+            raise Refusal(
+                f"Every student{' of the roster' if roster_only else ''} is in a team already."
+            )
         random.SystemRandom().shuffle(users)
         number = max(1, len(users) // 2) if size == 2 else -(-len(users) // size)
         taken = set(course.teams.values_list("name_key", flat=True))

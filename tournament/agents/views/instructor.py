@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from django.contrib import messages
 from django.core.paginator import Paginator
 from django.db.models import Count, Q
@@ -24,6 +26,7 @@ from tournament.volunteers.page_selectors import staff
 from .. import selectors
 from ..condition import failing
 from ..forms import LotForm
+from ..models import Team
 
 PER_PAGE = 50
 
@@ -72,7 +75,7 @@ def work_again(request: HttpRequest) -> HttpResponse:
 def teams(request: HttpRequest) -> HttpResponse:
     words = request.GET.get("q", "").strip()[:100]
     course = course_of(request)
-    pages = Paginator(selectors.teams_matching(words, course), PER_PAGE)
+    pages = Paginator(sorted(selectors.teams_matching(words, course), key=_in_order), PER_PAGE)
     page = pages.get_page(request.GET.get("page"))
     lines = selectors.team_lines(page)
     context = {
@@ -81,10 +84,15 @@ def teams(request: HttpRequest) -> HttpResponse:
         "failing": failing(line.latest for line in lines if line.latest),
         "words": words,
         "alone": people(course, "alone").filter(COUNTED).count(),
-        "lot": LotForm(),
+        "lot": LotForm(initial={"roster_only": course.enrolments.filter(on_roster=True).exists()}),
         "tab": "teams",
     }
     return render(request, "agents/instructor/teams.html", context)
+
+
+def _in_order(team: Team) -> str:
+    """Team 2 comes before Team 10."""
+    return re.sub(r"\d+", lambda number: number[0].zfill(9), team.name_key)
 
 
 @requires(Resource.STAFF)

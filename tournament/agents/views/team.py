@@ -75,6 +75,7 @@ def no_team(request: SignedInRequest, form: TeamForm, status: int = 200) -> Http
         "form": form,
         "invitations": selectors.invitations_for(request.user, held_invitation(request), course),
         "roster_places": places_for(request.user),
+        "may_enrol": not closed and not part_of(request).role,
         "closed": closed or ("" if course.students_choose_teams else teams.BY_STAFF),
     }
     return render(request, "agents/no_team.html", context, status=status)

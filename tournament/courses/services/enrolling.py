@@ -14,18 +14,18 @@ from ..models import TEACHING, AnyCourse, Course, CourseRole, Enrolment, key_of
 ARCHIVED = "{} is archived: it can be read, but nothing in it changes."
 
 
-def lock(course: AnyCourse) -> Course:
+def lock(course: AnyCourse, *, even_archived: bool = False) -> Course:
     """Whoever changes people or teams of a course does this first. Raises Refusal."""
     row = Course.objects.select_for_update().get(pk=key_of(course))
-    if row.archived_at:
+    if row.archived_at and not even_archived:
         raise Refusal(ARCHIVED.format(row))
     return row
 
 
 def into_the_only_course(*, instance: User, created: bool, raw: bool, **_: Any) -> None:
-    """On a site with one course a new account is in it, unless only its roster may be."""
-    courses = list(Course.objects.all()[:2]) if created and not raw else []
-    if len(courses) == 1 and courses[0].anyone_joins and not courses[0].archived_at:
+    """Where one course runs a new account is in it, unless only its roster may be."""
+    courses = list(Course.objects.filter(archived_at=None)[:2]) if created and not raw else []
+    if len(courses) == 1 and courses[0].anyone_joins:
         Enrolment.objects.create(course=courses[0], user=instance, role=instance.role)
 
 
@@ -39,9 +39,10 @@ def why_not_in(course: Course, user: User) -> str:
     return ""
 
 
+@transaction.atomic
 def enrol(*, course: Course, user: User) -> None:
-    """Lets somebody into a locked course by their own wish. Raises Refusal."""
-    if why := why_not_in(course, user):
+    """Lets somebody into a course by their own wish. Raises Refusal."""
+    if why := why_not_in(lock(course), user):
         raise Refusal(why)
     Enrolment.objects.get_or_create(course=course, user=user)
 
@@ -52,7 +53,7 @@ def appoint(*, course: AnyCourse, user: User, role: str, by: User | None = None)
 
     `by` is None for the operator, who may do everything.
     """
-    course = lock(course)
+    course = lock(course, even_archived=by is None)
     User.objects.select_for_update().get(pk=user.pk)
     person, _ = Enrolment.objects.get_or_create(course=course, user=user)
     if role == CourseRole.OWNER and not user.is_active:

@@ -1,4 +1,4 @@
-"""Where an invitation into a course leads."""
+"""Getting into a course: by an invitation, or by one's own wish."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tournament.accounts.purposes import purpose
 from tournament.accounts.requests import SignedInRequest
 from tournament.agents.views.outcomes import told
 
-from ..addresses import urlconf_of
+from ..addresses import course_of, urlconf_of
 from ..models import Enrolment
 from ..selectors import invitation_words, open_places, places_for
 from ..services import enrolling, mail, people
@@ -70,4 +70,12 @@ def send_again(request: SignedInRequest) -> HttpResponse:
     with told(request, f"The link goes to {request.user.email}. Look into the spam folder, too."):
         for place in places_for(request.user):
             mail.invite(course=place.course_id, people=[place.pk])
+    return redirect("agents:my_team")
+
+
+@require_POST
+@requires(Resource.ACCOUNT)
+def enrol(request: SignedInRequest) -> HttpResponse:
+    with told(request, f"You are in {course_of(request)}."):
+        enrolling.enrol(course=course_of(request), user=request.user)
     return redirect("agents:my_team")
