@@ -179,6 +179,9 @@ def _header_at(rows: Rows) -> int:
     best = max(range(len(head)), key=lambda at: len(_known(head[at])))
     if len(_known(head[best])) > 1:
         return best
+    for at, cells in enumerate(head):
+        if _known(cells) & {Meaning.EMAIL, Meaning.LOGIN, Meaning.NUMBER}:
+            return at
     # In another language, it is a full row without numbers above the first address.
     above = head[first - 1] if 0 < first < len(head) else []
     is_full = above and sum(map(bool, above)) >= sum(map(bool, head[first]))

@@ -78,6 +78,7 @@ def test_the_list_of_a_platform_is_read_as_expected(name):
             ["Yan|Li|y@x.edu", "Uma|Rao|u@x.edu", "||k@x.edu"],
         ),
         ("a@x.edu b@x.edu\n\no'c@x.edu\n", ["||a@x.edu", "||b@x.edu", "||o'c@x.edu"]),
+        ("AI\nUsername\tCup [Total Pts: 100] |88\nal1\t8", ["|||al1"]),
         ("Matrikelnummer\n2600001\n2600002", ["||||2600001", "||||2600002"]),
         ("Yan Li    y@x.edu\nUma Rao   u@x.edu", ["|Yan Li|y@x.edu", "|Uma Rao|u@x.edu"]),
         ("Yan Li y@x.edu\nUma de Rao u@x.edu", ["|Yan Li|y@x.edu", "|Uma de Rao|u@x.edu"]),

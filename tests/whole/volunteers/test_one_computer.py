@@ -42,6 +42,8 @@ def any_progress(site: ProjectSite, reader: Visitor, client: RealClient) -> floa
 def test_a_volunteers_computer_plays_a_tournament_to_the_leaderboard(run_site, tmp_path):
     site = run_site()
     ada = site.people()
+    ada.post("/new-course/", name="Another", best="0")  # so admission is asked by course
+    assert site.value("SELECT COUNT(*) FROM courses_course") == 2
     site.enter(*TEAMS)
     (key,) = site.volunteer(ada, "vera")
     with RealClient(tmp_path / "client") as client:
