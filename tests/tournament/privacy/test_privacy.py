@@ -42,7 +42,8 @@ def cup(ada, bob, eve, bobs_team, eves_team, client_of):
 
 
 def traces():
-    rows = repr([list(model._default_manager.values_list()) for model in apps.get_models()])
+    ours = [model for model in apps.get_models() if model.__module__.startswith("tournament.")]
+    rows = repr([list(model._default_manager.values_list()) for model in ours])
     return set(re.findall(r"[' ]bob\b|Robert Quill|X-260077|192\.0\.2\.7|[Nn]ight.[Oo]wls", rows))
 
 

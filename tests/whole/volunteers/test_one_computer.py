@@ -8,7 +8,7 @@ import re
 import pytest
 
 from tests.pymw_bridge.boinc.clients import RealClient
-from tests.whole.volunteers.computers import attach, under_way
+from tests.whole.volunteers.computers import attach
 from tests.whole.volunteers.project import ProjectSite
 from tests.whole.volunteers.visitor import Visitor
 
@@ -34,8 +34,10 @@ def shown_progress(site: ProjectSite, reader: Visitor, task: str) -> float:
 
 
 def any_progress(site: ProjectSite, reader: Visitor, client: RealClient) -> float:
-    """The same of whatever the client is computing now: what a look came too late for is over."""
-    task = under_way(client)
+    """The same of whatever the client has begun. It is paused until the site has heard of that:
+    a quick computer ends its jobs between two calls."""
+    task = next((task for task in client.tasks() if 0 < task.fraction_done < 1), None)
+    client.command("--set_run_mode", "never" if task else "always")
     return shown_progress(site, reader, task.name) if task else 0.0
 
 
@@ -54,6 +56,7 @@ def test_a_volunteers_computer_plays_a_tournament_to_the_leaderboard(run_site, t
         progress = client.wait_for(
             lambda: any_progress(site, ada, client), "client and site show progress", LIMIT
         )
+        client.command("--set_run_mode", "always")
         client.wait_for(site.is_finished, "the tournament is finished", LIMIT)
     assert 0 < progress < 1
     (server,) = site.rows("SELECT id FROM volunteers_host WHERE user_id IS NULL")[0]
