@@ -12,7 +12,9 @@ import socket
 import sqlite3
 import subprocess
 import sys
+import tempfile
 from collections.abc import Callable
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -43,6 +45,22 @@ def answers(port: int) -> bool:
     return True
 
 
+def give_tables(var: Path) -> None:
+    """An empty SQLite database for a site: migrating takes seconds, so a process does it once."""
+    var.mkdir(mode=0o700, parents=True, exist_ok=True)
+    (var / "site.sqlite3").write_bytes(_migrated())
+
+
+@cache
+def _migrated() -> bytes:
+    with tempfile.TemporaryDirectory() as folder:
+        command = [sys.executable, ROOT / "manage.py", "migrate", "--skip-checks", "-v0"]
+        subprocess.run(
+            command, env=os.environ | {"VAR_DIR": folder, "DATABASE_URL": ""}, check=True
+        )
+        return Path(folder, "site.sqlite3").read_bytes()
+
+
 class Site(Service):
     """`manage.py up` with its data under `folder`."""
 
@@ -58,6 +76,8 @@ class Site(Service):
             "VAR_DIR": str(self.var),
             **environment,
         }
+        if not environment.get("DATABASE_URL"):
+            give_tables(self.var)
 
     def run(self, *arguments: str) -> str:
         """Run a Python command for this site; its output."""

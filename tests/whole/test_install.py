@@ -20,7 +20,7 @@ from typing import Any
 import pytest
 
 from tests.programs import Program, await_gone, busy_core, descendants
-from tests.stack import ROOT
+from tests.stack import ROOT, give_tables
 from tournament.processes.demo import entrants
 
 pytestmark = pytest.mark.stack
@@ -155,6 +155,7 @@ def assert_the_same_results_on_a_busy_core(calm: Path, busy: Path) -> None:
     site = {**os.environ, **ONLY_THE_DEMO, "VAR_DIR": str(busy), "DEBUG": "1", "DATABASE_URL": ""}
     small = [sys.executable, ROOT / "manage.py", "demo", "--skip-checks", "--no-serve"]
     small += ["--teams", "3", "--length", "40"]
+    give_tables(busy)
     with busy_core():
         out = subprocess.run(small, env=site, stdout=subprocess.PIPE, text=True, check=True).stdout
     found = results(busy)

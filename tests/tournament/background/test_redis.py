@@ -56,7 +56,6 @@ def redis(tmp_path: Path) -> Iterator[PrivateRedis]:
 def test_a_worker_outlives_its_broker_and_loses_nothing(redis: PrivateRedis, tmp_path: Path):
     environment = {"CELERY_BROKER_URL": redis.url, "SSL_CERT_FILE": str(redis.certificate)}
     site = Site(tmp_path, **environment)
-    site.run("manage.py", "migrate", "-v0")
     site.run("-m", "tests.fill", "people")
     with Program(WORKER, {**environment, "VAR_DIR": str(site.var)}) as worker:
         worker.await_line("Cannot connect to rediss://")

@@ -10,7 +10,7 @@ from contextlib import closing
 
 import pytest
 
-from tests.stack import ROOT
+from tests.stack import ROOT, give_tables
 
 UPGRADE = (
     "import django; django.setup()\n"
@@ -52,7 +52,7 @@ def test_an_older_database_is_copied_and_then_brought_up_to_date(run, tmp_path):
 
 
 def test_a_database_of_a_newer_version_is_left_as_it_is(run, tmp_path):
-    assert run("-c", UPGRADE).returncode == 0
+    give_tables(tmp_path / "var")
     with closing(sqlite3.connect(tmp_path / "var" / "site.sqlite3")) as database:
         database.execute(
             "INSERT INTO django_migrations (app, name, applied) "

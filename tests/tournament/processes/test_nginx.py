@@ -25,7 +25,7 @@ from tests.fill import PASSWORD
 from tests.nginx import Proxy, nginx
 from tests.patience import PLENTY
 from tests.programs import Program, await_true
-from tests.stack import ROOT, answers, free_port
+from tests.stack import ROOT, answers, free_port, give_tables
 from tournament.processes.neighbours import proxy as doctor
 
 pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("nginx")]
@@ -53,7 +53,7 @@ def web(folder: Path) -> Iterator[tuple[int, int]]:
         "WEB_PORT": str(port),
     }
     settings = {**os.environ, **environment}
-    subprocess.run([*MANAGE, "migrate", "--skip-checks", "-v0"], env=settings, check=True)
+    give_tables(folder / "var")
     subprocess.run([sys.executable, "-m", "tests.fill", "people"], env=settings, check=True)
     with Program([*MANAGE, "web", "--skip-checks"], environment) as program:
         await_true(lambda: answers(port), "the site answers", program.process, log=str)

@@ -11,7 +11,7 @@ from django.core.management import CommandError
 
 from pacman_engine import numpy_image
 from tests.programs import await_true
-from tests.stack import ROOT
+from tests.stack import ROOT, give_tables
 from tournament.processes import sandbox
 
 BROKEN = [sys.executable, "-c", "import sys; print('first', file=sys.stderr); sys.exit('{}')"]
@@ -88,6 +88,7 @@ def test_numpy_is_made_while_somebody_asks_for_it_and_never_for_nobody(
 def test_no_process_that_plays_starts_without_a_sandbox(tmp_path, command):
     blocked = tmp_path / "file"
     blocked.touch()
+    give_tables(tmp_path / "var")
     own = {"VAR_DIR": str(tmp_path / "var"), "IMAGES_DIR": str(blocked / "images")}
     done = subprocess.run(
         [sys.executable, "manage.py", command],
