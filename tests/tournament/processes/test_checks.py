@@ -171,6 +171,12 @@ def test_the_doctor_is_content_with_warnings(settings):
     assert "tournament.W001" in out.getvalue()
 
 
+def test_the_doctor_leaves_out_what_the_settings_silence(settings):
+    settings.SANDBOX, settings.SILENCED_SYSTEM_CHECKS = "process", ["tournament.W001"]
+    call_command("doctor", stdout=(out := StringIO()))
+    assert "tournament.W001" not in out.getvalue()
+
+
 @pytest.mark.parametrize("arguments", [["--port", "0"], ["--port", "x"], ["--port", "70000"]])
 def test_a_bad_port_is_refused(arguments):
     with pytest.raises(CommandError, match="is no port"):

@@ -36,6 +36,7 @@ class Command(BaseCommand):
             self._make_again()
             return
         findings = [*checks.run_checks(databases=["default"]), *neighbours.findings()]
+        findings = [finding for finding in findings if not finding.is_silenced()]
         for finding in findings:
             style = self.style.ERROR if finding.is_serious() else self.style.WARNING
             self.stdout.write(style(f"{finding.id}: {finding.msg}"))
