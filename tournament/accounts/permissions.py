@@ -18,9 +18,7 @@ from django.http.response import HttpResponseBase
 
 from tournament.agents.models import Team
 from tournament.courses.addresses import course_of
-from tournament.courses.models import (
-    Course,
-)
+from tournament.courses.models import Course
 from tournament.courses.roles import Part, parts_of
 
 from .purposes import Purpose, purpose

@@ -3,11 +3,7 @@
 from __future__ import annotations
 
 from tournament.agents.refusals import Refusal
-from tournament.courses.models import (
-    FIRST,
-    Course,
-    CourseRole,
-)
+from tournament.courses.models import FIRST, Course, CourseRole
 from tournament.courses.services.enrolling import appoint, owners_of
 
 from .models import User

@@ -11,10 +11,7 @@ from django.utils import timezone
 
 from tournament.accounts.names import same_name_key
 from tournament.background.work import Work
-from tournament.courses.models import (
-    FIRST,
-    Course,
-)
+from tournament.courses.models import FIRST, Course
 from tournament.database.fields import ExactField
 from tournament.requests.punctuality import arrived
 

@@ -12,11 +12,7 @@ from django.utils import timezone
 
 from tournament.accounts.models import User
 from tournament.background.work import WorkState
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-    Enrolment,
-)
+from tournament.courses.models import FIRST, AnyCourse, Enrolment
 from tournament.courses.selectors import people
 
 from .lineup import by_turn, playing

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import tempfile
+import threading
 from collections.abc import Callable
 from typing import BinaryIO
 
+from django.conf import settings
 from django.http import FileResponse, HttpRequest
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
 
+from tournament.database.snapshot import snapshot
 from tournament.requests.slots import DOWNLOADING, Crowded, Held, limit_silence, slots
 
 COME_BACK = 60  # seconds
@@ -35,3 +39,21 @@ def download(
         raise
     limit_silence(request)
     return FileResponse(file, as_attachment=True, filename=name, content_type=kind)
+
+
+def file_of(fill: Callable[[BinaryIO], None]) -> BinaryIO:
+    """Written whole before anybody gets it: a slow line keeps neither the database nor a
+    transaction."""
+    file = tempfile.TemporaryFile(dir=settings.VAR)  # noqa: SIM115 - whoever gets it closes it
+    try:
+        with _one_at_a_time, snapshot():
+            fill(file)
+    except BaseException:
+        file.close()
+        raise
+    file.seek(0)
+    return file
+
+
+# The others would only make each other, and all pages, slower.
+_one_at_a_time = threading.Lock()

@@ -12,10 +12,7 @@ from django.utils.datastructures import MultiValueDict
 from pacman_engine.layout import MAX_SIDE, Layout, LayoutError
 from pacman_engine.layout_file import MAX_BYTES, layout_text, read_layout
 from pacman_engine.layout_flaws import flaws
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-)
+from tournament.courses.models import FIRST, AnyCourse
 from tournament.layouts.models import MAX_NAME
 from tournament.layouts.services import clean_name, refuse_twin
 

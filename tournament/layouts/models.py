@@ -5,10 +5,7 @@ from django.db import models
 from django.utils import timezone
 
 from pacman_engine.layout import Layout
-from tournament.courses.models import (
-    FIRST,
-    Course,
-)
+from tournament.courses.models import FIRST, Course
 from tournament.database.fields import ExactField
 
 MAX_NAME = 40

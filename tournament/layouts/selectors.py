@@ -7,10 +7,7 @@ from contextlib import suppress
 from functools import cache
 
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-)
+from tournament.courses.models import FIRST, AnyCourse
 from tournament.layouts.models import CourseLayout
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.states import COMING_STATES, LIVE_STATES

@@ -8,11 +8,7 @@ from django.db import IntegrityError, transaction
 from pacman_engine.layout import RANDOM_PREFIX, Layout, layout_names
 from tournament.accounts.models import User
 from tournament.accounts.names import clean_title, same_name_key
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-    key_of,
-)
+from tournament.courses.models import FIRST, AnyCourse, key_of
 from tournament.layouts.models import MAX_NAME, CourseLayout
 from tournament.layouts.selectors import offered_layouts, tournaments_on
 

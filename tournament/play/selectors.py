@@ -10,10 +10,7 @@ from pacman_engine.agents import team_names
 from pacman_engine.teams.archive import TeamArchive, our_team
 from tournament.agents.models import Agent
 from tournament.background.backends import current_image_or_none
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-)
+from tournament.courses.models import FIRST, AnyCourse
 
 
 def images() -> dict[str, str]:

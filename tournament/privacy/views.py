@@ -14,8 +14,7 @@ from tournament.accounts.forms import DeleteForm
 from tournament.accounts.permissions import Resource, requires
 from tournament.accounts.requests import SignedInRequest
 from tournament.agents.refusals import Refusal
-from tournament.files.downloads import download
-from tournament.tournaments.exports import file_of
+from tournament.files.downloads import download, file_of
 
 from .deletion import delete_person
 from .export import write_data

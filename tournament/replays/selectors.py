@@ -3,10 +3,7 @@ from __future__ import annotations
 from django.db.models import Exists, OuterRef
 
 from tournament.background.work import WorkState
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-)
+from tournament.courses.models import FIRST, AnyCourse
 from tournament.tournaments.models import Match
 from tournament.tournaments.states import STARTED_STATES
 

@@ -10,8 +10,7 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_safe
 
 from tournament.accounts.permissions import Resource, requires
-from tournament.files.downloads import download
-from tournament.tournaments.exports import file_of
+from tournament.files.downloads import download, file_of
 from tournament.tournaments.models import Entry
 from tournament.tournaments.views.pages import PER_PAGE, find, page
 

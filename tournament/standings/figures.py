@@ -6,10 +6,7 @@ from typing import Any
 
 from django.core.paginator import Paginator
 
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-)
+from tournament.courses.models import FIRST, AnyCourse
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.words import duration, end_words, fault_words
 

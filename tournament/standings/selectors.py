@@ -10,10 +10,7 @@ from dataclasses import dataclass
 from django.db.models import QuerySet
 
 from tournament.agents.models import Team
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-)
+from tournament.courses.models import FIRST, AnyCourse
 from tournament.standings import counting
 from tournament.standings.models import TeamTotals
 from tournament.standings.points import Place, Tally, rank

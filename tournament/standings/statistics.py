@@ -11,11 +11,7 @@ from typing import Any
 from django.db.models import BigIntegerField, Count, F, Q, Sum
 from django.db.models.functions import Abs, Cast, Round
 
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-    key_of,
-)
+from tournament.courses.models import FIRST, AnyCourse, key_of
 from tournament.standings.models import SiteTotals, TournamentTotals
 from tournament.tournaments.models import Fault, Match, Tournament, Winner
 from tournament.tournaments.states import LIVE_STATES

@@ -5,20 +5,14 @@ from __future__ import annotations
 import csv
 import io
 import json
-import tempfile
-import threading
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from itertools import chain
 from typing import Any, BinaryIO
 
-from django.conf import settings
 from django.db.models import QuerySet
 
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-)
-from tournament.database.snapshot import snapshot
+from tournament.courses.models import FIRST, AnyCourse
+from tournament.files.downloads import file_of
 from tournament.standings.selectors import standings
 from tournament.tournaments import people
 from tournament.tournaments.models import Entry, Fault, Job, Match, Tournament
@@ -178,24 +172,6 @@ def _fill(file: BinaryIO, name: str, rows: Iterable[Row], form: str) -> None:
         write_workbook(file, name, rows)
     else:
         file.writelines(piece.encode() for piece in as_csv(rows))
-
-
-def file_of(fill: Callable[[BinaryIO], None]) -> BinaryIO:
-    """Written whole before anybody gets it: a slow line keeps neither the database nor a
-    transaction."""
-    file = tempfile.TemporaryFile(dir=settings.VAR)  # noqa: SIM115 - whoever gets it closes it
-    try:
-        with _one_at_a_time, snapshot():
-            fill(file)
-    except BaseException:
-        file.close()
-        raise
-    file.seek(0)
-    return file
-
-
-# The others would only make each other, and all pages, slower.
-_one_at_a_time = threading.Lock()
 
 
 def as_csv(rows: Iterable[Row]) -> Iterator[str]:

@@ -18,10 +18,7 @@ from tournament.agents.models import PLAYS, Agent, Team
 from tournament.agents.selectors import ready_agents
 from tournament.agents.states import AgentState
 from tournament.background.backends import Standing, offered
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-)
+from tournament.courses.models import FIRST, AnyCourse
 from tournament.layouts.selectors import offered_layouts
 from tournament.tournaments.models import (
     MAX_LENGTH,

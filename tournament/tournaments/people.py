@@ -8,13 +8,7 @@ from django.utils import timezone
 
 from tournament.agents.models import Membership
 from tournament.agents.selectors import ready_agents
-from tournament.courses.models import (
-    FIRST,
-    TEACHING,
-    AnyCourse,
-    CourseRole,
-    Enrolment,
-)
+from tournament.courses.models import FIRST, TEACHING, AnyCourse, CourseRole, Enrolment
 from tournament.courses.selectors import COUNTED
 from tournament.standings.selectors import standings
 from tournament.tournaments.models import Participant, Tournament

@@ -6,10 +6,7 @@ from dataclasses import dataclass
 
 from django.db.models import Count, Subquery, Sum
 
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-)
+from tournament.courses.models import FIRST, AnyCourse
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.planning.estimate import MATCHES_PER_JOB, Estimate, remaining
 from tournament.tournaments.states import JobState, TournamentState

@@ -12,10 +12,7 @@ from django.utils import timezone
 
 from tournament.agents.models import Agent, Check, Team
 from tournament.background.work import WorkState
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-)
+from tournament.courses.models import FIRST, AnyCourse
 from tournament.tournaments.audit import GIVEN_UP
 from tournament.tournaments.models import AuditEvent, Entry, Job, Tournament
 from tournament.tournaments.planning.field import Place, awaited, is_broken, places_of

@@ -7,11 +7,7 @@ from typing import Any
 from django.db.models import Q, QuerySet
 
 from tournament.accounts.models import Role
-from tournament.courses.models import (
-    TEACHING,
-    AnyCourse,
-    Enrolment,
-)
+from tournament.courses.models import TEACHING, AnyCourse, Enrolment
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.states import LIVE_STATES
 

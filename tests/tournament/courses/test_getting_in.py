@@ -101,3 +101,12 @@ def test_the_lot_can_keep_to_the_roster(staff, vic):
     assert staff.get("/instructor/teams/").context["lot"]["roster_only"].value()
     staff.post("/instructor/teams/draw/", {"size": 2, "roster_only": "on"})
     assert teams()["Team 1"] == {"Al"}
+
+
+def test_whoever_signed_up_by_themselves_has_the_link_sent(staff, client, finish_work, mailoutbox):
+    imported(staff, "al@uni.example", invite="")
+    finish_work()
+    client.post("/accounts/sign-up/", NEW | {"email": "al@uni.example"})
+    client.post("/join/")
+    assert finish_work() == 1
+    assert place("al").link in mailoutbox[-1].body

@@ -206,3 +206,10 @@ def test_hosts_compute_only_for_courses_that_admitted_their_owner(ada, vic, cour
     assert computing(vic) == {"first", "robotics"}
     unadmit(user=vic, actor=ida, course=robotics)
     assert computing(vic) == {"first"}
+
+
+def test_the_list_of_hosts_says_whom_this_course_admitted(vic, robotics, ida, owner):
+    make_host(vic)
+    admit(user=vic, actor=ida, course=robotics)
+    (line,) = owner.get("/instructor/volunteers/hosts/").context["lines"]
+    assert not line.admitted

@@ -97,3 +97,10 @@ def test_saml_without_a_stable_identifier_refuses_to_start(monkeypatch, uid, vou
         monkeypatch.setenv(f"SAML_{name}", value)
     with pytest.raises(ImproperlyConfigured, match="SAML_UID must name"):
         config.providers()
+
+
+def test_an_account_without_a_password_is_deleted_by_its_user_name(client_of):
+    client = client_of(zoe := sign_in(ZOE))
+    assert client.post("/accounts/delete/", {"proof": "zoe"}).status_code == 422
+    client.post("/accounts/delete/", {"proof": zoe.username})
+    assert sign_in(ZOE) not in (zoe, None)

@@ -11,9 +11,7 @@ from django.utils import timezone
 
 from tournament.accounts.models import User
 from tournament.accounts.names import clean_email
-from tournament.courses.models import (
-    Course,
-)
+from tournament.courses.models import Course
 from tournament.database.transactions import atomically
 
 from ..mail import send_invitation

@@ -11,11 +11,7 @@ from django.utils import timezone
 from tournament.accounts.models import User
 from tournament.accounts.names import clean_title, free_slug, same_name_key
 from tournament.accounts.permissions import Resource, allowed
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-    Course,
-)
+from tournament.courses.models import FIRST, AnyCourse, Course
 from tournament.courses.services import enrolling
 from tournament.volunteers.services.give_up import hold_hosts
 from tournament.volunteers.services.parties import keep_from_own_jobs

@@ -11,10 +11,7 @@ from django.db.models import Q
 from django.urls import reverse
 from django.utils import timezone
 
-from tournament.courses.models import (
-    FIRST,
-    Course,
-)
+from tournament.courses.models import FIRST, Course
 from tournament.database.fields import ExactField
 from tournament.tournaments.states import (
     ENTRY_TRANSITIONS,

@@ -15,9 +15,7 @@ from django.db.backends.base.operations import BaseDatabaseOperations
 from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.store import Convert, Database, StoreUnavailable, columns
 from tournament.accounts.models import Role, User
-from tournament.courses.models import (
-    Course,
-)
+from tournament.courses.models import Course
 from tournament.database import transactions
 from tournament.volunteers import models
 

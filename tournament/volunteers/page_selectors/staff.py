@@ -6,16 +6,12 @@ import time
 from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime
+from typing import Any
 
 from django.db.models import Case, Count, Exists, Max, OuterRef, Q, QuerySet, When
 from django.urls import reverse
 
-from tournament.courses.models import (
-    FIRST,
-    TEACHING,
-    AnyCourse,
-    Enrolment,
-)
+from tournament.courses.models import FIRST, TEACHING, AnyCourse, Enrolment
 from tournament.templatetags.pieces import moment
 from tournament.tournaments.models import Job
 from tournament.tournaments.seat import current_master
@@ -90,17 +86,13 @@ def all_hosts(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Host]:
         found = found.filter(trusted=True)
     elif show == "distrusted":
         found = found.exclude(distrusted="")
-    return found.select_related("user__volunteer").order_by("-last_rpc", "-pk")
+    is_in = Case(When(admitted_to(course), then=True), default=False)
+    return found.annotate(is_in=is_in).select_related("user").order_by("-last_rpc", "-pk")
 
 
-def host_rows(hosts: list[Host]) -> list[HostLine]:
-    """The hosts as lines of the table; no query."""
-    return [host_line(host, [], admitted=_is_admitted(host)) for host in hosts]
-
-
-def _is_admitted(host: Host) -> bool:
-    volunteer = getattr(host.user, "volunteer", None)
-    return volunteer is not None and volunteer.is_admitted
+def host_rows(hosts: list[Any]) -> list[HostLine]:
+    """Those of `all_hosts` as lines of the table; no query."""
+    return [host_line(host, [], admitted=host.is_in) for host in hosts]
 
 
 # --- The queue ---------------------------------------------------------------------------------

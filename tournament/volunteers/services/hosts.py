@@ -85,9 +85,6 @@ def after_distrust(
     writes it down; returns how many."""
     give_up_results(host=host.pk)
     jobs = _jobs({workunit.key for workunit in unconfirmed})
-    # All tournaments before the first is changed: changes wait for each other at the site's totals.
-    touched = Tournament.objects.filter(pk__in={job.tournament_id for job in jobs})
-    hold(touched)
     again = [job for job in jobs if _play_again(job, host, actor)]
     sentence = f"Distrusted {host}: {reason.rstrip('.')}. {_played_again(len(again))}"
     record(action="distrust", sentence=sentence, actor=actor, host=host)

@@ -8,11 +8,7 @@ from django.db import transaction
 from django.utils import timezone
 
 from tournament.accounts.models import User
-from tournament.courses.models import (
-    FIRST,
-    AnyCourse,
-    key_of,
-)
+from tournament.courses.models import FIRST, AnyCourse, key_of
 from tournament.database.transactions import atomically
 from tournament.volunteers.events import record
 from tournament.volunteers.keys import new_nonce

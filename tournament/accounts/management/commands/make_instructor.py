@@ -7,9 +7,7 @@ from django.core.management.base import BaseCommand, CommandError
 
 from tournament.accounts.services import UnknownPerson, make_instructor
 from tournament.agents.refusals import Refusal
-from tournament.courses.models import (
-    Course,
-)
+from tournament.courses.models import Course
 
 
 class Command(BaseCommand):
