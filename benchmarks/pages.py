@@ -14,7 +14,8 @@ import os
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -23,7 +24,7 @@ TEAMS = os.environ.get("TERM_TEAMS", "60")
 NIGHTS = os.environ.get("TERM_NIGHTS", "61")
 GROWTH = 2.0
 """At most, from one night to a term: lists that are paged fill their first page meanwhile."""
-LISTS = {"tournaments": 8.0, "My team": 4.0, "a team": 4.0}
+LISTS = {"tournaments": 8.0, "My team": 4.0, "a team": 4.0, "notices": 4.0}
 """These show up to a page of past tournaments instead of one."""
 
 
@@ -37,9 +38,20 @@ def run() -> Iterator[dict[str, Any]]:
 
 def _cost(nights: str) -> dict[str, float]:
     """The pages of a fresh site after so many nights, in times of the guide page."""
+    with fresh_site() as python:
+        python("-m", "benchmarks.load.visits", "fill", TEAMS, nights)
+        python("manage.py", "migrate", "--verbosity", "0", "--skip-checks")  # keeps the totals
+        costs: dict[str, float] = json.loads(python("-m", "benchmarks.load.visits", "pages"))
+        return costs
+
+
+@contextmanager
+def fresh_site() -> Iterator[Callable[..., str]]:
+    """A function that runs Python for an empty site, and returns what that printed."""
     with tempfile.TemporaryDirectory() as folder:
         environment = {name: value for name, value in os.environ.items() if name != "DATABASE_URL"}
         environment |= {"VAR_DIR": folder, "LOG_LEVEL": "error"}
+        environment.setdefault("IMAGES_DIR", str(ROOT / "var" / "images"))
 
         def python(*words: str) -> str:
             command = [sys.executable, *words]
@@ -49,7 +61,4 @@ def _cost(nights: str) -> dict[str, float]:
             return done.stdout
 
         python("manage.py", "migrate", "--verbosity", "0", "--skip-checks")
-        python("-m", "benchmarks.load.visits", "fill", TEAMS, nights)
-        python("manage.py", "migrate", "--verbosity", "0", "--skip-checks")  # keeps the totals
-        costs: dict[str, float] = json.loads(python("-m", "benchmarks.load.visits", "pages"))
-        return costs
+        yield python

@@ -7,7 +7,7 @@ is there, so a job's page has neither film nor logs.
 from __future__ import annotations
 
 import random
-from datetime import datetime, timedelta
+from datetime import datetime, time, timedelta
 from typing import Any
 
 from django.db import connection, transaction
@@ -15,13 +15,19 @@ from django.db.models import F, Model
 from django.utils import timezone
 
 from tests.tournament import season
+from tests.tournament.tournaments.contest import LAYOUTS
 from tournament.accounts.models import User
 from tournament.agents.models import Agent, Check, Membership, Team
+from tournament.courses.models import Course
+from tournament.grades.models import Grading
+from tournament.notices.services import News, tell
 from tournament.replays.models import Gif
+from tournament.series.models import Series
+from tournament.series.services import create_series
 from tournament.tournaments.models import Entry, Fault, Job, Match, Tournament
 from tournament.tournaments.states import JobState, TournamentState
 
-__all__ = ["PLAYER", "STAFF", "add_nights", "open_site", "play_tonight"]
+__all__ = ["PLAYER", "STAFF", "add_nights", "open_site", "plan_nights", "play_tonight"]
 
 PLAYER, STAFF = "player", "staff"
 SPEC = {"format": "pacman-job/2", "layouts": ["%" * 33 * 17] * 3}  # as large as a real one
@@ -29,13 +35,30 @@ FAULTY = 50  # one match in so many has a fault
 COPIED: tuple[type[Model], ...] = (Entry, Job, Match, Fault, Gif)
 
 
+@transaction.atomic
 def open_site(teams: int) -> None:
     """People and teams: PLAYER is in the first team, STAFF is an instructor."""
     made = season.make_teams(teams)
     Check.objects.bulk_create(Check(agent=agent, state="done") for agent in Agent.objects.all())
     player = User.objects.create_user(PLAYER, "player@example.org", "!")
     User.objects.create_user(STAFF, "staff@example.org", "!", role="instructor")
-    Membership.objects.create(team=made[0], user=player, is_lead=True)
+    others = [User.objects.create(username=one.slug, email=f"{one.slug}@a.b") for one in made[1:]]
+    for team, user in zip(made, [player, *others], strict=True):
+        Membership.objects.create(team=team, user=user, is_lead=True)
+
+
+def plan_nights(**pattern: Any) -> Series:
+    """A series from tomorrow on."""
+    first = timezone.localdate() + timedelta(days=1)
+    return create_series(
+        course=Course.objects.get(),
+        name="Nightly",
+        at=time(2),
+        first_day=first,
+        last_day=first + timedelta(days=30),
+        weekdays=[*range(7)],
+        pattern={"layouts": LAYOUTS, **pattern},
+    )
 
 
 def add_nights(number: int) -> None:
@@ -49,6 +72,7 @@ def add_nights(number: int) -> None:
     steps = {model: _span(model) for model in COPIED}
     for copy in range(1, number):
         _copy(first, _night(copy + 1, number), copy, steps)
+    Grading.objects.create(tournament=first, name="A", for_points=1, published_at=timezone.now())
 
 
 def play_tonight() -> Tournament:
@@ -65,7 +89,12 @@ def _night(number: int, last: int) -> Tournament:
     ended = began + timedelta(hours=3)
     finished = TournamentState.FINISHED
     name = f"Night {number:03}"
-    return season.make_tournament(name, state=finished, started_at=began, finished_at=ended)
+    news = News(name, name, "9th of 12.", "", "Standings")
+    tell(1, dict.fromkeys(User.objects.values_list("pk", flat=True), news))
+    night = {"series": Series.objects.first(), "night": began.date(), "submissions_close_at": began}
+    return season.make_tournament(
+        name, state=finished, started_at=began, finished_at=ended, **night
+    )
 
 
 @transaction.atomic

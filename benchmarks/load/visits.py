@@ -33,6 +33,7 @@ def main(what: str, *numbers: str) -> None:
     if what == "fill":
         teams, nights = map(int, numbers)
         term.open_site(teams)
+        term.plan_nights()
         term.add_nights(nights)
         term.play_tonight()
         return
@@ -66,6 +67,10 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
         "instructor: teams": (STAFF, "/instructor/teams/"),
         "audit": (STAFF, f"{LAST}audit/"),
         "settings": (STAFF, f"{LAST}settings/"),
+        "notices": (PLAYER, "/my-team/notices/"),
+        "calendar": ("", "/calendar.ics"),
+        "a series": (STAFF, "/series/1/"),
+        "grades": (STAFF, "/gradings/1/"),
         "new tournament": (STAFF, "/tournaments/new/"),
     }
 

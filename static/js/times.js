@@ -1,5 +1,6 @@
 // A time that a page tells in the site's zone gets the visitor's own beside it, where that differs:
 // <time datetime="2026-12-24T18:00:00+00:00" data-clock>Thursday 24 December, 18:00 UTC</time>
+// An element with data-left="SECONDS" counts them down, whatever the visitor's clock is set to.
 const OFFSET = /([+-])(\d\d):?(\d\d)$/;
 const CLOCK = new Intl.DateTimeFormat("en-GB", { weekday: "long", hour: "2-digit", minute: "2-digit" });
 
@@ -9,7 +10,20 @@ function isElsewhere(time) {
   return there !== -new Date(time.dateTime).getTimezoneOffset();
 }
 
+function leftWords(seconds) {
+  const [days, hours, minutes] = [seconds / 86400, seconds / 3600, seconds / 60].map(Math.floor);
+  if (seconds <= 0) return "closed";
+  if (days >= 2) return `in ${days} days ${hours % 24} h`;
+  return hours ? `in ${hours} h ${minutes % 60} min` : `in ${minutes} min ${Math.floor(seconds % 60)} s`;
+}
+
+function countDown(element, end) {
+  element.textContent = leftWords((end - Date.now()) / 1000);
+  if (element.isConnected && Date.now() < end) setTimeout(countDown, 1000, element, end);
+}
+
 function tell(part) {
+  for (const element of part.querySelectorAll("[data-left]")) countDown(element, Date.now() + 1000 * element.dataset.left);
   for (const time of part.querySelectorAll("time[data-clock]")) {
     time.removeAttribute("data-clock");
     if (isElsewhere(time)) time.append(` (for you ${CLOCK.format(new Date(time.dateTime))})`);

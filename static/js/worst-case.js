@@ -6,9 +6,35 @@ const MATCHES = 3;
 const box = document.querySelector("[data-worst-case]");
 const form = box?.closest("form");
 
-function teams() {
-  const chosen = form.querySelector('[name="field"]:checked')?.value === "chosen";
-  return chosen ? form.querySelectorAll('[name="teams"]:checked').length : Number(box.dataset.teams);
+const ticked = (name) => [...form.querySelectorAll(`[name="${name}"]:checked`)].map((one) => one.value);
+// Not form.elements[name]: its "length" is the number of the elements.
+const input = (name) => form.querySelector(`[name="${name}"]`);
+const value = (name) => Number.parseFloat(input(name).value);
+const roundRobins = (teams) => (value("rounds") * teams * (teams - 1)) / 2;
+
+/** How many teams, and how many baselines. */
+function field() {
+  const [kind] = ticked("field");
+  if (kind !== "chosen") return [Number(box.dataset.teams), kind === "all" ? Number(box.dataset.baselines) : ticked("baselines").length];
+  const baselines = ticked("teams").filter((key) => form.querySelector(`[name="baselines"][value="${key}"]`)).length;
+  return [ticked("teams").length - baselines, baselines];
+}
+
+function countJobs(teams, baselines) {
+  const [system] = ticked("system");
+  if (system === "swiss") return teams * baselines + Math.floor(teams / 2) * Math.min(value("rounds"), teams - 1 + (teams % 2));
+  if (system !== "groups") return roundRobins(teams + baselines);
+  const groups = Math.ceil(teams / Math.max(1, value("group_size")));
+  const sizes = Array.from({ length: groups }, (_, place) => Math.floor((teams + place) / groups));
+  const final = groups > 1 ? sizes.reduce((sum, size) => sum + Math.min(size, value("finalists")), 0) : 0;
+  return [...sizes, final].reduce((sum, size) => sum + roundRobins(size), teams * baselines);
+}
+
+/** A Swiss tournament needs so many rounds that one team is left unbeaten. */
+function suggestRounds({ target }) {
+  if (target.name !== "system") return;
+  const enough = Math.max(3, Math.ceil(Math.log2(field()[0])));
+  input("rounds").value = target.value === "swiss" ? Math.min(input("rounds").max, enough) : 1;
 }
 
 function words(hours) {
@@ -18,10 +44,7 @@ function words(hours) {
 }
 
 function show() {
-  // Not form.elements[name]: its "length" is the number of the elements.
-  const value = (name) => Number.parseFloat(form.querySelector(`[name="${name}"]`).value);
-  const n = teams();
-  const jobs = (value("rounds") * n * (n - 1)) / 2;
+  const jobs = countJobs(...field());
   const moves = Math.min(value("total"), (value("length") / AGENTS) * value("move"));
   const hours = (jobs * MATCHES * AGENTS * (value("startup") + moves)) / 3600;
   box.querySelector("[data-hours]").textContent = Number.isFinite(hours) && hours >= 0 ? words(hours) : "?";
@@ -29,6 +52,7 @@ function show() {
 }
 
 if (form) {
+  form.addEventListener("input", suggestRounds);
   form.addEventListener("input", show);
   show();
 }

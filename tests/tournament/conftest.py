@@ -10,8 +10,11 @@ from django.db import connection, connections, transaction
 from django.test import Client
 
 from tests.tournament.database.locking import watched_locks
+from tests.tournament.season import give_agent
+from tests.tournament.term import utc
 from tournament.accounts.models import User
 from tournament.accounts.permissions import Audience
+from tournament.agents.models import Check, Team
 from tournament.courses.models import FIRST, Course
 from tournament.courses.services.courses import create_course
 from tournament.courses.services.enrolling import appoint, lock
@@ -82,3 +85,18 @@ def people(
     appoint(course=FIRST, user=tom, role="assistant")
     appoint(course=FIRST, user=oda, role="owner")
     return dict(zip(Audience, (Client(), *map(client_of, (eve, bob, tom, ada, oda))), strict=True))
+
+
+@pytest.fixture
+def clock(time_machine: Any) -> Any:
+    """It stands still, two days before Europe's clocks go back."""
+    time_machine.move_to(utc("2026-10-23 12:00"), tick=False)
+    return time_machine
+
+
+@pytest.fixture
+def rivals(bobs_team: Team, eves_team: Team, runtime_image: Any) -> list[Team]:
+    """Both teams, ready to play."""
+    for team in (bobs_team, eves_team):
+        Check.objects.create(agent=give_agent(team), state="done")
+    return [bobs_team, eves_team]

@@ -57,6 +57,8 @@ class User(AbstractUser):
     shown_key: models.CharField[str | None, str | None] = ExactField(
         max_length=160, null=True, unique=True, editable=False
     )
+    mails_notices = models.BooleanField(default=False, db_default=False)
+    mails_deadlines = models.BooleanField(default=False, db_default=False)
 
     objects = Users()
 

@@ -13,8 +13,10 @@ from typing import Any
 from django.db.models import Count, QuerySet
 
 from tournament.background.work import WorkState
+from tournament.standings.counting import COUNTED_FAULTS
 from tournament.tournaments.models import Entry, Fault, Job
 from tournament.tournaments.states import STARTED_STATES
+from tournament.tournaments.visibility import not_hidden, shown
 
 from .models import Agent, Trial
 from .states import AgentState
@@ -58,7 +60,9 @@ def _in_trials(keys: list[int]) -> Iterator[Counts]:
 
 def _in_tournaments(keys: list[int]) -> Iterator[Counts]:
     """What is kept of finished ones, and what live ones add up to now."""
-    entries = Entry.objects.filter(agent__in=keys, tournament__state__in=STARTED_STATES)
+    entries = Entry.objects.filter(
+        not_hidden(), agent__in=keys, tournament__state__in=STARTED_STATES
+    )
     live: dict[int, int] = {}
     for entry, key, jobs, faults in entries.order_by().values_list(
         "pk", "agent", "totals__jobs", "totals__faults"
@@ -70,11 +74,11 @@ def _in_tournaments(keys: list[int]) -> Iterator[Counts]:
     if not live:
         return
     for entry, number in _numbers(
-        Fault.objects.filter(entry__in=live, match__job__annulled=""), "entry"
+        Fault.objects.filter(COUNTED_FAULTS, shown("match__job__"), entry__in=live), "entry"
     ):
         yield live[entry], 0, number
     for side in ("first", "second"):
-        done = Job.objects.filter(outcome__gt="", annulled="", **{f"{side}__in": live})
+        done = Job.objects.filter(shown(), outcome__gt="", annulled="", **{f"{side}__in": live})
         for entry, number in _numbers(done, side):
             yield live[entry], number * MATCHES_OF_A_JOB, 0
 

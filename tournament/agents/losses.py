@@ -13,8 +13,11 @@ from django.urls import reverse
 from pacman_engine.faults import FaultKind
 from tournament.agents.plain_text import plain_text
 from tournament.files import store
+from tournament.standings.counting import COUNTED_FAULTS
 from tournament.standings.selectors import Season
 from tournament.tournaments.models import Entry, Fault
+from tournament.tournaments.models.matches import MAX_PLACE
+from tournament.tournaments.visibility import shown
 
 from .condition import MATCHES_OF_A_JOB
 from .models import Agent
@@ -51,8 +54,8 @@ class Losses:
 
 def in_season(season: Season) -> Losses | None:
     """What errors cost the team in a tournament; None if nothing. One query."""
-    faults = Fault.objects.filter(entry=season.entry, match__job__annulled="").order_by("-pk")
-    jobs = faults.select_related("match__job")
+    faults = Fault.objects.filter(COUNTED_FAULTS, shown("match__job__"), entry=season.entry)
+    jobs = faults.order_by("-pk").select_related("match__job")
     found = list(jobs.defer("match__job__spec", "match__job__former", "match__fuel"))
     latest = [
         (_told(fault, season.entry), _moment("replays:match", [fault.match_id], fault.move))
@@ -73,7 +76,7 @@ def in_trial(agent: Agent) -> Losses | None:
         if fault := match["fault"]:
             place = [agent.pk, number] if "replay" in match else []
             found.append((fault, _moment("agents:match", place, fault["move"])))
-    if not found or Fault.objects.filter(entry__agent=agent).exists():
+    if not found or Fault.objects.filter(shown("match__job__"), entry__agent=agent).exists():
         return None
     return _losses(agent, found, len(found), sum(match["state"] == "played" for match in matches))
 
@@ -116,15 +119,15 @@ def _losses(
 
 def _likeness(fault: Document) -> tuple[str, ...]:
     """The same for errors that are mended together: at one place, whatever the values were."""
-    place = _place(fault)
+    place = place_of(fault)
     is_unclear = fault["kind"] == FaultKind.CRASH and not place
     return (fault["kind"], place, fault["message"].partition(":")[0] if is_unclear else "")
 
 
-def _place(fault: Document) -> str:
+def place_of(fault: Document | None) -> str:
     """The last line of the team's own files that was reached."""
-    own = [frame for frame in fault["traceback"] if frame["own"]]
-    return f"{own[-1]['file']} line {own[-1]['line']}" if own else ""
+    own = [frame for frame in fault["traceback"] if frame["own"]] if fault else []
+    return plain_text(f"{own[-1]['file']} line {own[-1]['line']}")[-MAX_PLACE:] if own else ""
 
 
 def _error(same: list[tuple[Document, str]]) -> Error:
@@ -132,6 +135,4 @@ def _error(same: list[tuple[Document, str]]) -> Error:
     message = plain_text(" ".join(fault["message"].split()))
     if len(message) > LONGEST:
         message = f"{message[: LONGEST - 1]}…"
-    return Error(
-        fault["kind"], message, plain_text(_place(fault)), len(same), url, fault["traceback"]
-    )
+    return Error(fault["kind"], message, place_of(fault), len(same), url, fault["traceback"])

@@ -31,9 +31,8 @@ def backlogs() -> list[Backlog]:
 
 def _counts(kind: work.Kind) -> QuerySet[Any, Any]:
     waiting = Q(state=WorkState.QUEUED)
-    rows = kind.model._default_manager.order_by().values(
-        kind=Value(kind.name), words=Value(kind.words)
-    )
+    undone = kind.model._default_manager.filter(state__in=(WorkState.QUEUED, WorkState.FAILED))
+    rows = undone.order_by().values(kind=Value(kind.name), words=Value(kind.words))
     return rows.annotate(
         failed=Count("pk", filter=Q(state=WorkState.FAILED)),
         waiting=Count("pk", filter=waiting),

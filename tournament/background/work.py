@@ -252,6 +252,13 @@ def wake(kind: str, pk: int) -> None:
     wakes.send(kind, pk)
 
 
+def wake_next(kind: str) -> None:
+    """For work that comes by the hundred: if each wakes the next, checks get their turn between."""
+    waiting = _kinds[kind].model._default_manager.filter(state=WorkState.QUEUED).order_by("pk")
+    for pk in _kinds[kind].due(waiting).values_list("pk", flat=True)[:1]:
+        wake(kind, pk)
+
+
 def run(kind: str, pk: int) -> None:
     """Claim and run one row; errors of the runner are kept in the row, none is raised."""
     entry = _kinds[kind]

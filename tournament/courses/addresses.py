@@ -29,6 +29,8 @@ _THINGS = {
     "people": ("courses.Enrolment", "course"),
     "layouts": ("layouts.CourseLayout", "course"),
     "tournaments": ("tournaments.Tournament", "course"),
+    "series": ("series.Series", "course"),
+    "gradings": ("grades.Grading", "tournament__course"),
     "jobs": ("tournaments.Job", "tournament__course"),
     "matches": ("tournaments.Match", "job__tournament__course"),
 }

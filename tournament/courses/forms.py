@@ -1,9 +1,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import cache
 from typing import Any
+from zoneinfo import available_timezones
 
 from django import forms
+from django.conf import settings
 
 from tournament.accounts.names import clean_title
 from tournament.agents.models import MAX_TEAM_NAME, Team
@@ -11,8 +14,21 @@ from tournament.agents.models import MAX_TEAM_NAME, Team
 from .models import MAX_NAME, Course, CourseRole
 
 
+@cache
+def _zones() -> dict[str, str]:
+    """Their names, by themselves and by their cities, in small letters."""
+    names = sorted(available_timezones() - {"localtime", "Factory"}, reverse=True)
+    cities = {name.rpartition("/")[2].lower(): name for name in names if "Etc/" not in name}
+    return cities | {name.lower(): name for name in names}
+
+
 class CourseForm(forms.Form):
     name = forms.CharField(max_length=200, help_text="With its term, such as “AI, winter 2027”.")
+    time_zone = forms.CharField(
+        help_text="Of deadlines and nights, such as Europe/Berlin or New York. Empty: the site's,"
+        f" {settings.TIME_ZONE}.",
+        required=False,
+    )
     anyone_joins = forms.BooleanField(
         label="Anybody with an account can take part",
         help_text="Otherwise only the people of the roster, and those who are in already.",
@@ -28,6 +44,12 @@ class CourseForm(forms.Form):
 
     def clean_name(self) -> str:
         return clean_title(self.cleaned_data["name"], longest=MAX_NAME)
+
+    def clean_time_zone(self) -> str:
+        name = "_".join(self.cleaned_data["time_zone"].lower().split())
+        if name and name not in _zones():
+            raise forms.ValidationError("There is no such time zone. Write it like Europe/Berlin.")
+        return _zones()[name] if name else ""
 
 
 class NewCourseForm(CourseForm):

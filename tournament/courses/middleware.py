@@ -9,13 +9,23 @@ from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.urls import set_urlconf
+from django.utils import timezone
 
 from .addresses import COOKIE, course_of, named, split, urlconf_of
 from .roles import parts_of
 from .services.enrolling import ARCHIVED
 
-_CLOSED_IN_ARCHIVES = {"agents", "tournaments", "layouts", "replays", "rosters"}
+_CLOSED_IN_ARCHIVES = {
+    "agents",
+    "tournaments",
+    "layouts",
+    "replays",
+    "rosters",
+    "series",
+    "contests",
+}
 _OF_A_COURSE = _CLOSED_IN_ARCHIVES | {"course", "standings", "play", "volunteers", "similarity"}
+_OF_A_COURSE |= {"notices", "grades"}
 _PICTURES = {"replays:gif", "replays:still"}  # the same for everybody, so no session is read
 _YEAR = 365 * 86_400
 
@@ -26,7 +36,8 @@ class CourseMiddleware:
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
         slug, request.path_info = split(request.path_info)
-        response = self.get_response(request)
+        with timezone.override(None):
+            response = self.get_response(request)
         is_page = (
             request.headers.get("Accept", "").startswith("text/html") and not response.streaming
         )
@@ -44,6 +55,7 @@ class CourseMiddleware:
         if not of_a_course:
             return None
         course = course_of(request)
+        timezone.activate(course.zone)
         if len(parts_of(request.user)) > 1:
             set_urlconf(urlconf_of(course.slug))
         changes = request.method == "POST" and found.app_name in _CLOSED_IN_ARCHIVES

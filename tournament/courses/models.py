@@ -1,13 +1,15 @@
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
+from zoneinfo import ZoneInfo
 
 from django.conf import settings
 from django.db import models
 from django.urls import reverse
 
 from tournament.accounts.names import same_name_key
-from tournament.background.work import Work
+from tournament.background.mail import Mail
 from tournament.database.fields import ExactField
 
 FIRST = 1
@@ -36,6 +38,7 @@ class Course(models.Model):
     slug = models.SlugField(max_length=60, unique=True)
     anyone_joins = models.BooleanField(default=True)
     students_choose_teams = models.BooleanField(default=True)
+    time_zone = models.CharField(max_length=60, blank=True, default="", db_default="")
     archived_at = models.DateTimeField(null=True, editable=False)
 
     class Meta:
@@ -50,6 +53,15 @@ class Course(models.Model):
 
     def get_absolute_url(self) -> str:
         return f"/courses/{self.slug}/"
+
+    @property
+    def zone(self) -> ZoneInfo:
+        """Its own time zone, else the site's."""
+        return ZoneInfo(self.time_zone or settings.TIME_ZONE)
+
+    def clock(self, moment: datetime) -> str:
+        """A moment as its people read it: "Friday 12 February, 02:00 CET"."""
+        return f"{moment.astimezone(self.zone):%A %-d %B, %H:%M %Z}"
 
     @property
     def link(self) -> str:
@@ -118,7 +130,7 @@ class Enrolment(models.Model):
         return settings.SITE_URL + reverse("courses:join", args=[self.token])
 
 
-class InvitationMail(Work):
+class InvitationMail(Mail):
     """The latest invitation or reminder to somebody of a roster."""
 
     enrolment = models.OneToOneField(Enrolment, on_delete=models.CASCADE, related_name="mail")

@@ -36,6 +36,7 @@ ORDER = (
     "tournaments.Fault",
     "replays.Gif",
     "tournaments.Match",
+    "contests.Contest",
     "layouts.CourseLayout",
     "agents.Team",
     "agents.Check",
@@ -51,11 +52,17 @@ ORDER = (
     "accounts.Attempts",
     # What a tournament comes to is kept at the end of every change of it.
     "standings.SiteTotals",
+    "notices.NoticeMail",
+    "notices.Notice",
 )
 """Models whose rows are locked, first to last."""
 
 GUARDED = {
     "courses.Enrolment": "courses.Course",
+    "series.Series": "courses.Course",
+    "grades.Grading": "courses.Course",
+    "grades.Grade": "courses.Course",
+    "tournaments.Extension": "tournaments.Tournament",
     "tournaments.Entry": "tournaments.Tournament",
     "tournaments.Participant": "tournaments.Tournament",
     "standings.EntryTotals": "standings.SiteTotals",

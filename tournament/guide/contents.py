@@ -10,7 +10,7 @@ FOLDER = settings.PAGES / "docs"
 FOR_AUTHORS = ("students", "recipes", "api", "agents")
 SHELVES = {
     "Write an agent": FOR_AUTHORS,
-    "Run tournaments": ("instructors", "operators", "machines", "volunteers"),
+    "Run tournaments": ("instructors", "term", "operators", "machines", "volunteers"),
     "Look behind it": ("pymw", "sandbox", "figures", "developers"),
 }
 """For whom -> the names of their texts, the one to begin with first."""

@@ -43,7 +43,6 @@ SCRIPTS = [
         "tabs",
         "times",
         "upload",
-        "worst-case",
     )
 ]
 

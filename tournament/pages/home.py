@@ -15,13 +15,14 @@ from tournament.accounts.permissions import Resource, may
 from tournament.agents import selectors as agents
 from tournament.agents.views.team import held_invitation, outcome_context, status_context
 from tournament.courses.addresses import course_of
+from tournament.courses.needs import needs_of
+from tournament.notices.selectors import unread
 from tournament.replays.selectors import latest_gif
 from tournament.standings.selectors import entries_of, history, leaderboard
 from tournament.tournaments import progress
 from tournament.tournaments import selectors as tournaments
 from tournament.tournaments.states import TournamentState
 from tournament.tournaments.who_computes import volunteers_help
-from tournament.volunteers.page_selectors import staff
 from tournament.volunteers.page_selectors.everybody import volunteers_now
 
 TOP = 10
@@ -45,6 +46,7 @@ def home(request: HttpRequest) -> HttpResponse:
     if not request.user.is_authenticated:
         context["scheduler_url"] = f"{settings.SITE_URL}{reverse('boinc:scheduler')}"
         return render(request, "home.html", context)
+    context["notices"] = unread(request.user.pk, course)
     team = agents.team_of(request.user, course)
     if team is not None:
         del context["coming"]  # its own status tells which version would play there
@@ -55,7 +57,7 @@ def home(request: HttpRequest) -> HttpResponse:
             request.user, held_invitation(request), course
         )
     if may(request, Resource.MANAGE):
-        context["needs"] = [*tournaments.attention(course), *staff.needs(course)]
+        context["needs"] = needs_of(course)
     return render(request, "home_signed_in.html", context)
 
 

@@ -14,11 +14,13 @@ from tournament.accounts.models import Role, User, no_address
 from tournament.agents.models import Agent, Invitation, Membership, Team
 from tournament.agents.refusals import Refusal
 from tournament.agents.services.teams import name_leads
+from tournament.contests.models import Contest
 from tournament.courses.models import Course, CourseRole, Enrolment
 from tournament.courses.services.enrolling import check_change
 from tournament.database.locks import hold
 from tournament.database.transactions import atomically
-from tournament.tournaments.models import AuditEvent, Participant
+from tournament.notices.models import Notice
+from tournament.tournaments.models import AuditEvent, Extension, Participant, Tournament
 from tournament.volunteers.models import ProjectEvent, Result, Volunteer
 from tournament.volunteers.services.give_up import give_up_results
 
@@ -64,6 +66,9 @@ def _delete(pk: int) -> str:
         Q(invitee=user) | Q(email__in=addresses) | Q(team__in=renamed)
     ).delete()
     user.enrolments.all().delete()
+    user.notices.all().delete()
+    for team, old in renamed.items():
+        _reword(Notice.objects.filter(course=team.course_id), {old: team.name})
     left = [f"Nobody else was in the team: its matches stay, as those of {one}." for one in renamed]
     return " ".join(["The account is deleted.", *left])
 
@@ -77,12 +82,14 @@ def _forget_computers(user: User) -> None:
     Result.objects.filter(user=user).update(stderr="")
     ProjectEvent.objects.filter(user=user).update(sentence=f"Decided about {NOBODY}.")
     _reword(ProjectEvent.objects.filter(host__user=user), hosts)
+    extended = list(Extension.objects.values_list("tournament", flat=True))
+    hold(Tournament.objects.filter(pk__in=extended))  # for `_forget_reasons`, before any event
     computed = {f"{old} had computed": f"{new} had computed" for old, new in hosts.items()}
     _reword(AuditEvent.objects.filter(action="requeue"), computed)
 
 
-def _forget_teams(user: User) -> list[Team]:
-    """A team that was theirs alone may be named after them."""
+def _forget_teams(user: User) -> dict[Team, str]:
+    """A team that was theirs alone may be named after them. Returns these, with their old names."""
     theirs = {
         *user.memberships.values_list("team", flat=True),
         *user.participations.values_list("entry__team", flat=True),
@@ -95,15 +102,27 @@ def _forget_teams(user: User) -> list[Team]:
     )
     alone = list(Team.objects.filter(pk__in=theirs).exclude(Q(pk__in=members) | Q(pk__in=played)))
     names = tuple(team.name for team in alone)
+    _forget_reasons(alone)
     heirs = {agent.team for agent in _copies(user) if agent.team.name.startswith(names)}
     for team in (*alone, *heirs):
         mark = secrets.token_hex(3)
         old, team.name, team.slug = team.name, f"Former team {mark}", f"former-team-{mark}"
         team.former_key = ""
         _reword(AuditEvent.objects.filter(tournament__course=team.course_id), {old: team.name})
+    Contest.objects.filter(team__in=alone).update(reason="")
     for team in (*alone, *heirs):
         team.save()
-    return alone
+    return dict(zip(alone, names, strict=True))
+
+
+def _forget_reasons(teams: list[Team]) -> None:
+    """Why one person had an extension says something about them."""
+    if extensions := Extension.objects.filter(team__in=teams):
+        extensions.update(reason="", outcome="It has ended.")
+    for team in teams:
+        events = AuditEvent.objects.filter(tournament__course=team.course_id, action="extend")
+        said = f"{team} has an extension"
+        events.filter(sentence__startswith=said).update(sentence=f"{said}.")
 
 
 def _copies(user: User) -> QuerySet[Agent]:

@@ -12,7 +12,9 @@ from django.db.models import Q, QuerySet
 from tournament.accounts.models import User
 from tournament.agents.models import Agent, Choice, Invitation
 from tournament.files import store
-from tournament.tournaments.models import AuditEvent
+from tournament.grades.models import Grade
+from tournament.tournaments.models import AuditEvent, Extension
+from tournament.tournaments.visibility import shown
 from tournament.volunteers.models import ProjectEvent, Volunteer
 
 
@@ -22,7 +24,8 @@ def write_data(file: BinaryIO, user: User) -> None:
     tables: dict[str, tuple[QuerySet[Any], str]] = {
         "account": (
             User.objects.filter(pk=user.pk),
-            "username shown_name first_name last_name email date_joined last_login",
+            "username shown_name first_name last_name email date_joined last_login"
+            " mails_notices mails_deadlines",
         ),
         "sign_ins": (user.identities.all(), "provider uid"),
         "courses": (
@@ -39,6 +42,15 @@ def write_data(file: BinaryIO, user: User) -> None:
         "tournaments": (
             user.participations.all(),
             "entry__tournament__name entry__team__name entry__agent__version entry__totals__rank",
+        ),
+        "grades": (
+            Grade.objects.filter(person__user=user),
+            "grading__name value most reason",
+        ),
+        "notices": (user.notices.filter(shown()), "told_at title sentence"),
+        "extensions": (
+            Extension.objects.filter(team__members=user),
+            "tournament__name until reason",
         ),
         "actions": (AuditEvent.objects.filter(actor=user), "tournament__name at sentence"),
         "volunteer": (Volunteer.objects.filter(user=user), "admitted shows_name credit created_at"),

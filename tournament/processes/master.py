@@ -14,7 +14,9 @@ from django.db import OperationalError
 
 from pymw_bridge import InterfaceException, Master, get_interface
 from tournament.background.lab import LAB
+from tournament.contests.playing import Replayer
 from tournament.processes.lab import lab_interface
+from tournament.processes.timetable import Timetable
 from tournament.tournaments import seat
 from tournament.tournaments.playing.dispatch import Dispatcher, Stopped
 from tournament.tournaments.playing.validate import Validator
@@ -48,6 +50,7 @@ def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = Fa
                 owner=owner,
                 workers=workers,
                 computed_by=_computed_by(),
+                duties=(Timetable(), Replayer(pymw)),
             )
             log.info("master: %s, %s workers", settings.PYMW_INTERFACE, workers)
             dispatcher.run(stop, until_idle=until_idle)

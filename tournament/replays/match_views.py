@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
 from django.urls import reverse
@@ -11,8 +11,10 @@ from django.views.decorators.http import require_safe
 
 from pacman_engine.faults import Side
 from tournament.accounts.permissions import Resource, allowed, is_member, require, requires
+from tournament.contests.views import section_of
 from tournament.files.policy import with_sandbox
 from tournament.tournaments.models import Entry, Match
+from tournament.tournaments.views.access import match_for
 from tournament.tournaments.words import end_words
 
 from .watching import Viewer, send_film, send_notes, send_proof
@@ -22,7 +24,7 @@ from .watching import Viewer, send_film, send_notes, send_proof
 @require_safe
 @requires(Resource.REPLAY)
 def match(request: HttpRequest, pk: int) -> HttpResponse:
-    found = _found(pk)
+    found = match_for(request, pk)
     context = {
         "match": found,
         "job": found.job,
@@ -38,6 +40,7 @@ def match(request: HttpRequest, pk: int) -> HttpResponse:
             for other in found.job.matches.all()
         ],
         "viewer": _viewer(request, found),
+        **section_of(request, found),
     }
     return render(request, "replays/match.html", context)
 
@@ -47,14 +50,14 @@ def match(request: HttpRequest, pk: int) -> HttpResponse:
 @requires(Resource.REPLAY)
 def film(request: HttpRequest, pk: int) -> HttpResponseBase:
     """What is seen at each move, as the viewer reads it."""
-    return send_film(request, _found(pk).replay_sha256)
+    return send_film(request, match_for(request, pk).replay_sha256)
 
 
 @gzip_page
 @require_safe
 def notes(request: HttpRequest, pk: int, side: str) -> HttpResponseBase:
     """What one team's agents printed, drew and saw at each move; for its own people."""
-    found, colour = _found(pk), Side(side)
+    found, colour = match_for(request, pk), Side(side)
     require(request.user, Resource.LOGS, _entry(found, colour).team)
     is_first = found.red_is_first == (colour is Side.RED)
     logs = found.job.first_logs if is_first else found.job.second_logs
@@ -65,22 +68,8 @@ def notes(request: HttpRequest, pk: int, side: str) -> HttpResponseBase:
 @require_safe
 @requires(Resource.REPLAY)
 def proof(request: HttpRequest, pk: int) -> HttpResponseBase:
-    found = _found(pk)
+    found = match_for(request, pk)
     return send_proof(request, found.replay_sha256, [found.red.agent, found.blue.agent])
-
-
-def _found(pk: int) -> Match:
-    """The match with its job, tournament and teams; two queries with the job's other matches."""
-    found = (
-        Match.objects.filter(pk=pk)
-        .select_related("job__tournament", "job__first__team", "job__second__team")
-        .prefetch_related("job__matches")
-        .defer("job__spec")
-        .first()
-    )
-    if found is None:
-        raise Http404("There is no such match.")
-    return found
 
 
 def _entry(match: Match, side: Side) -> Entry:

@@ -6,6 +6,7 @@ from tournament.background.work import WorkState
 from tournament.courses.models import FIRST, AnyCourse
 from tournament.tournaments.models import Match
 from tournament.tournaments.states import STARTED_STATES
+from tournament.tournaments.visibility import shown
 
 from .models import Gif
 
@@ -13,13 +14,14 @@ from .models import Gif
 def latest_gif(course: AnyCourse = FIRST) -> Gif | None:
     """The picture that was finished last, for the front page, with its match, job and teams. Two
     queries."""
-    shown = Match.objects.filter(
+    public = Match.objects.filter(
+        shown("job__"),
         pk=OuterRef("match"),
         job__tournament__state__in=STARTED_STATES,
         job__tournament__course=course,
     )
     # No join: the database is to go through the pictures from the latest on, and stop at the first.
-    drawn = Gif.objects.filter(Exists(shown), state=WorkState.DONE)
+    drawn = Gif.objects.filter(Exists(public), state=WorkState.DONE)
     latest = drawn.order_by("-finished_at", "-pk").values_list("pk", flat=True).first()
     return (
         Gif.objects.filter(pk=latest)

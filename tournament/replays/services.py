@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import F, QuerySet
 
 from tournament.background import work
 from tournament.tournaments.models import Match, Tournament
@@ -21,6 +21,11 @@ def request_gif(*, match: Match) -> Gif:
     return Gif.objects.create(match=match)
 
 
+def picture_of(*, match: Match) -> Gif:
+    """Its picture, which is queued if it has none."""
+    return Gif.objects.get_or_create(match=match)[0]
+
+
 def due(waiting: QuerySet[Gif]) -> QuerySet[Gif]:
     """The pictures that nobody has to ask for."""
     return waiting.exclude(match__job__tournament__state=TournamentState.RUNNING)
@@ -33,7 +38,14 @@ def draw_now(*, gif: Gif) -> None:
 
 
 def draw_all(*, tournament: Tournament) -> None:
-    """Has all pictures of a tournament drawn that still wait."""
+    """Has all pictures of a tournament drawn that still wait.
+
+    A night has thousands of jobs that nobody opens: it gets one picture, for the front page.
+    """
+    if tournament.night is not None:
+        played = Match.objects.filter(job__tournament=tournament, number=F("job__representative"))
+        for match in played.filter(faults=None).order_by("-pk")[:1]:
+            picture_of(match=match)
     for gif in Gif.objects.filter(match__job__tournament=tournament, state=work.WorkState.QUEUED):
         draw_now(gif=gif)
 

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from django.db.models import Q
-from django.http import FileResponse, Http404, HttpRequest, HttpResponse, HttpResponseNotModified
+from django.http import FileResponse, HttpRequest, HttpResponse, HttpResponseNotModified
 from django.http.response import HttpResponseBase
-from django.shortcuts import get_object_or_404, redirect
+from django.shortcuts import get_list_or_404, get_object_or_404, redirect
 from django.utils.text import slugify
 from django.views.decorators.http import require_POST, require_safe
 
 from tournament.accounts.permissions import Resource, requires
 from tournament.files import store
 from tournament.tournaments.models import Match
+from tournament.tournaments.views.access import match_for
+from tournament.tournaments.visibility import shown
 
 from .models import Gif
 from .services import draw_again
@@ -35,14 +37,7 @@ def still(request: HttpRequest, sha256: str) -> HttpResponseBase:
 @requires(Resource.REPLAY)
 def replay(request: HttpRequest, pk: int) -> HttpResponseBase:
     """The replay document of a match, to download; `pacman_engine verify` plays it again."""
-    match = (
-        Match.objects.filter(pk=pk)
-        .select_related("job__first__team", "job__second__team")
-        .defer("job__spec")
-        .first()
-    )
-    if match is None:
-        raise Http404("There is no such match.")
+    match = match_for(request, pk)
     response = HttpResponse(store.get(match.replay_sha256), content_type="application/json")
     name = slugify(f"{match.red.team.name} {match.blue.team.name} {match.job_id} {match.number}")
     response["Content-Disposition"] = f'attachment; filename="{name}.json"'
@@ -60,13 +55,14 @@ def draw(request: HttpRequest, pk: int) -> HttpResponse:
 
 def _picture(request: HttpRequest, sha256: str, wanted: Q, kind: str) -> HttpResponseBase:
     # Only what a match shows may be fetched by name: the store holds private content too.
-    if not Gif.objects.filter(wanted).exists():
-        raise Http404("There is no such picture.")
+    is_public = Gif.objects.filter(wanted, shown("match__job__")).exists()
+    if not is_public:
+        match_for(request, get_list_or_404(Gif, wanted)[0].match_id)
     etag = f'"{sha256}"'
     if request.headers.get("If-None-Match") == etag:
         response: HttpResponseBase = HttpResponseNotModified()
     else:
         response = FileResponse(store.path(sha256).open("rb"), content_type=kind)
-    response["Cache-Control"] = FOR_EVER
+    response["Cache-Control"] = FOR_EVER if is_public else "private, no-cache"
     response["ETag"] = etag
     return response

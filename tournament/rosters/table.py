@@ -69,35 +69,46 @@ class Table:
 
 def read_file(data: bytes, encoding: str = "") -> Table:
     """`encoding` is for text that is not Unicode. Raises Unreadable."""
-    if len(data) > MOST_BYTES:
-        raise Unreadable(TOO_LARGE)
-    if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
-        return _of_workbook(data)
-    with suppress(UnicodeDecodeError):
-        return read_text(data.decode(_unicode(data)))
-    encoding = encoding or max(ENCODINGS, key=lambda name: _sense(data[:20_000], name))
-    table = read_text(data.decode(encoding, "replace"))
-    table.notes.append(
-        f"The file was read as {ENCODINGS[encoding]} text. If names look wrong, go back and choose"
-        " its encoding."
-    )
+    rows, notes = read_rows(data, encoding)
+    table = _table(rows)
+    table.notes += notes
     return table
 
 
 def read_text(text: str) -> Table:
     """Raises Unreadable."""
+    return _table(_of_text(text))
+
+
+def read_rows(data: bytes, encoding: str = "") -> tuple[Rows, list[str]]:
+    """All cells of a file, and notes on how it was read. Raises Unreadable."""
+    if len(data) > MOST_BYTES:
+        raise Unreadable(TOO_LARGE)
+    if data.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):
+        return _of_workbook(data)
+    with suppress(UnicodeDecodeError):
+        return _of_text(data.decode(_unicode(data))), []
+    encoding = encoding or max(ENCODINGS, key=lambda name: _sense(data[:20_000], name))
+    note = (
+        f"The file was read as {ENCODINGS[encoding]} text. If names look wrong, go back and choose"
+        " its encoding."
+    )
+    return _of_text(data.decode(encoding, "replace")), [note]
+
+
+def _of_text(text: str) -> Rows:
     text = text.lstrip("\ufeff").rstrip("\0\x1a")
     if text.count("\0") > 2 or text.lstrip().lower().startswith(
         ("%pdf", "<?xml", "<!doc", "<html", "<table")
     ):
         raise Unreadable(_NO_TABLE)
     if recipients := _recipients(text):
-        return _table([(0, ["Name", "E-mail"]), *recipients])
+        return [(0, ["Name", "E-mail"]), *recipients]
     rows = _split(text)
     for line, cells in rows:
         if any(cell.count("\n") > 1 and cell.count("@") > 1 for cell in cells):
             raise Unreadable(f"Line {line} opens a quotation mark and does not close it.")
-    return _table(rows)
+    return rows
 
 
 def _unicode(data: bytes) -> str:
@@ -112,7 +123,7 @@ def _sense(data: bytes, encoding: str) -> tuple[int, bool]:
     return _fit(_split(text))[0], encoding in ("cp1252", "cp1250") and not _MISREAD.search(text)
 
 
-def _of_workbook(data: bytes) -> Table:
+def _of_workbook(data: bytes) -> tuple[Rows, list[str]]:
     command = [sys.executable, "-P", workbook.__file__]
     try:
         done = subprocess.run(command, input=data, capture_output=True, timeout=60, check=True)  # noqa: S603
@@ -121,10 +132,8 @@ def _of_workbook(data: bytes) -> Table:
     found = json.loads(done.stdout)
     sheets = {name: list(enumerate(rows, 1)) for name, rows in found.items() if rows} or {"": []}
     name = max(sheets, key=lambda name: _fit(sheets[name])[0] > 1)
-    table = _table(sheets[name])
-    if len(sheets) > 1:
-        table.notes.append(f"Of {len(sheets)} sheets only “{name}” was read.")
-    return table
+    note = f"Of {len(sheets)} sheets only “{name}” was read."
+    return sheets[name], [note] if len(sheets) > 1 else []
 
 
 def _recipients(text: str) -> Rows:
@@ -198,20 +207,20 @@ def _table(rows: Rows) -> Table:
     if len(body) > MOST_LINES:
         raise Unreadable(_TOO_LONG)
     width = min(200, max(len(cells) for _, cells in rows))
-    names = [_cell(header, column) for column in range(width)]
+    names = [text_in(header, column) for column in range(width)]
     sample = [cells for _, cells in body[:_HEAD]]
     private = [
-        c for c, name in enumerate(names) if _is_private(name, [_cell(r, c) for r in sample])
+        c for c, name in enumerate(names) if _is_private(name, [text_in(r, c) for r in sample])
     ]
     kept = [
         column
         for column, name in enumerate(names)
         if column not in private and (column < MOST_COLUMNS or meaning_of(name))
-        if any(_cell(cells, column) for _, cells in body)
+        if any(text_in(cells, column) for _, cells in body)
     ]
     return Table(
         [names[column] for column in kept],
-        [(line, [_cell(cells, column) for column in kept]) for line, cells in body],
+        [(line, [text_in(cells, column) for column in kept]) for line, cells in body],
         [f"Dropped unread: {', '.join(names[column] for column in private)}."] if private else [],
     )
 
@@ -221,7 +230,7 @@ def _is_private(heading: str, cells: list[str]) -> bool:
     return bool(PRIVATE.search(key(heading))) and not meaning_of(heading) and not is_mail
 
 
-def _cell(cells: list[str], column: int) -> str:
+def text_in(cells: list[str], column: int) -> str:
     """Its text, without what protects it from spreadsheets."""
     text = cells[column][: workbook.LONGEST] if column < len(cells) else ""
     text = unicodedata.normalize("NFC", " ".join(_UNSEEN.sub("", text).split()))

@@ -12,7 +12,8 @@ from django.views.decorators.http import require_safe
 from tournament.accounts.permissions import Resource, requires
 from tournament.files.downloads import download, file_of
 from tournament.tournaments.models import Entry
-from tournament.tournaments.views.pages import PER_PAGE, find, page
+from tournament.tournaments.views.access import find
+from tournament.tournaments.views.pages import PER_PAGE, page
 
 from .passages import Files, Passage, passages, prints_of
 from .sources import code_of, comparison, entries_of, write_sources

@@ -50,7 +50,7 @@ def _cell(cell: Cell | None, own: str, other: str) -> CellWords:
         return CellWords("self")
     pair = f"{own} against {other}"
     if cell.job is None:
-        return CellWords("", label=f"{pair}: not planned")
+        return CellWords("", label=f"{pair}: no job to show")
     url = cell.job.get_absolute_url()
     if not cell.result:
         return CellWords(cell.state, url=url, label=f"{pair}: {STATES[cell.state]}")

@@ -7,9 +7,11 @@ from dataclasses import dataclass, field
 
 from tournament.replays.models import Gif
 from tournament.tournaments.models import Job, Tournament
-from tournament.tournaments.states import JobState, JobWinner
+from tournament.tournaments.states import JobState
+from tournament.tournaments.visibility import shown_of
 
-from .points import Played, Tally, tally_of
+from .counting import played_of
+from .points import Tally, tally_of
 from .selectors import Line
 
 BLOCK = 16
@@ -89,7 +91,7 @@ def _row(line: Line, columns: list[Line], cells: dict[tuple[int, int], Cell]) ->
 
 def _jobs(tournament: Tournament, lines: list[Line]) -> list[Job]:
     entries = {line.entry.pk for line in lines}
-    wanted = Job.objects.filter(tournament=tournament, first__in=entries, second__in=entries)
+    wanted = Job.objects.filter(shown_of(tournament), first__in=entries, second__in=entries)
     return list(
         wanted.only(
             "pk",
@@ -101,6 +103,8 @@ def _jobs(tournament: Tournament, lines: list[Line]) -> list[Job]:
             "first_id",
             "second_id",
             "annulled",
+            "round",
+            "one_sided",
         ).order_by("round", "pk")
     )
 
@@ -110,19 +114,8 @@ def _add(cells: dict[tuple[int, int], Cell], job: Job, *, film: bool, first: boo
     cell = cells.setdefault(pair, Cell())
     cell.jobs.append(job)
     if job.state == JobState.DONE and not job.annulled:
-        cell.tally += tally_of(_played(job), first=first)
+        cell.tally += tally_of(played_of(job), first=first)
         cell.film = film
-
-
-def _played(job: Job) -> Played:
-    return Played(
-        first=job.first_id,
-        second=job.second_id,
-        outcome=JobWinner(job.outcome).value,
-        score=job.score,
-        first_wins=job.first_wins,
-        second_wins=job.second_wins,
-    )
 
 
 def blocks(teams: int) -> list[tuple[int, int, int]]:

@@ -13,7 +13,7 @@ from typing import Any
 
 from django.db import transaction
 
-from tournament.standings import counting
+from tournament.standings import counting, systems
 from tournament.standings.models import (
     EntryTotals,
     SiteTotals,
@@ -23,7 +23,7 @@ from tournament.standings.models import (
 from tournament.standings.points import Tally, tally_of
 from tournament.standings.statistics import Statistics, count_matches
 from tournament.tournaments.models import Tournament
-from tournament.tournaments.states import TournamentState
+from tournament.tournaments.visibility import SETTLED
 
 BATCH = 100
 NOTHING = Tally().numbers
@@ -32,19 +32,19 @@ Numbers = dict[str, Any]
 
 @transaction.atomic
 def keep_totals(tournament: Tournament) -> None:
-    """Keeps what the tournament comes to if it is finished, and forgets it if it is not.
+    """Keeps what the tournament comes to if it is finished and public, and forgets it if it is not.
 
     Call it at the end of every transaction that changes what counts of a tournament, which it must
     hold locked. Calling it again changes nothing.
     """
     # Read anew: a change within a change has moved on from the caller's row.
-    finished = Tournament.objects.filter(pk=tournament.pk, state=TournamentState.FINISHED).exists()
+    finished = Tournament.objects.filter(SETTLED, pk=tournament.pk).first()
     kept = TournamentTotals.objects.filter(tournament=tournament)
     if not finished and not kept.exists():
         return
     site = SiteTotals.locked()
     before = _forget(tournament)
-    after = _entries(tournament) if finished else []
+    after = _entries(finished) if finished else []
     EntryTotals.objects.bulk_create(after, batch_size=BATCH)
     _change_teams(before, after, counts=tournament.counts)
     course = str(tournament.course_id)
@@ -53,7 +53,7 @@ def keep_totals(tournament: Tournament) -> None:
         total -= Statistics.of(row.statistics)
     kept.delete()
     if finished:
-        matches = count_matches(tournament.pk)
+        matches = count_matches(finished)
         TournamentTotals.objects.create(tournament=tournament, statistics=matches.document())
         total += matches
     site.statistics[course] = total.document()
@@ -65,7 +65,7 @@ def keep_missing() -> int:
 
     Such are those of a version that kept none, or rows that were brought over from one.
     """
-    missing = Tournament.objects.filter(state=TournamentState.FINISHED, totals=None)
+    missing = Tournament.objects.filter(SETTLED, totals=None)
     numbers = list(missing.order_by("pk").values_list("pk", flat=True))
     for number in numbers:
         with transaction.atomic():
@@ -85,7 +85,7 @@ def _entries(tournament: Tournament) -> list[EntryTotals]:
     """The totals of the tournament's entries, as its rows are now."""
     entries = {entry.pk: entry for entry in tournament.entries.select_related("team")}
     jobs = counting.played(tournament)
-    places = {p.key: p for p in counting.places(entries.values(), counting.tallies(jobs))}
+    places = {p.key: p for p in systems.places(tournament, [*entries.values()], jobs)}
     against: defaultdict[int, Numbers] = defaultdict(dict)
     for job in jobs:
         first, second = entries[job.first], entries[job.second]

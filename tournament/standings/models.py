@@ -73,7 +73,7 @@ class TournamentTotals(models.Model):
     comes to is kept."""
 
     tournament = models.OneToOneField(
-        "tournaments.Tournament", on_delete=models.CASCADE, primary_key=True, related_name="totals"
+        "tournaments.Tournament", on_delete=models.PROTECT, primary_key=True, related_name="totals"
     )
     statistics = models.JSONField(default=dict)
 

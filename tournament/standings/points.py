@@ -71,6 +71,8 @@ class Played:
     score: int
     first_wins: int = 0
     second_wins: int = 0
+    round: int = 1
+    one_sided: bool = False
 
 
 @dataclass
@@ -83,6 +85,7 @@ class Place:
     rank: int = 0
     extra: dict[str, object] = field(default_factory=dict)
     is_baseline: bool = False
+    opponents: int = 0  # their points, where these separate teams
 
 
 def tally_of(played: Played, *, first: bool) -> Tally:
@@ -112,7 +115,7 @@ def rank(places: Iterable[Place], *, by_average: bool = False) -> list[Place]:
         if by_average:
             jobs = tally.jobs or 1
             return (tally.jobs > 0, tally.average, tally.won / jobs, tally.score / jobs)
-        return (tally.points, tally.won, tally.score, tally.matches_won)
+        return (tally.points, place.opponents, tally.won, tally.score, tally.matches_won)
 
     ordered = sorted(places, key=lambda place: (place.name.casefold(), place.key))
     ordered.sort(key=worth, reverse=True)

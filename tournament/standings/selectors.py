@@ -5,17 +5,19 @@ Each function has a fixed number of queries, however many tournaments and jobs t
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from django.db.models import QuerySet
 
 from tournament.agents.models import Team
 from tournament.courses.models import FIRST, AnyCourse
-from tournament.standings import counting
+from tournament.standings import counting, systems
 from tournament.standings.models import TeamTotals
-from tournament.standings.points import Place, Tally, rank
+from tournament.standings.points import Place, Played, Tally, rank
 from tournament.tournaments.models import Entry, Tournament
-from tournament.tournaments.states import LIVE_STATES, STARTED_STATES
+from tournament.tournaments.planning.schedule import System
+from tournament.tournaments.states import STARTED_STATES
+from tournament.tournaments.visibility import not_hidden, unsettled
 
 NO_TALLY = Tally()
 
@@ -28,6 +30,7 @@ class Line:
     tally: Tally
     faults: int
     rank: int | None
+    opponents: int = 0
 
 
 @dataclass(frozen=True)
@@ -61,19 +64,39 @@ class Opponent:
 def standings(tournament: Tournament) -> list[Line]:
     """The lines in order of their ranks, then the teams that were taken out. Four queries."""
     entries = list(_entries(tournament))
-    if all(map(_is_kept, entries)):
-        table = {entry.pk: entry.totals.tally for entry in entries}
+    if tournament.system == System.ROUND_ROBIN and all(map(_is_kept, entries)):
+        places = counting.places(entries, {entry.pk: entry.totals.tally for entry in entries})
         faults = {entry.pk: entry.totals.faults for entry in entries}
     else:
-        table = counting.tallies(counting.played(tournament))
+        places = systems.places(tournament, entries, counting.played(tournament))
         faults = counting.fault_counts(tournament)
     by_key = {entry.pk: entry for entry in entries}
     lines = [
-        Line(by_key[place.key], place.tally, faults.get(place.key, 0), place.rank)
-        for place in counting.places(entries, table)
+        Line(by_key[place.key], place.tally, faults.get(place.key, 0), place.rank, place.opponents)
+        for place in places
     ]
     out = [entry for entry in entries if not entry.is_active]
     return lines + [Line(entry, NO_TALLY, faults.get(entry.pk, 0), None) for entry in out]
+
+
+def tables(tournament: Tournament) -> dict[str, list[Line]]:
+    """The standings as a page has them, by title: a final and each group have their own."""
+    lines = standings(tournament)
+    if tournament.system == System.ROUND_ROBIN:
+        return {"": lines}
+    found = {"": [line for line in lines if line.rank]}
+    if tournament.system == System.GROUPS:
+        by_key, entries = {line.entry.pk: line for line in lines}, [line.entry for line in lines]
+        stages = systems.stages(tournament, entries, counting.played(tournament))
+        found = {
+            f"Group {number}" if number else "Final": [
+                replace(by_key[place.key], tally=place.tally) for place in places
+            ]
+            for number, places in stages.items()
+        }
+    found["Baselines"] = [line for line in lines if line.rank == 0]
+    found["Taken out"] = [line for line in lines if line.rank is None]
+    return {title: lines for title, lines in found.items() if lines}
 
 
 def leaderboard(limit: int | None = None, course: AnyCourse = FIRST) -> list[LeaderboardLine]:
@@ -94,22 +117,22 @@ def leaderboard(limit: int | None = None, course: AnyCourse = FIRST) -> list[Lea
 
 def entries_of(team: Team) -> QuerySet[Entry]:
     """The team's part in tournaments that are live or finished, the latest first."""
-    entries = Entry.objects.filter(team=team, tournament__state__in=STARTED_STATES)
+    entries = Entry.objects.filter(not_hidden(), team=team, tournament__state__in=STARTED_STATES)
     return entries.order_by("-tournament__started_at", "-pk")
 
 
 def history(entries: QuerySet[Entry]) -> list[Season]:
     """These entries with the team's rank in each tournament. Four queries."""
     own = list(entries.select_related("tournament", "agent", "totals"))
-    live = {entry.tournament_id for entry in own if not _is_kept(entry)}
-    fields: dict[int, list[Entry]] = {pk: [] for pk in live}
+    live = {entry.tournament for entry in own if not _is_kept(entry)}
+    fields: dict[int, list[Entry]] = {one.pk: [] for one in live}
     for entry in Entry.objects.filter(tournament__in=live).select_related("team"):
         fields[entry.tournament_id].append(entry)
-    table = counting.tallies(counting.played(*live))
+    jobs = counting.played(*live)
     return [
         Season(entry, entry.totals.tally, entry.totals.rank, entry.totals.teams)
         if _is_kept(entry)
-        else _live_season(entry, fields[entry.tournament_id], table)
+        else _live_season(entry, fields[entry.tournament_id], jobs)
         for entry in own
     ]
 
@@ -118,7 +141,7 @@ def head_to_head(team: Team) -> list[Opponent]:
     """What the team did against each opponent in tournaments that started. Four queries."""
     kept = TeamTotals.objects.filter(team=team).first()
     table = {int(key): Tally(*numbers) for key, numbers in (kept.against if kept else {}).items()}
-    live = Entry.objects.filter(tournament__state__in=LIVE_STATES)
+    live = Entry.objects.filter(tournament__in=unsettled())
     own = set(live.filter(team=team).values_list("pk", flat=True))
     for opponent, tally in counting.against(own):
         table[opponent] = table.get(opponent, NO_TALLY) + tally
@@ -132,10 +155,11 @@ def _is_kept(entry: Entry) -> bool:
     return hasattr(entry, "totals")
 
 
-def _live_season(entry: Entry, field: list[Entry], table: dict[int, Tally]) -> Season:
-    places = counting.places(field, table)
+def _live_season(entry: Entry, field: list[Entry], jobs: list[Played]) -> Season:
+    keys = {one.pk for one in field}
+    places = systems.places(entry.tournament, field, [job for job in jobs if job.first in keys])
     ranks = {place.key: place.rank for place in places}
-    tally = table.get(entry.pk, NO_TALLY)
+    tally = next((place.tally for place in places if place.key == entry.pk), NO_TALLY)
     return Season(
         entry=entry, tally=tally, rank=ranks.get(entry.pk), teams=sum(map(bool, ranks.values()))
     )

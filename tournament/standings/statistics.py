@@ -14,7 +14,7 @@ from django.db.models.functions import Abs, Cast, Round
 from tournament.courses.models import FIRST, AnyCourse, key_of
 from tournament.standings.models import SiteTotals, TournamentTotals
 from tournament.tournaments.models import Fault, Match, Tournament, Winner
-from tournament.tournaments.states import LIVE_STATES
+from tournament.tournaments.visibility import shown_of, unsettled
 
 
 @dataclass(frozen=True)
@@ -100,22 +100,24 @@ class Statistics:
 def statistics(tournament: Tournament | None = None, course: AnyCourse = FIRST) -> Statistics:
     """Over one tournament, or the live and finished ones of a course. Five queries at most."""
     if tournament is None:
-        live = Tournament.objects.filter(course=course, state__in=LIVE_STATES)
+        live = unsettled().filter(course=course)
         finished = SiteTotals.row().statistics.get(str(key_of(course)), {})
-        return Statistics.of(finished) + count_matches(*live.values_list("pk", flat=True))
+        return Statistics.of(finished) + count_matches(*live)
     kept = TournamentTotals.objects.filter(tournament=tournament).first()
     if kept is not None:
         return Statistics.of(kept.statistics)
-    return count_matches(tournament.pk)
+    return count_matches(tournament)
 
 
-def count_matches(*tournaments: int) -> Statistics:
-    """Adds up the matches of these tournaments, given by their keys. Three queries."""
-    done = Match.objects.filter(job__tournament__in=tournaments).order_by()
+def count_matches(*tournaments: Tournament) -> Statistics:
+    """Adds up the matches of these tournaments as far as they show them. Three queries."""
+    done = Match.objects.filter(shown_of(*tournaments, way="job__")).order_by()
     names = [each.name for each in fields(Sums)]
     layouts = done.values("layout_name").annotate(**_SUMS).values_list("layout_name", *_SUMS)
     ends = done.values_list("end").annotate(number=Count("pk"))
     faults = Fault.objects.filter(entry__tournament__in=tournaments).order_by().values_list("kind")
+    if any(one.cutoff for one in tournaments):
+        faults = faults.filter(match__in=done)
     return Statistics(
         {name: Sums(**dict(zip(names, sums, strict=True))) for name, *sums in layouts},
         dict(ends),

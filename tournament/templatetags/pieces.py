@@ -212,6 +212,11 @@ def until(when: datetime) -> str:
     return f"in {max(1, left // size)} {unit}"
 
 
+@register.filter
+def seconds_until(when: datetime) -> int:
+    return int((when - timezone.now()).total_seconds())
+
+
 def _age(when: datetime) -> str:
     """The time since then in one rounded unit; empty after two months."""
     age = timezone.now() - when

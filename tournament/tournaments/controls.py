@@ -5,8 +5,9 @@ Every function locks the tournament first and its jobs after it, as `database.lo
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from datetime import datetime
 from typing import Any
 
 from django.db import transaction
@@ -15,10 +16,12 @@ from django.utils import timezone
 
 from tournament.accounts.models import User
 from tournament.agents.services import publishing
+from tournament.notices.results import tell_of_job, tell_places
 from tournament.replays.services import draw_all
 from tournament.standings.keeping import keep_totals
 from tournament.tournaments.audit import record
-from tournament.tournaments.models import Entry, Fault, Job, Match, Tournament
+from tournament.tournaments.models import HIDDEN, MAX_REASON, Entry, Fault, Job, Match, Tournament
+from tournament.tournaments.planning.schedule import System
 from tournament.tournaments.planning.specs import with_new_seeds
 from tournament.tournaments.played_before import former
 from tournament.tournaments.states import (
@@ -50,33 +53,50 @@ FRESH: dict[str, Any] = {
     "first_logs": "",
     "second_logs": "",
 }
-MAX_REASON = 200
 NO_REASON = "an instructor decided so."
 STOPPED = {"owner": "", "lease_until": None, "progress": 0.0}
 
 
 def pause(*, tournament: Tournament, actor: Actor) -> None:
     """No new job starts; those that are being played are finished and count."""
-    with _changing(tournament) as row:
+    with changing(tournament) as row:
         move(row, TournamentState.PAUSED)
         record(tournament=row, actor=actor, action="pause", sentence="Paused.")
 
 
 def resume(*, tournament: Tournament, actor: Actor) -> None:
-    with _changing(tournament) as row:
+    with changing(tournament) as row:
         if row.state != TournamentState.PAUSED:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.RUNNING)
         move(row, TournamentState.RUNNING)
         record(tournament=row, actor=actor, action="resume", sentence="Resumed.")
 
 
-def cancel(*, tournament: Tournament, actor: Actor) -> None:
+def cancel(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
     """Ends it for ever: open jobs are dropped, done ones stay to be looked at."""
-    with _changing(tournament) as row:
+    with changing(tournament) as row:
         move(row, TournamentState.CANCELLED, finished_at=timezone.now())
         dropped = _drop(row.jobs.all(), OPEN_JOB_STATES)
-        sentence = f"Cancelled; {dropped} jobs were not played."
+        sentence = f"Cancelled. {why}" if why else f"Cancelled; {dropped} jobs were not played."
         record(tournament=row, actor=actor, action="cancel", sentence=sentence)
+
+
+def show(
+    *,
+    tournament: Tournament,
+    actor: Actor,
+    shown_until: datetime | None = None,
+    public_at: datetime | None = None,
+) -> None:
+    """Freezes the results from a moment on, or makes them HIDDEN; without one they are public."""
+    with changing(tournament) as row:
+        row.shown_until, row.public_at = shown_until, shown_until and public_at
+        row.save(update_fields=["shown_until", "public_at"])
+        clock = row.course.clock
+        words = f"frozen from {clock(shown_until)}" if shown_until else "public"
+        words = "hidden" if shown_until == HIDDEN else words
+        until = f" until {clock(row.public_at)}" if row.public_at else ""
+        record(tournament=row, actor=actor, action="show", sentence=f"Results are {words}{until}.")
 
 
 def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> None:
@@ -97,7 +117,7 @@ def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -
     In the sandbox that gives the same result, unless with `new_seeds`; then it also counts again if
     it was annulled. `why` is a sentence for the list of events.
     """
-    with _changing(job.tournament) as row:
+    with changing(job.tournament) as row:
         if row.state == TournamentState.CANCELLED:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.RUNNING)
         locked = Job.objects.select_for_update().get(pk=job.pk)
@@ -112,10 +132,25 @@ def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -
         if new_seeds or locked.state == JobState.CANCELLED:
             changes["annulled"] = ""
         move(locked, JobState.WAITING, **FRESH, **changes)
-        _reopen(row)
+        reopen(row)
         seeds = " with new seeds" if new_seeds else ""
         sentence = f"Put {locked.key} back into the queue{seeds} (it was: {was}). {why}".rstrip()
         record(tournament=row, actor=actor, action="requeue", sentence=sentence, job=locked)
+
+
+def requeue_all(entry: Entry, spec_of: Callable[[Job], dict[str, Any]]) -> None:
+    """Gives all jobs of a team other specs, and forgets what they came to. Inside `changing`."""
+    locked = list(_jobs_of(entry).select_for_update())
+    for job in locked:
+        job.spec = spec_of(job)
+        job.save(update_fields=["spec"])
+    Fault.objects.filter(match__job__in=locked).delete()
+    Match.objects.filter(job__in=locked).delete()
+    jobs = Job.objects.filter(pk__in=[job.pk for job in locked])
+    move_all(jobs, set(JobState) - {JobState.WAITING}, JobState.WAITING, **FRESH)
+    jobs.update(generation=F("generation") + 1, former=None, annulled="")
+    out = list(entry.tournament.entries.exclude(state=EntryState.ACTIVE))
+    _drop(jobs.filter(Q(first__in=out) | Q(second__in=out)), OPEN_JOB_STATES)
 
 
 def play_afresh(*, job: Job, actor: Actor, why: str) -> None:
@@ -123,7 +158,7 @@ def play_afresh(*, job: Job, actor: Actor, why: str) -> None:
 
     A workunit of a master that is gone would otherwise be met again by the next one.
     """
-    with _changing(job.tournament) as row:
+    with changing(job.tournament) as row:
         locked = Job.objects.select_for_update().get(pk=job.pk)
         if locked.state != JobState.WAITING:
             return requeue(job=locked, actor=actor, why=why)
@@ -139,24 +174,25 @@ def drop(*, job: Job, actor: Actor, reason: str = "") -> None:
     `reason` is for both teams.
     """
     reason = reason.strip()[:MAX_REASON] or NO_REASON
-    with _changing(job.tournament) as row:
+    with changing(job.tournament) as row:
         locked = Job.objects.select_for_update().get(pk=job.pk)
         if locked.state != JobState.DONE:
             if locked.state != JobState.UNDECIDED:
                 raise IllegalTransition(what=str(locked), old=locked.state, new=JobState.CANCELLED)
             move(locked, JobState.CANCELLED, annulled=reason)
         else:
-            _refuse_after_cancel(row)
+            refuse_after_cancel(row)
             locked.annulled = reason
             locked.save(update_fields=["annulled"])
         sentence = f"Decided that {locked.key} counts for nobody: {reason}"
         record(tournament=row, actor=actor, action="drop", sentence=sentence, job=locked)
+        tell_of_job(locked, f"The job counts for nobody: {reason}")
 
 
 def count_again(*, job: Job, actor: Actor) -> None:
     """Takes it back that a played job counts for nobody."""
-    with _changing(job.tournament) as row:
-        _refuse_after_cancel(row)
+    with changing(job.tournament) as row:
+        refuse_after_cancel(row)
         locked = Job.objects.select_for_update().get(pk=job.pk)
         if locked.state != JobState.DONE or not locked.annulled:
             raise IllegalTransition(what=str(locked), old=locked.state, new="counted again")
@@ -164,12 +200,13 @@ def count_again(*, job: Job, actor: Actor) -> None:
         locked.save(update_fields=["annulled"])
         sentence = f"Decided that {locked.key} counts again."
         record(tournament=row, actor=actor, action="count", sentence=sentence, job=locked)
+        tell_of_job(locked, "The job counts again.")
 
 
 def take_out(*, entry: Entry, state: EntryState, reason: str, actor: Actor) -> None:
     """Withdraws or disqualifies a team: none of its jobs count any more, open ones are dropped."""
-    with _changing(entry.tournament) as row:
-        _refuse_after_cancel(row)
+    with changing(entry.tournament) as row:
+        refuse_after_cancel(row)
         locked = Entry.objects.select_related("team").get(pk=entry.pk)
         _drop(_jobs_of(locked), (*OPEN_JOB_STATES, JobState.UNDECIDED))
         move(locked, state, reason=reason[:MAX_REASON])
@@ -180,21 +217,22 @@ def take_out(*, entry: Entry, state: EntryState, reason: str, actor: Actor) -> N
 
 def reinstate(*, entry: Entry, actor: Actor) -> None:
     """Takes a team back in: its done jobs count again, dropped ones are queued."""
-    with _changing(entry.tournament) as row:
-        _refuse_after_cancel(row)
+    with changing(entry.tournament) as row:
+        refuse_after_cancel(row)
         locked = Entry.objects.select_related("team").get(pk=entry.pk)
         queued = _queue_again(locked)
         move(locked, EntryState.ACTIVE, reason="")
-        if queued:
-            _reopen(row)
+        missed_rounds = row.system == System.SWISS
+        if queued or missed_rounds:
+            reopen(row, pair=missed_rounds)
         sentence = f"{locked.team.name} was taken back in; {queued} jobs were queued."
         record(tournament=row, actor=actor, action="reinstate", sentence=sentence)
 
 
 def finish_if_complete(*, tournament: Tournament) -> bool:
     """Finishes a started tournament that has no open jobs; calling it again changes nothing."""
-    with _changing(tournament) as row:
-        if not row.is_live or row.jobs.filter(state__in=OPEN_JOB_STATES).exists():
+    with changing(tournament) as row:
+        if not row.is_live or row.unpaired or row.jobs.filter(state__in=OPEN_JOB_STATES).exists():
             return False
         move(row, TournamentState.FINISHED, finished_at=timezone.now())
         left = row.jobs.filter(state=JobState.UNDECIDED).count()
@@ -214,15 +252,16 @@ def _queue_again(entry: Entry) -> int:
 
 
 @contextmanager
-def _changing(tournament: Tournament) -> Iterator[Tournament]:
-    """A transaction with the tournament locked; at its end, what it comes to is kept anew."""
+def changing(tournament: Tournament) -> Iterator[Tournament]:
+    """A transaction with the tournament locked; at its end, what it comes to is kept and told."""
     with transaction.atomic():
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         yield row
         keep_totals(row)
+        tell_places(row)
 
 
-def _refuse_after_cancel(tournament: Tournament) -> None:
+def refuse_after_cancel(tournament: Tournament) -> None:
     if tournament.state == TournamentState.CANCELLED:
         raise IllegalTransition(what=str(tournament), old="cancelled", new="changed")
 
@@ -235,6 +274,10 @@ def _drop(jobs: QuerySet[Job], states: tuple[JobState, ...]) -> int:
     return move_all(jobs, states, JobState.CANCELLED, **STOPPED)
 
 
-def _reopen(tournament: Tournament) -> None:
+def reopen(tournament: Tournament, *, pair: bool = False) -> None:
+    """A finished one runs again; with `pair` it looks for jobs that it lacks. Inside `changing`."""
+    if pair:
+        tournament.unpaired += 1
+        tournament.save(update_fields=["unpaired"])
     if tournament.state == TournamentState.FINISHED:
         move(tournament, TournamentState.RUNNING, finished_at=None)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import csv
 import io
 import json
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from itertools import chain
 from typing import Any, BinaryIO
 
@@ -17,6 +17,7 @@ from tournament.standings.selectors import standings
 from tournament.tournaments import people
 from tournament.tournaments.models import Entry, Fault, Job, Match, Tournament
 from tournament.tournaments.states import JobState
+from tournament.tournaments.visibility import shown_of
 from tournament.tournaments.workbook import KIND as WORKBOOK
 from tournament.tournaments.workbook import write_workbook
 
@@ -52,7 +53,7 @@ def standings_rows(tournament: Tournament) -> list[Row]:
 
 def jobs_rows(tournament: Tournament) -> Iterator[Row]:
     entries = _entries(tournament)
-    jobs = tournament.jobs.defer("spec", "former", "hosts")
+    jobs = Job.objects.filter(shown_of(tournament)).defer("spec", "former", "hosts")
     for job in chain.from_iterable(_pieces(jobs)):
         first, second = entries[job.first_id], entries[job.second_id]
         yield {
@@ -69,13 +70,14 @@ def jobs_rows(tournament: Tournament) -> Iterator[Row]:
             "counts": first.is_active and second.is_active and not job.annulled,
             "seconds": None if job.seconds is None else round(job.seconds, 3),
             "reason": job.annulled or job.reason,
+            "one_sided": job.one_sided,
         }
 
 
 def matches_rows(tournament: Tournament) -> Iterator[Row]:
     """The matches of done jobs."""
     entries = _entries(tournament)
-    done = tournament.jobs.filter(state=JobState.DONE).only("tournament", "first", "second")
+    done = Job.objects.filter(shown_of(tournament), state=JobState.DONE).only("first", "second")
     for jobs in _pieces(done):
         sides = {job.pk: (entries[job.first_id], entries[job.second_id]) for job in jobs}
         faults = _faults(sides)
@@ -98,6 +100,8 @@ def matches_rows(tournament: Tournament) -> Iterator[Row]:
                 "evidence_digest": match.evidence_digest,
                 **_fuel(match),
                 "replay": match.replay_sha256,
+                "ruling": match.ruling,
+                "reason": match.reason,
             }
 
 
@@ -153,6 +157,7 @@ def write(tournament: Tournament, table: str, form: str) -> BinaryIO:
 
     def fill(file: BinaryIO) -> None:
         row = Tournament.objects.get(pk=tournament.pk)
+        row = row.in_full() if tournament.shows_all else row
         rows = TABLES[table](row)
         if form == "json":
             file.writelines(piece.encode() for piece in as_json(row, table, rows))
@@ -164,7 +169,11 @@ def write(tournament: Tournament, table: str, form: str) -> BinaryIO:
 
 def write_everybody(form: str, course: AnyCourse = FIRST) -> BinaryIO:
     """The same with all people and their teams, as CSV or workbook."""
-    return file_of(lambda file: _fill(file, "teams", people.everybody(course), form))
+    return write_rows("teams", lambda: people.everybody(course), form)
+
+
+def write_rows(name: str, rows: Callable[[], Iterable[Row]], form: str) -> BinaryIO:
+    return file_of(lambda file: _fill(file, name, rows(), form))
 
 
 def _fill(file: BinaryIO, name: str, rows: Iterable[Row], form: str) -> None:
@@ -191,6 +200,8 @@ def as_csv(rows: Iterable[Row]) -> Iterator[str]:
 
 def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator[str]:
     """One object: what the tournament was, its secret only after the end, and the rows."""
+    is_open = tournament.has_ended and not tournament.cutoff
+    late = tournament.entries.exclude(secret="").values_list("team__name", "secret")
     document = {
         "tournament": tournament.slug,
         "name": tournament.name,
@@ -205,7 +216,10 @@ def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator
         "wasmtime": tournament.wasmtime,
         "engine_version": tournament.engine_version,
         "rules_version": tournament.rules_version,
-        "secret": tournament.secret if tournament.has_ended else None,
+        "secret": tournament.secret if is_open else None,
+        "late_secrets": dict(late) if is_open else None,
+        "system": tournament.system,
+        "frozen_at": tournament.cutoff and tournament.cutoff.isoformat(),
     }
     yield f'{json.dumps(document)[:-1]}, "{table}": ['
     for number, row in enumerate(rows):

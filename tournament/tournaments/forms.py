@@ -6,7 +6,8 @@ from typing import Any
 from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
-from django.db.models import Exists, OuterRef, Q
+from django.db.models import Count, Exists, OuterRef, Q
+from django.utils import timezone
 from django.utils.functional import cached_property, lazy
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.timezone import get_current_timezone_name
@@ -15,14 +16,17 @@ from pacman_engine.layout import Layout
 from pacman_engine.teams.limits import TimeLimits
 from tournament.accounts.names import clean_title, same_name_key
 from tournament.agents.models import PLAYS, Agent, Team
+from tournament.agents.plain_text import plain_text
 from tournament.agents.selectors import ready_agents
 from tournament.agents.states import AgentState
 from tournament.background.backends import Standing, offered
 from tournament.courses.models import FIRST, AnyCourse
 from tournament.layouts.selectors import offered_layouts
 from tournament.tournaments.models import (
+    HIDDEN,
     MAX_LENGTH,
     MAX_NAME,
+    MAX_REASON,
     MAX_ROUNDS,
     MIN_LENGTH,
     Backend,
@@ -30,14 +34,16 @@ from tournament.tournaments.models import (
     RulesName,
     Tournament,
 )
-from tournament.tournaments.planning.refusals import not_here
-from tournament.tournaments.planning.schedule import most_teams
+from tournament.tournaments.planning.refusals import TOO_FEW, not_here, wrong_size
+from tournament.tournaments.planning.schedule import MAX_TEAMS, Schedule, System, most_teams
 from tournament.tournaments.planning.worst_case import WorstCase
 from tournament.tournaments.who_computes import choices_here
 
 MAX_MAZES = 20
 MAX_SEED = 10**9
-ALL, CHOSEN = "all", "chosen"
+ALL, CHOSEN, WITH_BASELINES = "all", "chosen", "baselines"
+SCHEDULE = ("system", "rounds", "group_size", "finalists")
+SOME_FORMS_LACK = ("submissions_close_at", "starts_itself", "computed_by")
 DEFAULTS = TimeLimits()
 LIMITS = ("startup", "move", "warning", "warnings", "total")
 BACKENDS = {
@@ -77,21 +83,83 @@ def _seconds(name: str, label: str, help_text: str, most: int) -> forms.FloatFie
     )
 
 
-def _closing_words() -> str:
-    return (
-        f"By the clock of {get_current_timezone_name()}. Later versions do not take part. "
-        "Teams read it on My team. Empty: whatever is uploaded before you start."
+class MomentField(forms.DateTimeField):
+    """By the clock of the course; optional."""
+
+    def __init__(self, label: str, words: str) -> None:
+        super().__init__(
+            label=label,
+            help_text=lazy(
+                lambda: f"By the clock of {get_current_timezone_name()}. {words}", str
+            )(),
+            required=False,
+            widget=forms.DateTimeInput(attrs={"type": "datetime-local"}, format="%Y-%m-%dT%H:%M"),
+        )
+
+    def validate(self, value: Any) -> None:
+        if value and not HIDDEN.year < value.year < 3000:
+            raise ValidationError("Look at the year.")
+
+
+class ReasonField(forms.CharField):
+    """One line, for other people to read."""
+
+    def __init__(self, *, max_length: int = MAX_REASON, **options: Any) -> None:
+        super().__init__(max_length=max_length, **options)
+
+    def to_python(self, value: Any) -> str:
+        return plain_text(" ".join((value or "").split()))
+
+
+class ResultsForm(forms.Form):
+    """Who sees the results, and when."""
+
+    results = forms.ChoiceField(
+        choices={
+            "public": "Public: everybody sees each result at once",
+            "frozen": "Frozen: what ends after a moment is for the staff alone",
+            "hidden": "Hidden: only the staff sees results",
+        },
+        initial="public",
+        required=False,
+        widget=forms.RadioSelect,
     )
+    frozen_at = MomentField("Frozen from", "Empty: from now on.")
+    public_at = MomentField("Public from", "Empty: when you make them public.")
+
+    def clean(self) -> dict[str, Any]:
+        data, now = self.cleaned_data, timezone.now()
+        frozen_at, before = data.get("frozen_at") or now, self.initial.get("frozen_at")
+        if before and before.replace(second=0, microsecond=0) == frozen_at:
+            frozen_at = before  # the form has no seconds
+        until = {"frozen": frozen_at, "hidden": HIDDEN}.get(data.get("results"))
+        data["shown"] = {"shown_until": until, "public_at": until and data.get("public_at")}
+        if until and data.get("public_at") and data["public_at"] <= max(until, now):
+            self.add_error("public_at", "Choose a time that is to come, and after the freeze.")
+        return data
 
 
-class TournamentForm(forms.Form):
+def results_of(tournament: Tournament) -> dict[str, Any]:
+    """What a ResultsForm begins with."""
+    until, public_at = tournament.shown_until, tournament.public_at
+    if until is None or (public_at and public_at <= timezone.now()):
+        return {}
+    if until == HIDDEN:
+        return {"results": "hidden", "public_at": public_at}
+    return {"results": "frozen", "frozen_at": until, "public_at": public_at}
+
+
+class TournamentForm(ResultsForm):
     """Everything that an instructor decides about a tournament before it starts."""
 
     name = forms.CharField(max_length=MAX_NAME)
     field = forms.ChoiceField(
         label="Who takes part",
-        help_text=f"At most {most_teams()} teams, since each meets all others.",
-        choices=[(ALL, "Every team with a ready agent"), (CHOSEN, "Only the teams chosen below")],
+        choices={
+            ALL: "Every team with a ready agent, and all baselines",
+            WITH_BASELINES: "Those teams, and the baselines chosen below",
+            CHOSEN: "Only the teams chosen below",
+        },
         initial=ALL,
         widget=forms.RadioSelect,
     )
@@ -101,11 +169,38 @@ class TournamentForm(forms.Form):
         required=False,
         widget=PlainCheckboxes,
     )
-    submissions_close_at = forms.DateTimeField(
-        label="Submissions close at",
-        help_text=lazy(_closing_words, str)(),
+    baselines = forms.TypedMultipleChoiceField(
+        label="Chosen baselines", coerce=int, required=False, widget=PlainCheckboxes
+    )
+    submissions_close_at = MomentField(
+        "Submissions close at",
+        "Later versions do not take part. Empty: whatever is uploaded before you start.",
+    )
+    starts_itself = forms.BooleanField(label="Start by itself then", required=False)
+    system = forms.ChoiceField(
+        choices={
+            System.ROUND_ROBIN: f"Round robin: each meets all others. At most {most_teams()} teams",
+            System.SWISS: "Swiss: in each round one opponent with about as many points. At most"
+            f" {MAX_TEAMS} teams",
+            System.GROUPS: f"Groups, then a final of their best. At most {MAX_TEAMS} teams",
+        },
+        initial=System.ROUND_ROBIN,
         required=False,
-        widget=forms.DateTimeInput(attrs={"type": "datetime-local"}, format="%Y-%m-%dT%H:%M"),
+        widget=forms.RadioSelect,
+    )
+    group_size = forms.IntegerField(
+        label="Teams in a group",
+        min_value=3,
+        max_value=100,
+        initial=Schedule.group_size,
+        required=False,
+    )
+    finalists = forms.IntegerField(
+        label="Finalists of each",
+        min_value=1,
+        max_value=10,
+        initial=Schedule.finalists,
+        required=False,
     )
     rules = forms.ChoiceField(
         choices=[
@@ -135,7 +230,7 @@ class TournamentForm(forms.Form):
         initial=1200,
     )
     rounds = forms.IntegerField(
-        help_text="In every round each team meets each other once, in three matches.",
+        help_text="How often teams meet each other. Swiss: how many opponents each has.",
         min_value=1,
         max_value=MAX_ROUNDS,
         initial=1,
@@ -180,7 +275,7 @@ class TournamentForm(forms.Form):
     ) -> None:
         self.course = tournament.course_id if tournament else course
         self.tournament = tournament
-        kwargs.setdefault("initial", _initial(tournament))
+        kwargs["initial"] = kwargs.get("initial") or initial_of(tournament)
         super().__init__(*args, **kwargs)
         self.standings = offered()
         self._offer_who_computes()
@@ -189,12 +284,13 @@ class TournamentForm(forms.Form):
         ]
         # A first version that is still being checked may be ready when the tournament begins.
         handed_in = Q(agents__state__in=[AgentState.READY, AgentState.CHECKING])
-        if tournament is not None:
-            handed_in |= Q(pk__in=tournament.teams.all())
+        handed_in |= Q(pk__in=self.initial.get("teams", ()))
         teams = Team.objects.filter(handed_in, course=self.course).distinct().order_by("name")
         self.fields["teams"].queryset = teams  # type: ignore[attr-defined]
-        self.fields["teams"].widget.choices = teams.values_list("pk", "name")  # type: ignore[attr-defined]
-        layouts = offered_layouts(keep=tournament.layouts if tournament else (), course=self.course)
+        rows = list(teams.values_list("pk", "name", "is_baseline"))
+        self.fields["teams"].widget.choices = [row[:2] for row in rows]
+        self.fields["baselines"].choices = [row[:2] for row in rows if row[2]]
+        layouts = offered_layouts(keep=self.initial.get("layouts", ()), course=self.course)
         self.fields["layouts"].choices = [  # type: ignore[attr-defined]
             (layout.name, _layout_label(layout)) for layout in layouts
         ]
@@ -228,15 +324,17 @@ class TournamentForm(forms.Form):
     def worst_case(self) -> WorstCase:
         """Of what stands in the form; of the defaults where that is no number."""
         limits = {name: self._number(name) for name in LIMITS}
-        rounds, length = int(self._number("rounds")), int(self._number("length"))
-        return WorstCase.of(teams=self._teams(), rounds=rounds, length=length, limits=limits)
+        jobs, length = self._schedule().jobs(*self._teams()), int(self._number("length"))
+        return WorstCase.of(jobs=jobs, length=length, limits=limits)
 
     @cached_property
-    def ready_teams(self) -> int:
-        """How many teams would take part if every team with a ready agent did."""
+    def ready_teams(self) -> tuple[int, int]:
+        """How many teams and baselines would take part if every team with a ready agent did."""
         ready = Agent.objects.filter(state=AgentState.READY, native_only=False)
         has_one = Exists(ready.filter(team=OuterRef("pk")))
-        return Team.objects.filter(PLAYS, has_one, course=self.course).distinct().count()
+        teams = Team.objects.filter(PLAYS, has_one, course=self.course).order_by()
+        counts = dict(teams.values_list("is_baseline").annotate(Count("pk", distinct=True)))
+        return counts.get(False, 0), counts.get(True, 0)
 
     @cached_property
     def native_teams(self) -> int:
@@ -245,14 +343,33 @@ class TournamentForm(forms.Form):
             return 0
         return ready_agents(self.course).filter(native_only=True).count()
 
-    def _number(self, name: str) -> float:
-        default = self.get_initial_for_field(self.fields[name], name)
-        return float((self.cleaned_data if self.is_bound else {}).get(name, default))
+    def _value(self, name: str) -> Any:
+        given = self.cleaned_data.get(name) if self.is_bound else None
+        return given or self.get_initial_for_field(self.fields[name], name)
 
-    def _teams(self) -> int:
+    def _number(self, name: str) -> float:
+        return float(self._value(name))
+
+    def _schedule(self) -> Schedule:
+        return Schedule(*map(self._value, SCHEDULE))
+
+    def _teams(self) -> tuple[int, int]:
+        """How many teams, and how many baselines."""
         if self["field"].value() == CHOSEN:
-            return len(self["teams"].value() or ())
+            chosen = set(map(str, self["teams"].value() or ()))
+            baselines = chosen & {str(key) for key, _ in self.fields["baselines"].choices}
+            return len(chosen - baselines), len(baselines)
+        if self["field"].value() == WITH_BASELINES:
+            return self.ready_teams[0], len(self["baselines"].value() or ())
         return self.ready_teams
+
+    def _check_start(self, data: dict[str, Any]) -> None:
+        """What starts by itself has nobody to read its plan."""
+        if data.get("starts_itself") and data.get("submissions_close_at", True) is None:
+            self.add_error("submissions_close_at", "Say when it shall start by itself.")
+        problem = wrong_size(self._schedule(), *self._teams())
+        if data.get("starts_itself", True) and problem not in ("", TOO_FEW):
+            self.add_error("system", problem)
 
     def clean_name(self) -> str:
         name = clean_title(self.cleaned_data["name"], longest=MAX_NAME)
@@ -281,6 +398,10 @@ class TournamentForm(forms.Form):
             self.add_error("layouts", "Choose at least two layouts or mazes.")
         if data.get("warning", 0) > data.get("move", 0):
             self.add_error("warning", "The warning must come before the move is lost.")
+        schedule = self._schedule()
+        if schedule.system == System.GROUPS and schedule.finalists >= schedule.group_size:
+            self.add_error("finalists", "A group must have more teams than finalists.")
+        self._check_start(data)
         return data
 
     def values(self) -> dict[str, Any]:
@@ -290,26 +411,30 @@ class TournamentForm(forms.Form):
         return {
             "name": data["name"],
             "teams": list(data["teams"]) if data["field"] == CHOSEN else [],
-            "submissions_close_at": data["submissions_close_at"],
+            "baselines": data["baselines"] if data["field"] == WITH_BASELINES else None,
             "rules": data["rules"],
             "backend": data["backend"],
             "layouts": [*data["layouts"], *data["mazes"]],
             "length": data["length"],
-            "rounds": data["rounds"],
+            **vars(self._schedule()),
+            **data["shown"],
             "limits": {**DEFAULTS.document(), **limits},
             "counts": data["counts"],
-            **({"computed_by": data["computed_by"]} if "computed_by" in data else {}),
+            **{name: data[name] for name in SOME_FORMS_LACK if name in data},
         }
 
 
-def _initial(tournament: Tournament | None) -> dict[str, Any]:
+def initial_of(tournament: Tournament | None) -> dict[str, Any]:
     if tournament is None:
         return {"backend": settings.SANDBOX}
     mazes = [name for name in tournament.layouts if name.startswith("RANDOM")]
+    everybody = ALL if tournament.baselines is None else WITH_BASELINES
     return {
         "name": tournament.name,
-        "field": ALL if tournament.all_ready else CHOSEN,
-        "teams": list(tournament.teams.values_list("pk", flat=True)),
+        "field": everybody if tournament.all_ready else CHOSEN,
+        "teams": list(tournament.teams.values_list("pk", flat=True)) if tournament.pk else [],
+        "baselines": tournament.baselines,
+        "starts_itself": tournament.starts_itself,
         "submissions_close_at": tournament.submissions_close_at,
         "rules": tournament.rules,
         "backend": tournament.backend,
@@ -317,7 +442,8 @@ def _initial(tournament: Tournament | None) -> dict[str, Any]:
         "layouts": [name for name in tournament.layouts if name not in mazes],
         "mazes": ", ".join(name.removeprefix("RANDOM") for name in mazes),
         "length": tournament.length,
-        "rounds": tournament.rounds,
+        **vars(tournament.schedule),
+        **results_of(tournament),
         "counts": tournament.counts,
         **tournament.limits,
     }
@@ -340,3 +466,14 @@ class TakeOutForm(forms.Form):
         widget=forms.HiddenInput,
     )
     reason = forms.CharField(max_length=200, required=False)
+
+
+class ExtensionForm(forms.Form):
+    until = MomentField("Until", "Empty: until now, so what it has handed in counts.")
+    reason = ReasonField(help_text="The team and the staff read it.")
+
+    def __init__(self, *args: Any, tournament: Tournament) -> None:
+        super().__init__(*args)
+        teams = Team.objects.filter(course=tournament.course_id).only("name")
+        self.fields["team"] = forms.ModelChoiceField(teams, empty_label="Choose")
+        self.order_fields(["team"])

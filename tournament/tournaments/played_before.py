@@ -12,12 +12,14 @@ def former(job: Job) -> dict[str, Any] | None:
     """What to remember of a job that is put back; what it has remembered, if it was not done."""
     if job.state != JobState.DONE:
         return job.former
-    evidence = job.matches.order_by("number").values_list("evidence_digest", flat=True)
+    matches = job.matches.order_by("number")
+    ruled = {one.evidence_digest: [one.ruling, one.reason] for one in matches if one.reason}
     return {
         "outcome": job.outcome,
         "wins": [job.first_wins, job.second_wins],
         "score": job.score,
-        "evidence": list(evidence),
+        "evidence": [one.evidence_digest for one in matches],
+        **({"rulings": ruled} if ruled else {}),
         "hosts": job.hosts,
     }
 

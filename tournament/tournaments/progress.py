@@ -50,6 +50,8 @@ class Progress:
 def progress(tournament: Tournament) -> Progress:
     """How far the tournament is and how long the rest will take. At most four queries."""
     counts = _counts(tournament)
+    if tournament.is_live:
+        counts[JobState.WAITING] = counts.get(JobState.WAITING, 0) + tournament.unpaired
     running = counts.get(JobState.RUNNING, 0)
     under_way = tournament.jobs.filter(state=JobState.RUNNING).aggregate(part=Sum("progress"))
     open_jobs = running + counts.get(JobState.WAITING, 0)

@@ -10,21 +10,20 @@ from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
 from django.db.models.functions import Coalesce
 from django.utils import timezone
 
-from tournament.agents.models import Agent, Check, Team
+from tournament.agents.models import Check, Team
 from tournament.background.work import WorkState
 from tournament.courses.models import FIRST, AnyCourse
 from tournament.tournaments.audit import GIVEN_UP
 from tournament.tournaments.models import AuditEvent, Entry, Job, Tournament
-from tournament.tournaments.planning.field import Place, awaited, is_broken, places_of
+from tournament.tournaments.planning.field import awaited, is_broken
 from tournament.tournaments.progress import Progress
 from tournament.tournaments.seat import current_master
 from tournament.tournaments.states import LIVE_STATES, OPEN_JOB_STATES, JobState, TournamentState
+from tournament.tournaments.visibility import not_hidden, shown, shown_of
 
 # A job may wait for a machine, but not without anybody noticing that none comes.
 PATIENCE = timedelta(seconds=30)
 UNDER_WAY = (TournamentState.STARTING, TournamentState.RUNNING, TournamentState.PAUSED)
-# A draft whose deadline is so long past interests no team any more.
-FORGOTTEN = timedelta(days=30)
 # Out of so many tournaments of a team come its latest jobs.
 RECENT_TOURNAMENTS = 5
 # The events that stop a tournament or end that: by a person, or by the site itself.
@@ -53,9 +52,8 @@ def coming_tournaments(course: AnyCourse = FIRST) -> QuerySet[Tournament]:
 
 def jobs_of(tournament: Tournament, *, state: str = "", team: str = "") -> QuerySet[Job]:
     """The jobs for a list, without their specs; of one state and one team (its slug) if given."""
-    jobs = (
-        tournament.jobs.select_related("first__team", "second__team").defer("spec").order_by("pk")
-    )
+    jobs = Job.objects.filter(shown_of(tournament)).defer("spec").order_by("pk")
+    jobs = jobs.select_related("first__team", "second__team")
     if state:
         jobs = jobs.filter(state=state)
     if team:
@@ -80,66 +78,19 @@ def events_of(tournament: Tournament) -> QuerySet[AuditEvent]:
 
 def recent_jobs(team: Team, limit: int = 10) -> list[Job]:
     """The team's latest done jobs, out of its latest tournaments. Four queries."""
-    entries = Entry.objects.filter(team=team, tournament__started_at__isnull=False)
+    entries = Entry.objects.filter(not_hidden(), team=team, tournament__started_at__isnull=False)
     last = F("tournament__finished_at").desc(nulls_first=True)
     latest = list(entries.order_by(last, "-pk").values_list("pk", flat=True)[:RECENT_TOURNAMENTS])
     sides = [Job.objects.filter(**{f"{side}__in": latest}) for side in ("first", "second")]
     done = [
         ended
         for side in sides
-        for ended in side.filter(outcome__gt="").values_list("finished_at", "pk")
+        for ended in side.filter(shown(), outcome__gt="").values_list("finished_at", "pk")
     ]
     newest = [pk for _, pk in sorted(done, reverse=True)[:limit]]
     jobs = Job.objects.select_related("tournament", "first__team", "second__team").defer("spec")
     found = jobs.in_bulk(newest)
     return [found[pk] for pk in newest]
-
-
-@dataclass(frozen=True)
-class Cup:
-    """A tournament as one team sees it: its place before the start, then the version it plays."""
-
-    tournament: Tournament
-    place: Place | None = None
-    played: int | None = None
-
-    @property
-    def is_open(self) -> bool:
-        """True while what the team hands in still counts."""
-        closes = self.tournament.submissions_close_at
-        is_draft = self.tournament.state == TournamentState.DRAFT
-        return is_draft and (closes is None or closes > timezone.now())
-
-
-def cups_of(team: Team, newest: Agent | None) -> list[Cup]:
-    """The tournaments of which a team should know which version plays there, or will.
-
-    They are drafts with a deadline, those that wait to start, and those that are played without
-    the team's `newest` version. One query, and three for each that has not begun.
-    """
-    entered = Entry.objects.filter(tournament=OuterRef("pk"), team=team)
-    recently = timezone.now() - FORGOTTEN
-    draft = Q(state=TournamentState.DRAFT, submissions_close_at__gt=recently)
-    cups = (
-        Tournament.objects.filter(
-            draft | Q(state__in=UNDER_WAY), course=team.course_id, course__archived_at=None
-        )
-        .filter(Q(all_ready=True) | Q(teams=team))
-        .annotate(played=Subquery(entered.values("agent__version")[:1]))
-        .order_by("pk")
-    )
-    return [cup for cup in (_cup(tournament, team, newest) for tournament in cups) if cup]
-
-
-def _cup(tournament: Tournament, team: Team, newest: Agent | None) -> Cup | None:
-    if tournament.started_at is None:
-        place = next(iter(places_of(tournament, team)), None)
-        return Cup(tournament, place) if place else None
-    played = tournament.played  # type: ignore[attr-defined]
-    if newest is None or played == newest.version:
-        return None
-    handed_in = newest.uploaded_at <= tournament.started_at
-    return Cup(tournament, played=played) if played or handed_in else None
 
 
 @dataclass(frozen=True)
@@ -258,11 +209,11 @@ def _nobody_plays() -> bool:
 def completed_tournaments() -> list[Tournament]:
     """Live tournaments without an open job: the master finishes them. One query."""
     open_jobs = Job.objects.filter(tournament=OuterRef("pk"), state__in=OPEN_JOB_STATES)
-    return list(Tournament.objects.filter(~Exists(open_jobs), state__in=LIVE_STATES))
+    return list(Tournament.objects.filter(~Exists(open_jobs), state__in=LIVE_STATES, unpaired=0))
 
 
 def pinned_images(*, under_way: bool = False) -> defaultdict[str, list[str]]:
-    """The names of the tournaments by the image they are pinned to. One query.
+    """The names of the tournaments by the image they are pinned to. Two queries.
 
     All of them, or only those that are `under_way`, which cannot go on without it.
     """
@@ -270,7 +221,9 @@ def pinned_images(*, under_way: bool = False) -> defaultdict[str, list[str]]:
     rows = Tournament.objects.exclude(image="").order_by("-started_at")
     if under_way:
         rows = rows.filter(state__in=UNDER_WAY)
-    for image, name in rows.values_list("image", "name"):
+    late = Entry.objects.filter(tournament__in=rows).exclude(image="").order_by().distinct()
+    pins = (*rows.values_list("image", "name"), *late.values_list("image", "tournament__name"))
+    for image, name in pins:
         found[image].append(name)
     return found
 

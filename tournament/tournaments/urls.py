@@ -2,6 +2,7 @@ from __future__ import annotations
 
 from django.urls import path, re_path
 
+from tournament.tournaments.views import extensions
 from tournament.tournaments.views import job as job_views
 from tournament.tournaments.views import manage as manage_views
 from tournament.tournaments.views import pages as views
@@ -24,6 +25,9 @@ urlpatterns = [
     path(f"{_SLUG}statistics/", views.numbers, name="numbers"),
     path(f"{_SLUG}audit/", views.audit, name="audit"),
     path(f"{_SLUG}settings/", manage_views.settings, name="settings"),
+    path(f"{_SLUG}results/", manage_views.results, name="results"),
+    path(f"{_SLUG}extensions/", extensions.index, name="extensions"),
+    path(f"{_SLUG}extensions/<int:number>/withdraw/", extensions.withdraw, name="withdraw"),
     path(f"{_SLUG}edit/", manage_views.edit, name="edit"),
     re_path(
         r"^tournaments/(?P<slug>[-\w]+)/(?P<action>start|start-now|recall|pause|resume|cancel|publish|unpublish)/$",

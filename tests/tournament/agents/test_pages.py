@@ -110,7 +110,7 @@ def test_many_versions_and_members_cost_no_more_queries_than_few(
         Membership.objects.create(team=bobs_team, user=make_user(f"friend{number}"))
         ready_agent(bobs_team, bob)
     assert queries() == few
-    assert few <= 18
+    assert few <= 19
 
 
 def test_an_unknown_address_and_a_forbidden_page_say_what_to_do(names: Any, browse: Any) -> None:

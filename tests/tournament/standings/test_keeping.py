@@ -61,7 +61,7 @@ def kept():
 def assert_kept_as_it_is():
     assert kept() == expected()
     over = Tournament.objects.filter(state=TournamentState.FINISHED)
-    found = count_matches(*(tournament.pk for tournament in over))
+    found = count_matches(*over)
     assert Statistics.of(SiteTotals.row().statistics.get(str(FIRST), {})) == found
     assert set(TournamentTotals.objects.values_list("pk", flat=True)) == {t.pk for t in over}
     assert EntryTotals.objects.count() == Entry.objects.filter(tournament__in=over).count()

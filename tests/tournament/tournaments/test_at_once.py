@@ -23,7 +23,7 @@ def test_a_team_is_taken_out_while_a_job_that_was_played_again_is_written_down(a
     Job.objects.update(former={"outcome": "draw", "wins": [1, 1], "score": 0, "evidence": []})
     job, *_ = claims.claim_jobs(owner="master", limit=1)
     written, locks = threading.Event(), threading.Event()
-    compared, refuse = assimilate.compared, controls._refuse_after_cancel
+    compared, refuse = assimilate.compared, controls.refuse_after_cancel
 
     def slowly(job):
         written.set()
@@ -43,7 +43,7 @@ def test_a_team_is_taken_out_while_a_job_that_was_played_again_is_written_down(a
         controls.take_out(entry=job.first, state=EntryState.WITHDRAWN, reason="", actor=ada)
 
     monkeypatch.setattr(assimilate, "compared", slowly)
-    monkeypatch.setattr(controls, "_refuse_after_cancel", announced)
+    monkeypatch.setattr(controls, "refuse_after_cancel", announced)
     at_once(write, take_out)
     job.refresh_from_db()
     assert (job.state, job.first.state) == (JobState.DONE, EntryState.WITHDRAWN)

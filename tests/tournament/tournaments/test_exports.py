@@ -125,7 +125,7 @@ def test_a_workbook_holds_the_same_rows_with_numbers_as_numbers(table, anonymous
 def test_the_queries_of_an_export_do_not_grow(table, anonymous, django_assert_max_num_queries):
     for size, name in ((3, "small"), (20, "large")):
         tournament = season(size, name=name)
-        with django_assert_max_num_queries(7):
+        with django_assert_max_num_queries(8):
             fetch(anonymous, tournament, table, "json")
 
 

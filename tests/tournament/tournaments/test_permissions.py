@@ -1,16 +1,20 @@
-"""Every address of tournaments, standings and replays, walked as everybody."""
+"""Every address of tournaments and of what belongs to them, walked as everybody."""
 
 from __future__ import annotations
 
 import pytest
 
+from tests.tournament.season import finish
 from tests.tournament.walking import A, I, M, S, Stop, T, to, trespass, unwalked, walk
 from tournament.accounts.permissions import Audience
+from tournament.grades.models import Grading
+from tournament.series.models import Series
 
 pytestmark = pytest.mark.django_db
 NO_PICTURE = "0" * 64
 
 HERE = "/tournaments/{slug}/"
+GRADING = "/gradings/{grading}/"
 OPEN = (
     *("/tournaments/", HERE, f"{HERE}live/", f"{HERE}live/standings/", f"{HERE}live/cross-table/"),
     *(f"{HERE}cross-table/", f"{HERE}jobs/", f"{HERE}statistics/", f"{HERE}standings.csv"),
@@ -32,7 +36,19 @@ WALK = [
     *(Stop(path, to(I)) for path in TAUGHT),
     *(Stop(HERE + page, to(T, I)) for page in READ),
     *(Stop(path, to(I), "post") for path in DONE),
-    Stop(f"{HERE}settings/", to(I)),
+    *(Stop(f"{HERE}{page}/", to(I)) for page in ("settings", "extensions", "grades")),
+    *(Stop(f"{HERE}{act}/", to(I), "post") for act in ("results", "extensions/1/withdraw")),
+    *(Stop(f"/series/{page}/", to(I)) for page in ("new", "{series}", "{series}/edit")),
+    Stop("/series/{series}/end/", to(I), "post"),
+    Stop("/calendar.ics", to(A, S, M, I)),
+    *(Stop(f"/my-team/{page}/", to(S, M, I)) for page in ("notices", "grades")),
+    Stop("/my-team/notices/read/", to(S, M, I), "post"),
+    Stop("/matches/{other}/contest/", to(M, I), "post"),
+    Stop("/matches/{match}/contest/live/", to(S, M, I)),
+    Stop("/matches/{match}/ruling/", to(I), "post"),
+    Stop("/instructor/grades/", to(T, I)),
+    *(Stop(GRADING + page, to(T, I)) for page in ("", "fill/", "grades.csv", "grades.xlsx")),
+    *(Stop(GRADING + act, to(I), "post") for act in ("edit/", "publish/", "remove/")),
     Stop("/matches/{match}/notes-{side}.json", to(M, T, I)),
 ]
 
@@ -41,7 +57,19 @@ WALK = [
 def names(job, bobs_team):
     match = job.matches.first()
     side = "red" if match.red.team == bobs_team else "blue"
-    return {"slug": job.tournament.slug, "job": job.pk, "match": match.pk, "side": side}
+    cup = job.tournament
+    without_eve = next(
+        j for j in cup.jobs.all() if j != job and bobs_team in (j.first.team, j.second.team)
+    )
+    return {
+        "slug": cup.slug,
+        "job": job.pk,
+        "match": match.pk,
+        "side": side,
+        "other": finish(without_eve).matches.first().pk,
+        "series": Series.objects.create(course=cup.course, at="02:00").pk,
+        "grading": Grading.objects.create(tournament=cup, for_points=1).pk,
+    }
 
 
 @pytest.mark.parametrize("audience", list(Audience))
@@ -54,5 +82,14 @@ def test_owning_another_course_opens_nothing(names, robotics, ida, client_of):
 
 
 def test_every_address_is_walked():
-    names = {"slug": "cup", "job": 1, "match": 1, "side": "red"}
-    assert unwalked(WALK, "tournaments", "standings", "replays", "similarity", **names) == []
+    names = {
+        "slug": "cup",
+        "job": 1,
+        "match": 1,
+        "side": "red",
+        "other": 1,
+        "series": 1,
+        "grading": 1,
+    }
+    apps = ("tournaments", "standings", "replays", "similarity", "series", "notices", "contests")
+    assert unwalked(WALK, *apps, "grades", **names) == []

@@ -123,7 +123,7 @@ def test_fewer_than_two_teams_cannot_start(teams):
 def test_more_teams_than_can_meet_each_other_cannot_start(monkeypatch):
     monkeypatch.setattr(schedule, "MAX_JOBS", 3)
     monkeypatch.setattr(refusals, "MAX_JOBS", 3)
-    with pytest.raises(CannotStart, match="4 teams, and a tournament can have 3 at most"):
+    with pytest.raises(CannotStart, match="4 teams, and a round robin can have 3 at most"):
         start(draft(make_teams(4)))
 
 
@@ -131,8 +131,8 @@ def test_more_teams_than_can_meet_each_other_cannot_start(monkeypatch):
     ("teams", "rounds", "advice"),
     [
         (200, 1, ""),
-        (511, 1, "choose up to 200 of them"),
-        (511, 3, "choose up to 200 of them"),
+        (511, 1, "choose Swiss rounds or groups"),
+        (511, 3, "choose Swiss rounds or groups"),
         (150, 2, "150 teams can play 1 round at most, not 2"),
         (60, 10, ""),
         (90, 10, "90 teams can play 4 rounds at most, not 10"),
@@ -143,16 +143,16 @@ def test_what_is_too_large_says_what_would_do(teams: int, rounds: int, advice: s
     assert advice in said if advice else said == ""
 
 
-def test_a_hundred_teams_start_in_a_bounded_number_of_queries(django_assert_max_num_queries):
-    tournament = draft(make_teams(100))
-    with django_assert_max_num_queries(200):
+def test_jobs_are_written_by_the_hundred(django_assert_max_num_queries):
+    tournament = draft(make_teams(40))
+    with django_assert_max_num_queries(75):
         start(tournament)
-    assert Job.objects.count() == 4950
+    assert Job.objects.count() == 780
 
 
 def test_the_plan_counts_jobs_and_matches_before_anything_starts(django_assert_max_num_queries):
     tournament = draft(make_teams(6), rounds=3)
-    with django_assert_max_num_queries(6):
+    with django_assert_max_num_queries(7):
         plan = plan_of(tournament)
     assert (plan.jobs, plan.matches, plan.problem) == (45, 135, "")
     assert plan.estimate.seconds > 0

@@ -275,7 +275,7 @@ def test_the_plan_of_many_versions_takes_a_fixed_number_of_queries(
     for team in make_teams(5):
         cup.teams.add(team)
         give_agent(team, state="rejected")
-    with django_assert_num_queries(4):
+    with django_assert_num_queries(5):
         places_of(cup)
     with django_assert_num_queries(1):
         awaited(cup)

@@ -8,25 +8,26 @@ from django.conf import settings
 
 from pacman_engine.teams.limits import TimeLimits
 from tournament.tournaments.planning.estimate import MATCHES_PER_JOB
+from tournament.tournaments.planning.schedule import Schedule
 from tournament.tournaments.planning.worst_case import WorstCase
 
 LIMITS = TimeLimits().document()
 
 
 def test_every_agent_uses_all_that_the_limits_leave_it():
-    worst = WorstCase.of(teams=2, rounds=1, length=1200, limits=LIMITS)
+    worst = WorstCase.of(jobs=1, length=1200, limits=LIMITS)
     assert worst.jobs == 1
     assert worst.hours == pytest.approx(3 * 4 * (15 + 900) / 3600)
 
 
 def test_short_matches_are_bounded_by_their_moves():
-    worst = WorstCase.of(teams=3, rounds=2, length=40, limits=LIMITS)
+    worst = WorstCase.of(jobs=6, length=40, limits=LIMITS)
     assert worst.hours == pytest.approx(6 * 3 * 4 * (15 + 10 * 3) / 3600)
 
 
 def test_nobody_plays_for_nothing():
-    assert WorstCase.of(teams=1, rounds=1, length=1200, limits=LIMITS).hours == 0
-    assert WorstCase.of(teams=0, rounds=3, length=1200, limits=LIMITS).jobs == 0
+    assert WorstCase.of(jobs=Schedule().jobs(1), length=1200, limits=LIMITS).hours == 0
+    assert WorstCase.of(jobs=Schedule(rounds=3).jobs(0), length=1200, limits=LIMITS).jobs == 0
 
 
 @pytest.mark.parametrize(

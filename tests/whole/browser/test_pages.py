@@ -11,6 +11,7 @@ from pacman_engine.layout import load_layout
 from pacman_engine.teams.limits import TimeLimits
 from tests.stack import Site
 from tests.whole.browser.conftest import OpenPage, picture, sign_in
+from tournament.tournaments.planning.schedule import Schedule, System
 from tournament.tournaments.planning.worst_case import WorstCase
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
@@ -54,6 +55,10 @@ PAGES = {
     "volunteers-hosts": ("ada", "/instructor/volunteers/hosts/"),
     "volunteers-queue": ("ada", "/instructor/volunteers/queue/"),
     "new-tournament": ("ada", "/tournaments/new/"),
+    "new-series": ("ada", "/series/new/"),
+    "extensions": ("ada", f"{CUP}extensions/"),
+    "rule-for-grades": ("ada", f"{CUP}grades/"),
+    "notices": ("bob", "/my-team/notices/"),
     "layouts": ("ada", "/layouts/"),
     "new-layout": ("ada", "/layouts/new/"),
     "settings": ("ada", f"{CUP}settings/"),
@@ -173,14 +178,32 @@ def test_the_worst_case_follows_what_is_typed(open_page: OpenPage):
     visit(page, "/tournaments/new/")
     page.locator("#time-limits summary").click()
     told = page.locator("[data-worst-case]")
-    teams = int(told.get_attribute("data-teams") or 0)
-    for rounds, length, move in ((1, 1200, 3), (2, 400, 3), (3, 400, 1.5)):
+    told.evaluate("box => Object.assign(box.dataset, {teams: 23, baselines: 2})")
+    typed = ((1, 1200, 3), (2, 400, 3), (3, 400, 1.5))
+    for system, (rounds, length, move) in zip(System, typed, strict=True):
+        page.locator(f"[name=system][value={system}]").check()
         for name, value in (("rounds", rounds), ("length", length), ("move", move)):
             page.locator(f"[name={name}]").fill(str(value))
         limits = TimeLimits(move=move).document()
-        worst = WorstCase.of(teams=teams, rounds=rounds, length=length, limits=limits)
+        worst = WorstCase.of(
+            jobs=Schedule(system, rounds).jobs(23, 2), length=length, limits=limits
+        )
         expect(told.locator("[data-hours]")).to_have_text(worst.words)
         expect(told.locator("[data-jobs]")).to_have_text(str(worst.jobs))
+
+
+def test_a_deadline_counts_down_whatever_the_visitors_clock_says(open_page: OpenPage):
+    page = open_page()
+    page.clock.install(time=0)
+    visit(page, "/leaderboard/")
+    page.clock.pause_at(3600)
+    page.locator("main").evaluate("""main => {
+        main.innerHTML = '<b role="timer" data-left="3725"></b>';
+        main.dispatchEvent(new CustomEvent("live:changed", {bubbles: true, detail: {old: main}}));
+    }""")
+    for words in ("in 1 h 2 min", "in 2 min 5 s", "closed"):
+        expect(page.get_by_role("timer")).to_have_text(words)
+        page.clock.fast_forward("01:00:00")
 
 
 def test_signing_out_ends_the_session(open_page: OpenPage):

@@ -17,11 +17,10 @@ from tournament.accounts.permissions import Resource, may, requires
 from tournament.background import work
 from tournament.background.backlog import backlogs
 from tournament.courses.addresses import course_of
+from tournament.courses.needs import needs_of
 from tournament.courses.selectors import COUNTED, people
 from tournament.files.downloads import download
 from tournament.tournaments.exports import KINDS, write_everybody
-from tournament.tournaments.selectors import attention
-from tournament.volunteers.page_selectors import staff
 
 from .. import selectors
 from ..condition import failing
@@ -43,9 +42,7 @@ def overview(request: HttpRequest) -> HttpResponse:
         "ready": len(ready),
         "failing": _fail(len(failing(ready))),
         "checks": selectors.check_counts(),
-        "needs": [*attention(course), *staff.needs(course)]
-        if may(request, Resource.MANAGE)
-        else [],
+        "needs": needs_of(course) if may(request, Resource.MANAGE) else [],
         "backlogs": backlogs(),
         "failed": selectors.failed_checks(course)[:20],
         "tab": "overview",

@@ -17,6 +17,7 @@ from tournament.accounts.requests import SignedInRequest
 from tournament.courses.addresses import course_of, part_of
 from tournament.courses.selectors import places_for
 from tournament.courses.services.enrolling import ARCHIVED, why_not_in
+from tournament.notices.selectors import unread
 from tournament.standings.selectors import (
     LeaderboardLine,
     Season,
@@ -25,7 +26,8 @@ from tournament.standings.selectors import (
     history,
     leaderboard,
 )
-from tournament.tournaments.selectors import cups_of, recent_jobs
+from tournament.tournaments.cups import cups_of, too_late
+from tournament.tournaments.selectors import recent_jobs
 
 from .. import losses, selectors
 from ..condition import failing
@@ -96,6 +98,7 @@ def team_page(
         "is_free": course.students_choose_teams and not course.archived_at,
         "places_left": teams.MAX_MEMBERS - len(members),
         "invitations": selectors.open_invitations(team),
+        "notices": unread(request.user.pk, course),
         "upload": upload,
         "sender": sender_of(request, team),
         "invite": invite,
@@ -140,6 +143,7 @@ def status_context(
         "steps": steps_of(latest.check_row) if latest else [],
         **playing_context(team),
         "cups": [cup for cup in cups if not cup.is_open],
+        "late": too_late(cups, latest),
         "coming_cups": [cup for cup in cups if cup.is_open],
         "place": next((line for line in lines if line.team.pk == team.pk), None),
         "places": sum(bool(line.rank) for line in lines),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from typing import Any
 
 from django.db import IntegrityError, transaction
 from django.utils import timezone
@@ -13,6 +14,7 @@ from tournament.accounts.names import free_slug
 from tournament.agents.refusals import Refusal
 from tournament.agents.services import baselines
 from tournament.layouts.models import CourseLayout
+from tournament.series import services as series
 from tournament.tournaments.selectors import UNDER_WAY
 
 from ..models import Course, CourseRole
@@ -20,13 +22,15 @@ from .enrolling import appoint, lock
 
 
 def create_course(
-    *, name: str, owner: User, follows: Course | None = None, best: int = 3, **rules: bool
+    *, name: str, owner: User, follows: Course | None = None, best: int = 3, **rules: Any
 ) -> Course:
     """A course without students. Raises Refusal.
 
     Of the one that it `follows` it has layouts and baselines, and the `best` published agents as
     further baselines.
     """
+    if follows is not None and not rules.get("time_zone"):
+        rules["time_zone"] = follows.time_zone
     with _named_once():
         slug = free_slug(name, set(Course.objects.values_list("slug", flat=True)), "course")
         course = Course.objects.create(name=name, slug=slug, **rules)
@@ -44,18 +48,24 @@ def change_course(*, course: Course, **fields: str | bool) -> None:
     """Raises Refusal."""
     with _named_once():
         row = lock(course)
+        zone = row.zone
         for name, value in fields.items():
             setattr(row, name, value)
         row.save()
+        if row.zone != zone:
+            series.follow_zone(course=row)
 
 
 @transaction.atomic
 def archive(*, course: Course) -> None:
-    """Raises Refusal while a tournament is under way."""
+    """Ends its series too. Raises Refusal while a tournament is under way."""
     row = lock(course)
     for tournament in row.tournaments.select_for_update().order_by("pk"):
         if tournament.state in UNDER_WAY:
             raise Refusal(f"{tournament} is not over. Let it finish, or cancel it, first.")
+    for one in row.series.all():
+        series.end(series=one)
+    row.tournaments.update(starts_itself=False)
     row.archived_at = timezone.now()
     row.save()
 

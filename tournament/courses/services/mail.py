@@ -1,18 +1,18 @@
-"""Invitations and reminders as background work: a slow mail server holds up no page."""
+"""Invitations and reminders by mail."""
 
 from __future__ import annotations
 
 from collections.abc import Collection
 from datetime import timedelta
-from smtplib import SMTPRecipientsRefused
 
-from django.core.mail import send_mail
+from django.core.mail import EmailMessage
 from django.db import transaction
 from django.db.models import Q
 from django.template.loader import render_to_string
 from django.utils import timezone
 
 from tournament.background import work
+from tournament.background.mail import deliver
 from tournament.background.work import WorkState
 
 from ..models import AnyCourse, InvitationMail
@@ -38,29 +38,17 @@ def invite(*, course: AnyCourse, people: Collection[int] | None = None) -> int:
         InvitationMail(enrolment_id=pk, is_reminder=state == WorkState.DONE)
         for pk, state in before.items()
     )
-    transaction.on_commit(_wake_next)
+    transaction.on_commit(lambda: work.wake_next(KIND))
     return len(before)
 
 
 def send(mail: InvitationMail) -> None:
-    """The runner. Each mail wakes the next one, so that checks get their turn between them."""
-    person = open_places().filter(pk=mail.enrolment_id).first()
-    try:
-        if person is not None:
-            context = {"person": person, "words": invitation_words(person)}
-            text = render_to_string("courses/invitation_mail.txt", context)
-            subject = f"{'Reminder: join' if mail.is_reminder else 'Join'} {person.course}"
-            send_mail(subject, text, None, [person.email])
-    except SMTPRecipientsRefused:
-        work.fail(mail, "The mail server refuses this address.")
-    except OSError as error:
-        work.rest(mail, f"The mail server does not take them ({error}).")
-    else:
-        work.finish(mail)
-    _wake_next()
-
-
-def _wake_next() -> None:
-    waiting = InvitationMail.objects.filter(state=WorkState.QUEUED).order_by("pk")
-    for pk in waiting.values_list("pk", flat=True)[:1]:
-        work.wake(KIND, pk)
+    """The runner."""
+    person, message = open_places().filter(pk=mail.enrolment_id).first(), None
+    if person is not None:
+        context = {"person": person, "words": invitation_words(person)}
+        text = render_to_string("courses/invitation_mail.txt", context)
+        subject = f"{'Reminder: join' if mail.is_reminder else 'Join'} {person.course}"
+        message = EmailMessage(subject, text, to=[person.email])
+    deliver(mail, message)
+    work.wake_next(KIND)

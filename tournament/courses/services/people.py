@@ -44,6 +44,10 @@ def _claim(place: Enrolment, user: User) -> None:
     Participant.objects.filter(user=placeholder).update(user=user)
     if own:
         person.role = max(person.role, own.role, key=CourseRole.values.index)
+        # Whoever played under their own account was graded for that, not for their empty place.
+        played = list(own.grades.exclude(entry=None).values_list("grading", flat=True))
+        person.grades.filter(grading__in=played).delete()
+        own.grades.filter(grading__in=played).update(person=person)
         own.delete()
     person.user = user
     person.save(update_fields=["user", "role"])

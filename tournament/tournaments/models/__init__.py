@@ -5,29 +5,35 @@ from __future__ import annotations
 from tournament.tournaments.models.events import AuditEvent
 from tournament.tournaments.models.jobs import Failure, Job
 from tournament.tournaments.models.master_seat import MasterSeat
-from tournament.tournaments.models.matches import Fault, Match, Side, Winner
+from tournament.tournaments.models.matches import Fault, Match, Ruling, Side, Winner
 from tournament.tournaments.models.tournament import (
+    HIDDEN,
     MAX_LENGTH,
     MAX_NAME,
+    MAX_REASON,
     MAX_ROUNDS,
     MIN_LENGTH,
     Backend,
     ComputedBy,
     Entry,
+    Extension,
     Participant,
     RulesName,
     Tournament,
 )
 
 __all__ = [
+    "HIDDEN",
     "MAX_LENGTH",
     "MAX_NAME",
+    "MAX_REASON",
     "MAX_ROUNDS",
     "MIN_LENGTH",
     "AuditEvent",
     "Backend",
     "ComputedBy",
     "Entry",
+    "Extension",
     "Failure",
     "Fault",
     "Job",
@@ -35,6 +41,7 @@ __all__ = [
     "Match",
     "Participant",
     "RulesName",
+    "Ruling",
     "Side",
     "Tournament",
     "Winner",

@@ -27,6 +27,8 @@ class Job(models.Model):
     second = models.ForeignKey(Entry, on_delete=models.PROTECT, related_name="jobs_as_second")
     state = models.CharField(max_length=10, choices=JobState.choices, default=JobState.WAITING)
     spec = models.JSONField()
+    # The first team makes up for a Swiss round; the second has had its own, and gets nothing.
+    one_sided = models.BooleanField(default=False)
     # How often a machine got the job, and how often the machine or the engine failed it since
     # somebody last decided that it should be played.
     attempt = models.PositiveIntegerField(default=0)

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from django.db import models
 from django.db.models import Q
+from django.urls import reverse
 
 from tournament.tournaments.models.jobs import Job
-from tournament.tournaments.models.tournament import Entry
+from tournament.tournaments.models.tournament import MAX_REASON, Entry
+
+MAX_PLACE = 120
 
 
 class Side(models.TextChoices):
@@ -18,6 +21,16 @@ class Winner(models.TextChoices):
     RED = "red", "Red"
     BLUE = "blue", "Blue"
     DRAW = "draw", "Draw"
+
+
+class Ruling(models.TextChoices):
+    """As what an instructor lets a match count."""
+
+    STANDS = "", "It counts as it was played"
+    ANNULLED = "annulled", "It is annulled"
+    RED = "red", "It counts as won by {red}"
+    BLUE = "blue", "It counts as won by {blue}"
+    DRAW = "draw", "It counts as a draw"
 
 
 class Match(models.Model):
@@ -37,6 +50,9 @@ class Match(models.Model):
     replay_sha256 = models.CharField(max_length=64)
     # By side: {"total", "largest", "largest_move"}; None where time is not counted in fuel.
     fuel = models.JSONField(null=True, default=None)
+    # A ruling changes what the job comes to. The fields above stay what was played.
+    ruling = models.CharField(max_length=8, choices=Ruling, blank=True, default=Ruling.STANDS)
+    reason = models.CharField(max_length=MAX_REASON, blank=True, default="")
 
     class Meta:
         verbose_name_plural = "matches"
@@ -51,6 +67,14 @@ class Match(models.Model):
 
     def __str__(self) -> str:
         return f"{self.job} match {self.number}"
+
+    def get_absolute_url(self) -> str:
+        return reverse("replays:match", args=[self.pk])
+
+    def ruling_words(self, ruling: str | None = None) -> str:
+        """Its ruling, or this one, with the names of its teams."""
+        label = Ruling(self.ruling if ruling is None else ruling).label
+        return label.format(red=self.red.team, blue=self.blue.team)
 
     @property
     def red(self) -> Entry:
@@ -70,6 +94,8 @@ class Fault(models.Model):
     agent = models.PositiveSmallIntegerField()
     move = models.PositiveIntegerField()
     kind = models.CharField(max_length=20, db_index=True)
+    # "late.py line 35": for its own team alone. Faults of one kind and place are one error.
+    place = models.CharField(max_length=MAX_PLACE, blank=True, default="")
 
     class Meta:
         ordering = ["match", "move"]

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from copy import copy
+from datetime import UTC, datetime
 from typing import TYPE_CHECKING
 
 from django.conf import settings
@@ -13,6 +15,7 @@ from django.utils import timezone
 
 from tournament.courses.models import FIRST, Course
 from tournament.database.fields import ExactField
+from tournament.tournaments.planning.schedule import Schedule, System
 from tournament.tournaments.states import (
     ENTRY_TRANSITIONS,
     LIVE_STATES,
@@ -27,6 +30,9 @@ if TYPE_CHECKING:
 MIN_LENGTH, MAX_LENGTH = 4, 6000
 MAX_ROUNDS = 10
 MAX_NAME = 60
+MAX_REASON = 200
+HIDDEN = datetime(2000, 1, 1, tzinfo=UTC)
+"""Results that are shown until then are not shown at all."""
 
 
 class Backend(models.TextChoices):
@@ -53,7 +59,7 @@ class RulesName(models.TextChoices):
 
 
 class Tournament(models.Model):
-    """A round robin between teams; everything that decides its results is fixed when it starts."""
+    """Jobs between teams; everything that decides their results is fixed when it starts."""
 
     TRANSITIONS = TOURNAMENT_TRANSITIONS
 
@@ -69,6 +75,8 @@ class Tournament(models.Model):
     )
     all_ready = models.BooleanField(default=True)
     teams = models.ManyToManyField("agents.Team", blank=True, related_name="+")
+    # With `all_ready`: the keys of the baselines that take part. None: all that are not retired.
+    baselines = models.JSONField(null=True, blank=True, default=None)
     counts = models.BooleanField(default=True)
     rules = models.CharField(max_length=10, choices=RulesName.choices, default=RulesName.MODERN)
     limits = models.JSONField(default=dict, blank=True)
@@ -88,7 +96,22 @@ class Tournament(models.Model):
     rounds = models.PositiveSmallIntegerField(
         default=1, validators=[MinValueValidator(1), MaxValueValidator(MAX_ROUNDS)]
     )
+    system = models.CharField(max_length=12, choices=System, default=System.ROUND_ROBIN)
+    group_size = models.PositiveSmallIntegerField(default=Schedule.group_size)
+    finalists = models.PositiveSmallIntegerField(default=Schedule.finalists)
+    # About how many jobs are still to be paired; it does not finish before this is 0.
+    unpaired = models.PositiveIntegerField(default=0, editable=False)
     submissions_close_at = models.DateTimeField(null=True, blank=True)
+    starts_itself = models.BooleanField(default=False)
+    # The deadline that people were reminded of.
+    reminded_of = models.DateTimeField(null=True, editable=False)
+    series = models.ForeignKey(
+        "series.Series", on_delete=models.PROTECT, null=True, blank=True, related_name="nights"
+    )
+    night = models.DateField(null=True, blank=True)
+    # Jobs that end later are for the staff alone, until `public_at`. None: all are public.
+    shown_until = models.DateTimeField(null=True, blank=True)
+    public_at = models.DateTimeField(null=True, blank=True)
     # The key of every match's seed: unknown until the end, so that nobody plays a match ahead.
     secret = models.CharField(max_length=64, editable=False)
     created_by = models.ForeignKey(
@@ -104,11 +127,14 @@ class Tournament(models.Model):
     started_at = models.DateTimeField(null=True, editable=False)
     finished_at = models.DateTimeField(null=True, editable=False)
 
+    shows_all = False
+
     class Meta:
         ordering = ["-created_at", "-pk"]
         indexes = [models.Index(fields=["state", "finished_at"], name="tournament_by_state")]
         constraints = [
             models.UniqueConstraint(fields=["course", "name_key"], name="tournament_named_once"),
+            models.UniqueConstraint(fields=["series", "night"], name="night_runs_once"),
             models.CheckConstraint(
                 condition=Q(length__gte=MIN_LENGTH, length__lte=MAX_LENGTH),
                 name="tournament_length_is_bounded",
@@ -141,6 +167,37 @@ class Tournament(models.Model):
     def has_ended(self) -> bool:
         return self.state in (TournamentState.FINISHED, TournamentState.CANCELLED)
 
+    @property
+    def schedule(self) -> Schedule:
+        return Schedule(self.system, self.rounds, self.group_size, self.finalists)
+
+    @property
+    def withholds(self) -> bool:
+        """True while it is hidden or frozen; one that ended before its freeze is not."""
+        end = self.finished_at or timezone.now()
+        return self.shown_until is not None and self.shown_until < end
+
+    @property
+    def is_hidden(self) -> bool:
+        """True if it withholds everything."""
+        start = self.started_at or timezone.now()
+        return self.shown_until is not None and self.shown_until < start
+
+    @property
+    def cutoff(self) -> datetime | None:
+        """What ended later is left out of all that is read through this object."""
+        return self.shown_until if self.withholds and not self.shows_all else None
+
+    def shows(self, moment: datetime | None) -> bool:
+        """Whether what happened then may be told; None is for what has not happened yet."""
+        return self.cutoff is None or (moment is not None and moment <= self.cutoff)
+
+    def in_full(self) -> Tournament:
+        """The same with its hidden results: for the staff, and for pairing."""
+        whole = copy(self)
+        whole.shows_all = True
+        return whole
+
 
 class Entry(models.Model):
     """A team's place in a tournament; it pins one version of the team's agent."""
@@ -152,7 +209,16 @@ class Entry(models.Model):
     agent = models.ForeignKey("agents.Agent", on_delete=models.PROTECT, related_name="entries")
     number = models.PositiveSmallIntegerField()
     state = models.CharField(max_length=12, choices=EntryState.choices, default=EntryState.ACTIVE)
-    reason = models.CharField(max_length=200, blank=True, default="")
+    reason = models.CharField(max_length=MAX_REASON, blank=True, default="")
+    group = models.PositiveSmallIntegerField(default=0)
+    in_final = models.BooleanField(default=False)
+    bye = models.PositiveSmallIntegerField(default=0)  # the round in which it had no opponent
+    # When it came into the final or got its bye: both tell of results, which may be hidden.
+    paired_at = models.DateTimeField(null=True)
+    # Of a version that entered after the start. Its lots need a secret that nobody has seen, and
+    # it may need the numpy that the tournament's image lacks.
+    secret = models.CharField(max_length=64, blank=True, default="", editable=False)
+    image = models.CharField(max_length=64, blank=True, default="", editable=False)
 
     class Meta:
         ordering = ["tournament", "number"]
@@ -195,3 +261,23 @@ class Participant(models.Model):
     @property
     def team(self) -> Team:
         return self.entry.team
+
+
+class Extension(models.Model):
+    """One team's own deadline. The reason is for that team and the staff."""
+
+    tournament = models.ForeignKey(Tournament, on_delete=models.CASCADE, related_name="extensions")
+    team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="extensions")
+    until = models.DateTimeField()
+    reason = models.CharField(max_length=MAX_REASON)
+    # What came of it, as a sentence; empty until it has ended and the tournament has begun.
+    outcome = models.CharField(max_length=500, blank=True, default="")
+
+    class Meta:
+        ordering = ["until", "pk"]
+        constraints = [
+            models.UniqueConstraint(fields=["tournament", "team"], name="team_is_extended_once"),
+        ]
+
+    def __str__(self) -> str:
+        return f"extension of {self.team} in {self.tournament}"

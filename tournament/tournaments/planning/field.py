@@ -1,12 +1,13 @@
 """The field of a tournament: which teams take part, with which version, and why not with another.
 
 What counts is what was handed in and chosen on time: before submissions closed, and before somebody
-told the tournament to start.
+told the tournament to start. A team with an extension has a deadline of its own.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from copy import copy
 from dataclasses import dataclass
 from datetime import datetime
 from enum import StrEnum
@@ -19,7 +20,7 @@ from tournament.agents import lineup
 from tournament.agents.models import PLAYS, Agent, Team
 from tournament.agents.states import AgentState
 from tournament.background.work import WorkState
-from tournament.tournaments.models import Backend, Tournament
+from tournament.tournaments.models import Backend, Extension, Tournament
 
 if TYPE_CHECKING:
     from tournament.agents.lineup import AgentInTurn
@@ -82,19 +83,47 @@ class Place:
 
 
 def places_of(tournament: Tournament, team: Team | None = None) -> list[Place]:
-    """Every team that may take part, by name, or `team` alone if it may. Four queries at most."""
-    teams = _candidates(tournament)
+    """Every team that may take part, by name, or `team` alone if it may.
+
+    Five queries at most, and four for each later deadline.
+    """
+    teams, extensions = _candidates(tournament), tournament.extensions.all()
     if team is not None:
-        teams = teams.filter(pk=team.pk)
+        teams, extensions = teams.filter(pk=team.pk), extensions.filter(team=team)
+    parts = _by_deadline(tournament, teams, extensions)
+    places = [place for part in parts for place in _places(*part)]
+    return sorted(places, key=lambda place: (place.team.name.casefold(), place.team.pk))
+
+
+def place_after(extension: Extension) -> Place:
+    """Of its team at its end, whenever the tournament began."""
+    extended = copy(extension.tournament)
+    extended.submissions_close_at, extended.start_asked_at = extension.until, None
+    return _places(extended, Team.objects.filter(pk=extension.team_id))[0]
+
+
+def _by_deadline(
+    tournament: Tournament, teams: QuerySet[Team], extensions: Iterable[Extension]
+) -> Iterator[tuple[Tournament, QuerySet[Team]]]:
+    """The teams that share a deadline, each time with the tournament as it is for them."""
+    closes = tournament.submissions_close_at
+    later = {one.team_id: one.until for one in extensions if closes and one.until > closes}
+    yield tournament, teams.exclude(pk__in=later) if later else teams
+    for until in set(later.values()):
+        extended = copy(tournament)
+        extended.submissions_close_at = until
+        yield extended, teams.filter(pk__in=[key for key in later if later[key] == until])
+
+
+def _places(tournament: Tournament, teams: QuerySet[Team]) -> list[Place]:
     found = lineup.playing(teams, _eligible(tournament), _closed_at(tournament))
     playing = {one.team: one for one in map(Version._make, found.values_list(*Version._fields))}
     others: dict[int, list[AgentInTurn]] = {}
     for agent in _others(tournament, teams, playing):
         others.setdefault(agent.team_id, []).append(agent)
-    places = [
+    return [
         _place(tournament, team, playing.get(team.pk), others.get(team.pk, [])) for team in teams
     ]
-    return sorted(places, key=lambda place: (place.team.name.casefold(), place.team.pk))
 
 
 def agents_of(places: Iterable[Place]) -> list[Agent]:
@@ -110,18 +139,23 @@ def field_of(tournament: Tournament) -> list[Agent]:
 
 
 def awaited(tournament: Tournament) -> list[Agent]:
-    """The versions without a verdict that the tournament would wait for, one a team. One query."""
+    """The versions without a verdict that the tournament would wait for, one a team."""
+    parts = _by_deadline(tournament, _candidates(tournament), tournament.extensions.all())
+    agents = [agent for part in parts for agent in _awaited(*part)]
+    return sorted(agents, key=lambda agent: (agent.team.name.casefold(), agent.team_id))
+
+
+def _awaited(tournament: Tournament, teams: QuerySet[Team]) -> Iterable[Agent]:
     closed = _closed_at(tournament)
     eligible = lineup.by_turn(_eligible(tournament).filter(team=OuterRef("team")), closed)
     playing = Coalesce(Subquery(eligible.values("turn")[:1]), 0)
     undecided = Agent.objects.filter(_UNDECIDED, _in_time(tournament))
-    undecided = undecided.filter(team__in=_candidates(tournament).order_by().values("pk"))
+    undecided = undecided.filter(team__in=teams.order_by().values("pk"))
     sooner = (
         lineup.by_turn(undecided, closed).annotate(playing=playing).filter(turn__gt=F("playing"))
     )
     found = sooner.select_related("team", "check_row").defer("check_row__report")
-    newest = {agent.team_id: agent for agent in found.order_by("version")}
-    return sorted(newest.values(), key=lambda agent: (agent.team.name.casefold(), agent.team_id))
+    return {agent.team_id: agent for agent in found.order_by("version")}.values()
 
 
 def _place(
@@ -168,7 +202,9 @@ def _in_time(tournament: Tournament) -> Q:
 
 def _candidates(tournament: Tournament) -> QuerySet[Team]:
     if tournament.all_ready:
-        teams = Team.objects.filter(PLAYS, course=tournament.course_id).distinct()
+        chosen = tournament.baselines
+        plays = PLAYS if chosen is None else Q(memberships__isnull=False) | Q(pk__in=chosen)
+        teams = Team.objects.filter(plays, course=tournament.course_id).distinct()
     else:
         teams = tournament.teams.all()
     return teams.only("name", "slug", "is_baseline")

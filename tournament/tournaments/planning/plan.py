@@ -12,8 +12,8 @@ from tournament.background.backends import await_numpy, missing_numpy, standing
 from tournament.tournaments.models import Backend, Tournament
 from tournament.tournaments.planning.estimate import MATCHES_PER_JOB, Estimate, before_start
 from tournament.tournaments.planning.field import Place, Reason, agents_of, places_of
-from tournament.tournaments.planning.refusals import not_here, too_many
-from tournament.tournaments.planning.schedule import job_count
+from tournament.tournaments.planning.refusals import not_here, wrong_size
+from tournament.tournaments.planning.schedule import Schedule
 from tournament.tournaments.planning.worst_case import WorstCase
 
 
@@ -22,7 +22,7 @@ class Plan:
     """What starting a tournament now would mean, if it waited for no check."""
 
     places: list[Place]
-    rounds: int
+    schedule: Schedule
     estimate: Estimate
     worst_case: WorstCase
     backend_problem: str
@@ -54,7 +54,7 @@ class Plan:
 
     @property
     def jobs(self) -> int:
-        return job_count(len(self.entering), self.rounds)
+        return self.worst_case.jobs
 
     @property
     def matches(self) -> int:
@@ -63,31 +63,34 @@ class Plan:
     @property
     def problem(self) -> str:
         """Why it cannot start, whatever the checks will say; or an empty string."""
-        newcomers = sum(place.agent is None for place in self.awaited)
-        return self._problem_with(len(self.entering) + newcomers)
+        newcomers = [place for place in self.awaited if place.agent is None]
+        return self._problem_with(self.entering + newcomers)
 
     @property
     def problem_now(self) -> str:
         """Why it cannot start without waiting, or an empty string."""
-        return self._problem_with(len(self.entering))
+        return self._problem_with(self.entering)
 
-    def _problem_with(self, teams: int) -> str:
-        if teams < 2:
-            return "A tournament needs at least two teams with a ready agent."
-        return too_many(teams, self.rounds) or self.backend_problem
+    def _problem_with(self, places: list[Place]) -> str:
+        return wrong_size(self.schedule, *_sizes(places)) or self.backend_problem
+
+
+def _sizes(places: list[Place]) -> tuple[int, int]:
+    """How many are teams, and how many baselines."""
+    baselines = len([place for place in places if place.team.is_baseline])
+    return len(places) - baselines, baselines
 
 
 def plan_of(tournament: Tournament) -> Plan:
     """The teams, the number of jobs and the time it would take. A fixed number of queries."""
     places = places_of(tournament)
-    teams = sum(place.agent is not None for place in places)
+    jobs = tournament.schedule.jobs(*_sizes([place for place in places if place.agent]))
     return Plan(
         places=places,
-        rounds=tournament.rounds,
-        estimate=before_start(jobs=job_count(teams, tournament.rounds), length=tournament.length),
+        schedule=tournament.schedule,
+        estimate=before_start(jobs=jobs, length=tournament.length),
         worst_case=WorstCase.of(
-            teams=teams,
-            rounds=tournament.rounds,
+            jobs=jobs,
             length=tournament.length,
             limits={**TimeLimits().document(), **tournament.limits},
         ),

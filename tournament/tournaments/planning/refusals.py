@@ -2,17 +2,28 @@
 
 from __future__ import annotations
 
+from tournament.agents.refusals import Refusal
 from tournament.background.backends import Standing
 from tournament.tournaments.models import Backend
-from tournament.tournaments.planning.schedule import MAX_JOBS, job_count, most_teams
+from tournament.tournaments.planning.schedule import (
+    MAX_JOBS,
+    MAX_TEAMS,
+    Schedule,
+    System,
+    job_count,
+    most_teams,
+)
 
 
 class NotADraft(Exception):
     """The tournament has started, or was cancelled: what it plays cannot be changed any more."""
 
 
-class CannotStart(Exception):
+class CannotStart(Refusal):
     """The tournament cannot start as it is."""
+
+
+TOO_FEW = "A tournament needs at least two teams with a ready agent."
 
 
 class ChangedMeanwhile(CannotStart):
@@ -30,14 +41,27 @@ def not_here(backend: Standing) -> str:
     )
 
 
+def wrong_size(schedule: Schedule, teams: int, baselines: int) -> str:
+    """Why these cannot play by this schedule, and what can be done; or an empty string."""
+    if schedule.system == System.ROUND_ROBIN:
+        return TOO_FEW if teams + baselines < 2 else too_many(teams + baselines, schedule.rounds)
+    if teams < 2:
+        return TOO_FEW
+    most = schedule.most_teams(baselines)
+    if teams <= most:
+        return ""
+    way = "fewer teams" if teams > MAX_TEAMS else "fewer rounds, baselines or finalists"
+    return f"These are {teams} teams, and so {most} can play at most. Edit the draft: choose {way}."
+
+
 def too_many(teams: int, rounds: int) -> str:
     """Why so many teams cannot play so many rounds, and what can be done; or an empty string."""
     if job_count(teams, rounds) <= MAX_JOBS:
         return ""
     if teams > most_teams():
         return (
-            f"These are {teams} teams, and a tournament can have {most_teams()} at most. Edit the "
-            f"draft and choose up to {most_teams()} of them; the others can play in another one."
+            f"These are {teams} teams, and a round robin can have {most_teams()} at most. Edit the "
+            f"draft and choose Swiss rounds or groups, which take up to {MAX_TEAMS}."
         )
     most = MAX_JOBS // job_count(teams, 1)
     rounds_words = "1 round" if most == 1 else f"{most} rounds"

@@ -8,28 +8,9 @@ from typing import Any
 from pacman_engine.job import job_spec
 from pacman_engine.layout import Layout, LayoutError
 from pacman_engine.lots import Lots
-from tournament.agents.models import Agent
 from tournament.layouts.selectors import layouts_named
-from tournament.tournaments.models import Tournament
-from tournament.tournaments.planning.pins import Pins
+from tournament.tournaments.models import Entry, Tournament
 from tournament.tournaments.planning.refusals import CannotStart
-from tournament.tournaments.planning.schedule import round_robin
-
-JobSpec = tuple[str, int, int, int, dict[str, Any]]
-"""Key, round, first, second and spec of a job."""
-
-
-def specs_of(
-    tournament: Tournament, pins: Pins, layouts: list[Layout], agents: list[Agent]
-) -> list[JobSpec]:
-    """Every job, in the order in which they are played."""
-    jobs = []
-    for number in range(1, tournament.rounds + 1):
-        for first, second in round_robin(len(agents), number):
-            key = f"{tournament.slug}.{number}.{first + 1}-{second + 1}"
-            spec = _spec(tournament, pins, key, (agents[first], agents[second]), layouts)
-            jobs.append((key, number, first, second, spec))
-    return jobs
 
 
 def layouts_of(tournament: Tournament) -> list[Layout]:
@@ -40,26 +21,26 @@ def layouts_of(tournament: Tournament) -> list[Layout]:
         raise CannotStart(f"Edit the layouts of the draft: {error}") from error
 
 
-def _spec(
-    tournament: Tournament,
-    pins: Pins,
-    key: str,
-    pair: tuple[Agent, Agent],
-    layouts: list[Layout],
+def spec_of(
+    tournament: Tournament, key: str, first: Entry, second: Entry, layouts: list[Layout]
 ) -> dict[str, Any]:
-    return job_spec(
+    """With what the tournament pinned, also if the site was upgraded since."""
+    spec = job_spec(
         tournament=tournament.slug,
         job=key,
-        red=_side(pair[0]),
-        blue=_side(pair[1]),
+        red=_side(first),
+        blue=_side(second),
         layouts=layouts,
         length=tournament.length,
         rules=tournament.rules,
-        secret=tournament.secret,
+        secret=tournament.secret + first.secret + second.secret,
         limits=tournament.limits,
         backend=tournament.backend,
-        image=pins.image,
+        image=first.image or second.image or tournament.image,
     )
+    spec["runtime"]["wasmtime"] = tournament.wasmtime
+    pinned = {name: getattr(tournament, name) for name in ("engine_version", "rules_version")}
+    return spec | pinned
 
 
 def with_new_seeds(spec: dict[str, Any], tournament: Tournament, name: str) -> dict[str, Any]:
@@ -73,5 +54,5 @@ def with_new_seeds(spec: dict[str, Any], tournament: Tournament, name: str) -> d
     return {**spec, "matches": matches}
 
 
-def _side(agent: Agent) -> Mapping[str, Any]:
-    return {"name": agent.team.name, "sha256": agent.sha256, "options": {}}
+def _side(entry: Entry) -> Mapping[str, Any]:
+    return {"name": entry.team.name, "sha256": entry.agent.sha256, "options": {}}

@@ -10,21 +10,26 @@ import logging
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import asdict
+from datetime import timedelta
 
 from django.db import OperationalError, transaction
+from django.db.models import QuerySet
 from django.utils import timezone
 
 from pymw_bridge.interpreter.errors import InterpreterError
 from tournament.accounts.models import User
 from tournament.agents.models import Agent, Membership
 from tournament.requests.punctuality import arrived
+from tournament.tournaments import controls
 from tournament.tournaments.audit import GIVEN_UP, record
-from tournament.tournaments.models import Entry, Job, Participant, Tournament
+from tournament.tournaments.models import Entry, Participant, Tournament
 from tournament.tournaments.planning.field import Place, awaited, is_broken
+from tournament.tournaments.planning.jobs import add_jobs
+from tournament.tournaments.planning.pairing import groups_of
 from tournament.tournaments.planning.pins import Pins, pins_for
 from tournament.tournaments.planning.plan import Plan, plan_of
-from tournament.tournaments.planning.refusals import CannotStart, ChangedMeanwhile
-from tournament.tournaments.planning.specs import JobSpec, layouts_of, specs_of
+from tournament.tournaments.planning.refusals import TOO_FEW, CannotStart, ChangedMeanwhile
+from tournament.tournaments.planning.specs import layouts_of
 from tournament.tournaments.states import TournamentState
 from tournament.tournaments.transitions import IllegalTransition, move, refuse_move
 
@@ -34,11 +39,16 @@ Actor = User | None
 BATCH = 200
 # What a start reads of the draft; it must still be so when the start is written down.
 DECISIVE = ("state", "all_ready", "rules", "limits", "backend", "layouts", "length", "rounds",
-            "submissions_close_at", "start_asked_at", "secret")  # fmt: skip
+            "submissions_close_at", "start_asked_at", "secret", "system", "group_size",
+            "finalists", "baselines")  # fmt: skip
+GRACE = timedelta(minutes=1)
+"""After a deadline, for uploads that arrived in time and are still being read."""
+PATIENCE = timedelta(hours=1)
+"""What starts by itself waits so long for checks, or for a sandbox that is being built."""
 
 
 def start_tournament(*, tournament: Tournament, actor: Actor, wait: bool = True) -> Tournament:
-    """Pins one version per team and writes all jobs with their specs. All of it, or nothing.
+    """Pins one version per team and writes the jobs; what is cut short, the master goes on with.
 
     While a version that was handed in on time is being checked, the tournament waits instead and
     begins by itself (with `wait` False it begins without it). Raises CannotStart, or
@@ -50,12 +60,28 @@ def start_tournament(*, tournament: Tournament, actor: Actor, wait: bool = True)
     problem = plan.problem if waits else plan.problem_now
     if problem:
         raise CannotStart(problem)
-    pins, layouts = _pins(tournament, plan), layouts_of(tournament)
+    pins = _pins(tournament, plan)
+    layouts_of(tournament)
     if waits:
         return _wait(tournament, plan, actor)
-    # The specs are made before the transaction: thousands of them would hold the database's lock.
-    specs = specs_of(tournament, pins, layouts, plan.agents)
-    return _begin(tournament, plan, pins, specs, actor)
+    begun = _begin(tournament, plan, pins, actor)
+    add_jobs(begun)
+    begun.refresh_from_db()
+    return begun
+
+
+def due() -> QuerySet[Tournament]:
+    """The drafts whose time has come."""
+    drafts = Tournament.objects.filter(state=TournamentState.DRAFT, starts_itself=True)
+    return drafts.filter(submissions_close_at__lte=timezone.now() - GRACE)
+
+
+@transaction.atomic
+def start_due(tournament: Tournament) -> None:
+    """Tells one of them to start; `begin_decided` does the rest."""
+    for draft in due().select_for_update().filter(pk=tournament.pk):
+        move(draft, TournamentState.STARTING, start_asked_at=timezone.now())
+        record(tournament=draft, action="wait", sentence="Submissions have closed.")
 
 
 def recall(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
@@ -64,16 +90,28 @@ def recall(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         if row.state != TournamentState.STARTING:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.DRAFT)
-        move(row, TournamentState.DRAFT, start_asked_at=None)
+        move(row, TournamentState.DRAFT, start_asked_at=None, starts_itself=False)
         sentence = f"It could not start: {why}" if why else "Waits no longer; it is a draft again."
         action = GIVEN_UP if why else "recall"
         record(tournament=row, actor=actor, action=action, sentence=sentence)
 
 
 def decided() -> list[Tournament]:
-    """The tournaments that waited for checks and need not any more. One query for each."""
+    """The tournaments that waited for checks and need not any more. The oldest first."""
     waiting = Tournament.objects.filter(state=TournamentState.STARTING)
-    return [tournament for tournament in waiting if not awaited(tournament)]
+    return [one for one in waiting.order_by("pk") if not _waits(one)]
+
+
+def _waits(tournament: Tournament) -> bool:
+    agents = awaited(tournament)
+    if not tournament.starts_itself:
+        return bool(agents)
+    return _is_patient(tournament) and not all(map(is_broken, agents))
+
+
+def _is_patient(tournament: Tournament) -> bool:
+    asked = tournament.start_asked_at
+    return tournament.starts_itself and asked is not None and timezone.now() < asked + PATIENCE
 
 
 def begin_decided() -> None:
@@ -84,11 +122,14 @@ def begin_decided() -> None:
     """
     for tournament in decided():
         try:
-            start_tournament(tournament=tournament, actor=None)
+            start_tournament(tournament=tournament, actor=None, wait=not tournament.starts_itself)
         except (ChangedMeanwhile, IllegalTransition):
             log.info("%s was changed just now; looking again", tournament)
         except CannotStart as problem:
-            _give_up(tournament, str(problem))
+            if not (
+                _is_patient(tournament) and str(problem) == plan_of(tournament).backend_problem
+            ):
+                _give_up(tournament, str(problem))
         except OperationalError:
             log.warning("%s could not begin; trying again", tournament, exc_info=True)
         except Exception as error:
@@ -101,13 +142,16 @@ def begin_decided() -> None:
 
 def _give_up(tournament: Tournament, why: str) -> None:
     with suppress(IllegalTransition):  # somebody else has decided about it
-        recall(tournament=tournament, actor=None, why=why)
+        if tournament.night and why == TOO_FEW:
+            controls.cancel(tournament=tournament, actor=None, why=why)
+        else:
+            recall(tournament=tournament, actor=None, why=why)
 
 
 def will_begin() -> bool:
     """True if a tournament waits for checks and will begin without anybody's doing."""
     waiting = Tournament.objects.filter(state=TournamentState.STARTING)
-    return any(not any(map(is_broken, awaited(tournament))) for tournament in waiting)
+    return any(one.starts_itself or not any(map(is_broken, awaited(one))) for one in waiting)
 
 
 def _pins(tournament: Tournament, plan: Plan) -> Pins:
@@ -129,21 +173,13 @@ def _wait(tournament: Tournament, plan: Plan, actor: Actor) -> Tournament:
     return draft
 
 
-def _begin(
-    tournament: Tournament, plan: Plan, pins: Pins, specs: list[JobSpec], actor: Actor
-) -> Tournament:
+def _begin(tournament: Tournament, plan: Plan, pins: Pins, actor: Actor) -> Tournament:
+    groups = groups_of(tournament, [agent.team for agent in plan.agents])
     with transaction.atomic():
         draft = _unchanged(tournament)
-        move(draft, TournamentState.RUNNING, started_at=timezone.now(), **asdict(pins))
-        entries = _enter(draft, plan.agents)
-        Job.objects.bulk_create(
-            (
-                Job(tournament=draft, key=key, round=number, spec=spec,
-                    first=entries[first], second=entries[second])
-                for key, number, first, second, spec in specs
-            ),
-            batch_size=BATCH,
-        )  # fmt: skip
+        fields = {"started_at": timezone.now(), "unpaired": plan.jobs, **asdict(pins)}
+        move(draft, TournamentState.RUNNING, **fields)
+        entries = _enter(draft, plan.agents, groups)
         for place in plan.places:
             if place.other is not None:
                 record(tournament=draft, action="field", sentence=_passed_over(place))
@@ -166,10 +202,16 @@ def _passed_over(place: Place) -> str:
     return f"{place.team} {plays}: {place.why}."
 
 
-def _enter(tournament: Tournament, agents: list[Agent]) -> list[Entry]:
+def _enter(tournament: Tournament, agents: list[Agent], groups: dict[int, int]) -> list[Entry]:
     """The entries by their place in the field, one per agent."""
     Entry.objects.bulk_create(
-        Entry(tournament=tournament, team=agent.team, agent=agent, number=number)
+        Entry(
+            tournament=tournament,
+            team=agent.team,
+            agent=agent,
+            number=number,
+            group=groups.get(agent.team_id, 0),
+        )
         for number, agent in enumerate(agents, 1)
     )
     # Read back: not every database tells the keys of rows that it made in bulk.
@@ -177,9 +219,14 @@ def _enter(tournament: Tournament, agents: list[Agent]) -> list[Entry]:
 
 
 def note_participants(entries: Iterable[Entry]) -> None:
-    """Writes down who is in the teams now: their part in the tournament stays theirs."""
+    """Writes down who is in the teams now: their part in the tournament stays theirs.
+
+    Nobody takes part twice, by changing to a team that enters late.
+    """
     by_team = {entry.team_id: entry for entry in entries}
-    members = Membership.objects.filter(team__in=by_team).order_by("user")
+    tournaments = {entry.tournament_id for entry in by_team.values()}
+    entered = Participant.objects.filter(entry__tournament__in=tournaments).values("user")
+    members = Membership.objects.filter(team__in=by_team).exclude(user__in=entered).order_by("user")
     Participant.objects.bulk_create(
         (
             Participant(

@@ -7,7 +7,6 @@ from dataclasses import dataclass
 
 from pacman_engine.state import AGENTS
 from tournament.tournaments.planning.estimate import MATCHES_PER_JOB
-from tournament.tournaments.planning.schedule import job_count
 
 SECONDS_PER_HOUR = 3600
 
@@ -20,9 +19,8 @@ class WorstCase:
     hours: float
 
     @classmethod
-    def of(cls, *, teams: int, rounds: int, length: int, limits: Mapping[str, float]) -> WorstCase:
+    def of(cls, *, jobs: int, length: int, limits: Mapping[str, float]) -> WorstCase:
         """An agent makes a quarter of a match's moves. worst-case.js computes the same."""
-        jobs = job_count(teams, rounds)
         moves = min(limits["total"], length / AGENTS * limits["move"])
         seconds = jobs * MATCHES_PER_JOB * AGENTS * (limits["startup"] + moves)
         return cls(jobs, seconds / SECONDS_PER_HOUR)

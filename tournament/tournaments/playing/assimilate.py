@@ -15,8 +15,11 @@ from typing import Any
 from django.db import transaction
 from django.utils import timezone
 
+from tournament.agents.losses import place_of
 from tournament.files import store
+from tournament.notices.results import tell_errors
 from tournament.replays.services import request_gif
+from tournament.tournaments import rulings
 from tournament.tournaments.audit import record
 from tournament.tournaments.models import Failure, Fault, Job, Match, Tournament
 from tournament.tournaments.played_before import compared
@@ -71,10 +74,15 @@ def assimilate(*, claim: Claim, result: Result, seconds: float, hosts: Sequence[
         job = _claimed(claim)
         if job is None:
             return False
-        matches = [_write_match(job, match, stored) for match in result["matches"]]
+        written = [_write_match(job, match, stored) for match in result["matches"]]
+        matches = [match for match, _ in written]
+        faults = [fault for _, faults in written for fault in faults]
         move(job, JobState.DONE, **_outcome(result), **_ending(seconds), hosts=list(hosts),
              first_logs=stored.first_logs, second_logs=stored.second_logs)  # fmt: skip
-        request_gif(match=next(m for m in matches if m.number == job.representative))
+        rulings.carry_over(job, matches)
+        if job.tournament.night is None:
+            request_gif(match=next(m for m in matches if m.number == job.representative))
+        tell_errors(job, faults)
         sentence = compared(job)
         if sentence:
             record(tournament=job.tournament, action="replayed", sentence=sentence, job=job)
@@ -142,7 +150,7 @@ def _json(document: Any) -> bytes:
     return json.dumps(document, sort_keys=True, separators=(",", ":")).encode()
 
 
-def _write_match(job: Job, match: dict[str, Any], stored: _Stored) -> Match:
+def _write_match(job: Job, match: dict[str, Any], stored: _Stored) -> tuple[Match, list[Fault]]:
     red_is_first = match["red"] == 0
     row = Match.objects.create(
         job=job,
@@ -159,7 +167,7 @@ def _write_match(job: Job, match: dict[str, Any], stored: _Stored) -> Match:
         replay_sha256=stored.replays[match["number"] - 1],
         fuel=_fuel(match.get("fuel")),
     )
-    Fault.objects.bulk_create(
+    return row, Fault.objects.bulk_create(
         Fault(
             match=row,
             entry_id=job.first_id if (fault["team"] == "red") == red_is_first else job.second_id,
@@ -167,10 +175,10 @@ def _write_match(job: Job, match: dict[str, Any], stored: _Stored) -> Match:
             agent=fault["agent"],
             move=fault["move"],
             kind=fault["kind"],
+            place=place_of(match["logs"][fault["team"]]["fault"]),
         )
         for fault in match["replay"]["faults"]
     )
-    return row
 
 
 def _fuel(record: dict[str, Any] | None) -> dict[str, Any] | None:

@@ -1,4 +1,4 @@
-"""Begins tournaments beside the rounds of the dispatcher: thousands of specs take a while."""
+"""Begins tournaments and their later rounds beside the dispatcher: pairing takes a while."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from threading import Thread
 
 from django.db import connections
 
+from tournament.tournaments.planning.jobs import add_due_jobs, out_of_jobs
 from tournament.tournaments.planning.start import begin_decided, decided
 
 PATIENCE = 10.0
@@ -23,7 +24,7 @@ class Beginner:
         if self._thread is not None and self._thread.is_alive():
             return
         self._thread = None
-        if decided():
+        if decided() or out_of_jobs().exists():
             self._thread = Thread(target=_begin, name="beginner", daemon=True)
             self._thread.start()
 
@@ -35,5 +36,6 @@ class Beginner:
 def _begin() -> None:
     try:
         begin_decided()
+        add_due_jobs()
     finally:
         connections.close_all()

@@ -48,8 +48,9 @@ def claim_jobs(*, owner: str, limit: int) -> list[Job]:
 
 def anything_waits() -> bool:
     """True if a master would find a job to play."""
-    waiting = Job.objects.filter(state=JobState.WAITING)
-    return waiting.filter(tournament__state=TournamentState.RUNNING).exists()
+    running = Tournament.objects.filter(state=TournamentState.RUNNING)
+    waiting = Job.objects.filter(state=JobState.WAITING, tournament__in=running)
+    return running.exclude(unpaired=0).exists() or waiting.exists()
 
 
 def held(*, owner: str) -> set[int]:

@@ -9,7 +9,7 @@ from __future__ import annotations
 import logging
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import CancelledError, Future
 from concurrent.futures.process import BrokenProcessPool
 from dataclasses import dataclass
@@ -87,6 +87,13 @@ class Checker(Protocol):
     def submit(self, spec: dict[str, Any], result: Any) -> Future[list[str]]: ...
 
 
+class Duty(Protocol):
+    """Something else that the master sees to in each of its rounds."""
+
+    def step(self) -> bool:
+        """Returns soon; True while something is under way."""
+
+
 @dataclass
 class Flight:
     """A job on its way: being played until `task` is done, then being checked."""
@@ -114,7 +121,10 @@ class Dispatcher:
         owner: str,
         workers: int,
         computed_by: Callable[[str], list[int]] | None = None,
+        duties: Sequence[Duty] = (),
     ) -> None:
+        self._duties = duties
+        self._on_duty = False
         self._pymw = pymw
         self._checker = checker
         self._owner = owner
@@ -135,11 +145,16 @@ class Dispatcher:
         try:
             while not stop.is_set():
                 self._step_safely()
-                if until_idle and not (self._flights or claims.anything_waits() or will_begin()):
+                if until_idle and self._is_idle():
                     break
                 self.rest(POLL)
         finally:
             self.abandon()
+
+    def _is_idle(self) -> bool:
+        if self._flights or self._on_duty or will_begin():
+            return False
+        return not (claims.anything_waits() or completed_tournaments())
 
     def rest(self, seconds: float) -> None:
         """Waits until something came back, or so long."""
@@ -159,6 +174,7 @@ class Dispatcher:
             self._next_housekeeping = time.monotonic() + HOUSEKEEPING
             self._keep_house()
         self._show_progress()
+        self._on_duty = sum(duty.step() for duty in self._duties) > 0
         self._beginner.look()
         for tournament in completed_tournaments():
             finish_if_complete(tournament=tournament)
@@ -292,17 +308,10 @@ class Dispatcher:
             holding.hold(claim=claim, reason=obstacle)
             return
         try:
-            files = _files(job.spec)
+            task = submit(self._pymw, job.spec, claim.task_key)
         except store.Missing:
             holding.hold(claim=claim, reason=AGENT_MISSING)
             return
-        task = self._pymw.submit_task(
-            PLAY,
-            input_data=(job.spec,),
-            data_files=files,
-            timeout=_deadline(job.spec),
-            key=claim.task_key,
-        )
         self._flights[job.pk] = Flight(claim, job.spec, task)
         task.add_done_callback(lambda _: self.wake())
 
@@ -323,6 +332,14 @@ class Dispatcher:
         claims.show_progress(owner=self._owner, progress=changed)
         for pk, share in changed.items():
             self._flights[pk].shown = share
+
+
+def submit(pymw: Pymw, spec: dict[str, Any], key: str) -> Played:
+    """Has a spec played; raises store.Missing."""
+    task: Played = pymw.submit_task(
+        PLAY, input_data=(spec,), data_files=_files(spec), timeout=_deadline(spec), key=key
+    )
+    return task
 
 
 def _files(spec: dict[str, Any]) -> list[tuple[str, str]]:

@@ -63,12 +63,16 @@ def hold(*, claim: Claim, reason: str) -> None:
 
     No failure is noted: it was not this job that went wrong.
     """
-    with transaction.atomic():
-        row = Tournament.objects.select_for_update().get(pk=claim.tournament_id)
-        if row.state == TournamentState.RUNNING:
-            move(row, TournamentState.PAUSED)
-            record(tournament=row, action=HELD, sentence=f"Paused by the site: {reason}")
+    pause(claim.tournament_id, reason)
     claims.release(job=claim.job_id, owner=claim.owner)
+
+
+@transaction.atomic
+def pause(tournament: int, reason: str) -> None:
+    row = Tournament.objects.select_for_update().get(pk=tournament)
+    if row.state == TournamentState.RUNNING:
+        move(row, TournamentState.PAUSED)
+        record(tournament=row, action=HELD, sentence=f"Paused by the site: {reason}")
 
 
 def others_go_on(*, claim: Claim) -> bool:

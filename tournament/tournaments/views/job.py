@@ -17,11 +17,11 @@ from tournament.accounts.permissions import Resource, allowed, may, requires
 from tournament.agents.plain_text import plain_document
 from tournament.files import store
 from tournament.replays.models import Gif
-from tournament.replays.services import draw_now
-from tournament.tournaments import selectors
+from tournament.replays.services import draw_now, picture_of
 from tournament.tournaments.models import Entry, Job, Match
 from tournament.tournaments.states import JobWinner
 from tournament.tournaments.time_use import TimePlot, TimeUse, time_plot
+from tournament.tournaments.views.access import job_for
 from tournament.tournaments.words import duration, end_words, fault_words
 from tournament.volunteers.page_selectors.of_job import Player, Visitor, players, whereabouts
 
@@ -61,37 +61,34 @@ class Before:
 @require_safe
 @requires(Resource.STANDINGS)
 def job(request: HttpRequest, pk: int, template: str = "tournaments/job.html") -> HttpResponse:
-    found = selectors.job_with_matches(pk)
-    if found is None:
-        raise Http404("There is no such job.")
-    return render(request, template, _context(request, found))
+    return render(request, template, _context(request, job_for(request, pk)))
 
 
 @require_safe
 @requires(Resource.GIF)
 def film(request: HttpRequest, pk: int) -> HttpResponse:
     """The film of a job's representative match alone, as the cross-table shows it."""
-    found = selectors.job_with_matches(pk)
-    gif = Gif.objects.filter(match__job=found).exclude(sha256="").first() if found else None
-    if found is None or gif is None:
+    found = job_for(request, pk)
+    gif = Gif.objects.filter(match__job=found).exclude(sha256="").first()
+    if gif is None:
         raise Http404("There is no film of this job.")
     context = {**_film(found, gif), "caption": "", "eager": True}
     return render(request, "pieces/film.html", context)
 
 
 def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
-    gif = Gif.objects.filter(match__job=job).first()
+    filmed = next((m for m in job.matches.all() if m.number == job.representative), None)
+    gif = picture_of(match=filmed) if filmed else None
     if gif is not None:
         draw_now(gif=gif)
     first, second = job.first.team.name, job.second.team.name
     may_manage = may(request, Resource.MANAGE)
     visitor = Visitor(request.user.pk, may_manage)
-    filmed = next((m for m in job.matches.all() if m.number == job.representative), None)
     return {
         "job": job,
         "tournament": job.tournament,
         "title": f"{first} and {second}",
-        "verdict": _verdict(job, job.outcome, (job.first_wins, job.second_wins), job.score),
+        "verdict": verdict_of(job),
         "matches_won": f"{job.first_wins}:{job.second_wins}",
         "score_words": f"score of {first}",
         "played_in": duration(job.seconds or 0.0),
@@ -141,6 +138,10 @@ def _fault(match: Match, side: str, move: int, kind: str) -> str:
     guilty = match.red if side == "red" else match.blue
     when = f" at move {move}" if move else " before the first move"
     return f"{guilty.team.name} {fault_words(kind)}{when}"
+
+
+def verdict_of(job: Job) -> str:
+    return _verdict(job, job.outcome, (job.first_wins, job.second_wins), job.score)
 
 
 def _verdict(job: Job, outcome: str, wins: Sequence[int], score: int) -> str:

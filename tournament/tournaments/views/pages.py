@@ -6,7 +6,7 @@ from datetime import datetime
 from typing import Any
 
 from django.core.paginator import Paginator
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
 from django.urls import reverse
@@ -17,14 +17,18 @@ from django.views.decorators.http import require_safe
 from tournament.accounts.permissions import Resource, may, require, requires
 from tournament.courses.addresses import course_of, part_of
 from tournament.files.downloads import download
+from tournament.series.dates import rule_words
+from tournament.series.feed import address_of
 from tournament.standings.cross_table import blocks
 from tournament.standings.figures import figures
 from tournament.tournaments import exports, selectors
 from tournament.tournaments.models import ComputedBy, Participant, Tournament
 from tournament.tournaments.planning.field import agents_of, places_of
 from tournament.tournaments.planning.plan import plan_of
+from tournament.tournaments.planning.schedule import System
 from tournament.tournaments.progress import progress
 from tournament.tournaments.states import EntryState, JobState, TournamentState
+from tournament.tournaments.views.access import find, with_results
 from tournament.tournaments.views.tables import crosstable, standings_table
 from tournament.tournaments.who_computes import LEADS, choices_here, who_computes
 from tournament.tournaments.words import duration
@@ -40,6 +44,8 @@ def index(request: HttpRequest) -> HttpResponse:
     pages = Paginator(selectors.visible_tournaments(drafts=drafts, course=course), PER_PAGE)
     page = pages.get_page(request.GET.get("page"))
     context = {"page": page, "may_manage": drafts, "coming": selectors.coming_tournaments(course)}
+    context["series"] = [(one, rule_words(one)) for one in course.series.all()] if drafts else []
+    context["calendar"] = address_of(course, part_of(request).team)
     return render(request, "tournaments/list.html", context)
 
 
@@ -67,7 +73,7 @@ def live_head(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def live_standings(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = find(request, slug)
+    tournament = with_results(request, slug)
     return standings_table(tournament).answer(request, own_team(request, tournament))
 
 
@@ -99,7 +105,7 @@ def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def live_cross_table(request: HttpRequest, slug: str) -> HttpResponse:
-    tournament = find(request, slug)
+    tournament = with_results(request, slug)
     _, rows, columns = _blocks(request, tournament)
     return crosstable(tournament, rows, columns).answer(request, own_team(request, tournament))
 
@@ -145,7 +151,7 @@ def audit(request: HttpRequest, slug: str) -> HttpResponse:
 def export(request: HttpRequest, slug: str, table: str, form: str) -> HttpResponseBase:
     if table in exports.FOR_STAFF:
         require(request.user, Resource.STAFF, course_of(request))
-    tournament = find(request, slug)
+    tournament = with_results(request, slug)
     response = download(
         request,
         lambda: exports.write(tournament, table, form),
@@ -154,15 +160,6 @@ def export(request: HttpRequest, slug: str, table: str, form: str) -> HttpRespon
     )
     patch_cache_control(response, no_store=True)
     return response
-
-
-def find(request: HttpRequest, slug: str) -> Tournament:
-    """The tournament; a draft exists for instructors only."""
-    tournament = Tournament.objects.filter(slug=slug).first()
-    hidden = tournament is None or tournament.started_at is None
-    if tournament is None or (hidden and not may(request, Resource.MANAGE)):
-        raise Http404("There is no such tournament.")
-    return tournament
 
 
 def own_team(request: HttpRequest, tournament: Tournament) -> int | None:
@@ -180,6 +177,8 @@ def page(
 ) -> HttpResponse:
     """One tab of a tournament's pages, with the head they share."""
     shared = {**head_of(request, tournament), "tabs": _tabs(request, tournament, tab)}
+    if tournament.is_hidden and not tournament.shows_all:
+        return render(request, "tournaments/hidden.html", shared)
     return render(request, template, {**shared, **context})
 
 
@@ -210,6 +209,7 @@ def _lead(tournament: Tournament, teams: int) -> str:
     """What it is, in one line."""
     parts = [
         f"{teams} teams" if teams else "",
+        "" if tournament.system == System.ROUND_ROBIN else tournament.get_system_display(),
         f"{tournament.rounds} rounds" if tournament.rounds > 1 else "1 round",
         f"{tournament.rules} rules",
         f"{tournament.length} moves a match",
@@ -262,6 +262,7 @@ def _tabs(request: HttpRequest, tournament: Tournament, current: str) -> list[di
     if may(request, Resource.STAFF):
         tabs.append(("audit", "Audit", "audit/"))
     if may(request, Resource.MANAGE):
+        tabs.append(("extensions", "Extensions", "extensions/"))
         tabs.append(("settings", "Settings", "settings/"))
     return [
         {"url": base + path, "word": word, "current": name == current} for name, word, path in tabs

@@ -18,7 +18,7 @@ from django.utils.safestring import SafeString, mark_safe
 from tournament.requests.remembered import remembered
 from tournament.standings.cell_words import rows_in_words
 from tournament.standings.cross_table import cross_table
-from tournament.standings.selectors import standings
+from tournament.standings.selectors import standings, tables
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.people import participants
 from tournament.tournaments.progress import version_of
@@ -48,19 +48,32 @@ class Table:
         return response
 
     def _version(self) -> str:
-        return f"{self.tournament.state}.{version_of(self.tournament)}"
+        return f"{self.tournament.state}.{version_of(self.tournament)}{self._view}"
+
+    @property
+    def _view(self) -> str:
+        return "-frozen" if self.tournament.cutoff else ""
 
     def _html(self, version: str) -> str:
         if not self.tournament.is_live:  # its pictures may still come
             return self.make()
-        return remembered(f"{self.name}-{self.tournament.pk}", version, self.make)
+        return remembered(f"{self.name}-{self.tournament.pk}{self._view}", version, self.make)
 
 
 def standings_table(tournament: Tournament) -> Table:
     def make() -> str:
         people = participants(tournament) if tournament.has_ended else {}
-        lines = [(line, people.get(line.entry.pk)) for line in standings(tournament)]
-        context = {"tournament": tournament, "lines": lines}
+        found = tables(tournament)
+        context = {
+            "tournament": tournament,
+            "tables": [
+                (title, [(line, people.get(line.entry.pk)) for line in lines])
+                for title, lines in found.items()
+            ],
+            "late": {
+                one.entry: None for part in found.values() for one in part if one.entry.secret
+            },
+        }
         return render_to_string("tournaments/_standings.html", context)
 
     return Table(tournament, "standings", make)

@@ -7,7 +7,7 @@ from datetime import datetime
 from typing import Any
 
 from django.conf import settings
-from django.db.models import Avg
+from django.db.models import Avg, Exists, OuterRef, Q
 from django.utils import timezone
 
 from pacman_engine.fuel import METERED_BACKEND
@@ -63,6 +63,8 @@ def _terms(
     reach = reach_of(job.tournament, now) if job is not None else None
     if job is None or reach is None:
         return None
+    if job.tournament.computed_by == ComputedBy.DEADLINE and vars(job)["too_early"]:
+        reach = Reach.TRUSTED
     estimate = seconds.get(job.tournament_id) or _guess(spec)
     estimate = min(LONGEST, max(SHORTEST, estimate))
     own = _parties(job, members)
@@ -92,7 +94,10 @@ def _parties(job: Job, members: dict[int, set[int]]) -> set[int]:
 
 
 def _jobs(keys: Sequence[str]) -> dict[str, Job]:
-    jobs = Job.objects.filter(key__in=keys).defer("spec")
+    # Past its deadline, a tournament may still have agents and results to keep from students.
+    handing_in = Q(series__next_at__isnull=False) | Q(extensions__outcome="")
+    early = Tournament.objects.filter(handing_in | ~Q(shown_until=None), pk=OuterRef("tournament"))
+    jobs = Job.objects.filter(key__in=keys).defer("spec").annotate(too_early=Exists(early))
     return {
         job.key: job for job in jobs.select_related("tournament", "first__agent", "second__agent")
     }

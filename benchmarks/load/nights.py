@@ -1,0 +1,123 @@
+"""The two parts of `benchmarks nights`, each in the empty site that the environment names."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+from collections import Counter
+from collections.abc import Callable, Iterator
+from statistics import median
+from time import perf_counter, process_time, sleep
+from typing import Any
+from unittest.mock import patch
+
+import django
+import time_machine
+
+Figures = Iterator[dict[str, Any]]
+
+
+def night() -> Figures:
+    from django.conf import settings
+
+    from benchmarks.load.term import open_site, plan_nights
+    from tests.tournament import term
+    from tournament.accounts.models import User
+    from tournament.agents.models import Team
+    from tournament.background import work
+    from tournament.notices.models import NoticeMail
+    from tournament.tournaments.playing import assimilate
+
+    spent: Counter[str] = Counter()
+
+    def timed(name: str, call: Callable[..., Any]) -> Callable[..., bool]:
+        def counted(*args: Any, **named: Any) -> bool:
+            begun = process_time()
+            call(*args, **named)
+            spent[name] += process_time() - begun
+            return True
+
+        return counted
+
+    open_site(60)
+    settings.EMAIL_BACKEND = "django.core.mail.backends.locmem.EmailBackend"
+    User.objects.update(mails_notices=True, mails_deadlines=True)
+    closes, tick = plan_nights().next_at, timed("clock", term.tick)
+    with (
+        time_machine.travel(closes - term.HOUR) as clock,
+        patch.object(assimilate, "tell_errors", timed("errors", assimilate.tell_errors)),
+        patch.object(term, "assimilate", timed("jobs", term.assimilate)),
+    ):
+        tick()
+        clock.shift(2 * term.HOUR)
+        tick()
+        term.play_jobs(crashes=Team.objects.all()[::10])
+        tick()
+        for mail in NoticeMail.objects.all():
+            timed("mails", work.run)("notices", mail.pk)
+    jobs = spent.pop("jobs") - spent["errors"]
+    name = "a night: reminders, start, notices, totals, mails"
+    yield {"name": name, "value": spent.total(), "unit": "s of CPU", "at_most": 5.0}
+    yield {"name": "… writing down its 1 770 jobs, as ever", "value": jobs, "unit": "s of CPU"}
+
+
+def field() -> Figures:
+    from benchmarks.load.term import STAFF, open_site, plan_nights
+    from benchmarks.load.visits import ratio
+    from tests.tournament import term
+    from tournament.tournaments.planning.start import start_tournament
+
+    open_site(511)
+    swiss = plan_nights(system="swiss", rounds=9).nights.get()
+    for name, url in (("form", "/tournaments/new/"), ("plan", swiss.get_absolute_url())):
+        value = ratio(STAFF, url)
+        yield {"name": f"511 teams: {name}", "value": value, "unit": "guide pages", "at_most": 10.0}
+    begun = process_time()
+    start_tournament(tournament=swiss, actor=None)
+    term.play_out(term.play_quickly)
+    yield {"name": "… a Swiss round", "value": (process_time() - begun) / 9, "unit": "s of CPU"}
+    yield from _uploads()
+
+
+def start() -> Figures:
+    from tests.tournament.tournaments.contest import started
+    from tournament.agents.models import Team
+
+    yield {"jobs": started(Team.objects.all()[:200]).jobs.count()}
+
+
+def _uploads() -> Figures:
+    from pacman_engine.teams.archive import find_team
+    from tournament.agents.models import Team
+    from tournament.agents.services.uploads import add_version
+
+    archive = find_team("greedy")
+    teams = iter(Team.objects.all()[200:])  # or the start would wait for their checks
+
+    def upload() -> float:
+        sleep(0.15)
+        begun = perf_counter()
+        add_version(team=next(teams), user=None, filename="a.py", archive=archive)
+        return perf_counter() - begun
+
+    times = []
+    command = [sys.executable, "-m", "benchmarks.load.nights", "start"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE) as other:
+        while other.poll() is None:
+            times.append(upload())
+        jobs = json.load(other.stdout)[0]["jobs"]
+    name = f"slowest upload while {jobs} jobs are made"
+    yield {"name": name, "value": max(times[1:]), "unit": "s", "at_most": 1.0}
+    yield {
+        "name": "… an upload otherwise",
+        "value": median(upload() for _ in range(5)),
+        "unit": "s",
+    }
+
+
+if __name__ == "__main__":
+    os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
+    django.setup()
+    print(json.dumps([*{"night": night, "field": field, "start": start}[sys.argv[1]]()]))

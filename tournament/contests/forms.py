@@ -1,0 +1,32 @@
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+
+from tournament.tournaments.forms import ReasonField
+from tournament.tournaments.models import Match, Ruling
+
+from .models import MAX_TEXT
+
+
+class ContestForm(forms.Form):
+    reason = ReasonField(
+        label="What do you think went wrong?",
+        help_text="Both teams and the staff read it.",
+        max_length=MAX_TEXT,
+        required=False,
+    )
+
+
+class RulingForm(forms.Form):
+    reason = ReasonField(help_text="Both teams are told, and it stands with the match.")
+
+    def __init__(self, data: Any = None, *, match: Match) -> None:
+        super().__init__(data, auto_id="ruling-%s")
+        self.fields["ruling"] = forms.ChoiceField(
+            choices=[(one, match.ruling_words(one)) for one in Ruling.values],
+            initial=match.ruling,
+            required=False,
+            widget=forms.RadioSelect,
+        )

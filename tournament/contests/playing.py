@@ -1,0 +1,105 @@
+"""The master plays contested matches again, with both agents and never on a volunteer's host."""
+
+from __future__ import annotations
+
+import json
+import logging
+import secrets
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+
+from django.db import transaction
+from django.utils import timezone
+
+from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.play_again import first_difference
+from tournament.background import work
+from tournament.files import store
+from tournament.notices.services import News, tell_teams
+from tournament.tournaments.models import Match
+from tournament.tournaments.playing import holding
+from tournament.tournaments.playing.dispatch import Played, Pymw, submit
+
+from .models import MAX_TEXT, Contest
+
+log = logging.getLogger(__name__)
+
+
+@dataclass(frozen=True)
+class _Flight:
+    contest: Contest
+    match: Match
+    told: Any  # its replay
+    task: Played
+
+
+class Replayer:
+    """A duty of the master: one contest at a time, so that tournaments go on beside it."""
+
+    def __init__(self, pymw: Pymw) -> None:
+        self._pymw = pymw
+        self._flight: _Flight | None = None
+
+    def step(self) -> bool:
+        flight = self._flight
+        try:
+            if flight is None:
+                return self._begin()
+            if flight.task.done():
+                _answer(flight)
+                self._flight = None
+            elif _half_over(flight):
+                work.keep(flight.contest)
+        except work.LeaseLost:
+            self._flight = None
+        return True
+
+    def _begin(self) -> bool:
+        unfinished = (work.WorkState.QUEUED, work.WorkState.RUNNING)
+        keys = Contest.objects.filter(state__in=unfinished).values_list("pk", flat=True)
+        contest = next(filter(None, (work.claim(Contest, key) for key in keys)), None)
+        if contest is None:
+            return False
+        job = contest.job
+        match = job.matches.filter(evidence_digest=contest.evidence_digest).first()
+        why = holding.obstacle(job.spec) if match else "Its job was put back meanwhile."
+        if match and not why:
+            # Hosts get only what has the name of a job.
+            spec = {**job.spec, "job": f"contest {contest.pk}"}
+            with suppress(store.Missing):
+                told = json.loads(store.get(match.replay_sha256))
+                task = submit(self._pymw, spec, f"{spec['job']}#{secrets.token_hex(4)}")
+                self._flight = _Flight(contest, match, told, task)
+                return True
+        work.fail(contest, why or "A file of it is missing from the site.", for_good=True)
+        return True
+
+
+def _half_over(flight: _Flight) -> bool:
+    until = flight.contest.lease_until
+    return until is None or until - timezone.now() < work.LEASE / 2
+
+
+def _answer(flight: _Flight) -> None:
+    contest, match, job = flight.contest, flight.match, flight.contest.job
+    try:
+        played = flight.task.result()["matches"][match.number - 1]["replay"]
+        difference = first_difference(flight.told, played)
+    except Exception as error:
+        log.warning("%s was not played", contest, exc_info=error)
+        work.fail(contest, "The machine failed.")
+        return
+    end = "error" if flight.told["faults"] else "score"
+    answer = f"Played again with both agents: same {match.moves} moves, same {end}."
+    if difference:
+        answer = f"Played again with both agents, it came out differently. {difference}"
+        if job.spec["backend"] != METERED_BACKEND:
+            answer += " Outside the sandbox that can happen."
+    with transaction.atomic():
+        work.finish(contest, answer=answer[:MAX_TEXT], is_same=not difference)
+        if contest.team_id:
+            news = News(f"contest-{contest.pk}", job.tournament.name, answer,
+                        f"matches/{match.pk}/#contest", "See the match", job.tournament_id,
+                        job.finished_at)  # fmt: skip
+            tell_teams(job.tournament.course_id, {contest.team_id: news})

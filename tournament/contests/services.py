@@ -1,0 +1,116 @@
+"""Contesting a match, and ruling on one."""
+
+from __future__ import annotations
+
+from copy import copy
+from dataclasses import dataclass
+
+from django.db import transaction
+
+from tournament.agents.models import Team
+from tournament.agents.refusals import Refusal
+from tournament.background import work
+from tournament.database.locks import hold
+from tournament.notices.results import tell_of_job
+from tournament.replays.models import Gif
+from tournament.standings import counting, systems
+from tournament.standings.points import Place
+from tournament.tournaments import controls, rulings
+from tournament.tournaments.audit import record
+from tournament.tournaments.models import Job, Match, Ruling, Tournament
+from tournament.tournaments.states import TournamentState
+
+from .models import Contest
+from .selectors import contests_of, undecided
+
+MOST_OPEN = 3
+ALL_ANNULLED = "all three matches are annulled."
+
+
+@dataclass(frozen=True)
+class Preview:
+    """The job as it would be, and the places that would change, before and after."""
+
+    job: Job
+    changes: list[tuple[Place, Place]]
+
+
+@transaction.atomic
+def contest(*, match: Match, team: Team | None, reason: str, actor: controls.Actor) -> None:
+    """Has the match played again; what counts stays as it is. Raises Refusal."""
+    hold(Tournament.objects.filter(pk=match.job.tournament_id))
+    job = _job_of(match)
+    if known := contests_of(match).filter(team=team).first():
+        if work.retry(known):
+            return
+        raise Refusal("That was asked for already; the answer stands below the match.")
+    if team is not None:
+        _check_quota(team)
+    who = f"{team} contests" if team else "Asked to play again"
+    sentence = f"{who} match {match.number} of {job.key}. {reason}".strip()
+    record(tournament=job.tournament, actor=actor, action="contest", sentence=sentence, job=job)
+    Contest.objects.create(
+        job=job, evidence_digest=match.evidence_digest, team=team, reason=reason, is_open=bool(team)
+    )
+
+
+def accept(*, match: Match, team: Team) -> None:
+    """The team is content with the answer."""
+    contests_of(match).filter(team=team, state=work.WorkState.DONE).update(is_open=False)
+
+
+def preview(match: Match, ruling: str) -> Preview:
+    """What a ruling would change; writes nothing."""
+    job, tournament = copy(match.job), match.job.tournament.in_full()
+    _apply(job, match, ruling)
+    entries, before = list(tournament.entries.select_related("team")), counting.played(tournament)
+    this = (job.round, job.first_id, job.second_id)
+    after = [one for one in before if (one.round, one.first, one.second) != this]
+    if job.counts:
+        after.append(counting.played_of(job))
+    old = {place.key: place for place in systems.places(tournament, entries, before)}
+    both = ((old[place.key], place) for place in systems.places(tournament, entries, after))
+    return Preview(job, [(a, b) for a, b in both if (a.rank, a.tally) != (b.rank, b.tally)])
+
+
+def rule(*, match: Match, ruling: str, reason: str, actor: controls.Actor) -> None:
+    """Answers its contests too; both teams are told. Raises Refusal."""
+    with controls.changing(match.job.tournament) as row:
+        job = _job_of(match)
+        _apply(job, match, ruling)
+        job.save(update_fields=[*rulings.FIELDS, "annulled"])
+        # The page of the job has the one drawn that fits it now.
+        Gif.objects.filter(match__job=job).exclude(match__number=job.representative or 0).delete()
+        Match.objects.filter(pk=match.pk).update(ruling=ruling, reason=reason)
+        contests_of(match).update(is_open=False)
+        words = f"{match.ruling_words(ruling)}: {reason}"
+        sentence = f"Match {match.number} of {job.key}. {words}"
+        record(tournament=row, actor=actor, action="rule", sentence=sentence, job=job)
+        tell_of_job(job, words, match)
+
+
+def _check_quota(team: Team) -> None:
+    if undecided().filter(team=team).count() >= MOST_OPEN:
+        raise Refusal(
+            f"Your team has {MOST_OPEN} open contests. Accept an answer, or wait for a ruling."
+        )
+
+
+def _job_of(match: Match) -> Job:
+    """Locked; its tournament is already."""
+    job = Job.objects.select_for_update().get(pk=match.job_id)
+    if job.tournament.state == TournamentState.CANCELLED:
+        raise Refusal("The tournament is cancelled: none of its matches count.")
+    if not job.matches.filter(pk=match.pk).exists():
+        raise Refusal("The job was put back just now. Look at it again, please.")
+    return job
+
+
+def _apply(job: Job, match: Match, ruling: str) -> None:
+    matches = {one.pk: one for one in Match.objects.filter(job=job)} | {match.pk: copy(match)}
+    matches[match.pk].ruling = ruling
+    rulings.add_up(job, list(matches.values()))
+    if all(one.ruling == Ruling.ANNULLED for one in matches.values()):
+        job.annulled = job.annulled or ALL_ANNULLED
+    elif job.annulled == ALL_ANNULLED:
+        job.annulled = ""

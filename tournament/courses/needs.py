@@ -1,0 +1,19 @@
+"""All that a course needs from its instructors."""
+
+from __future__ import annotations
+
+from tournament.contests import selectors as contests
+from tournament.grades import selectors as grades
+from tournament.tournaments.selectors import Need, attention
+from tournament.volunteers.page_selectors import staff
+
+from .models import Course
+
+
+def needs_of(course: Course) -> list[Need]:
+    return [
+        *attention(course),
+        *contests.needs(course),
+        *grades.needs(course),
+        *staff.needs(course),
+    ]

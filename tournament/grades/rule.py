@@ -1,0 +1,121 @@
+"""The grades that a rule gives now, each with its reason."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from decimal import ROUND_HALF_UP, Decimal
+
+from django.db.models import Q
+
+from pacman_engine.trial_words import ordinal
+from tournament.courses.models import CourseRole
+from tournament.requests.remembered import remembered
+from tournament.standings import counting, rating
+from tournament.standings.points import WIN_POINTS
+from tournament.standings.selectors import Line, standings
+from tournament.tournaments.models import Entry, Match, Ruling, Tournament
+from tournament.tournaments.people import enrolled, participants
+from tournament.tournaments.progress import version_of
+from tournament.tournaments.states import STARTED_STATES, EntryState
+
+from .models import Grade, Grading
+
+ABSENT = "Was in no team that played."
+Part = tuple[Decimal, Decimal, str]  # what it is worth, the share that was reached, why
+
+
+def rounded(value: Decimal) -> Decimal:
+    return value.quantize(Decimal("0.01"), ROUND_HALF_UP)
+
+
+def evidence_of(grading: Grading) -> list[Tournament]:
+    """Its tournament, then the nights before it that the rating takes in."""
+    last = grading.tournament
+    if not (last.night and grading.for_baselines):
+        return [last]
+    earlier = Tournament.objects.filter(
+        series=last.series_id, night__lt=last.night, state__in=STARTED_STATES
+    )
+    return [last, *earlier.order_by("-night")[: grading.nights - 1]]
+
+
+def grades_of(grading: Grading) -> list[Grade]:
+    """Not stored; of the students, by their teams as they were, the best team first."""
+    tournament = grading.tournament.in_full()
+    lines, people = standings(tournament), participants(tournament)
+    students = {
+        user: one for user, one in enrolled(tournament).items() if one.role == CourseRole.STUDENT
+    }
+    teams = sum(bool(line.rank) for line in lines)
+    to_beat = [
+        one.entry for one in lines if one.rank == 0 and one.entry.team_id in grading.baselines
+    ]
+    strengths = _strengths(grading) if grading.for_baselines else {}
+    same = {"grading": grading, "most": rounded(grading.most)}
+    found = []
+    for line in lines:
+        entry = line.entry
+        own = [students.pop(p.user_id) for p in people.get(entry.pk, []) if p.user_id in students]
+        if not own or (entry.state == EntryState.WITHDRAWN and not grading.absent_get_zero):
+            continue
+        value, reason = Decimal("0.00"), f"The team was {entry.state}. {entry.reason}".strip()
+        if line.rank:
+            value, reason = _sum([*_parts(grading, line, teams, to_beat, strengths)])
+        found += [Grade(person=one, entry=entry, value=value, reason=reason, **same) for one in own]
+    absent = [one for one in students.values() if grading.absent_get_zero and not one.has_left]
+    return found + [
+        Grade(person=one, value=Decimal("0.00"), reason=ABSENT, **same) for one in absent
+    ]
+
+
+def _sum(parts: list[Part]) -> tuple[Decimal, str]:
+    """Each part is rounded, so that the reason adds up."""
+    got = [(rounded(worth * share), Decimal(worth), why) for worth, share, why in parts if worth]
+    words = (f"{why}: {value} of {worth.normalize():f}." for value, worth, why in got)
+    return sum((value for value, *_ in got), Decimal()), " ".join(words)
+
+
+def _parts(
+    grading: Grading,
+    line: Line,
+    teams: int,
+    baselines: Sequence[Entry],
+    strengths: dict[int, rating.Strength],
+) -> Iterator[Part]:
+    yield grading.for_playing, Decimal(1), f"Played with v{line.entry.agent.version}"
+    own, *others = (strengths.get(one.agent_id) for one in (line.entry, *baselines))
+    # Rounded down, so that what is said and what is counted agree.
+    sure = [min(99, int(100 * own.beats(other))) if own and other else 0 for other in others]
+    beaten = sum(percent >= grading.confidence for percent in sure)
+    each = ", ".join(
+        f"{one.team} {percent} %" for one, percent in zip(baselines, sure, strict=True)
+    )
+    why = f"{beaten} of {len(sure)} baselines beaten with {grading.confidence} % confidence"
+    yield grading.for_baselines, _share(beaten, len(sure)), f"{why} ({each})"
+    rank, points, most = line.rank or teams, line.tally.points, WIN_POINTS * line.tally.jobs
+    yield grading.for_place, 1 - _share(rank - 1, teams - 1), f"{ordinal(rank)} of {teams}"
+    yield grading.for_points, _share(points, most), f"{points} of {most} points"
+
+
+def _share(part: int, whole: int) -> Decimal:
+    return Decimal(part) / whole if whole else Decimal()
+
+
+def _strengths(grading: Grading) -> dict[int, rating.Strength]:
+    """By version."""
+    tournaments = [one.in_full() for one in evidence_of(grading)]
+    version = [version_of(one) for one in tournaments]
+    return remembered(f"strengths-{grading.pk}", version, lambda: _fit(tournaments))
+
+
+def _fit(tournaments: list[Tournament]) -> dict[int, rating.Strength]:
+    agents = dict(Entry.objects.filter(tournament__in=tournaments).values_list("pk", "agent"))
+    jobs = counting.played(*tournaments)
+    sums = rating.sums_of(jobs, agents)
+    no_draws = Q(ruling=Ruling.ANNULLED) | Q(ruling=Ruling.STANDS, end="void")
+    matches = Match.objects.filter(no_draws, job__tournament__in=tournaments).order_by()
+    unplayed = Counter(matches.values_list("job__round", "job__first", "job__second"))
+    for job in jobs:
+        sums[agents[job.first], agents[job.second]][1] -= unplayed[job.round, job.first, job.second]
+    return rating.fit({two: numbers for two, numbers in sums.items() if any(numbers)})

@@ -1,0 +1,121 @@
+from __future__ import annotations
+
+from calendar import day_name
+from datetime import time
+from typing import Any
+
+from django import forms
+from django.utils import timezone
+
+from tournament.accounts.names import clean_title, same_name_key
+from tournament.courses.models import Course
+from tournament.tournaments.forms import PlainCheckboxes, TournamentForm, initial_of
+from tournament.tournaments.models import Tournament
+
+from .dates import MOST_DAYS, TOO_LONG, read_dates, write_dates
+from .models import MAX_NAME, Series
+
+WHEN = ("at", "first_day", "last_day", "weekdays", "also", "without")
+_YEARS = 5  # further away, a date is mistyped
+
+
+def _day(label: str, help_text: str) -> forms.DateField:
+    widget = forms.DateInput(attrs={"type": "date"}, format="%Y-%m-%d")
+    return forms.DateField(label=label, help_text=help_text, required=False, widget=widget)
+
+
+class SeriesForm(TournamentForm):
+    """That of a tournament, with dates in the place of its deadline."""
+
+    name = forms.CharField(max_length=MAX_NAME, help_text="Each night has its date after it.")
+    at = forms.TimeField(
+        initial=time(2), widget=forms.TimeInput(attrs={"type": "time"}, format="%H:%M")
+    )
+    first_day = _day("From", "Empty: from now on.")
+    last_day = _day("Until", "Empty: single dates only.")
+    weekdays = forms.TypedMultipleChoiceField(
+        label="On these days",
+        choices=list(enumerate(day_name)),
+        coerce=int,
+        initial=list(range(len(day_name))),
+        required=False,
+        widget=PlainCheckboxes,
+    )
+    also = forms.CharField(
+        label="Single dates",
+        help_text="Such as 2027-01-15, 2027-02-12.",
+        required=False,
+        max_length=5000,
+    )
+    without = forms.CharField(
+        label="Not on",
+        help_text="Such as 2026-12-24 to 2027-01-06.",
+        required=False,
+        max_length=5000,
+    )
+
+    def __init__(
+        self, *args: Any, course: Course, series: Series | None = None, **kwargs: Any
+    ) -> None:
+        self.series, self.of_course = series, course
+        if series is not None:
+            kwargs["initial"] = _initial(series)
+        super().__init__(*args, course=course, **kwargs)
+        del self.fields["submissions_close_at"], self.fields["starts_itself"]
+        self.fields["at"].help_text = f"By the clock of {course.zone}."
+
+    def clean_name(self) -> str:
+        name = clean_title(self.cleaned_data["name"], longest=MAX_NAME)
+        others = (one for one in self.of_course.series.all() if one != self.series)
+        if same_name_key(name) in {same_name_key(one.name) for one in others}:
+            raise forms.ValidationError("There is a series of this name. Choose another one.")
+        return name
+
+    def clean_also(self) -> list[str]:
+        return read_dates(self.cleaned_data["also"])
+
+    def clean_without(self) -> list[str]:
+        return read_dates(self.cleaned_data["without"])
+
+    def clean(self) -> dict[str, Any]:
+        data = super().clean()
+        if all(name in data for name in WHEN):
+            if data["last_day"]:
+                data["first_day"] = data["first_day"] or timezone.localdate()
+            if problem := self._problem(Series(course=self.of_course, **self._when())):
+                self.add_error("last_day", problem)
+        return data
+
+    def _problem(self, series: Series) -> str:
+        first, last = series.first_day, series.last_day
+        if first and not last:
+            return "Say until when, or leave out the first day too."
+        if first and last and not 0 <= (last - first).days < MOST_DAYS:
+            return "This is before the first day." if last < first else TOO_LONG
+        days = series.days
+        if far := [day for day in days if abs(day.year - timezone.now().year) > _YEARS]:
+            return f"Look at the year of {far[0]}."
+        if days and (days[-1] - days[0]).days >= MOST_DAYS:
+            return TOO_LONG
+        if self.series is None and not series.days_from(timezone.now()):
+            return "No night is to come. Give a last day, or single dates."
+        return ""
+
+    def _when(self) -> dict[str, Any]:
+        return {name: self.cleaned_data[name] for name in WHEN}
+
+    def values(self) -> dict[str, Any]:
+        pattern = super().values()
+        own = {name: pattern.pop(name) for name in ("name", "shown_until", "public_at")}
+        teams = [team.pk for team in pattern.pop("teams")]
+        return {**own, **self._when(), "teams": teams, "pattern": pattern}
+
+
+def _initial(series: Series) -> dict[str, Any]:
+    like = Tournament(name=series.name, all_ready=not series.teams, **series.pattern)
+    like.shown_until, like.public_at = series.shown_until, series.public_at
+    return {
+        **initial_of(like),
+        **{name: getattr(series, name) for name in (*WHEN, "teams")},
+        **{name: write_dates(getattr(series, name)) for name in ("also", "without")},
+    }

@@ -1,0 +1,69 @@
+from __future__ import annotations
+
+from django.core.paginator import Paginator
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
+
+from tournament.accounts.permissions import Resource, requires
+from tournament.accounts.requests import SignedInRequest
+from tournament.agents.views.outcomes import told
+from tournament.courses.addresses import course_of
+from tournament.tournaments.selectors import visible_tournaments
+from tournament.tournaments.views.manage import copied
+
+from . import feed, services
+from .dates import rule_words
+from .forms import SeriesForm
+from .models import Series
+
+SHOWN = 10
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
+    series = None if pk is None else get_object_or_404(Series, pk=pk)
+    course = course_of(request)
+    form = SeriesForm(request.POST or None, course=course, series=series, initial=copied(request))
+    if not form.is_valid():
+        context = {"form": form, "series": series}
+        return render(request, "series/form.html", context, status=400 if form.errors else 200)
+    with told(request, "Saved. Its nights start by themselves."):
+        if series is None:
+            series = services.create_series(course=course, **form.values())
+        else:
+            services.change(series=series, actor=request.user, **form.values())
+    return redirect(series or "tournaments:list")
+
+
+@require_safe
+@requires(Resource.MANAGE)
+def detail(request: HttpRequest, pk: int) -> HttpResponse:
+    series = get_object_or_404(Series.objects.select_related("course"), pk=pk)
+    nights = visible_tournaments(drafts=True, course=series.course).filter(series=series)
+    days = series.days_from(series.next_at)
+    context = {
+        "series": series,
+        "rule": rule_words(series),
+        "page": Paginator(nights.order_by("-night"), SHOWN).get_page(request.GET.get("page")),
+        "moments": [series.moment(day) for day in days[:SHOWN]],
+        "left": len(days),
+    }
+    return render(request, "series/detail.html", context)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def end(request: HttpRequest, pk: int) -> HttpResponse:
+    series = get_object_or_404(Series, pk=pk)
+    with told(request, "No more nights come."):
+        services.end(series=series)
+    return redirect(series)
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def calendar(request: HttpRequest) -> HttpResponse:
+    content = feed.calendar_of(course_of(request), feed.team_in(request.GET.get("team", "")))
+    return HttpResponse(content, content_type="text/calendar; charset=utf-8")

@@ -1,0 +1,80 @@
+"""Places in each system: a round robin, Swiss rounds, groups with a final."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Sequence
+
+from django.db.models import Q
+
+from tournament.standings import counting
+from tournament.standings.points import Place, Played, Tally, rank
+from tournament.tournaments.models import MAX_ROUNDS, Entry, Tournament
+from tournament.tournaments.planning.schedule import System
+
+FINAL = 0
+WALKOVER = Tally(jobs=1, won=1)
+
+
+def places(tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Played]) -> list[Place]:
+    """The entries that take part in order of their ranks, each with all that it collected."""
+    table = counting.tallies(jobs)
+    if tournament.system == System.ROUND_ROBIN:
+        return counting.places(entries, table)
+    teams = [entry for entry in entries if not entry.team.is_baseline]
+    baselines = counting.places((entry for entry in entries if entry.team.is_baseline), table)
+    if tournament.system == System.SWISS:
+        return _swiss(tournament, teams, jobs) + baselines
+    final = stages(tournament, teams, jobs)[FINAL]
+    ahead = {place.key for place in final}
+    others = counting.places((one for one in teams if one.pk not in ahead), table, by_average=True)
+    for place in final:
+        place.tally = table.get(place.key, Tally())
+    for place in others:
+        place.rank += len(final)
+    return final + others + baselines
+
+
+def stages(
+    tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Played]
+) -> dict[int, list[Place]]:
+    """The table of the FINAL, and that of each group by its number."""
+    early = counting.tallies(job for job in jobs if job.round <= tournament.rounds)
+    late = counting.tallies(job for job in jobs if job.round > tournament.rounds)
+    finalists = [one for one in entries if one.in_final and tournament.shows(one.paired_at)]
+    found = {FINAL: counting.places(finalists, late)}
+    for group in sorted({entry.group for entry in entries} - {0}):
+        found[group] = counting.places((one for one in entries if one.group == group), early)
+    return found
+
+
+def swiss_tallies(
+    tournament: Tournament,
+    entries: Sequence[Entry],
+    jobs: Sequence[Played],
+    before: int = MAX_ROUNDS + 1,
+) -> defaultdict[int, Tally]:
+    """With a win for each round without an opponent, or with one that was taken out."""
+    table = defaultdict(Tally, counting.tallies(jobs))
+    free = [one.pk for one in entries if 0 < one.bye < before and tournament.shows(one.paired_at)]
+    if out := [one.pk for one in entries if not one.is_active and not one.team.is_baseline]:
+        theirs = Q(first__in=out, one_sided=False) | Q(second__in=out)
+        lost = tournament.jobs.filter(theirs, round__lt=before)
+        for paired_at, *two in lost.values_list("created_at", "first", "second"):
+            free += two if tournament.shows(paired_at) else []
+    for key in free:
+        table[key] += WALKOVER
+    return table
+
+
+def _swiss(tournament: Tournament, teams: Sequence[Entry], jobs: Sequence[Played]) -> list[Place]:
+    """Of teams with equal points, the one whose opponents have more is ahead (Buchholz)."""
+    found = counting.places(teams, swiss_tallies(tournament, teams, jobs))
+    points = Counter({place.key: place.tally.points for place in found})
+    opponents: Counter[int] = Counter()
+    for job in jobs:
+        opponents[job.first] += points[job.second]
+        opponents[job.second] += 0 if job.one_sided else points[job.first]
+    for place in found:
+        place.opponents = opponents[place.key]
+    return rank(found)

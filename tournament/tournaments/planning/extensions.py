@@ -1,0 +1,154 @@
+"""One team's extension, and its version entering a tournament that has begun.
+
+Nobody waits for an extension. The tournament begins on time with what the team has; if another
+version plays for it at the end, its jobs alone are played with that.
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections import Counter
+from datetime import datetime
+
+from django.db import transaction
+from django.db.models import QuerySet
+from django.utils import timezone
+
+from tournament.agents.models import Agent, Team
+from tournament.agents.refusals import Refusal
+from tournament.agents.services.checks import HAD_NUMPY
+from tournament.background.backends import await_numpy, missing_numpy
+from tournament.database.locks import hold
+from tournament.notices.services import News, tell_teams
+from tournament.tournaments import controls
+from tournament.tournaments.audit import MAX_SENTENCE, record
+from tournament.tournaments.controls import Actor
+from tournament.tournaments.models import Backend, Entry, Extension, Tournament
+from tournament.tournaments.planning.field import agents_of, place_after, places_of
+from tournament.tournaments.planning.jobs import add_jobs
+from tournament.tournaments.planning.pins import pins_for
+from tournament.tournaments.planning.specs import layouts_of, spec_of
+from tournament.tournaments.planning.start import GRACE, note_participants
+from tournament.tournaments.playing.holding import obstacle
+from tournament.tournaments.states import STARTED_STATES, TournamentState
+
+
+def extend(
+    *, tournament: Tournament, team: Team, until: datetime | None, reason: str, actor: Actor
+) -> str:
+    """Lets the team hand in until then, or until now; returns what follows. Raises Refusal."""
+    now = timezone.now()
+    until = until or now
+    with transaction.atomic():
+        row = Tournament.objects.select_for_update().get(pk=tournament.pk)
+        _check(row, team, until)
+        given = {"until": until, "reason": reason, "outcome": ""}
+        extension, _ = row.extensions.update_or_create(team=team, defaults=given)
+        sentence = f"{team} has an extension until {row.course.clock(until)}: {reason}"
+        _announce(extension, "extend", sentence, actor)
+    return (settle(extension) if row.started_at and until <= now else "") or sentence
+
+
+@transaction.atomic
+def withdraw(*, extension: Extension, actor: Actor) -> None:
+    """Raises Refusal once something has come of it."""
+    hold(Tournament.objects.filter(pk=extension.tournament_id))
+    if not Extension.objects.filter(pk=extension.pk, outcome="").delete()[0]:
+        raise Refusal("This extension has ended.")
+    _announce(extension, "extend", f"The extension of {extension.team} was taken back.", actor)
+
+
+def ended() -> QuerySet[Extension]:
+    """Those that are to be settled."""
+    waiting = Extension.objects.filter(outcome="", until__lte=timezone.now() - GRACE)
+    return waiting.filter(
+        tournament__state__in=STARTED_STATES, tournament__course__archived_at=None
+    )
+
+
+def settle(extension: Extension) -> str:
+    """Enters the version that plays at its end; returns what came of it, "" if it has to wait."""
+    place = place_after(extension)
+    agent = next(iter(agents_of([place])), None)
+    lacks_numpy = agent is not None and _lacks_numpy(extension.tournament, agent)
+    if lacks_numpy and missing_numpy():
+        await_numpy()
+        return ""
+    if place.is_awaited:
+        return ""
+    with controls.changing(extension.tournament) as row:
+        same = row.extensions.filter(pk=extension.pk, until=extension.until, outcome="")
+        if not same.exists() or row.state not in STARTED_STATES:
+            return ""
+        try:
+            if agent is None:
+                raise Refusal(f"{place.why}.")
+            outcome = _enter(
+                row, agent, pins_for(row.backend, [agent]).image if lacks_numpy else ""
+            )
+        except Refusal as refusal:
+            outcome = f"{place.team} could not enter: {refusal}"[:MAX_SENTENCE]
+        same.update(outcome=outcome)
+        _announce(extension, "enter", outcome, None)
+    if row.unpaired:
+        add_jobs(row)
+    return outcome
+
+
+def _check(tournament: Tournament, team: Team, until: datetime) -> None:
+    times = (tournament.submissions_close_at, tournament.start_asked_at, tournament.started_at)
+    closes = min(filter(None, times), default=None)
+    if tournament.state == TournamentState.CANCELLED:
+        raise Refusal(f"{tournament} is cancelled.")
+    if closes is None:
+        raise Refusal("This draft has no deadline: every team can hand in until you start it.")
+    if until < closes:
+        raise Refusal(f"Choose a time after the deadline, {tournament.course.clock(closes)}.")
+    if not tournament.started_at and not places_of(tournament, team):
+        raise Refusal(f"{team} does not take part. Edit the draft first.")
+
+
+def _announce(extension: Extension, action: str, sentence: str, actor: Actor) -> None:
+    tournament = extension.tournament
+    event = record(tournament=tournament, actor=actor, action=action, sentence=sentence)
+    news = News(f"event-{event.pk}", tournament.name, sentence, "my-team/", "My team")
+    tell_teams(tournament.course_id, {extension.team_id: news})
+
+
+def _lacks_numpy(tournament: Tournament, agent: Agent) -> bool:
+    """True if the version has a use for numpy, and none of those that began had."""
+    users = Agent.objects.filter(**{f"check_row__report__{HAD_NUMPY}": True})
+    if tournament.backend != Backend.WASM or not users.filter(pk=agent.pk).exists():
+        return False
+    return not users.filter(entries__tournament=tournament, entries__secret="").exists()
+
+
+def _enter(tournament: Tournament, agent: Agent, image: str) -> str:
+    """Raises Refusal before it changes anything."""
+    entries = {one.pk: one for one in tournament.entries.select_related("team", "agent")}
+    known = next((one for one in entries.values() if one.team_id == agent.team_id), None)
+    if known and known.agent == agent:
+        return f"{agent.team} stays in with v{agent.version}."
+    if known and not known.is_active:
+        raise Refusal("it was taken out of the tournament.")
+    entry = known or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
+    entry.agent, entry.secret, entry.image = agent, secrets.token_hex(32), image
+    layouts = layouts_of(tournament)
+    if why := obstacle(spec_of(tournament, tournament.slug, entry, entry, layouts)):
+        raise Refusal(why)
+    controls.reopen(tournament, pair=not known)
+    if known:
+        controls.requeue_all(
+            entry,
+            lambda job: spec_of(
+                tournament, job.key, entries[job.first_id], entries[job.second_id], layouts
+            ),
+        )
+        entry.save(update_fields=["agent", "secret", "image"])
+        return f"{agent.team} plays its jobs again, with v{agent.version}."
+    if not agent.team.is_baseline:
+        sizes = Counter(one.group for one in entries.values() if one.group)
+        entry.group = min(sizes, key=sizes.__getitem__, default=0)
+    entry.save()
+    note_participants([entry])
+    return f"{agent.team} enters with v{agent.version}; only its jobs are played."

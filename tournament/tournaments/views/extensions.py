@@ -1,0 +1,45 @@
+"""The tab on which a team gets more time, or enters after the start."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import get_object_or_404, redirect
+from django.views.decorators.http import require_http_methods, require_POST
+
+from tournament.accounts.permissions import Resource, requires
+from tournament.accounts.requests import SignedInRequest
+from tournament.agents.refusals import Refusal
+from tournament.agents.views.outcomes import told
+from tournament.tournaments.forms import ExtensionForm
+from tournament.tournaments.planning import extensions
+from tournament.tournaments.views.access import find
+from tournament.tournaments.views.pages import page
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def index(request: SignedInRequest, slug: str) -> HttpResponse:
+    tournament = find(request, slug)
+    form = ExtensionForm(request.POST or None, tournament=tournament)
+    if form.is_valid():
+        try:
+            said = extensions.extend(tournament=tournament, actor=request.user, **form.cleaned_data)
+        except Refusal as refusal:
+            form.add_error(None, str(refusal))
+        else:
+            messages.info(request, said)
+            return redirect("tournaments:extensions", slug)
+    context = {"form": form, "extensions": tournament.extensions.select_related("team")}
+    response = page(request, tournament, "extensions", "tournaments/extensions.html", **context)
+    response.status_code = 422 if form.errors else 200
+    return response
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def withdraw(request: SignedInRequest, slug: str, number: int) -> HttpResponse:
+    extension = get_object_or_404(find(request, slug).extensions, pk=number)
+    with told(request, "The extension is taken back."):
+        extensions.withdraw(extension=extension, actor=request.user)
+    return redirect("tournaments:extensions", slug)
