@@ -61,7 +61,8 @@ def in_season(season: Season) -> Losses | None:
         (_told(fault, season.entry), _moment("replays:match", [fault.match_id], fault.move))
         for fault in found[:LOOKED_INTO]
     ]
-    return _losses(season.entry.agent, latest, len(found), season.tally.jobs * MATCHES_OF_A_JOB)
+    played = season.tally.jobs - len(season.entry.byes_in(season.entry.tournament))
+    return _losses(season.entry.agent, latest, len(found), played * MATCHES_OF_A_JOB)
 
 
 def in_trial(agent: Agent) -> Losses | None:

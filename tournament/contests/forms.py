@@ -4,7 +4,7 @@ from typing import Any
 
 from django import forms
 
-from tournament.tournaments.forms import ReasonField
+from tournament.tournaments.fields import ReasonField
 from tournament.tournaments.models import Match, Ruling
 
 from .models import MAX_TEXT

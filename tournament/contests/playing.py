@@ -100,6 +100,6 @@ def _answer(flight: _Flight) -> None:
         work.finish(contest, answer=answer[:MAX_TEXT], is_same=not difference)
         if contest.team_id:
             news = News(f"contest-{contest.pk}", job.tournament.name, answer,
-                        f"matches/{match.pk}/#contest", "See the match", job.tournament_id,
+                        f"matches/{match.pk}/", "See the match", job.tournament_id,
                         job.finished_at)  # fmt: skip
             tell_teams(job.tournament.course_id, {contest.team_id: news})

@@ -28,7 +28,7 @@ def needs(course: Course) -> list[Need]:
     return [
         Need(
             f"{one.team} contests a match. {one.answer}",
-            reverse("replays:match", args=[vars(one)["match"]]) + "#contest",
+            reverse("replays:match", args=[vars(one)["match"]]),
         )
         for one in found
     ]

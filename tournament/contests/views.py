@@ -57,7 +57,6 @@ def contest(request: SignedInRequest, pk: int) -> HttpResponse:
         else:
             reason = cleaned(ContestForm(request.POST))["reason"]
             services.contest(match=match, team=team, reason=reason, actor=request.user)
-        return redirect(f"{match.get_absolute_url()}#contest")
     return redirect(match)
 
 

@@ -64,7 +64,7 @@ def _give(row: Row, grade: Grade, most: Decimal, hindrances: _Hindrances) -> Non
     if limit is not None and value > limit:
         row.note = f"{value} is above the column's maximum of {limit}."
         return
-    row.value, row.reason = value, grade.reason
+    row.value, row.reason = value, grade.reason.replace("\n", " ")
     if most != grade.most:
         row.reason += f" Together {grade}, which is {value} of {most.normalize():f}."
     old = hindrances.old(row.cells)

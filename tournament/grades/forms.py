@@ -12,7 +12,7 @@ from django.http import QueryDict
 from tournament.accounts.names import clean_title
 from tournament.rosters.headings import key
 from tournament.rosters.table import MOST_BYTES, Unreadable
-from tournament.tournaments.forms import PlainCheckboxes
+from tournament.tournaments.fields import PlainCheckboxes
 
 from .models import Grading
 from .platforms import CANVAS, SAKAI

@@ -72,8 +72,8 @@ def grades_of(grading: Grading) -> list[Grade]:
 def _sum(parts: list[Part]) -> tuple[Decimal, str]:
     """Each part is rounded, so that the reason adds up."""
     got = [(rounded(worth * share), Decimal(worth), why) for worth, share, why in parts if worth]
-    words = (f"{why}: {value} of {worth.normalize():f}." for value, worth, why in got)
-    return sum((value for value, *_ in got), Decimal()), " ".join(words)
+    words = (f"{why}: {value.normalize():f} of {worth.normalize():f}." for value, worth, why in got)
+    return sum((value for value, *_ in got), Decimal()), "\n".join(words)
 
 
 def _parts(

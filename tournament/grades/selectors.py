@@ -19,7 +19,7 @@ from tournament.tournaments.states import EntryState, JobState, TournamentState
 from .models import Grade, Grading
 from .rule import evidence_of, grades_of
 
-_CHANGES = ("finish", "rule", "drop", "count", "requeue", "enter", "reinstate", *EntryState.values)
+_CHANGES = ("rule", "drop", "count", "requeue", "enter", "reinstate", *EntryState.values)
 
 
 @dataclass(frozen=True)
@@ -113,7 +113,7 @@ def rows_of(grading: Grading) -> list[dict[str, Any]]:
             "team": one.entry.team.name if one.entry else "",
             "grade": float(one.value),
             "out_of": float(one.most),
-            "reason": one.reason,
+            "reason": one.reason.replace("\n", " "),
         }
         for one in for_files(grading)
     ]

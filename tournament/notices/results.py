@@ -17,6 +17,7 @@ from tournament.tournaments.models import Fault, Job, Match, Participant, Tourna
 from tournament.tournaments.states import TournamentState
 from tournament.tournaments.words import fault_words
 
+from .models import Notice
 from .services import News, tell, tell_teams
 
 OFTEN = 3
@@ -71,6 +72,7 @@ def tell_places(tournament: Tournament) -> None:
         for user, entry, team in people.values_list("user", "entry", "entry__team")
     }
     tell(tournament.course_id, news, corrects=True)
+    Notice.objects.filter(tournament=tournament, key__startswith="error-").update(is_read=True)
 
 
 def tell_of_job(job: Job, sentence: str, match: Match | None = None) -> None:

@@ -9,7 +9,8 @@ from django.utils import timezone
 
 from tournament.accounts.names import clean_title, same_name_key
 from tournament.courses.models import Course
-from tournament.tournaments.forms import PlainCheckboxes, TournamentForm, initial_of
+from tournament.tournaments.fields import PlainCheckboxes
+from tournament.tournaments.forms import TournamentForm, initial_of
 from tournament.tournaments.models import Tournament
 
 from .dates import MOST_DAYS, TOO_LONG, read_dates, write_dates

@@ -35,11 +35,11 @@ def change(*, series: Series, actor: controls.Actor, **fields: Any) -> None:
     make_nights(series)
     with transaction.atomic():
         row = _locked(series)
-        shown = (row.shown_until, row.public_at)
+        shown = _shown(row)
         for name, value in fields.items():
             setattr(row, name, value)
         _plan_again(row, actor, timezone.now())
-    if shown != (row.shown_until, row.public_at):
+    if shown != _shown(row):
         for night in row.nights.order_by("pk"):
             controls.show(tournament=night, actor=actor, **_shown(row))
 
@@ -95,7 +95,7 @@ def _make_nights(series: Series) -> None:
     series.next_at = None
     for day in days:
         if day not in made:
-            fields = _night(series, day)
+            fields = _night(series, day) | _shown(series)
             create_tournament(course=series.course, series=series, night=day, actor=None, **fields)
         if series.moment(day) > now and _open().filter(series=series, night=day).exists():
             series.next_at = series.moment(day)
@@ -108,7 +108,6 @@ def _night(series: Series, day: date) -> dict[str, Any]:
     names = (series.name_of(day) + (f" ({n})" if n > 1 else "") for n in count(1))
     return {
         **series.pattern,
-        **_shown(series),
         "name": next(one for one in names if not others.filter(name_key=same_name_key(one))),
         "teams": series.course.teams.filter(pk__in=series.teams),
         "submissions_close_at": series.moment(day),

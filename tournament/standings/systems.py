@@ -41,7 +41,7 @@ def stages(
     """The table of the FINAL, and that of each group by its number."""
     early = counting.tallies(job for job in jobs if job.round <= tournament.rounds)
     late = counting.tallies(job for job in jobs if job.round > tournament.rounds)
-    finalists = [one for one in entries if one.in_final and tournament.shows(one.paired_at)]
+    finalists = [one for one in entries if (at := one.in_final_since) and tournament.shows(at)]
     found = {FINAL: counting.places(finalists, late)}
     for group in sorted({entry.group for entry in entries} - {0}):
         found[group] = counting.places((one for one in entries if one.group == group), early)
@@ -56,7 +56,7 @@ def swiss_tallies(
 ) -> defaultdict[int, Tally]:
     """With a win for each round without an opponent, or with one that was taken out."""
     table = defaultdict(Tally, counting.tallies(jobs))
-    free = [one.pk for one in entries if 0 < one.bye < before and tournament.shows(one.paired_at)]
+    free = [one.pk for one in entries for number in one.byes_in(tournament) if number < before]
     if out := [one.pk for one in entries if not one.is_active and not one.team.is_baseline]:
         theirs = Q(first__in=out, one_sided=False) | Q(second__in=out)
         lost = tournament.jobs.filter(theirs, round__lt=before)

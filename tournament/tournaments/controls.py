@@ -20,7 +20,17 @@ from tournament.notices.results import tell_of_job, tell_places
 from tournament.replays.services import draw_all
 from tournament.standings.keeping import keep_totals
 from tournament.tournaments.audit import record
-from tournament.tournaments.models import HIDDEN, MAX_REASON, Entry, Fault, Job, Match, Tournament
+from tournament.tournaments.models import (
+    HIDDEN,
+    MAX_REASON,
+    AuditEvent,
+    Entry,
+    Failure,
+    Fault,
+    Job,
+    Match,
+    Tournament,
+)
 from tournament.tournaments.planning.schedule import System
 from tournament.tournaments.planning.specs import with_new_seeds
 from tournament.tournaments.played_before import former
@@ -151,6 +161,23 @@ def requeue_all(entry: Entry, spec_of: Callable[[Job], dict[str, Any]]) -> None:
     jobs.update(generation=F("generation") + 1, former=None, annulled="")
     out = list(entry.tournament.entries.exclude(state=EntryState.ACTIVE))
     _drop(jobs.filter(Q(first__in=out) | Q(second__in=out)), OPEN_JOB_STATES)
+
+
+def unpair(entry: Entry) -> None:
+    """Removes the jobs of a team of Swiss rounds; its opponents get byes. Inside `changing`."""
+    locked = list(_jobs_of(entry).select_for_update())
+    for job in locked:
+        other = job.second if job.first_id == entry.pk else job.first
+        if not (other.team.is_baseline or (job.one_sided and other.pk == job.second_id)):
+            other.add_bye(job.round)
+            other.save(update_fields=["byes"])
+    entry.byes = []
+    # One after the other, for the order of locks.
+    Failure.objects.filter(job__in=locked).delete()
+    AuditEvent.objects.filter(job__in=locked).update(job=None)
+    Fault.objects.filter(match__job__in=locked).delete()
+    Match.objects.filter(job__in=locked).delete()
+    _jobs_of(entry).delete()
 
 
 def play_afresh(*, job: Job, actor: Actor, why: str) -> None:

@@ -1,32 +1,26 @@
 from __future__ import annotations
 
-from html import escape
 from typing import Any
 
 from django import forms
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.db.models import Count, Exists, OuterRef, Q
-from django.utils import timezone
-from django.utils.functional import cached_property, lazy
-from django.utils.safestring import SafeString, mark_safe
-from django.utils.timezone import get_current_timezone_name
+from django.utils.functional import cached_property
 
 from pacman_engine.layout import Layout
 from pacman_engine.teams.limits import TimeLimits
 from tournament.accounts.names import clean_title, same_name_key
 from tournament.agents.models import PLAYS, Agent, Team
-from tournament.agents.plain_text import plain_text
 from tournament.agents.selectors import ready_agents
 from tournament.agents.states import AgentState
 from tournament.background.backends import Standing, offered
 from tournament.courses.models import FIRST, AnyCourse
 from tournament.layouts.selectors import offered_layouts
+from tournament.tournaments.fields import MomentField, PlainCheckboxes, ReasonField
 from tournament.tournaments.models import (
-    HIDDEN,
     MAX_LENGTH,
     MAX_NAME,
-    MAX_REASON,
     MAX_ROUNDS,
     MIN_LENGTH,
     Backend,
@@ -37,6 +31,7 @@ from tournament.tournaments.models import (
 from tournament.tournaments.planning.refusals import TOO_FEW, not_here, wrong_size
 from tournament.tournaments.planning.schedule import MAX_TEAMS, Schedule, System, most_teams
 from tournament.tournaments.planning.worst_case import WorstCase
+from tournament.tournaments.results_form import ResultsForm, results_of
 from tournament.tournaments.who_computes import choices_here
 
 MAX_MAZES = 20
@@ -55,23 +50,6 @@ BACKENDS = {
 }
 
 
-class PlainCheckboxes(forms.CheckboxSelectMultiple):
-    """Hundreds of boxes at the price of some: Django renders two templates for each."""
-
-    def render(
-        self, name: str, value: Any, attrs: dict[str, Any] | None = None, renderer: Any = None
-    ) -> SafeString:
-        chosen = set(self.format_value(value))
-        group = (attrs or {}).get("id", f"id_{name}")
-        boxes = (
-            f'<div><label for="{group}_{place}"><input type="checkbox" name="{name}" value="{key}" '
-            f'id="{group}_{place}"{" checked" if str(key) in chosen else ""}> '
-            f"{escape(str(label))}</label></div>"
-            for place, (key, label) in enumerate(self.choices)
-        )
-        return mark_safe(f'<div id="{group}">{"".join(boxes)}</div>')  # noqa: S308 - escaped above
-
-
 def _seconds(name: str, label: str, help_text: str, most: int) -> forms.FloatField:
     return forms.FloatField(
         label=label,
@@ -81,72 +59,6 @@ def _seconds(name: str, label: str, help_text: str, most: int) -> forms.FloatFie
         initial=f"{getattr(DEFAULTS, name):g}",
         widget=forms.NumberInput(attrs={"step": "any"}),
     )
-
-
-class MomentField(forms.DateTimeField):
-    """By the clock of the course; optional."""
-
-    def __init__(self, label: str, words: str) -> None:
-        super().__init__(
-            label=label,
-            help_text=lazy(
-                lambda: f"By the clock of {get_current_timezone_name()}. {words}", str
-            )(),
-            required=False,
-            widget=forms.DateTimeInput(attrs={"type": "datetime-local"}, format="%Y-%m-%dT%H:%M"),
-        )
-
-    def validate(self, value: Any) -> None:
-        if value and not HIDDEN.year < value.year < 3000:
-            raise ValidationError("Look at the year.")
-
-
-class ReasonField(forms.CharField):
-    """One line, for other people to read."""
-
-    def __init__(self, *, max_length: int = MAX_REASON, **options: Any) -> None:
-        super().__init__(max_length=max_length, **options)
-
-    def to_python(self, value: Any) -> str:
-        return plain_text(" ".join((value or "").split()))
-
-
-class ResultsForm(forms.Form):
-    """Who sees the results, and when."""
-
-    results = forms.ChoiceField(
-        choices={
-            "public": "Public: everybody sees each result at once",
-            "frozen": "Frozen: what ends after a moment is for the staff alone",
-            "hidden": "Hidden: only the staff sees results",
-        },
-        initial="public",
-        required=False,
-        widget=forms.RadioSelect,
-    )
-    frozen_at = MomentField("Frozen from", "Empty: from now on.")
-    public_at = MomentField("Public from", "Empty: when you make them public.")
-
-    def clean(self) -> dict[str, Any]:
-        data, now = self.cleaned_data, timezone.now()
-        frozen_at, before = data.get("frozen_at") or now, self.initial.get("frozen_at")
-        if before and before.replace(second=0, microsecond=0) == frozen_at:
-            frozen_at = before  # the form has no seconds
-        until = {"frozen": frozen_at, "hidden": HIDDEN}.get(data.get("results"))
-        data["shown"] = {"shown_until": until, "public_at": until and data.get("public_at")}
-        if until and data.get("public_at") and data["public_at"] <= max(until, now):
-            self.add_error("public_at", "Choose a time that is to come, and after the freeze.")
-        return data
-
-
-def results_of(tournament: Tournament) -> dict[str, Any]:
-    """What a ResultsForm begins with."""
-    until, public_at = tournament.shown_until, tournament.public_at
-    if until is None or (public_at and public_at <= timezone.now()):
-        return {}
-    if until == HIDDEN:
-        return {"results": "hidden", "public_at": public_at}
-    return {"results": "frozen", "frozen_at": until, "public_at": public_at}
 
 
 class TournamentForm(ResultsForm):

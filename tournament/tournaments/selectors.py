@@ -178,10 +178,12 @@ def attention(course: AnyCourse = FIRST) -> list[Need]:
     number = Subquery(mine.annotate(number=Count("pk")).values("number"))
     waiting = Job.objects.filter(tournament=OuterRef("pk"), state=JobState.WAITING)
     under_way = (TournamentState.RUNNING, TournamentState.STARTING)
+    overdue = Q(state=TournamentState.DRAFT, starts_itself=True)
+    overdue &= Q(submissions_close_at__lt=timezone.now())
     tournaments = Tournament.objects.filter(course=course)
     found = (
         tournaments.exclude(state=TournamentState.CANCELLED)
-        .filter(Q(pk__in=undecided.values("tournament")) | Q(state__in=under_way))
+        .filter(Q(pk__in=undecided.values("tournament")) | Q(state__in=under_way) | overdue)
         .annotate(undecided=Coalesce(number, 0), waits=Exists(waiting))
         .order_by("-started_at")
     )
@@ -194,7 +196,8 @@ def attention(course: AnyCourse = FIRST) -> list[Need]:
         Need(f"{t.name}: {sentence}", t.get_absolute_url()) for t, sentence in _held(tournaments)
     ]
     stuck = any(t.state == TournamentState.RUNNING and t.waits for t in found)
-    if stuck and _nobody_plays():
+    is_overdue = any(t.state == TournamentState.DRAFT for t in found)
+    if (stuck and _nobody_plays()) or (is_overdue and current_master() is None):
         needs.append(NO_MASTER)
     return needs
 

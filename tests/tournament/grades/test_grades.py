@@ -42,10 +42,12 @@ def publish(staff, grading, seen=None):
 def test_each_grade_has_its_reason_and_goes_to_the_team_as_it_was(grading, eve, vic, rivals):
     Membership.objects.filter(user=eve).update(user=vic)
     assert values(grading) == {"bob": 100, "eve": 78.33}
-    assert grades_of(grading)[1].reason == (
-        "Played with v1: 10.00 of 10. 1 of 1 baselines beaten with 90 % confidence (Baseline 003"
-        " 98 %): 40.00 of 40. 2nd of 3: 15.00 of 30. 6 of 9 points: 13.33 of 20."
-    )
+    assert grades_of(grading)[1].reason.splitlines() == [
+        "Played with v1: 10 of 10.",
+        "1 of 1 baselines beaten with 90 % confidence (Baseline 003 98 %): 40 of 40.",
+        "2nd of 3: 15 of 30.",
+        "6 of 9 points: 13.33 of 20.",
+    ]
 
 
 def test_who_did_not_take_part_has_no_grade_unless_the_rule_says_zero(grading, rivals, staff):

@@ -56,7 +56,8 @@ def test_a_team_is_told_its_place_and_why(student, rivals, bob, eve, mailoutbox)
     link = mailoutbox[1].body.split("Watch it: ")[1].split()[0]
     assert link.endswith("#move=36")
     assert student.get(link).status_code == 200
-    assert ERROR in student.get("/").text
+    page = student.get("/").text
+    assert (told(bob)[1] in page, ERROR in page) == (True, False)
     assert "New for you" not in student.post("/my-team/notices/read/", follow=True).text
 
 

@@ -16,7 +16,7 @@ from tournament.courses.services.courses import archive, reopen
 from tournament.series.dates import read_dates, write_dates
 from tournament.series.models import Series
 from tournament.tournaments import controls
-from tournament.tournaments.models import Tournament
+from tournament.tournaments.models import HIDDEN, Tournament
 from tournament.tournaments.planning import plan
 
 WEEK = FORM | {"last_day": "2026-10-28"}
@@ -239,3 +239,15 @@ def test_a_nights_picture_is_drawn_when_its_job_is_opened(series, clock, anonymo
     assert jobs.filter(matches__gif__isnull=False).count() == 1
     assert "is being drawn" in anonymous.get(jobs.first().get_absolute_url()).text
     assert jobs.filter(matches__gif__isnull=False).count() == 2
+
+
+def test_editing_a_series_publishes_no_night_that_was_hidden_by_hand(series, staff, clock):
+    Series.objects.update(shown_until=HIDDEN, public_at=utc("2026-10-01 10:00"))
+    series.nights.update(shown_until=HIDDEN)
+    staff.post(f"/series/{series.pk}/edit/", WEEK | {"length": 40})
+    assert (series.nights.get().length, series.nights.get().is_hidden) == (40, True)
+
+
+def test_a_night_that_no_master_begins_needs_the_instructor(series, staff, clock):
+    clock.shift(DAY)
+    assert "master does not run" in staff.get("/").text

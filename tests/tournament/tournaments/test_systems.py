@@ -7,7 +7,7 @@ from contextlib import suppress
 import pytest
 from django.db import OperationalError, connection
 
-from tests.tournament.season import make_teams
+from tests.tournament.season import give_agent, make_teams
 from tests.tournament.term import baselines, play_out, play_quickly
 from tests.tournament.tournaments.contest import enter_agents, play, started
 from tournament.standings.selectors import standings, tables
@@ -152,3 +152,21 @@ def test_the_real_master_plays_round_after_round(database_file):
     play(workers=1)
     assert list(cup.jobs.values_list("round", "state")) == [(1, "done"), (2, "done")]
     assert Tournament.objects.get().state == "finished"
+
+
+@pytest.mark.database
+def test_a_new_version_does_not_inherit_the_weak_swiss_opponents_of_a_broken_one(db):
+    teams = make_teams(13)
+    cup, mended = started(teams, system="swiss", rounds=4), teams[4]
+    play_out(crashes=[mended])
+    before = {line.entry.team: line for line in standings(cup)}
+    for _ in range(2):
+        keys = set(cup.jobs.values_list("key", flat=True))
+        give_agent(mended)
+        extend(tournament=cup, team=mended, until=None, reason="ill", actor=None)
+        play_out()
+        assert cup.jobs.exclude(key__in=keys).count() == 4
+    after = {line.entry.team: line for line in standings(cup)}
+    assert {line.tally.jobs for line in after.values()} == {4}
+    assert after.pop(mended).faults == 0
+    assert all(line.tally.points == before[team].tally.points for team, line in after.items())

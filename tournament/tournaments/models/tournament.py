@@ -211,10 +211,9 @@ class Entry(models.Model):
     state = models.CharField(max_length=12, choices=EntryState.choices, default=EntryState.ACTIVE)
     reason = models.CharField(max_length=MAX_REASON, blank=True, default="")
     group = models.PositiveSmallIntegerField(default=0)
-    in_final = models.BooleanField(default=False)
-    bye = models.PositiveSmallIntegerField(default=0)  # the round in which it had no opponent
-    # When it came into the final or got its bye: both tell of results, which may be hidden.
-    paired_at = models.DateTimeField(null=True)
+    # Both tell of results, which may be hidden, so both say since when they hold.
+    in_final_since = models.DateTimeField(null=True)
+    byes = models.JSONField(default=list)  # [round, time in ISO] of those without an opponent
     # Of a version that entered after the start. Its lots need a secret that nobody has seen, and
     # it may need the numpy that the tournament's image lacks.
     secret = models.CharField(max_length=64, blank=True, default="", editable=False)
@@ -236,6 +235,13 @@ class Entry(models.Model):
     @property
     def is_active(self) -> bool:
         return self.state == EntryState.ACTIVE
+
+    def add_bye(self, number: int) -> None:
+        self.byes.append([number, timezone.now().isoformat()])
+
+    def byes_in(self, tournament: Tournament) -> list[int]:
+        """The rounds, as far as that object of its tournament shows them."""
+        return [number for number, at in self.byes if tournament.shows(datetime.fromisoformat(at))]
 
 
 class Participant(models.Model):

@@ -27,10 +27,13 @@ from tournament.tournaments.models import Backend, Entry, Extension, Tournament
 from tournament.tournaments.planning.field import agents_of, place_after, places_of
 from tournament.tournaments.planning.jobs import add_jobs
 from tournament.tournaments.planning.pins import pins_for
+from tournament.tournaments.planning.schedule import System
 from tournament.tournaments.planning.specs import layouts_of, spec_of
 from tournament.tournaments.planning.start import GRACE, note_participants
 from tournament.tournaments.playing.holding import obstacle
 from tournament.tournaments.states import STARTED_STATES, TournamentState
+
+REFUSED = "could not enter"
 
 
 def extend(
@@ -44,7 +47,7 @@ def extend(
         _check(row, team, until)
         given = {"until": until, "reason": reason, "outcome": ""}
         extension, _ = row.extensions.update_or_create(team=team, defaults=given)
-        sentence = f"{team} has an extension until {row.course.clock(until)}: {reason}"
+        sentence = f"{team} has an extension until {row.course.clock(until)}. The reason: {reason}"
         _announce(extension, "extend", sentence, actor)
     return (settle(extension) if row.started_at and until <= now else "") or sentence
 
@@ -87,7 +90,7 @@ def settle(extension: Extension) -> str:
                 row, agent, pins_for(row.backend, [agent]).image if lacks_numpy else ""
             )
         except Refusal as refusal:
-            outcome = f"{place.team} could not enter: {refusal}"[:MAX_SENTENCE]
+            outcome = f"{place.team} {REFUSED}: {refusal}"[:MAX_SENTENCE]
         same.update(outcome=outcome)
         _announce(extension, "enter", outcome, None)
     if row.unpaired:
@@ -136,15 +139,18 @@ def _enter(tournament: Tournament, agent: Agent, image: str) -> str:
     layouts = layouts_of(tournament)
     if why := obstacle(spec_of(tournament, tournament.slug, entry, entry, layouts)):
         raise Refusal(why)
-    controls.reopen(tournament, pair=not known)
-    if known:
+    controls.reopen(tournament, pair=True)
+    if known and tournament.system == System.SWISS and not agent.team.is_baseline:
+        controls.unpair(entry)  # its opponents were those of the earlier version's strength
+    elif known:
         controls.requeue_all(
             entry,
             lambda job: spec_of(
                 tournament, job.key, entries[job.first_id], entries[job.second_id], layouts
             ),
         )
-        entry.save(update_fields=["agent", "secret", "image"])
+    if known:
+        entry.save(update_fields=["agent", "secret", "image", "byes"])
         return f"{agent.team} plays its jobs again, with v{agent.version}."
     if not agent.team.is_baseline:
         sizes = Counter(one.group for one in entries.values() if one.group)

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+import hashlib
 import logging
 
 from django.db import OperationalError, transaction
 from django.db.models import Exists, OuterRef, QuerySet
-from django.utils import timezone
 
 from pacman_engine.layout import Layout
 from tournament.tournaments.models import Entry, Job, Tournament
@@ -57,9 +57,7 @@ def add_jobs(tournament: Tournament) -> None:
             if not row.is_live or (row.events.count(), row.jobs.count()) != (events, written):
                 return
             Job.objects.bulk_create(jobs, batch_size=AT_ONCE)
-            for entry in step.changed:
-                entry.paired_at = timezone.now()
-            Entry.objects.bulk_update(step.changed, ["bye", "in_final", "paired_at"])
+            Entry.objects.bulk_update(step.changed, ["byes", "in_final_since"])
             written += len(jobs)
             row.unpaired = 0 if step.is_last and part is parts[-1] else max(1, planned - written)
             row.save(update_fields=["unpaired"])
@@ -75,6 +73,8 @@ def _job(tournament: Tournament, meeting: Meeting, layouts: list[Layout]) -> Job
     """Against a team that is out it is dropped at once, to be played if that comes back."""
     first, second = meeting.first, meeting.second
     key = f"{tournament.slug}.{meeting.round}.{first.number}-{second.number}"
+    if late := first.secret + second.secret:  # an earlier version may have had this name
+        key += f".{hashlib.sha256(late.encode()).hexdigest()[:6]}"
     return Job(
         tournament=tournament,
         key=key,

@@ -10,6 +10,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from django.utils import timezone
+
 from pacman_engine.lots import Lots
 from tournament.agents.models import Team
 from tournament.standings import counting, rating, systems
@@ -75,7 +77,7 @@ class Pairer:
         ]
         is_swiss = self.tournament.system == System.SWISS
         has_groups = len({entry.group for entry in self.teams}) > 1
-        final_comes = has_groups and not any(entry.in_final for entry in self.teams)
+        final_comes = has_groups and not any(entry.in_final_since for entry in self.teams)
         if missing or self.is_playing or not (is_swiss or final_comes):
             return Step(missing, is_last=not (is_swiss or final_comes))
         return self._swiss() if is_swiss else self._finalists()
@@ -90,7 +92,7 @@ class Pairer:
         yield from (Meeting(1, team, baseline) for baseline in baselines for team in self.teams)
         for group in sorted({entry.group for entry in self.teams} - {0}):
             yield from self._all_against_all([one for one in self.teams if one.group == group])
-        yield from self._all_against_all([one for one in self.teams if one.in_final], rounds)
+        yield from self._all_against_all([one for one in self.teams if one.in_final_since], rounds)
 
     def _all_against_all(self, entries: list[Entry], after: int = 0) -> Iterator[Meeting]:
         for number in range(1, self.tournament.rounds + 1):
@@ -106,14 +108,14 @@ class Pairer:
             places.sort(key=lambda one: (one.rank, _lot(self.tournament, by_key[one.key].number)))
             best += [by_key[place.key] for place in places[: self.tournament.finalists]]
         for entry in best:
-            entry.in_final = True
+            entry.in_final_since = timezone.now()
         return Step(changed=best, is_last=not best)
 
     def _swiss(self) -> Step:
         """The next round; but first whoever has missed one makes up for it."""
         teams = {entry.pk for entry in self.teams}
         jobs = [job for job in self.jobs if job[2] in teams]
-        byes = [(entry.bye, entry.pk, swiss.BYE, False) for entry in self.teams if entry.bye]
+        byes = [(number, one.pk, swiss.BYE, False) for one in self.teams for number, _ in one.byes]
         met = {frozenset(two) for _, *two, _ in jobs + byes}
         had = {(number, first) for number, first, *_ in jobs + byes}
         had |= {(number, second) for number, _, second, one_sided in jobs if not one_sided}
@@ -131,7 +133,7 @@ class Pairer:
         pairs = swiss.pair(list(points), points, met, rounds)
         free = [active[one] for one, other in pairs if other == swiss.BYE]
         for entry in free:
-            entry.bye = last + 1
+            entry.add_bye(last + 1)
         meetings = [Meeting(last + 1, active[a], active[b]) for a, b in pairs if b != swiss.BYE]
         return Step(meetings, free, is_round=True, is_last=not pairs)
 

@@ -28,7 +28,7 @@ def index(request: SignedInRequest, slug: str) -> HttpResponse:
         except Refusal as refusal:
             form.add_error(None, str(refusal))
         else:
-            messages.info(request, said)
+            (messages.error if extensions.REFUSED in said else messages.success)(request, said)
             return redirect("tournaments:extensions", slug)
     context = {"form": form, "extensions": tournament.extensions.select_related("team")}
     response = page(request, tournament, "extensions", "tournaments/extensions.html", **context)

@@ -1,0 +1,50 @@
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+from django.utils import timezone
+
+from tournament.tournaments.fields import MomentField
+from tournament.tournaments.models import (
+    HIDDEN,
+    Tournament,
+)
+
+
+class ResultsForm(forms.Form):
+    """Who sees the results, and when."""
+
+    results = forms.ChoiceField(
+        choices={
+            "public": "Public: everybody sees each result at once",
+            "frozen": "Frozen: what ends after a moment is for the staff alone",
+            "hidden": "Hidden: only the staff sees results",
+        },
+        initial="public",
+        required=False,
+        widget=forms.RadioSelect,
+    )
+    frozen_at = MomentField("Frozen from", "Empty: from now on.")
+    public_at = MomentField("Public from", "Empty: when you make them public.")
+
+    def clean(self) -> dict[str, Any]:
+        data, now = self.cleaned_data, timezone.now()
+        frozen_at, before = data.get("frozen_at") or now, self.initial.get("frozen_at")
+        if before and before.replace(second=0, microsecond=0) == frozen_at:
+            frozen_at = before  # the form has no seconds
+        until = {"frozen": frozen_at, "hidden": HIDDEN}.get(data.get("results", ""))
+        data["shown"] = {"shown_until": until, "public_at": until and data.get("public_at")}
+        if until and data.get("public_at") and data["public_at"] <= max(until, now):
+            self.add_error("public_at", "Choose a time that is to come, and after the freeze.")
+        return data
+
+
+def results_of(tournament: Tournament) -> dict[str, Any]:
+    """What a ResultsForm begins with."""
+    until, public_at = tournament.shown_until, tournament.public_at
+    if until is None or (public_at and public_at <= timezone.now()):
+        return {}
+    if until == HIDDEN:
+        return {"results": "hidden", "public_at": public_at}
+    return {"results": "frozen", "frozen_at": until, "public_at": public_at}
