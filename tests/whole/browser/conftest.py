@@ -142,6 +142,17 @@ def open_page(site: Site, tab_of: Callable[[str, bool], Page], request: Any) -> 
     assert complaints == []
 
 
+@pytest.fixture
+def stranger(open_page: OpenPage, browser: Browser, site: Site) -> Iterator[Page]:
+    """A browser that was never here, and whose console may tell of what goes wrong.
+
+    Also for what no tab gets rid of, such as another clock or a script in every page.
+    """
+    with browser.new_context(base_url=site.url) as context:
+        context.set_default_timeout(LIMIT_MS)
+        yield context.new_page()
+
+
 def _complaint(page: Page, line: Any) -> list[str]:
     # Chromium reports answers that a test asks for: a missing page, a refused upload.
     place = line.location.get("url", "")

@@ -192,8 +192,8 @@ def test_the_worst_case_follows_what_is_typed(open_page: OpenPage):
         expect(told.locator("[data-jobs]")).to_have_text(str(worst.jobs))
 
 
-def test_a_deadline_counts_down_whatever_the_visitors_clock_says(open_page: OpenPage):
-    page = open_page()
+def test_a_deadline_counts_down_whatever_the_visitors_clock_says(stranger: Page):
+    page = stranger
     page.clock.install(time=0)
     visit(page, "/leaderboard/")
     page.clock.pause_at(3600)

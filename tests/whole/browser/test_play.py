@@ -5,16 +5,15 @@ from __future__ import annotations
 import io
 import re
 import zipfile
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Page, expect
 
 from pacman_engine.teams.archive import TeamArchive
 from tests.fill import PASSWORD
 from tests.stack import Site
-from tests.whole.browser.conftest import LIMIT_MS, OpenPage, picture
+from tests.whole.browser.conftest import OpenPage, picture
 from tests.whole.browser.test_upload import drag
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
@@ -54,14 +53,6 @@ def visit(page: Page) -> Page:
     expect(page.locator("#start")).to_be_enabled()
     from_menu(page, "Begin again with the starter")
     return page
-
-
-@pytest.fixture
-def stranger(open_page: OpenPage, browser: Browser, site: Site) -> Iterator[Page]:
-    """A browser that was never here, and whose console may tell of what goes wrong."""
-    with browser.new_context(base_url=site.url) as context:
-        context.set_default_timeout(LIMIT_MS)
-        yield context.new_page()
 
 
 def test_a_newcomer_on_a_phone_plays_mends_a_line_and_hands_in(open_page: OpenPage, site: Site):
