@@ -122,7 +122,8 @@ EVENTS = [play, play_all, end, take_out, take_back, requeue, distrust, drop, cou
 @given(events=st.lists(st.sampled_from(EVENTS), min_size=4, max_size=12), seed=st.integers(0, 999))
 def test_whatever_happens_the_kept_totals_are_those_of_the_jobs(events, seed):
     draw = random.Random(seed)
-    with transaction.atomic():
+    point = transaction.savepoint()  # no block: for the order of locks each event is a transaction
+    try:
         teams = make_teams(4)
         for name, counts in (("Cup", True), ("Trial run", False), ("Second cup", True)):
             tournament = make_tournament(name, state=TournamentState.RUNNING, counts=counts)
@@ -137,7 +138,8 @@ def test_whatever_happens_the_kept_totals_are_those_of_the_jobs(events, seed):
             except (IllegalTransition, IndexError):  # not now
                 continue
             assert_kept_as_it_is()
-        transaction.set_rollback(True)
+    finally:
+        transaction.savepoint_rollback(point)
 
 
 def test_a_reopened_tournament_is_kept_no_more_until_it_is_finished_again():

@@ -277,5 +277,5 @@ def test_the_plan_of_many_versions_takes_a_fixed_number_of_queries(
         give_agent(team, state="rejected")
     with django_assert_num_queries(5):
         places_of(cup)
-    with django_assert_num_queries(1):
+    with django_assert_num_queries(2):  # one is for the extensions
         awaited(cup)

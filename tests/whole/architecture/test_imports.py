@@ -145,6 +145,12 @@ def tracked_texts() -> list[Path]:
     return [ROOT / name for name in names if name and Path(name).suffix in kinds]
 
 
+def text_of(path: Path) -> str:
+    """Blackboard writes UTF-16."""
+    data = path.read_bytes()
+    return data.decode("utf-16" if data.startswith(b"\xff\xfe") else "utf-8")
+
+
 PRIVATE = re.compile(r"(?<!\w)/(root|work)/|\.library|--(extra-)?index-url|file:///opt")
 """Paths of one machine, indexes of packages."""
 
@@ -154,7 +160,7 @@ def test_nothing_about_one_machine_stands_in_the_project():
         f"{path.relative_to(ROOT)}: {match[0]}"
         for path in tracked_texts()
         if path != Path(__file__).resolve() and path.is_file()
-        for match in [PRIVATE.search(path.read_text("utf-8"))]
+        for match in [PRIVATE.search(text_of(path))]
         if match
     ]
     assert found == []
