@@ -14,7 +14,7 @@ from typing import Any
 from pacman_engine.check_report import STEPS, Report
 from pacman_engine.fuel import METERED_BACKEND
 
-__all__ = ["check", "draw", "play", "report_at"]
+__all__ = ["check", "draw", "play", "practise", "report_at"]
 
 
 def play(spec: dict[str, Any], *, progress: Callable[[float], None]) -> dict[str, Any]:
@@ -24,6 +24,26 @@ def play(spec: dict[str, Any], *, progress: Callable[[float], None]) -> dict[str
     if spec.get("backend") != METERED_BACKEND:
         raise JobError(f"For others this machine plays only in {METERED_BACKEND}.")
     return play_job(spec, progress=progress)
+
+
+def practise(match: dict[str, Any], files: Sequence[str], image: str) -> dict[str, Any]:
+    """``replay`` and ``logs`` of a match as `practice` takes it, and the ``seconds`` that it took.
+
+    ``files`` are the archives of the team and of its opponent, in the current directory.
+    """
+    from pacman_engine.play_again import with_evidence
+    from pacman_engine.practice import play_unseen
+    from pacman_engine.runtime import find_image
+    from pacman_engine.teams.archive import read_archive
+    from pacman_engine.teams.limits import TimeLimits
+
+    team, opponent = (read_archive(Path(Path(file).name)) for file in files)
+    found = find_image(image)
+    record = play_unseen(match, team, opponent, found)
+    by_side = (team, opponent) if match["side"] == "red" else (opponent, team)
+    replay = with_evidence(record, by_side, found, TimeLimits.parse(match["limits"]))
+    logs = {str(side): log for side, log in record.logs.items()}
+    return {"replay": replay, "logs": logs, "seconds": record.seconds}
 
 
 def check(

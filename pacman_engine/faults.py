@@ -47,6 +47,10 @@ class Side(StrEnum):
         """The side of an agent index."""
         return cls.RED if agent % 2 == 0 else cls.BLUE
 
+    @property
+    def other(self) -> Side:
+        return Side.BLUE if self is Side.RED else Side.RED
+
 
 @dataclass(frozen=True, slots=True)
 class Fault:

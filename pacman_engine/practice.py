@@ -73,7 +73,7 @@ def practise(
             show({**part, "film": {**part["film"], **_GOES_ON}})
             due = began + max(_REST, (monotonic() - began) / _SHARE)
 
-    record = play_match(_spec(match, image), red, blue, limits=_LIMITS, follow=follow)
+    record = play_match(spec_of(match, image), red, blue, limits=_LIMITS, follow=follow)
     slow = [move["move"] for move in record.logs[side]["warnings"]]
     told += [
         idle_imports(watched.account.spared),
@@ -85,12 +85,26 @@ def practise(
     return {**shown(record), "fault": fault, "warnings": list(filter(None, told))}
 
 
-def _spec(match: Mapping[str, Any], image: Image) -> MatchSpec:
+def play_unseen(
+    match: Mapping[str, Any], team: TeamArchive, opponent: TeamArchive, image: Image
+) -> MatchRecord:
+    """The same with nobody watching. ``match`` may have the team's ``name``, and ``limits``."""
+    own = Contestant(match.get("name", OWN_NAME), opener(METERED_BACKEND, team, image), {})
+    other = Contestant(
+        match.get("opponent", "Opponent"), opener(METERED_BACKEND, opponent, image), {}
+    )
+    red, blue = (own, other) if match["side"] == Side.RED else (other, own)
+    limits = TimeLimits.parse(match.get("limits", {}))
+    return play_match(spec_of(match, image), red, blue, limits=limits)
+
+
+def spec_of(match: Mapping[str, Any], image: Image | None) -> MatchSpec:
+    """Of a match outside of any job; ``rules`` and ``length`` may be left out."""
     return MatchSpec(
         layout=Layout.stored(match["layout"], match["board"]),
-        rules=Rules.named("modern"),
+        rules=Rules.named(match.get("rules", "modern")),
         seed=match["seed"],
         starter=Lots(match["seed"], "play", "play").starter(1),
-        length=LENGTH,
+        length=match.get("length", LENGTH),
         engine_version=version_of(image),
     )

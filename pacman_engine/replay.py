@@ -124,6 +124,12 @@ def actions_md5(replay: Mapping[str, Any]) -> str:
     return hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()
 
 
+def fingerprint(replay: Mapping[str, Any]) -> str:
+    """The same for matches that went alike, move by move, whatever their seeds were."""
+    course = [replay[name] for name in ("layout", "starter", "moves", "score")]
+    return hashlib.sha256(repr(course).encode()).hexdigest()[:16]
+
+
 _FIELDS: dict[str, type] = {
     "format": str,
     "rules": str,

@@ -19,18 +19,16 @@ from pacman_engine.agents import BASELINE
 from pacman_engine.check_times import slow_moves, times, warnings
 from pacman_engine.faults import Side
 from pacman_engine.layout import Layout, LayoutError, load_layout
-from pacman_engine.lots import Lots
 from pacman_engine.match_log import LogDoc
 from pacman_engine.play_again import with_evidence
-from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
+from pacman_engine.practice import spec_of
+from pacman_engine.referee import Contestant, MatchRecord, play_match
 from pacman_engine.replay import End, Replay
-from pacman_engine.rules import Rules
 from pacman_engine.teams.archive import TeamArchive, find_team
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.bystanders import Account, Watching
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.trial_words import GIVEN_UP, STOPPED, own_move, standing, told
-from pacman_engine.versions import version_of
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
@@ -142,27 +140,20 @@ class _Game:
         self._limits = limits
         self._image = image
         self._in_this_process = backend == "none"
-        self._spec = MatchSpec(
-            layout=_layout(match),
-            rules=Rules.named("modern"),
-            seed=match["seed"],
-            starter=Lots(match["seed"], "play", "play").starter(1),  # as `play` draws it
-            length=LENGTH,
-            engine_version=version_of(image),
-        )
+        self._spec = spec_of({**match, "layout": _layout(match).text, "length": LENGTH}, image)
         side = Side(match["side"])
         team = opener(backend, archive, image)
         self._own = {side: Watching(team)}
         opponent = archive if match["opponent"] == "self" else find_team(BASELINE)
         self._archives = [archive if one is side else opponent for one in Side]
         if match["opponent"] == "self":
-            self._own[_other(side)] = Watching(team)
+            self._own[side.other] = Watching(team)
             self._seats = {one: Contestant(str(one), seat, {}) for one, seat in self._own.items()}
         else:
             baseline = Contestant(BASELINE, opener(backend, opponent, image), {})
             self._seats = {
                 side: Contestant("your agent", self._own[side], {}),
-                _other(side): baseline,
+                side.other: baseline,
             }
         self._moves = 0
         self._over = threading.Event()
@@ -253,10 +244,6 @@ class _Game:
 def _layout(match: Mapping[str, Any]) -> Layout:
     text = match.get("layout")
     return Layout.stored(text, match["board"]) if text else load_layout(match["board"])
-
-
-def _other(side: Side) -> Side:
-    return Side.BLUE if side is Side.RED else Side.RED
 
 
 def _sum(account: Account) -> float:

@@ -38,6 +38,7 @@ OF_A_COURSE: list[URLPattern | URLResolver] = [
     path("", include("tournament.similarity.urls")),
     path("", include("tournament.layouts.urls")),
     path("", include("tournament.standings.urls")),
+    path("", include("tournament.practice.urls")),
     path("", include("tournament.replays.urls")),
     path("", include("tournament.play.urls")),
     path("", include("tournament.volunteers.page_urls")),

@@ -29,6 +29,7 @@ TABS = {
 
 def main(what: str, *numbers: str) -> None:
     from benchmarks.load import term
+    from tests.tournament.term import rate
 
     if what == "fill":
         teams, nights = map(int, numbers)
@@ -37,6 +38,7 @@ def main(what: str, *numbers: str) -> None:
         term.add_nights(nights)
         term.play_tonight()
         return
+    rate()
     found = {name: ratio(who, url) for name, (who, url) in pages(term.newest_job().pk).items()}
     print(json.dumps(found))
 
@@ -50,6 +52,8 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
         "front page, signed in": (PLAYER, "/"),
         "live strip": ("", "/live-strip/"),
         "leaderboard": ("", "/leaderboard/"),
+        "two teams": ("", "/leaderboard/compare/?team=team-000&team=team-001"),
+        "practice": (PLAYER, "/my-team/practice/"),
         "its statistics": ("", "/leaderboard/statistics/"),
         "My team": (PLAYER, "/my-team/"),
         "its live status": (PLAYER, "/my-team/status/"),

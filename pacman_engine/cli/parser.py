@@ -11,6 +11,7 @@ from pacman_engine import ENGINE_VERSION
 from pacman_engine.cli import new
 from pacman_engine.cli.command import command
 from pacman_engine.cli.screen import DEFAULT_FPS
+from pacman_engine.comparison import MOST_PAIRS, OPPONENTS
 from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.replay import MAX_LENGTH
 from pacman_engine.teams.backends import BACKENDS, DEFAULT, PERMISSION
@@ -45,6 +46,7 @@ def build_parser() -> argparse.ArgumentParser:
     _add_new(commands)
     _add_play(commands)
     _add_check(commands)
+    _add_compare(commands)
     _add_replays(commands)
     _add_lists(commands)
     _add_image(commands)
@@ -98,14 +100,7 @@ def _add_play(commands: Commands) -> None:
         f"default {DEFAULT_LAYOUT}",
     )
     parser.add_argument("--seed", metavar="S", help="decides starter, noise and the agents' random")
-    parser.add_argument(
-        "--length",
-        type=_length,
-        default=1200,
-        metavar="N",
-        help="moves, all agents together (default 1200)",
-    )
-    parser.add_argument("--rules", choices=("classic", "modern"), default="modern")
+    _add_rules(parser)
     _add_sandbox(parser)
     parser.add_argument(
         "--rng",
@@ -130,6 +125,17 @@ def _add_play(commands: Commands) -> None:
     parser.add_argument("--json", metavar="FILE|-", help="write the result as JSON (-: to stdout)")
 
 
+def _add_rules(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument(
+        "--length",
+        type=_length,
+        default=1200,
+        metavar="N",
+        help="moves, all agents together (default 1200)",
+    )
+    parser.add_argument("--rules", choices=("classic", "modern"), default="modern")
+
+
 def _add_main(parser: argparse.ArgumentParser, option: str) -> None:
     parser.add_argument(
         option, default="", metavar="FILE", help="the file of the team that plays, if several could"
@@ -138,6 +144,10 @@ def _add_main(parser: argparse.ArgumentParser, option: str) -> None:
 
 def _add_sandbox(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--sandbox", choices=BACKENDS, default=DEFAULT, help=_SANDBOX)
+    _add_image_option(parser)
+
+
+def _add_image_option(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--image",
         metavar="FILE|SHA",
@@ -173,6 +183,37 @@ def _add_check(commands: Commands) -> None:
         "--quick", action="store_true", help="only the verdict: play no whole matches after it"
     )
     parser.add_argument("--json", metavar="FILE|-", help="write the report as JSON (-: to stdout)")
+
+
+def _add_compare(commands: Commands) -> None:
+    text = "Find out whether a new version is better than an old one: plays until it is decided."
+    parser = _command(commands, "compare", text, _later("compare"))
+    parser.add_argument("old", metavar="OLD", help=_TEAM)
+    parser.add_argument("new", metavar="NEW", help="the same")
+    _add_main(parser, "--main")
+    parser.add_argument(
+        "--against",
+        action="append",
+        metavar="T,T",
+        help=f"the opponents of both (default {','.join(OPPONENTS)})",
+    )
+    parser.add_argument(
+        "--layout", action="append", metavar="NAME,NAME", help="names or files (default: all ours)"
+    )
+    parser.add_argument("--seed", metavar="S", help="the same seed plays the same matches")
+    _add_rules(parser)
+    parser.add_argument(
+        "--matches",
+        type=_at_least(2),
+        default=2 * MOST_PAIRS,
+        metavar="N",
+        help=f"give up after so many (default {2 * MOST_PAIRS})",
+    )
+    parser.add_argument(
+        "--cores", type=_at_least(1), metavar="N", help="matches at a time (default: all cores)"
+    )
+    _add_image_option(parser)
+    parser.add_argument("--json", metavar="FILE|-", help="write the result as JSON (-: to stdout)")
 
 
 def _add_replays(commands: Commands) -> None:
@@ -252,6 +293,15 @@ def _length(text: str) -> int:
     if not text.isascii() or not text.isdigit() or not 1 <= int(text[:9]) <= MAX_LENGTH:
         raise argparse.ArgumentTypeError(f"must be a number of moves from 1 to {MAX_LENGTH}")
     return int(text)
+
+
+def _at_least(least: int) -> Callable[[str], int]:
+    def number(text: str) -> int:
+        if not text.isascii() or not text.isdigit() or int(text[:9]) < least:
+            raise argparse.ArgumentTypeError(f"must be a number of {least} or more")
+        return int(text[:9])
+
+    return number
 
 
 def _start(text: str) -> int:

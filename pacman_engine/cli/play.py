@@ -102,8 +102,7 @@ def _check_options(options: argparse.Namespace) -> None:
         raise UsageError("--view and --json - both write to stdout: give --json a file.")
     if options.fps is not None and not options.watch:
         raise UsageError("--fps is only of use with --watch.")
-    if options.seed is not None and not _is_text(options.seed):
-        raise UsageError(f"The seed must be text of 1 to {MAX_NAME} characters.")
+    check_seed(options.seed)
     for side in ("red", "blue"):
         name = getattr(options, f"{side}_name")
         if name is not None and not _is_text(name):
@@ -111,6 +110,12 @@ def _check_options(options: argparse.Namespace) -> None:
         if not are_options(options_for(getattr(options, f"{side}_opts"))):
             raise UsageError(f"A team's options may have {MAX_OPTIONS} characters, as JSON.")
     check_writable(options.gif, options.replay, options.json)
+
+
+def check_seed(seed: str | None, longest: int = MAX_NAME) -> None:
+    """UsageError unless a replay can hold it."""
+    if seed is not None and not (_is_text(seed) and len(seed) <= longest):
+        raise UsageError(f"The seed must be text of 1 to {longest} characters.")
 
 
 def _is_text(value: str) -> bool:

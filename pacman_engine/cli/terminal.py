@@ -8,6 +8,7 @@ from time import monotonic
 STARTING = "(the teams get ready)"
 _PATIENCE = 0.7
 _EVERY = 0.1
+_BAR = 24  # characters
 
 
 class Progress:
@@ -17,7 +18,8 @@ class Progress:
     its first step.
     """
 
-    def __init__(self, label: str, patience: float = _PATIENCE) -> None:
+    def __init__(self, label: str, patience: float = _PATIENCE, *, bar: bool = False) -> None:
+        self._bar = _BAR if bar else 0
         self._label = label
         self._patience = patience
         self._began = monotonic()
@@ -31,7 +33,8 @@ class Progress:
         if not wanted or now - self._shown < min(_EVERY, self._patience):
             return
         self._shown = now
-        line = f"{self._label} {share:4.0%} {note}"
+        far = f"[{'#' * round(share * self._bar):.<{self._bar}}]" if self._bar else f"{share:4.0%}"
+        line = f"{self._label} {far} {note}"
         self._width = max(self._width, len(line))
         sys.stderr.write("\r" + line.ljust(self._width))
         sys.stderr.flush()

@@ -1,4 +1,4 @@
-"""What a page in a browser asks of the program in an image: to open, play, check, prove.
+"""What a page in a browser asks of the program in an image: to open, play, check, compare, prove.
 
 A question is plain JSON with the name of one of these under ``do``; teams are files of the slot. So
 is the answer, and what is told of it on the way. Files that are no team are ``refused``.
@@ -12,15 +12,17 @@ from dataclasses import dataclass
 from typing import Any
 
 from pacman_engine.check import check_in_turn
+from pacman_engine.comparison import Comparison, Plan, Result
 from pacman_engine.layout import Layout
 from pacman_engine.play_again import first_difference, foreign_version, play_again
-from pacman_engine.practice import practise
+from pacman_engine.practice import play_unseen, practise
 from pacman_engine.replay import foreign_rules, verify
 from pacman_engine.runtime import find_image
 from pacman_engine.teams.archive import ArchiveError, TeamArchive, read_upload
 from pacman_engine.teams.stored import parse_archive
 
 Document = dict[str, Any]
+_AT_A_TIME = 10  # pairs; the page asks again, with fresh memory
 _NO_CODEC = "A source in it is in an encoding that this page cannot read: save it as UTF-8."
 
 
@@ -41,11 +43,11 @@ def answer(question: Document, slot: Slot) -> Document:
         return {"refused": error.sentence, "choices": error.choices}
 
 
-def _team(question: Document, slot: Slot) -> TeamArchive:
-    """The file ``upload``, read as the site would."""
+def _team(question: Document, slot: Slot, file: str = "upload") -> TeamArchive:
+    """A file, read as the site would."""
     name, main = question["name"], question["main"]
     try:
-        return read_upload(slot.read("upload"), name, main=main)
+        return read_upload(slot.read(file), name, main=main)
     except LookupError as error:
         raise ArchiveError("source_encoding", _NO_CODEC) from error
 
@@ -72,6 +74,30 @@ def _check(question: Document, slot: Slot) -> Document:
     )
 
 
+def _compare(question: Document, slot: Slot) -> Document:
+    """Goes on from the ``pairs`` that were played with a few more, and tells each.
+
+    ``versions`` are the files ``old`` and ``new``; the ``opponents`` are files by their numbers.
+    """
+    plan = Plan(question["opponents"], len(question["layouts"]), question["seed"])
+    before = ((Result(*old), Result(*new)) for old, new in question["pairs"])
+    comparison = Comparison(plan, question["names"], before)
+    files = zip(question["versions"], ("old", "new"), strict=True)
+    teams = [_team(version, slot, file) for version, file in files]
+    image, until = find_image(question["image"]), len(comparison.pairs) + _AT_A_TIME
+    found = {**comparison.document(), "pairs": comparison.pairs}
+    while not comparison.is_over and len(comparison.pairs) < until:
+        slot.tell(found)
+        draw = plan[len(comparison.pairs)]
+        board, layout = question["layouts"][draw.board]
+        match = {"board": board, "layout": layout, "side": draw.side, "seed": draw.seed}
+        opponent = parse_archive(slot.read(f"opponent-{draw.opponent}"))
+        old, new = (play_unseen(match, team, opponent, image).replay for team in teams)
+        comparison.add((Result.of(old, draw.side), Result.of(new, draw.side)))
+        found = {**comparison.document(), "pairs": comparison.pairs}
+    return found
+
+
 def _prove(question: Document, slot: Slot) -> Document:
     """The first ``difference`` from a replay, if any; with ``agents`` it is played by them."""
     replay = question["replay"]
@@ -89,4 +115,4 @@ def _prove(question: Document, slot: Slot) -> Document:
     return {"difference": first_difference(replay, played)}
 
 
-_ANSWERS = {"open": _open, "play": _play, "check": _check, "prove": _prove}
+_ANSWERS = {"open": _open, "play": _play, "check": _check, "compare": _compare, "prove": _prove}

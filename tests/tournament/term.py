@@ -11,7 +11,10 @@ from tests.tournament.season import make_teams
 from tests.tournament.tournaments.contest import LAYOUTS
 from tests.tournament.tournaments.results import made_up_result
 from tournament.agents.models import Team
+from tournament.background import work
 from tournament.processes.timetable import do_what_is_due
+from tournament.ratings import asking
+from tournament.ratings.models import Refresh
 from tournament.tournaments.controls import finish_if_complete
 from tournament.tournaments.models import Job
 from tournament.tournaments.planning.jobs import add_due_jobs
@@ -93,6 +96,13 @@ def play_out(play=play_jobs, **how):
         add_due_jobs()
     for tournament in completed_tournaments():
         finish_if_complete(tournament=tournament)
+
+
+def rate():
+    """What the worker does after that."""
+    for key in Refresh.objects.filter(state="queued").values_list("pk", flat=True):
+        work.run(asking.KIND, key)
+    assert not Refresh.objects.exclude(state="done").values_list("error")
 
 
 def told(user):

@@ -36,6 +36,7 @@ class Team(models.Model):
     # An agent of the course: it has no members and no place. Only such a one is ever retired.
     is_baseline = models.BooleanField(default=False)
     retired = models.BooleanField(default=False)
+    allows_practice = models.BooleanField(default=False, db_default=False)
     created_at = models.DateTimeField(auto_now_add=True)
     members = models.ManyToManyField(
         settings.AUTH_USER_MODEL, through="Membership", related_name="teams"

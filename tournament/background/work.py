@@ -180,6 +180,12 @@ def is_lost(row: Work) -> bool:
     return not lasts(row.lease_until, LEASE) or owners.is_dead(row.owner)
 
 
+def goes_before(other: Work, row: Work) -> bool:
+    """For work of which one runs at a time: whether a living worker has begun `other` first."""
+    is_running = other.state == WorkState.RUNNING and not is_lost(other)
+    return is_running and (other.started_at, other.pk) < (row.started_at, row.pk)
+
+
 def lasts(until: datetime | None, length: timedelta) -> bool:
     """Whether a lease holds. Not if it ends later than it can: the clock was set back."""
     return until is not None and timedelta(0) < until - timezone.now() <= length + _SKEW

@@ -31,6 +31,7 @@ _THINGS = {
     "tournaments": ("tournaments.Tournament", "course"),
     "series": ("series.Series", "course"),
     "gradings": ("grades.Grading", "tournament__course"),
+    "practice": ("practice.Practice", "team__course"),
     "jobs": ("tournaments.Job", "tournament__course"),
     "matches": ("tournaments.Match", "job__tournament__course"),
 }

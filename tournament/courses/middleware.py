@@ -23,6 +23,7 @@ _CLOSED_IN_ARCHIVES = {
     "rosters",
     "series",
     "contests",
+    "practice",
 }
 _OF_A_COURSE = _CLOSED_IN_ARCHIVES | {"course", "standings", "play", "volunteers", "similarity"}
 _OF_A_COURSE |= {"notices", "grades"}

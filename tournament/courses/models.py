@@ -39,6 +39,10 @@ class Course(models.Model):
     anyone_joins = models.BooleanField(default=True)
     students_choose_teams = models.BooleanField(default=True)
     time_zone = models.CharField(max_length=60, blank=True, default="", db_default="")
+    # What the server lends each team in 24 hours, and how long a comparison may be.
+    practice_matches = models.PositiveIntegerField(default=48, db_default=48)
+    comparisons = models.PositiveIntegerField(default=0, db_default=0)
+    comparison_matches = models.PositiveIntegerField(default=300, db_default=300)
     archived_at = models.DateTimeField(null=True, editable=False)
 
     class Meta:

@@ -43,6 +43,7 @@ ORDER = (
     "agents.Agent",
     "agents.Trial",
     "agents.Choice",
+    "practice.Practice",
     # People late: whatever somebody does refers to them.
     "accounts.User",
     "accounts.Identity",
@@ -54,6 +55,10 @@ ORDER = (
     "standings.SiteTotals",
     "notices.NoticeMail",
     "notices.Notice",
+    "ratings.Refresh",
+    "ratings.TournamentRating",
+    "ratings.VersionRating",
+    "ratings.TeamRating",
 )
 """Models whose rows are locked, first to last."""
 
@@ -65,6 +70,7 @@ GUARDED = {
     "tournaments.Extension": "tournaments.Tournament",
     "tournaments.Entry": "tournaments.Tournament",
     "tournaments.Participant": "tournaments.Tournament",
+    "practice.PracticeMatch": "practice.Practice",
     "standings.EntryTotals": "standings.SiteTotals",
     "standings.TeamTotals": "standings.SiteTotals",
     "standings.TournamentTotals": "standings.SiteTotals",

@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator, Sequence
 from decimal import ROUND_HALF_UP, Decimal
 
-from django.db.models import Q
-
 from pacman_engine.trial_words import ordinal
 from tournament.courses.models import CourseRole
+from tournament.ratings import sums
+from tournament.ratings.strengths import Fit, Strength
 from tournament.requests.remembered import remembered
-from tournament.standings import counting, rating
 from tournament.standings.points import WIN_POINTS
 from tournament.standings.selectors import Line, standings
-from tournament.tournaments.models import Entry, Match, Ruling, Tournament
+from tournament.tournaments.models import Entry, Tournament
 from tournament.tournaments.people import enrolled, participants
 from tournament.tournaments.progress import version_of
 from tournament.tournaments.states import STARTED_STATES, EntryState
@@ -81,7 +79,7 @@ def _parts(
     line: Line,
     teams: int,
     baselines: Sequence[Entry],
-    strengths: dict[int, rating.Strength],
+    strengths: dict[int, Strength],
 ) -> Iterator[Part]:
     yield grading.for_playing, Decimal(1), f"Played with v{line.entry.agent.version}"
     own, *others = (strengths.get(one.agent_id) for one in (line.entry, *baselines))
@@ -102,20 +100,12 @@ def _share(part: int, whole: int) -> Decimal:
     return Decimal(part) / whole if whole else Decimal()
 
 
-def _strengths(grading: Grading) -> dict[int, rating.Strength]:
+def _strengths(grading: Grading) -> dict[int, Strength]:
     """By version."""
     tournaments = [one.in_full() for one in evidence_of(grading)]
     version = [version_of(one) for one in tournaments]
     return remembered(f"strengths-{grading.pk}", version, lambda: _fit(tournaments))
 
 
-def _fit(tournaments: list[Tournament]) -> dict[int, rating.Strength]:
-    agents = dict(Entry.objects.filter(tournament__in=tournaments).values_list("pk", "agent"))
-    jobs = counting.played(*tournaments)
-    sums = rating.sums_of(jobs, agents)
-    no_draws = Q(ruling=Ruling.ANNULLED) | Q(ruling=Ruling.STANDS, end="void")
-    matches = Match.objects.filter(no_draws, job__tournament__in=tournaments).order_by()
-    unplayed = Counter(matches.values_list("job__round", "job__first", "job__second"))
-    for job in jobs:
-        sums[agents[job.first], agents[job.second]][1] -= unplayed[job.round, job.first, job.second]
-    return rating.fit({two: numbers for two, numbers in sums.items() if any(numbers)})
+def _fit(tournaments: list[Tournament]) -> dict[int, Strength]:
+    return Fit(sums.add_up(map(sums.pairs_of, tournaments))).strengths

@@ -9,7 +9,7 @@ from django.conf import settings
 FOLDER = settings.PAGES / "docs"
 FOR_AUTHORS = ("students", "recipes", "api", "agents")
 SHELVES = {
-    "Write an agent": FOR_AUTHORS,
+    "Write an agent": (*FOR_AUTHORS, "ratings"),
     "Run tournaments": ("instructors", "term", "operators", "machines", "volunteers"),
     "Look behind it": ("pymw", "sandbox", "figures", "developers"),
 }

@@ -27,6 +27,7 @@ SHEETS = [
         "forms",
         "reports",
         "tournaments",
+        "ratings",
         "layouts",
         "volunteers",
     )

@@ -9,6 +9,7 @@ from django.views.decorators.http import require_safe
 
 from pacman_engine.agents import BASELINE, good_team_names
 from pacman_engine.cli.new import STYLES, starter
+from pacman_engine.comparison import OPPONENTS, USUAL_MATCHES
 from pacman_engine.layout import DEFAULT_LAYOUT
 from tournament.accounts.permissions import Resource, require, requires
 from tournament.accounts.purposes import purpose
@@ -17,7 +18,7 @@ from tournament.agents.models import Agent
 from tournament.agents.steps import TITLES
 from tournament.agents.views.matches import FOR_THE_TEAM
 from tournament.background.backends import missing_numpy
-from tournament.courses.addresses import course_of
+from tournament.courses.addresses import course_of, part_of
 from tournament.files import store
 from tournament.files.policy import with_editor
 from tournament.guide.hint_places import places
@@ -61,6 +62,9 @@ def _page(request: HttpRequest, agent: Agent | None) -> HttpResponse:
         "agent": agent,
         "baselines": {name: baselines[name] for name in good_team_names()},
         "published": selectors.published(course_of(request)),
+        "uploaded": selectors.uploaded(part_of(request).team),
+        "usual": OPPONENTS,
+        "usual_matches": USUAL_MATCHES,
         "board": DEFAULT_LAYOUT,
         "upload": UploadForm(),
         "given": {

@@ -11,6 +11,7 @@ from django.db.models import Model, QuerySet
 
 from tournament.agents.models import Agent, Check
 from tournament.files import store
+from tournament.practice.models import PracticeMatch
 from tournament.replays.models import Gif
 from tournament.replays.services import draw_again
 from tournament.tournaments.controls import requeue
@@ -25,6 +26,7 @@ FILES: dict[str, tuple[type[Model], tuple[str, ...]]] = {
     "logs of agents": (Job, ("first_logs", "second_logs")),
     "pictures of matches": (Gif, ("sha256", "still_sha256")),
     "films of checks": (Check, ("gif_sha256",)),
+    "matches of practice": (PracticeMatch, ("replay_sha256", "logs", "partner_logs")),
     "programs for volunteers": (AppFile, ("sha256",)),
 }
 """By what people call them, the columns that name files."""

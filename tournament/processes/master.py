@@ -6,7 +6,7 @@ import logging
 import os
 import threading
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from typing import Any
 
 from django.conf import settings
@@ -15,6 +15,7 @@ from django.db import OperationalError
 from pymw_bridge import InterfaceException, Master, get_interface
 from tournament.background.lab import LAB
 from tournament.contests.playing import Replayer
+from tournament.practice.playing import Practiser
 from tournament.processes.lab import lab_interface
 from tournament.processes.timetable import Timetable
 from tournament.tournaments import seat
@@ -42,15 +43,16 @@ def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = Fa
     """
     workers = workers or os.cpu_count() or 1
     owner = seat.take(interface=settings.PYMW_INTERFACE, workers=workers)
+    practiser = Practiser(workers, wake=lambda: dispatcher.wake())
     try:
-        with _checker(workers) as checker, _pymw(workers, checker) as pymw:
+        with _checker(workers) as checker, _pymw(workers, checker) as pymw, closing(practiser):
             dispatcher = Dispatcher(
                 pymw=pymw,
                 checker=checker,
                 owner=owner,
                 workers=workers,
                 computed_by=_computed_by(),
-                duties=(Timetable(), Replayer(pymw)),
+                duties=(Timetable(), Replayer(pymw), practiser),
             )
             log.info("master: %s, %s workers", settings.PYMW_INTERFACE, workers)
             dispatcher.run(stop, until_idle=until_idle)

@@ -21,6 +21,7 @@ def _keep_missing(*, plan: Any = None, **_: Any) -> None:
     is kept deletes the rows, and they are written anew here."""
     from django.db.migrations.executor import MigrationExecutor
 
+    from tournament.ratings import asking
     from tournament.standings.keeping import keep_missing
 
     if plan is None:  # a test has emptied its database
@@ -28,3 +29,4 @@ def _keep_missing(*, plan: Any = None, **_: Any) -> None:
     executor = MigrationExecutor(connection)
     if not executor.migration_plan(executor.loader.graph.leaf_nodes()):
         keep_missing()
+        asking.for_missing()

@@ -18,8 +18,8 @@ from tournament.tournaments.visibility import shown, shown_of
 
 # Exactly the done jobs have an outcome. Asked for their state, a database may go through all jobs
 # there ever were in that state, instead of those of a tournament or a team.
-_VALID = Q(outcome__gt="", annulled="")
-COUNTED = _VALID & Q(first__state=EntryState.ACTIVE, second__state=EntryState.ACTIVE)
+VALID = Q(outcome__gt="", annulled="")
+COUNTED = VALID & Q(first__state=EntryState.ACTIVE, second__state=EntryState.ACTIVE)
 COUNTED_FAULTS = Q(match__job__annulled="", match__ruling="")
 _PLAYED = ("first", "second", "outcome", "score", "first_wins", "second_wins", "round", "one_sided")
 
@@ -29,7 +29,7 @@ def played(*tournaments: Tournament) -> list[Played]:
     one with all entries there ever were."""
     entries = Entry.objects.filter(tournament__in=tournaments, state=EntryState.ACTIVE)
     active = set(entries.order_by().values_list("pk", flat=True))
-    done = Job.objects.filter(_VALID, shown_of(*tournaments)).order_by()
+    done = Job.objects.filter(VALID, shown_of(*tournaments)).order_by()
     jobs = (Played(*row) for row in done.values_list(*_PLAYED))
     return [job for job in jobs if job.first in active and job.second in active]
 

@@ -13,6 +13,7 @@ from typing import Any
 
 from django.db import transaction
 
+from tournament.ratings import asking
 from tournament.standings import counting, systems
 from tournament.standings.models import (
     EntryTotals,
@@ -58,6 +59,7 @@ def keep_totals(tournament: Tournament) -> None:
         total += matches
     site.statistics[course] = total.document()
     site.save()
+    asking.after_results(tournament)
 
 
 def keep_missing() -> int:

@@ -8,9 +8,10 @@ min(the guilty team's score on the board, -1).
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from itertools import groupby
+from math import inf
 
 WIN_POINTS = 3
 DRAW_POINTS = 1
@@ -102,19 +103,23 @@ def tally_of(played: Played, *, first: bool) -> Tally:
     )
 
 
-def rank(places: Iterable[Place], *, by_average: bool = False) -> list[Place]:
+def rank(
+    places: Iterable[Place], *, by_average: bool = False, strengths: Mapping[int, int] | None = None
+) -> list[Place]:
     """Orders the lines and gives them their rank.
 
     More points come first (points per job with `by_average`), then more jobs won, then the better
     score difference, then more matches won. Teams equal in all of them share a rank and stand in
-    order of their names; the next team's rank leaves the gap that sport tables leave.
+    order of their names; the next team's rank leaves the gap that sport tables leave. `strengths`
+    go before all that, where there are averages.
     """
 
     def worth(place: Place) -> tuple[float, ...]:
         tally = place.tally
         if by_average:
             jobs = tally.jobs or 1
-            return (tally.jobs > 0, tally.average, tally.won / jobs, tally.score / jobs)
+            strength = (strengths or {}).get(place.key, -inf)
+            return (strength, tally.jobs > 0, tally.average, tally.won / jobs, tally.score / jobs)
         return (tally.points, place.opponents, tally.won, tally.score, tally.matches_won)
 
     ordered = sorted(places, key=lambda place: (place.name.casefold(), place.key))

@@ -5,7 +5,9 @@ from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
 from tournament.accounts.permissions import Resource, requires
-from tournament.courses.addresses import course_of, part_of
+from tournament.courses.addresses import course_of
+from tournament.ratings import selectors as ratings
+from tournament.ratings.plots import Axis
 
 from .figures import figures
 from .selectors import leaderboard
@@ -14,8 +16,30 @@ from .selectors import leaderboard
 @require_safe
 @requires(Resource.STANDINGS)
 def board(request: HttpRequest) -> HttpResponse:
-    context = {"lines": leaderboard(course=course_of(request)), "own_team": part_of(request).team}
+    course = course_of(request)
+    lines = leaderboard(course=course)
+    axis = Axis.around(line.rating for line in lines if line.rating)
+    context = {
+        "lines": [(line, line.rating and axis.interval(line.rating)) for line in lines],
+        "has_baselines": any(line.team.is_baseline and line.rating for line in lines),
+        "unlisted": ratings.unlisted(course).items(),
+    }
     return render(request, "standings/leaderboard.html", context)
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def two(request: HttpRequest) -> HttpResponse:
+    """Which of two teams is better, by ?team=SLUG&team=SLUG."""
+    lines = leaderboard(course=course_of(request))
+    rated = {line.team.slug: line.rating for line in lines if line.rating}
+    chosen = [rated[slug] for slug in dict.fromkeys(request.GET.getlist("team")) if slug in rated]
+    context: dict[str, object] = {"rated": rated.values(), "chosen": [*chosen, None, None][:2]}
+    if len(chosen) == 2:
+        duel, axis = ratings.duel(chosen), Axis.around(chosen, 0.1)
+        context["duel"] = duel
+        context["both"] = [(one, axis.interval(one)) for one in (duel.one, duel.other)]
+    return render(request, "ratings/two.html", context)
 
 
 @require_safe

@@ -128,6 +128,15 @@ def signed(number: float | None) -> str:
 
 
 @register.filter
+def band_name(number: int | str) -> str:
+    """A to Z, then AA; nothing for 0 or no number."""
+    if not number:
+        return ""
+    more, letter = divmod(int(number) - 1, 26)
+    return band_name(more) + chr(ord("A") + letter)
+
+
+@register.filter
 def margin(score: int | None) -> int:
     """How far apart the sides ended."""
     return abs(score or 0)

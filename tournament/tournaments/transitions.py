@@ -1,15 +1,20 @@
-"""The only code that changes the state of a tournament, an entry or a job."""
+"""The only code that changes the state of a tournament, an entry, a job or a practice."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from typing import Any
+from collections.abc import Iterable, Mapping
+from typing import Any, Protocol
 
 from django.db.models import QuerySet
 
-from tournament.tournaments.models import Entry, Job, Tournament
 
-Stateful = Tournament | Entry | Job
+class Stateful(Protocol):
+    state: Any
+
+    @property
+    def TRANSITIONS(self) -> Mapping[str, frozenset[str]]: ...
+
+    def save(self, *, update_fields: Iterable[str]) -> None: ...
 
 
 class IllegalTransition(Exception):

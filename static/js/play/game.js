@@ -14,15 +14,15 @@ export async function zipOf({ files }) {
 }
 
 // The larger image is fetched only for whoever names numpy, or has data that may be its.
-function imageFor(team, opponent) {
-  const contents = [...team.files.values(), latin(opponent)];
+function imageFor(teams, opponents) {
+  const contents = [...teams.flatMap(({ files }) => [...files.values()]), ...opponents.map((one) => latin(one))];
   const mayUse = contents.some((content) => typeof content !== "string" || content.includes("numpy"));
   return (mayUse && given.images.numpy) || given.images.plain;
 }
 
 async function against(address, team, question, work) {
   const opponent = address ? await fetched(address, work.signal) : new Uint8Array();
-  const image = imageFor(team, opponent), file = await zipOf(team);
+  const image = imageFor([team], [opponent]), file = await zipOf(team);
   return ask([image], { ...question, image, name: file.name, main: team.main }, { upload: await bytesOf(file), opponent }, work);
 }
 
@@ -33,6 +33,15 @@ export function play(team, address, match, work) {
 
 export function check(team, board, work) {
   return against(given.baseline, team, { do: "check", layouts: [[board, given.boards[board]]] }, work);
+}
+
+// Some more pairs of matches of two teams, the old one first. `question`: { names, seed, pairs }.
+export async function compare(teams, addresses, question, work) {
+  const opponents = await Promise.all(addresses.map((address) => fetched(address, work.signal)));
+  const image = imageFor(teams, opponents), [old, recent] = await Promise.all(teams.map(async (team) => bytesOf(await zipOf(team))));
+  const files = { old, new: recent, ...Object.fromEntries(opponents.map((bytes, place) => [`opponent-${place}`, bytes])) };
+  const versions = teams.map(({ main }) => ({ name: "agent.zip", main }));
+  return ask([image], { ...question, do: "compare", image, versions, opponents: opponents.length, layouts: Object.entries(given.boards) }, files, work);
 }
 
 // The team in a file as the site would read it, with `warnings`.

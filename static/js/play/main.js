@@ -4,6 +4,7 @@ import { standBy } from "../host/run.js";
 import { chosen, limitOf, oneFile, takeDrops } from "../picked.js";
 import { element } from "../viewer/elements.js";
 import { fetched, loadingWords } from "./ask.js";
+import { Comparison } from "./compare.js";
 import { button, faultCard, lacksNumpy, placesOf, toast } from "./findings.js";
 import * as game from "./game.js";
 import { HandIn } from "./hand-in.js";
@@ -16,6 +17,7 @@ const workspace = new Workspace((words) => say(words, "bad"));
 const { versions } = workspace;
 const screen = new Screen(part("screen"));
 const handIn = new HandIn(part("hand-in-dialog"));
+const comparison = new Comparison(part("compare-dialog"), part("comparison"));
 let running, forfeited;
 
 function say(words, tone = "") {
@@ -30,7 +32,7 @@ function busy(stop) {
   part("start").classList.toggle("button-main", !stop);
   part("start").lastChild.textContent = stop ? "Stop" : "Play";
   part("start").disabled = false;
-  part("hand-in").disabled = Boolean(stop);
+  part("hand-in").disabled = part("compare").disabled = Boolean(stop);
 }
 
 // Does `act(work)` in place of whatever runs; `work` is for `ask`. What goes wrong becomes a sentence.
@@ -44,6 +46,7 @@ async function doing(words, act) {
   };
   busy(stop);
   findings.replaceChildren();
+  part("comparison").hidden = true;
   workspace.editor.unmark();
   tell(words, 0);
   part("status").parentElement.scrollIntoView({ block: "nearest" });
@@ -81,6 +84,12 @@ const play = () => doing("Playing…", async (work) => {
   screen.show(played, true);
   say(`${outcome[0].toUpperCase()}${outcome.slice(1)} ${against}.`, tone);
   versions.note(team, `${outcome} ${against}`);
+});
+
+const compare = (choice) => doing("Comparing…", async (work) => {
+  const told = ({ share }) => work.progress(share);
+  const { verdict, headline } = await comparison.play(versions.sealed(), choice, work, told);
+  say(headline, { better: "good", worse: "bad" }[verdict] ?? "warn");
 });
 
 // The site checks it again, and decides: so what cannot be checked here can be sent all the same.
@@ -123,6 +132,7 @@ const openUploaded = ({ source, name }) => doing(`Opening ${name}…`, async (wo
   workspace.hasUpload = true;
   workspace.mark({ file: asked.get("file"), line: parseInt(asked.get("line"), 10) || 1 }, "");
   say(`${name} is open. What you change stays here until you hand it in.`);
+  if (asked.has("old")) comparison.ask(versions, compare, asked.get("old"));
 });
 
 loadImage(game.given.images.plain).then(standBy, (trouble) => running || say(trouble.message, "bad"));
@@ -135,6 +145,7 @@ busy(null);
 part("setup").addEventListener("submit", (event) => { event.preventDefault(); if (running) running.abort(); else play(); });
 part("board").addEventListener("change", preview);
 part("hand-in").addEventListener("click", check);
+part("compare").addEventListener("click", () => comparison.ask(versions, compare));
 part("chosen").addEventListener("change", ({ target }) => { open(chosen(target.files)); target.value = ""; });
 page.addEventListener("keydown", ({ key, ctrlKey, metaKey }) => { if (key === "Enter" && (ctrlKey || metaKey)) play(); });
 takeDrops(page, limit, (picked) => open(picked));

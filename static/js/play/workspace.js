@@ -4,7 +4,7 @@ import { Editor } from "./editor.js";
 import { given, zipOf } from "./game.js";
 import { Versions } from "./versions.js";
 
-const STARTER = { files: new Map([["myTeam.py", given.starter]]), main: "myTeam.py", note: "Starter" };
+export const STARTER = { files: new Map([["myTeam.py", given.starter]]), main: "myTeam.py", note: "Starter" };
 const NAME = /^(?:[\p{L}\p{N}_][\p{L}\p{M}\p{N}_ .-]*(?:\/(?!$)|$))+$/u;
 const part = (id) => document.getElementById(id);
 

@@ -3,7 +3,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from tests.tournament.rosters.importing import imported, place
 from tests.tournament.season import make_teams
-from tests.tournament.term import DAY, FORM, baselines, play_out, play_quickly, told
+from tests.tournament.term import DAY, FORM, baselines, play_out, told
 from tests.tournament.tournaments.contest import started
 from tournament.agents.models import Membership
 from tournament.courses.services.people import claim
@@ -25,7 +25,7 @@ def staff(client_of, ada):
 def grading(rivals, staff, vic):
     others, (baseline,) = make_teams(1), baselines(1)
     started([*rivals, *others, baseline])
-    play_out(play_quickly)
+    play_out()
     staff.post("/tournaments/tiny-cup/grades/", RULE | {"baselines": [baseline.pk]})
     return Grading.objects.get()
 
@@ -63,7 +63,7 @@ def test_more_nights_make_it_surer_that_a_baseline_is_beaten(clock, rivals, staf
     keys = [baselines(1)[0].pk]
     staff.post("/series/new/", FORM | {"last_day": "2026-10-28"})
     clock.shift(7 * DAY)
-    play_out(play_quickly)
+    play_out()
     last = Tournament.objects.latest("night")
     grading = Grading(tournament=last, for_baselines=10, baselines=keys, confidence=97)
     assert values(grading)["eve"] == 0

@@ -81,7 +81,7 @@ def test_pictures_wait_for_the_last_match_or_for_somebody_who_looks(
     anonymous, monkeypatch, django_capture_on_commit_callbacks
 ):
     woken = []
-    monkeypatch.setattr(work, "wake", lambda kind, pk: woken.append(pk))
+    monkeypatch.setattr(work, "wake", lambda kind, pk: kind == "ratings" or woken.append(pk))
     tournament = make_tournament(state="running")
     jobs = enter(tournament, make_teams(3))
     looked_at, other = (request_gif(match=finish(job).matches.first()) for job in jobs[:2])

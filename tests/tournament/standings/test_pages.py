@@ -5,6 +5,7 @@ import re
 import pytest
 
 from tests.tournament.season import enter, finish, keep, make_teams, make_tournament, season
+from tests.tournament.term import rate
 from tournament.agents.models import Membership, Team
 from tournament.agents.views.team import SHOWN_SEASONS
 from tournament.standings.selectors import leaderboard
@@ -65,11 +66,12 @@ def test_the_queries_of_the_page_do_not_grow(url, anonymous, django_assert_max_n
 @pytest.mark.parametrize("url", ["/", "/leaderboard/"])
 def test_the_number_that_decides_a_place_is_shown_and_named(url, anonymous):
     season(4)
+    rate()
     words = anonymous.get(url).content.decode()
-    shown = re.findall(r'data-label="Points per job" class="num">(?:<strong>)?([\d.]+)', words)
-    assert shown == [f"{line.tally.average:.2f}" for line in leaderboard()]
-    assert [float(number) for number in shown] == sorted(map(float, shown), reverse=True)
-    assert "Points per job</th>" in words
+    shown = re.findall(r'<strong>(\d+)</strong> <span class="soft small">± \d+', words)
+    assert shown == [str(line.rating.points) for line in leaderboard()]
+    assert [int(number) for number in shown] == sorted(map(int, shown), reverse=True)
+    assert "Strength</th>" in words
 
 
 def test_a_team_with_a_long_past_has_its_tournaments_on_several_pages(anonymous):
@@ -79,7 +81,7 @@ def test_a_team_with_a_long_past_has_its_tournaments_on_several_pages(anonymous)
     first, second = (
         anonymous.get(team.get_absolute_url(), {"page": page}).content.decode() for page in (1, 2)
     )
-    assert first.count("night ") > SHOWN_SEASONS
+    assert first.count("night ") == SHOWN_SEASONS
     assert ">first</a>" not in first
     assert ">first</a>" in second
     assert "Page 2 of 2" in second

@@ -9,7 +9,7 @@ def made_up_result(job, *, winner=0, scores=(3, -1, 2), faults=None, end="length
     """Matches in which team 0 is red, blue, red; `scores` are red's view."""
     faults = faults or {}
     matches = [
-        _match(number, red, score, faults.get(number, []), end)
+        _match(job, number, red, score, faults.get(number, []), end)
         for number, red, score in zip((1, 2, 3), (0, 1, 0), scores, strict=True)
     ]
     wins = [sum(_winner(match) == team for match in matches) for team in (0, 1)]
@@ -24,8 +24,9 @@ def made_up_result(job, *, winner=0, scores=(3, -1, 2), faults=None, end="length
     }
 
 
-def _match(number, red, score, faults, end):
+def _match(job, number, red, score, faults, end):
     replay = {"layout_name": "meadow", "faults": faults, "number": number}
+    replay |= {"layout": "", "starter": 0, "moves": f"{job.key} {number}", "score": score}
     logs = {side: {**EMPTY_LOG, "stdout": f"{side} {number}"} for side in ("red", "blue")}
     return {
         "number": number,

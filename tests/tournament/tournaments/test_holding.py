@@ -100,4 +100,4 @@ def test_a_job_may_take_as_long_as_all_the_calls_of_its_teams_may():
     spec = started(enter_agents("baseline", "greedy")).jobs.get().spec
     limits = spec["limits"]
     reference = 3 * 4 * (limits["startup"] + limits["total"] + limits["final"])
-    assert dispatch._deadline(spec) > reference * dispatch.WALL_FACTOR
+    assert dispatch.deadline_of(spec) > reference * dispatch.WALL_FACTOR

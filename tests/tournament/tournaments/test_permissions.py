@@ -19,7 +19,7 @@ OPEN = (
     *("/tournaments/", HERE, f"{HERE}live/", f"{HERE}live/standings/", f"{HERE}live/cross-table/"),
     *(f"{HERE}cross-table/", f"{HERE}jobs/", f"{HERE}statistics/", f"{HERE}standings.csv"),
     *("/jobs/{job}/", "/jobs/{job}/live/", "/jobs/{job}/film/"),
-    *("/leaderboard/", "/leaderboard/statistics/"),
+    *("/leaderboard/", "/leaderboard/statistics/", "/leaderboard/compare/"),
     *(f"/gifs/{NO_PICTURE}.gif", f"/gifs/{NO_PICTURE}.png"),
     *("/matches/{match}/", "/matches/{match}/film.json", "/matches/{match}/replay.json"),
     "/matches/{match}/proof.json",

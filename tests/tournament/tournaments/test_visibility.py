@@ -10,7 +10,7 @@ from django.db import transaction
 from django.utils import timezone
 
 from tests.tournament.season import make_teams
-from tests.tournament.term import DAY, HOUR, play_jobs, play_out, tick, told
+from tests.tournament.term import DAY, HOUR, play_jobs, play_out, rate, tick, told
 from tests.tournament.tournaments.contest import started
 from tournament.files import store
 from tournament.replays.models import Gif
@@ -24,6 +24,7 @@ PAGES = (
     *(CUP + tab for tab in (*TABS, "standings.json", "jobs.csv", "matches.csv")),
     *("/", "/tournaments/", "/leaderboard/", "/leaderboard/statistics/", "/calendar.ics"),
     *("/my-team/", "/my-team/notices/", "/teams/night-owls/", "/accounts/data.zip"),
+    "/leaderboard/compare/?team=night-owls&team=early-birds",
 )
 
 
@@ -53,6 +54,8 @@ def draw():
 )
 def test_no_page_depends_on_what_is_withheld(clock, rivals, client_of, ada, bob, system, results):
     rounds = 3 if system == "swiss" else 1
+    started(rivals, name="Public")
+    play_out()
     cup = started([*rivals, *make_teams(3)], system=system, rounds=rounds, group_size=3)
     staff, student, worlds = client_of(ada), client_of(bob), []
     play_jobs(1)
@@ -65,6 +68,7 @@ def test_no_page_depends_on_what_is_withheld(clock, rivals, client_of, ada, bob,
         live = [seen(who, f"{CUP}live/standings/") for who in (staff, student)]
         play_out(**how)
         draw()
+        rate()
         worlds.append((live[0], {"live": live[1]} | {one: seen(student, one) for one in PAGES}))
         transaction.savepoint_rollback(point)
     (staffs, students), (other_staffs, other_students) = worlds

@@ -62,6 +62,8 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
         running.wait_for(lambda: running.value(drawn) == 1, "the pictures are drawn")
         state = "SELECT state FROM tournaments_tournament"
         running.wait_for(lambda: running.value(state) == "finished", "the tournament is finished")
+        rated = "SELECT COUNT(*) FROM ratings_teamrating"
+        running.wait_for(lambda: running.value(rated) == 2, "the teams are rated")
         yield running
 
 

@@ -32,6 +32,8 @@ PAGES = {
     "report-ready": ("bob", "/agents/1/"),
     "report-rejected": ("eve", "/agents/2/"),
     "leaderboard": ("bob", "/leaderboard/"),
+    "two-teams": ("", "/leaderboard/compare/?team=night-owls&team=late-risers"),
+    "practice": ("bob", "/my-team/practice/"),
     "statistics": ("", "/leaderboard/statistics/"),
     "tournaments": ("", "/tournaments/"),
     "standings": ("bob", CUP),
@@ -204,6 +206,14 @@ def test_a_deadline_counts_down_whatever_the_visitors_clock_says(stranger: Page)
     for words in ("in 1 h 2 min", "in 2 min 5 s", "closed"):
         expect(page.get_by_role("timer")).to_have_text(words)
         page.clock.fast_forward("01:00:00")
+
+
+def test_ticking_two_teams_compares_them(open_page: OpenPage):
+    page = open_page()
+    visit(page, "/leaderboard/")
+    page.get_by_label("Compare Night Owls").check()
+    page.get_by_label("Compare Late Risers").click()
+    expect(page.get_by_role("heading", name="Their own matches")).to_be_visible()
 
 
 def test_signing_out_ends_the_session(open_page: OpenPage):

@@ -108,6 +108,22 @@ def test_errors_and_prints_stay_text_and_versions_outlast_the_page(open_page: Op
     expect(page.locator(".cm-content")).to_contain_text("grüß")
 
 
+def test_two_versions_are_compared_until_it_is_decided(open_page: OpenPage):
+    page = visit(open_page(width=360))
+    write(page, CRASHES.replace("1190", "int(__import__('random').random() * 1200)"))
+    press(page, "Compare")
+    page.get_by_label("better than").select_option(label="Starter")
+    for opponent in ("baseline", "tactician"):
+        page.get_by_label(opponent, exact=True).uncheck()
+    press(page, "Find out")
+    expect(page.get_by_role("dialog")).to_contain_text("Tick an opponent")
+    page.get_by_label("wanderer").check()
+    press(page, "Find out")
+    says(page, r"Version \d+ is worse than Starter")
+    expect(page.locator("#comparison")).to_contain_text("by its own errors")
+    picture(page, "play-compared")
+
+
 def test_a_second_tab_never_writes_over_what_is_typed_in_the_first(open_page: OpenPage):
     page = open_page()
     page.goto("/guide/")

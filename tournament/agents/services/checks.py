@@ -25,6 +25,7 @@ from tournament.background.backends import (
 from tournament.background.surroundings import trouble
 from tournament.files import store
 from tournament.layouts.selectors import layouts_ahead
+from tournament.ratings import asking
 
 from ..models import Agent, Check
 from ..refusals import Refusal
@@ -112,6 +113,8 @@ def decide(*, agent: Agent, verdict: str, native_only: bool = False) -> None:
     agent.state = state
     agent.native_only = native_only
     agent.save(update_fields=["state", "native_only"])
+    if state == AgentState.READY:
+        asking.after_lineup(agent)
 
 
 def check_again(*, agent: Agent) -> None:

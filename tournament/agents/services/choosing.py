@@ -5,6 +5,7 @@ from __future__ import annotations
 from django.db import transaction
 
 from tournament.accounts.models import User
+from tournament.ratings import asking
 from tournament.requests.punctuality import arrived
 
 from ..models import Agent, Choice
@@ -28,3 +29,4 @@ def choose(*, agent: Agent, user: User) -> None:
     Choice.objects.create(
         team=team, agent=None if is_newest else agent, chosen_by=user, chosen_at=arrived()
     )
+    asking.after_lineup(agent)

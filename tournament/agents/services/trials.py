@@ -80,7 +80,7 @@ def run_trial(trial: Trial) -> None:
     if not left or replaced(trial.agent) or not_allowed(_backend(trial)):
         work.finish(trial)
         return
-    if goes_first() or any(_before(trial, other) for other in _running()):
+    if goes_first() or any(work.goes_before(other, trial) for other in _running()):
         work.postpone(trial)
         return
     try:
@@ -133,9 +133,3 @@ def _running() -> list[Trial]:
     """The trials that a living worker plays."""
     running = Trial.objects.filter(state=work.WorkState.RUNNING).defer("report")
     return [trial for trial in running if not work.is_lost(trial)]
-
-
-def _before(trial: Trial, other: Trial) -> bool:
-    """Whether another running trial was begun first; of two workers one goes on."""
-    mine = (trial.started_at, trial.pk)
-    return (other.started_at, other.pk) < mine

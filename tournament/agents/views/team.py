@@ -18,6 +18,8 @@ from tournament.courses.addresses import course_of, part_of
 from tournament.courses.selectors import places_for
 from tournament.courses.services.enrolling import ARCHIVED, why_not_in
 from tournament.notices.selectors import unread
+from tournament.ratings import plots
+from tournament.ratings.selectors import latest_versions
 from tournament.standings.selectors import (
     LeaderboardLine,
     Season,
@@ -32,7 +34,6 @@ from tournament.tournaments.selectors import recent_jobs
 from .. import losses, selectors
 from ..condition import failing
 from ..forms import InviteForm, MemberForm, MergeForm, TeamForm, UploadForm
-from ..history_plot import history_plot
 from ..models import Agent, Membership, Team
 from ..queue_place import place_of
 from ..refusals import Refusal
@@ -88,10 +89,11 @@ def team_page(
 ) -> HttpResponse:
     """The page of a member; the forms may come back with their errors."""
     members = list(selectors.members(team))
-    course, record = course_of(request), record_context(team)
+    course, lines = course_of(request), leaderboard(course=team.course_id)
+    record = record_context(team, lines)
     versions = versions_context(team)
     context = {
-        **status_context(team, leaderboard(course=team.course_id), versions["versions"]),
+        **status_context(team, lines, versions["versions"]),
         **versions,
         "members": members,
         "is_lead": any(m.is_lead and m.user_id == request.user.pk for m in members),
@@ -113,12 +115,21 @@ def sender_of(request: HttpRequest, team: Team) -> str:
     return f"{request.user.pk}.{team.pk}"
 
 
-def record_context(team: Team, page: str | None = None) -> dict[str, Any]:
-    """What the team has played: a page of its tournaments, their plot, its latest jobs."""
+def record_context(
+    team: Team, lines: list[LeaderboardLine], page: str | None = None
+) -> dict[str, Any]:
+    """What the team has played: its strength, a page of its tournaments, its latest jobs."""
     found = Paginator(entries_of(team), SHOWN_SEASONS).get_page(page)
-    seasons = history(found.object_list)
-    recent = recent_jobs(team, SHOWN_JOBS)
-    return {"page": found, "seasons": seasons, "plot": history_plot(seasons), "recent": recent}
+    rated = [line.rating for line in lines if line.rating]
+    own = next((one for one in rated if one.pk == team.pk), None)
+    baselines = [one for one in rated if one.team.is_baseline and one.pk != team.pk]
+    return {
+        "page": found,
+        "seasons": history(found.object_list),
+        "rating": own,
+        "history": own and plots.history(latest_versions(team), baselines),
+        "recent": recent_jobs(team, SHOWN_JOBS),
+    }
 
 
 def outcome_context(seasons: list[Season]) -> dict[str, Any]:
@@ -270,7 +281,7 @@ def team(request: HttpRequest, slug: str) -> HttpResponse:
         "rename": TeamForm(initial={"name": team.name}),
         "merge": MergeForm(team=team),
         "add": MemberForm(team=team),
-        **record_context(team, request.GET.get("page")),
+        **record_context(team, leaderboard(course=team.course_id), request.GET.get("page")),
         "opponents": head_to_head(team),
     }
     return render(request, "agents/team.html", context)

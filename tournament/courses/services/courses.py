@@ -31,6 +31,9 @@ def create_course(
     """
     if follows is not None and not rules.get("time_zone"):
         rules["time_zone"] = follows.time_zone
+    if follows is not None:
+        lent = ("practice_matches", "comparisons", "comparison_matches")
+        rules = {name: getattr(follows, name) for name in lent} | rules
     with _named_once():
         slug = free_slug(name, set(Course.objects.values_list("slug", flat=True)), "course")
         course = Course.objects.create(name=name, slug=slug, **rules)
@@ -44,7 +47,7 @@ def create_course(
     return course
 
 
-def change_course(*, course: Course, **fields: str | bool) -> None:
+def change_course(*, course: Course, **fields: str | int) -> None:
     """Raises Refusal."""
     with _named_once():
         row = lock(course)

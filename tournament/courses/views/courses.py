@@ -14,6 +14,7 @@ from tournament.accounts.permissions import PURPOSES, Resource, allowed, require
 from tournament.accounts.requests import SignedInRequest
 from tournament.agents.refusals import Refusal
 from tournament.agents.views.outcomes import cleaned, told
+from tournament.practice.forms import LendingForm
 
 from ..addresses import course_of, urlconf_of
 from ..forms import CourseForm, NewCourseForm
@@ -60,9 +61,9 @@ def settings(request: HttpRequest) -> HttpResponse:
         with told(request, "Saved."):
             courses.change_course(course=course, **cleaned(CourseForm(request.POST)))
         return redirect("course:settings")
-    return render(
-        request, "courses/settings.html", {"form": CourseForm(initial=model_to_dict(course))}
-    )
+    now = model_to_dict(course)
+    context = {"form": CourseForm(initial=now), "lending": LendingForm(initial=now)}
+    return render(request, "courses/settings.html", context)
 
 
 @require_POST

@@ -47,6 +47,8 @@ class Match(models.Model):
     seconds = models.FloatField(default=0.0)
     digest = models.CharField(max_length=64)
     evidence_digest = models.CharField(max_length=64)
+    # The same for matches that went alike; empty for those that were written down without one.
+    fingerprint = models.CharField(max_length=16, blank=True, default="", db_default="")
     replay_sha256 = models.CharField(max_length=64)
     # By side: {"total", "largest", "largest_move"}; None where time is not counted in fuel.
     fuel = models.JSONField(null=True, default=None)

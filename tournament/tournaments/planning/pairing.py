@@ -14,7 +14,9 @@ from django.utils import timezone
 
 from pacman_engine.lots import Lots
 from tournament.agents.models import Team
-from tournament.standings import counting, rating, systems
+from tournament.ratings.strengths import UNKNOWN, Fit
+from tournament.ratings.sums import sums_of_jobs
+from tournament.standings import counting, systems
 from tournament.standings.selectors import leaderboard
 from tournament.tournaments.models import Entry, Tournament
 from tournament.tournaments.planning import swiss
@@ -159,10 +161,10 @@ class Pairer:
         played = counting.played(self.tournament)
         jobs = [job for job in played if job.round < before or job.second not in active]
         table = systems.swiss_tallies(self.tournament, self.entries, jobs, before)
-        strengths = rating.fit(rating.sums_of(jobs))
+        strengths = Fit(sums_of_jobs(jobs)).strengths
 
         def worth(key: int) -> tuple[int, float, int]:
-            strength = round(strengths.get(key, rating.UNKNOWN).mean, 2)
+            strength = round(strengths.get(key, UNKNOWN).mean, 2)
             return table[key].points, strength, _lot(self.tournament, active[key].number)
 
         return {key: table[key].points for key in sorted(active, key=worth, reverse=True)}

@@ -15,6 +15,7 @@ from typing import Any
 from django.db import transaction
 from django.utils import timezone
 
+from pacman_engine.replay import fingerprint
 from tournament.agents.losses import place_of
 from tournament.files import store
 from tournament.notices.results import tell_errors
@@ -164,6 +165,7 @@ def _write_match(job: Job, match: dict[str, Any], stored: _Stored) -> tuple[Matc
         seconds=match["seconds"],
         digest=match["digest"],
         evidence_digest=match["evidence_digest"],
+        fingerprint=fingerprint(match["replay"]),
         replay_sha256=stored.replays[match["number"] - 1],
         fuel=_fuel(match.get("fuel")),
     )

@@ -337,7 +337,7 @@ class Dispatcher:
 def submit(pymw: Pymw, spec: dict[str, Any], key: str) -> Played:
     """Has a spec played; raises store.Missing."""
     task: Played = pymw.submit_task(
-        PLAY, input_data=(spec,), data_files=_files(spec), timeout=_deadline(spec), key=key
+        PLAY, input_data=(spec,), data_files=_files(spec), timeout=deadline_of(spec), key=key
     )
     return task
 
@@ -348,11 +348,11 @@ def _files(spec: dict[str, Any]) -> list[tuple[str, str]]:
     return [(str(store.path(sha256)), name) for name, sha256 in wanted.items()]
 
 
-def _deadline(spec: dict[str, Any]) -> float:
+def deadline_of(spec: dict[str, Any], matches: int = MATCHES) -> float:
     """Seconds after which a job can only be stuck: all that its agents may use, and some more."""
     limits = spec["limits"]
     agents: float = STARTS_PER_MATCH * (limits["startup"] + limits["total"] + limits["final"])
-    return MATCHES * agents * WALL_PER_SECOND.get(spec["backend"], 1.0) + SPARE_SECONDS
+    return matches * agents * WALL_PER_SECOND.get(spec["backend"], 1.0) + SPARE_SECONDS
 
 
 def _seconds(flight: Flight) -> float:

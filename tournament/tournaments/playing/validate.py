@@ -12,14 +12,13 @@ from __future__ import annotations
 import multiprocessing
 import os
 import queue
-import signal
 from collections.abc import Callable
 from concurrent.futures import Future, ProcessPoolExecutor, ThreadPoolExecutor
 from concurrent.futures.process import BrokenProcessPool
-from threading import Thread
 from typing import Any, TypeVar
 
 from pacman_engine.job import check_result
+from pacman_engine.lifeline import follow_parent
 
 SECONDS = 120.0
 T = TypeVar("T")
@@ -113,15 +112,5 @@ def _pool_of_one() -> ProcessPoolExecutor:
 
 
 def _begin() -> None:
-    # Ctrl-C reaches the whole group; the master decides when its helpers end.
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
+    follow_parent()
     os.nice(5)
-    Thread(target=_end_with_master, name="lifeline", daemon=True).start()
-
-
-def _end_with_master() -> None:
-    """A killed master ends nobody, and a pool waits for its next check for ever."""
-    master = multiprocessing.parent_process()
-    if master is not None:
-        master.join()
-        os._exit(1)

@@ -15,6 +15,7 @@ from django.utils.cache import get_conditional_response, patch_cache_control
 from django.utils.http import quote_etag
 from django.utils.safestring import SafeString, mark_safe
 
+from tournament.ratings.selectors import within_luck
 from tournament.requests.remembered import remembered
 from tournament.standings.cell_words import rows_in_words
 from tournament.standings.cross_table import cross_table
@@ -64,10 +65,12 @@ def standings_table(tournament: Tournament) -> Table:
     def make() -> str:
         people = participants(tournament) if tournament.has_ended else {}
         found = tables(tournament)
+        luck = within_luck(tournament, (line for lines in found.values() for line in lines))
         context = {
             "tournament": tournament,
+            "has_luck": bool(luck),
             "tables": [
-                (title, [(line, people.get(line.entry.pk)) for line in lines])
+                (title, [(one, people.get(one.entry.pk), luck.get(one.entry.pk)) for one in lines])
                 for title, lines in found.items()
             ],
             "late": {

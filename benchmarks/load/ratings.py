@@ -1,0 +1,99 @@
+"""The parts of `benchmarks ratings` that need a site: the empty one that the environment names."""
+
+from __future__ import annotations
+
+import json
+import os
+import random
+import sys
+import threading
+from collections.abc import Iterator
+from itertools import combinations
+from statistics import median
+from time import process_time, sleep
+from typing import Any
+
+import django
+
+Figures = Iterator[dict[str, Any]]
+TEAMS = ("baseline", "greedy", "homebound", "sentinels", "pathfinder", "capsule_hunter")
+
+
+def rating() -> Figures:
+    """The first night, and the last of a term in which a third of the teams hand in every day."""
+    from benchmarks.load.term import open_site
+    from tests.tournament import season, term
+    from tests.tournament.tournaments.contest import started
+    from tournament.agents.models import Team
+    from tournament.ratings.models import TournamentRating
+
+    def night(name: str) -> dict[str, Any]:
+        started(teams, name=name)
+        term.play_out()
+        begun = process_time()
+        term.rate()
+        spent = process_time() - begun
+        return {"name": f"rating the {name}", "value": spent, "unit": "s of CPU", "at_most": 10}
+
+    def marks() -> list[str]:
+        return [f"{end}r{lot.getrandbits(64):x}" for end in lot.choices("wdl", k=3)]
+
+    open_site(60)
+    lot, teams = random.Random(1), list(Team.objects.all())
+    yield night("first night")
+    playing = {team: team.agents.get().pk for team in teams}
+    for number in range(60):
+        playing |= {team: season.give_agent(team).pk for team in lot.sample(teams, 20)}
+        pairs = [[*two, marks()] for two in combinations(sorted(playing.values()), 2)]
+        past = season.make_tournament(f"Night {number}", state="finished")
+        TournamentRating.objects.create(tournament=past, pairs=pairs, faults={}, places={})
+    yield night("62nd night")
+
+
+def practice() -> Figures:
+    """A real tournament, in turns alone and begun while a comparison has all cores."""
+    from pacman_engine.layout import load_layout
+    from tests.tournament.season import give_agent
+    from tests.tournament.tournaments.contest import enter_agents, started
+    from tournament.courses.models import Course
+    from tournament.practice import services
+    from tournament.practice.models import PracticeState
+    from tournament.practice.opponents import Opponent
+    from tournament.processes.master import run_master
+
+    def until(row: Any, holds: Any) -> Any:
+        while not holds(row):
+            sleep(0.1)
+            row.refresh_from_db()
+        return row
+
+    def seconds(name: str) -> float:
+        cup = started(teams, name=name, length=1200, secret="the same")
+        cup = until(cup, lambda row: row.finished_at)
+        return (cup.finished_at - cup.started_at).total_seconds()
+
+    Course.objects.update(comparisons=9)
+    teams, stop = enter_agents(*TEAMS), threading.Event()
+    old = teams[0].agents.get()
+    both = {"old": old, "new": give_agent(teams[0], sha256=teams[4].agents.get().sha256)}
+    master = threading.Thread(target=run_master, kwargs={"stop": stop})
+    master.start()
+    seconds("Warm")
+    ratios = []
+    for turn in range(5):
+        alone = seconds(f"Alone {turn}")
+        asked = services.compare(
+            **both, opponents=[Opponent("tactician")], boards=[load_layout("citadel")]
+        )
+        until(asked, lambda row: row.played)
+        ratios.append(seconds(f"Beside {turn}") / alone)
+        services.end(practice=asked, state=PracticeState.CANCELLED, why="")
+    stop.set()
+    master.join()
+    yield {"name": "a tournament with practice / alone", "value": median(ratios), "at_most": 1.1}
+
+
+if __name__ == "__main__":
+    os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
+    django.setup()
+    print(json.dumps([*{"rating": rating, "practice": practice}[sys.argv[1]]()]))

@@ -1,0 +1,157 @@
+"""`compare`: is the new version better than the old one? Plays on all cores until it is decided."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import secrets
+import shlex
+from collections.abc import Iterator, Sequence
+from contextlib import closing
+from itertools import count
+from pathlib import Path
+from typing import Any
+
+from pacman_engine.cli.command import command
+from pacman_engine.cli.errors import UsageError
+from pacman_engine.cli.files import check_writable, write_json
+from pacman_engine.cli.image_option import chosen_image
+from pacman_engine.cli.play import check_seed, find_layout
+from pacman_engine.cli.pool import Order, results_of
+from pacman_engine.cli.report import shown
+from pacman_engine.cli.terminal import STARTING, Progress
+from pacman_engine.comparison import OPPONENTS, USUAL_MATCHES, Comparison, Plan
+from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.layout import Layout, layout_names
+from pacman_engine.practice import LENGTH
+from pacman_engine.teams.archive import TeamArchive, find_team
+
+_VERSIONS = 2
+_LONGEST_SEED = 40
+
+
+def run(options: argparse.Namespace) -> int:
+    """Exit code 0, whatever the verdict."""
+    check_seed(options.seed, _LONGEST_SEED)
+    check_writable(options.json)
+    against = _listed(options.against or OPPONENTS)
+    versions = [options.old, options.new]
+    teams = [*(find_team(one, options.main) for one in versions), *map(find_team, against)]
+    boards = _listed(options.layout) if options.layout else layout_names()
+    layouts = [find_layout(text) for text in boards]
+    plan = Plan(len(against), len(layouts), options.seed or secrets.token_hex(4))
+    comparison = Comparison(plan, _names(versions), most=options.matches // 2)
+    if options.json != "-":
+        print(
+            f"{comparison.new} and {comparison.old} play the same matches against "
+            f"{', '.join(against)}; seed {plan.seed}.\nA version that scores 60 % is recognised "
+            f"after about {USUAL_MATCHES} matches, a larger difference sooner.",
+            flush=True,
+        )
+    stopped = _play(comparison, teams, layouts, options)
+    found = comparison.document()
+    if options.json:
+        told = ("verdict", "matches", "score", "margin")
+        figures = {name: found[name] for name in told}
+        write_json(options.json, {**figures, "counts": comparison.counts, "seed": plan.seed})
+    if options.json != "-":
+        _print(comparison, found)
+        places = [
+            text if Path(text).is_file() else one.name
+            for text, one in zip(boards, layouts, strict=True)
+        ]
+        for line in _to_watch(comparison, against, places, options):
+            print(line)
+    if stopped:
+        raise KeyboardInterrupt
+    return 0
+
+
+def _listed(texts: Sequence[str]) -> list[str]:
+    """Each once. Commas separate, but not in the name of something that is there."""
+    parts = (
+        part for text in texts for part in ([text] if os.path.exists(text) else text.split(","))
+    )
+    found = list(dict.fromkeys(filter(None, map(str.strip, parts))))
+    if not found:
+        raise UsageError("--against and --layout need names, such as baseline,tactician.")
+    return found
+
+
+def _names(versions: Sequence[str]) -> list[str]:
+    """The shortest that tell the two apart."""
+    names = [Path(os.path.abspath(text)).name for text in versions]
+    for found in (names, versions):
+        if len(set(found)) == _VERSIONS:
+            return [shown(name) for name in found]
+    return [f"{shown(names[0])} ({age})" for age in ("old", "new")]
+
+
+def _play(
+    comparison: Comparison,
+    teams: Sequence[TeamArchive],
+    layouts: Sequence[Layout],
+    options: argparse.Namespace,
+) -> bool:
+    """Returns whether Ctrl-C ended it."""
+    image = chosen_image(METERED_BACKEND, options.image)
+    assert image is not None  # noqa: S101 - the sandbox always has one
+
+    def orders() -> Iterator[Order]:
+        for number in count():
+            draw = comparison.plan[number]
+            match = {"board": layouts[draw.board].name, "layout": layouts[draw.board].text}
+            match |= {"side": draw.side, "seed": draw.seed}
+            rules = {"rules": options.rules, "length": options.length}
+            for version in range(_VERSIONS):
+                yield Order({**match, **rules}, version, _VERSIONS + draw.opponent)
+
+    progress = Progress("Playing", patience=0.0, bar=True)
+    progress(0.0, STARTING)
+    try:
+        with closing(results_of(orders(), teams, image, options.cores)) as results:
+            while not comparison.is_over:
+                comparison.add((next(results), next(results)))
+                now = comparison.document()
+                progress(now["share"], f"{now['matches']} matches: {now['estimate']}")
+    except KeyboardInterrupt:
+        return True
+    finally:
+        progress.done()
+    return False
+
+
+def _print(comparison: Comparison, found: dict[str, Any]) -> None:
+    print(f"\n{found['headline']}")
+    if found["matches"]:
+        score = f"{comparison.new} scores {found['estimate']} in {found['matches']} matches"
+        print(f"{score}; an equal version would score 50 %.", *found["lines"], sep="\n")
+
+
+def _to_watch(
+    comparison: Comparison,
+    against: Sequence[str],
+    boards: Sequence[str],
+    options: argparse.Namespace,
+) -> Iterator[str]:
+    """The command for the match from which the new version has most to learn, if there is one."""
+    behind = {
+        number: (new.forfeited, old.score - new.score)
+        for number, (old, new) in enumerate(comparison.pairs)
+        if new.forfeited or new.half_points < old.half_points
+    }
+    if not behind:
+        return
+    draw = comparison.plan[max(behind, key=behind.__getitem__)]
+    given = {
+        draw.side: options.new,
+        draw.side.other: against[draw.opponent],
+        f"{draw.side}-main": options.main,
+        "layout": boards[draw.board],
+        "seed": draw.seed,
+        "length": options.length != LENGTH and options.length,
+        "rules": options.rules != "modern" and options.rules,
+        "image": options.image,
+    }
+    words = [word for name, value in given.items() if value for word in (f"--{name}", str(value))]
+    yield f"See where {comparison.new} did worst: {command()} play {shlex.join(words)} --view"

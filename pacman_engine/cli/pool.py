@@ -1,0 +1,64 @@
+"""Many matches on all cores, in the sandbox; their results in the order of asking."""
+
+from __future__ import annotations
+
+import multiprocessing
+import os
+from collections import deque
+from collections.abc import Generator, Iterator, Sequence
+from concurrent.futures import ProcessPoolExecutor
+from concurrent.futures.process import BrokenProcessPool
+from itertools import islice
+from typing import Any, NamedTuple
+
+from pacman_engine.comparison import Result
+from pacman_engine.faults import Side
+from pacman_engine.lifeline import follow_parent
+from pacman_engine.practice import play_unseen
+from pacman_engine.runtime import Image
+from pacman_engine.teams.driver import HostFault
+from pacman_engine.teams.stored import TeamArchive
+
+_AHEAD = 3  # matches for each process, so that none waits for a long one of another
+_MOST_PROCESSES = 61  # Windows waits for no more
+_given: dict[str, Any] = {}
+
+
+class Order(NamedTuple):
+    """A match as `practice` takes it, and the places of its two teams."""
+
+    match: dict[str, Any]
+    team: int
+    opponent: int
+
+
+def results_of(
+    orders: Iterator[Order], teams: Sequence[TeamArchive], image: Image, cores: int | None
+) -> Generator[Result, None, None]:
+    """Closing it ends the matches that are under way. Raises `HostFault`."""
+    processes = min(_MOST_PROCESSES, cores or os.cpu_count() or 1)
+    others = set(multiprocessing.active_children())
+    spawning = multiprocessing.get_context("spawn")
+    pool = ProcessPoolExecutor(processes, spawning, _begin, (teams, image))
+    try:
+        ahead = deque(pool.submit(_play, order) for order in islice(orders, _AHEAD * processes))
+        while ahead:
+            yield ahead.popleft().result()
+            ahead.extend(pool.submit(_play, order) for order in islice(orders, 1))
+    except BrokenProcessPool as error:
+        raise HostFault("A process that played was ended. Try fewer --cores.") from error
+    finally:
+        for process in set(multiprocessing.active_children()) - others:
+            process.kill()
+        pool.shutdown()
+
+
+def _begin(teams: Sequence[TeamArchive], image: Image) -> None:
+    follow_parent()
+    _given.update(teams=teams, image=image)
+
+
+def _play(order: Order) -> Result:
+    team, opponent = (_given["teams"][place] for place in (order.team, order.opponent))
+    record = play_unseen(order.match, team, opponent, _given["image"])
+    return Result.of(record.replay, Side(order.match["side"]))

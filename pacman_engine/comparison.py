@@ -1,0 +1,180 @@
+"""Is the new version better than the old one? Which matches tell, and what they come to.
+
+Both play the same match against the same opponent, on the same board, side and seed: that is a
+pair, and what board and side give cancels within it. Nothing is played here.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from math import lcm
+from typing import Any, NamedTuple
+
+from pacman_engine.faults import Side
+from pacman_engine.replay import Replay, fingerprint
+from pacman_engine.sequential import MATTERS, SCORES, Verdict, estimate, verdict_of
+
+MOST_PAIRS = 400
+USUAL_MATCHES = 130
+"""About so many it takes to find a difference that just matters; `benchmarks ratings` counts."""
+OPPONENTS = ("baseline", "tactician")
+_FEWEST_REPEATS = 12
+_LOPSIDED = 0.9
+_SHORTEST_AXIS = 20
+
+
+class Draw(NamedTuple):
+    """A match of a plan: the places of its opponent and its board, the own side, and the seed."""
+
+    opponent: int
+    board: int
+    side: Side
+    seed: str
+
+
+@dataclass(frozen=True)
+class Plan:
+    """Matches against so many opponents on so many boards; the sides swap from one to the next."""
+
+    opponents: int
+    boards: int
+    seed: str
+
+    def __getitem__(self, number: int) -> Draw:
+        turn, side = divmod(number, 2)
+        # Both change with each turn, and still every opponent gets to every board.
+        board = (turn + turn // lcm(self.opponents, self.boards)) % self.boards
+        return Draw(turn % self.opponents, board, list(Side)[side], f"{self.seed}-{turn + 1}")
+
+    @property
+    def cycle(self) -> int:
+        """After so many matches each opponent was met on each board and side."""
+        return 2 * self.opponents * self.boards
+
+
+class Result(NamedTuple):
+    """A match as one side sees it."""
+
+    score: int
+    forfeited: bool
+    fingerprint: str
+
+    @classmethod
+    def of(cls, replay: Replay, side: Side) -> Result:
+        score = replay["score"] if side is Side.RED else -replay["score"]
+        forfeited = any(fault["team"] == side for fault in replay["faults"])
+        return cls(score, forfeited, fingerprint(replay))
+
+    @property
+    def half_points(self) -> int:
+        return 1 + (self.score > 0) - (self.score < 0)
+
+
+Pair = tuple[Result, Result]
+"""Of the old version, and of the new one."""
+
+
+class Comparison:
+    """Takes the pairs in the order of the plan: quick matches must not come first."""
+
+    def __init__(
+        self, plan: Plan, names: Sequence[str], pairs: Iterable[Pair] = (), most: int = MOST_PAIRS
+    ) -> None:
+        self.plan, self.most = plan, most
+        self.old, self.new = names
+        self.pairs: list[Pair] = []
+        self.counts = [0] * len(SCORES)
+        self._trail = [estimate(self.counts)]
+        self._seen: set[tuple[object, ...]] = set()
+        self._repeats_in_a_row = 0
+        for pair in pairs:
+            self.add(pair)
+
+    def add(self, pair: Pair) -> None:
+        """A pair that repeats an earlier one move by move tells nothing new, and is not counted."""
+        (old, new), draw = pair, self.plan[len(self.pairs)]
+        self.pairs.append(pair)
+        same = (draw.opponent, draw.side, old.fingerprint, new.fingerprint)
+        self._repeats_in_a_row = self._repeats_in_a_row + 1 if same in self._seen else 0
+        if same not in self._seen:
+            self._seen.add(same)
+            self.counts[2 + new.half_points - old.half_points] += 1
+        self._trail.append(estimate(self.counts))
+
+    @property
+    def verdict(self) -> Verdict | None:
+        return verdict_of(self.counts)
+
+    @property
+    def is_over(self) -> bool:
+        return bool(self.verdict) or self._is_exhausted or len(self.pairs) >= self.most
+
+    @property
+    def _is_exhausted(self) -> bool:
+        return self._repeats_in_a_row >= max(_FEWEST_REPEATS, self.plan.cycle)
+
+    @property
+    def share(self) -> float:
+        """A guess at how much of it is done, from 0 to 1."""
+        played = 2 * len(self.pairs)
+        return 1.0 if self.is_over else played / max(USUAL_MATCHES, played + USUAL_MATCHES / 4)
+
+    def document(self) -> dict[str, Any]:
+        """How it stands, as plain JSON with all words: whoever shows it needs no statistics."""
+        mean, margin = self._trail[-1]
+        return {
+            "verdict": self.verdict,
+            "is_over": self.is_over,
+            "share": self.share,
+            "matches": 2 * len(self.pairs),
+            "score": mean,
+            "margin": margin,
+            "headline": self._headline(),
+            "estimate": f"{100 * mean:.0f} % ± {100 * margin:.0f}",
+            "lines": [*self._records(), *self._doubts()] if self.pairs else [],
+            "plot": self._plot(),
+        }
+
+    def _headline(self) -> str:
+        if self.verdict is Verdict.EQUAL:
+            return f"No difference that matters between {self.new} and {self.old}."
+        if self.verdict:
+            return f"{self.new} is {self.verdict} than {self.old}."
+        if self._is_exhausted:
+            return "Undecided: these agents play the same matches again. Take more boards."
+        if self.is_over:
+            return f"Undecided after {2 * len(self.pairs)} matches, which is the limit."
+        return f"Is {self.new} better than {self.old}? Not decided yet."
+
+    def _records(self) -> Iterator[str]:
+        for name, place in ((self.new, 1), (self.old, 0)):
+            ends = Counter(pair[place].half_points for pair in self.pairs)
+            errors = sum(pair[place].forfeited for pair in self.pairs)
+            lost = f"{ends[0]} lost" + (f", {errors} by its own errors" if errors else "")
+            yield f"{name}: {ends[2]} won, {ends[1]} drawn, {lost}."
+
+    def _doubts(self) -> Iterator[str]:
+        if repeats := len(self.pairs) - sum(self.counts):
+            yield f"{2 * repeats} matches repeated earlier ones move by move, and do not count."
+        if self.verdict is Verdict.EQUAL:
+            ends = Counter(result.half_points for pair in self.pairs for result in pair)
+            for end, did, wanted in ((2, "won", "stronger"), (0, "lost", "weaker")):
+                if ends[end] >= _LOPSIDED * ends.total():
+                    yield f"Both {did} nearly all matches: {wanted} opponents would tell more."
+            if all(old == new for old, new in self.pairs):
+                yield "Both made the very same moves in all matches."
+            low, high = (round(50 + 100 * way) for way in (-MATTERS, MATTERS))
+            yield f"What counts as no difference: a score between {low} and {high} %."
+
+    def _plot(self) -> dict[str, Any]:
+        """The points of an SVG polygon and polyline in a field of 100 by 100, 100 % at the top."""
+        axis = max(len(self.pairs), 1 if self.is_over else _SHORTEST_AXIS)
+
+        def points(way: int) -> list[str]:
+            shares = (min(1, max(0, mean + way * margin)) for mean, margin in self._trail)
+            return [f"{100 * n / axis:.1f},{100 - 100 * at:.1f}" for n, at in enumerate(shares)]
+
+        band = [*points(1), *reversed(points(-1))]
+        return {"band": " ".join(band), "line": " ".join(points(0)), "matches": 2 * axis}

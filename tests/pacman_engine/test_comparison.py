@@ -1,0 +1,93 @@
+"""Is the new version better? The test, the plan, and the command."""
+
+import json
+import multiprocessing
+import random
+import shlex
+from collections import Counter
+
+import pytest
+
+from pacman_engine.comparison import Comparison, Plan, Result
+from pacman_engine.sequential import log_likelihood_ratio, verdict_of
+from tests.pacman_engine.commands import run
+from tests.tournament.ratings.simulation import comparison
+
+SHORT = ["--length", "8", "--seed", "s", "--cores", "1"]
+
+
+@pytest.mark.parametrize(
+    ("elos", "counts", "ratio"),
+    [
+        ((-3, 1), (10789, 19328, 33806, 19402, 10543), 2.131068),
+        ((0, 50), (3, 5, 14, 6, 2), -1.442971),
+        ((0, 70), (1, 4, 10, 12, 8), 4.290815),
+        ((0, 70), (0, 2, 5, 9, 4), 3.604996),
+        ((0, 70), (0, 0, 0, 0, 10), 1.813479),
+    ],
+)
+def test_the_likelihood_ratio_is_that_of_fishtest(elos, counts, ratio):
+    means = [1 / (1 + 10 ** (-elo / 400)) for elo in elos]
+    assert log_likelihood_ratio(counts, *means) == pytest.approx(ratio, abs=1e-6)
+
+
+def test_a_few_pairs_decide_nothing_however_they_end():
+    assert (
+        verdict_of([0] * 5) is verdict_of([0, 0, 0, 0, 10]) is verdict_of([0, 0, 10, 0, 0]) is None
+    )
+
+
+def test_equal_versions_are_seldom_called_different_and_a_better_one_is_found():
+    lot = random.Random(1)
+    equal = Counter(comparison(lot, (1, 1, 1), (1, 1, 1))[0] for _ in range(60))
+    better = Counter(comparison(lot, (1, 1, 1), (8, 5, 2))[0] for _ in range(20))
+    assert equal["better"] + equal["worse"] <= 6, (
+        "3 % of 60, and the luck of so few; the benchmark has more"
+    )
+    assert better["better"] >= 18
+
+
+@pytest.mark.parametrize(("opponents", "boards"), [(1, 1), (2, 12), (3, 5), (6, 4)])
+def test_a_cycle_has_every_opponent_on_every_board_and_side(opponents, boards):
+    plan = Plan(opponents, boards, "s")
+    assert len({plan[number][:3] for number in range(plan.cycle)}) == plan.cycle
+    assert plan[0].seed == plan[1].seed != plan[2].seed
+
+
+def until_over(pair_of):
+    found = Comparison(Plan(1, 1, "s"), ("v6", "v7"))
+    while not found.is_over:
+        found.add(pair_of(str(len(found.pairs))))
+    return found.document()
+
+
+def test_matches_that_are_always_the_same_count_once_and_decide_nothing():
+    found = until_over(lambda _: (Result(-1, False, "a"), Result(1, False, "b")))
+    assert (found["verdict"], found["matches"]) == (None, 28)
+    assert "play the same matches again" in found["headline"]
+
+
+def test_whoever_beats_weak_opponents_with_both_versions_is_told_so():
+    found = until_over(lambda moves: (Result(1, False, moves), Result(9, False, moves)))
+    assert found["headline"] == "No difference that matters between v7 and v6."
+    assert "Both won nearly all matches: stronger opponents would tell more." in found["lines"]
+    assert found["margin"] > 0
+
+
+def test_the_command_decides_and_shows_the_way_to_a_lost_match(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "v 7.py").write_text("def createTeam(*_): raise SystemExit")
+    against = ["--against", " wanderer, greedy,", "--json", "found.json"]
+    assert run("compare", "wanderer", "v 7.py", *against, *SHORT[:-1], "2") == 0
+    said = capsys.readouterr().out
+    assert "v 7.py is worse than wanderer." in said
+    assert json.loads((tmp_path / "found.json").read_text())["counts"][2:] == [0, 0, 0]
+    assert multiprocessing.active_children() == []
+    assert run(*shlex.split(said[said.rindex("play --") :])[:-1]) == 0
+    assert "SystemExit" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("odd", [["--against", ","], ["--against", "nobody"], ["--layout", "none"]])
+def test_what_cannot_be_compared_is_a_sentence(odd, capsys):
+    assert run("compare", "greedy", "baseline", *odd, *SHORT) == 2
+    assert capsys.readouterr().err.count("\n") == 1

@@ -1,0 +1,161 @@
+"""The master plays practice, in processes of this server that exist only while no tournament runs.
+
+So no agent goes to another machine for it, whoever computes the site's tournaments, and one that
+begins has all cores at once: the matches that were under way are played again after it.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+from collections import Counter, deque
+from collections.abc import Callable
+from typing import Any
+
+from django.db import transaction
+
+from pacman_engine.comparison import Result
+from pacman_engine.fuel import METERED_BACKEND
+from pymw_bridge import Master, get_interface
+from tournament.background.surroundings import trouble_elsewhere
+from tournament.files import store
+from tournament.tournaments.playing.dispatch import Played, deadline_of
+from tournament.tournaments.transitions import move
+
+from . import opponents, selectors, services
+from .models import Practice, PracticeMatch, PracticeState
+
+log = logging.getLogger(__name__)
+
+PRACTISE = "pacman_engine.errands:practise"
+NICE = 15
+MATCHES_PER_WORKER = 2
+MAX_FAILURES = 3
+
+
+def local_master(workers: int) -> Master:
+    return Master(get_interface("multicore", workers=workers, nice=NICE), remember=0)
+
+
+class Practiser:
+    """A duty of the master. `wake` is called, from any thread, when a match has ended."""
+
+    def __init__(
+        self, workers: int, wake: Callable[[], None], begin: Callable[[int], Any] = local_master
+    ) -> None:
+        self._workers, self._wake, self._begin = workers, wake, begin
+        self._pymw: Any = None
+        # By practice, the matches that follow those that are written down.
+        self._flights: dict[int, deque[Played]] = {}
+        self._failures: Counter[int] = Counter()
+
+    def step(self) -> bool:
+        for key in list(self._flights):
+            self._collect(key)
+        queue = selectors.queue()
+        if not queue or selectors.running_tournaments().exists():
+            self.close()
+            return False
+        for key in self._flights.keys() - {practice.pk for practice in queue}:
+            self._drop(key)
+        free = MATCHES_PER_WORKER * self._workers - sum(map(len, self._flights.values()))
+        for practice in queue:
+            free -= self._fill(practice, free)
+        return True
+
+    def close(self) -> None:
+        if self._pymw is not None:
+            self._pymw.leave()
+        self._pymw = None
+        self._flights.clear()
+
+    def _drop(self, key: int) -> None:
+        for task in self._flights.pop(key):
+            task.cancel()
+
+    def _collect(self, key: int) -> None:
+        """In their order: in a comparison quick matches must not come first."""
+        flights = self._flights[key]
+        while flights and flights[0].done():
+            try:
+                result = flights[0].result()
+            except Exception as error:
+                self._drop(key)
+                self._failed(key, error)
+                return
+            write_down(key, result)
+            flights.popleft()
+
+    def _failed(self, key: int, error: Exception) -> None:
+        log.warning("a match of practice %s was not played: %s", key, error)
+        self._failures[key] += 1
+        if self._failures[key] >= MAX_FAILURES:
+            del self._failures[key]
+            why = trouble_elsewhere(str(error)) or "The server could not play a match."
+            _fail(Practice(pk=key), why)
+
+    def _fill(self, practice: Practice, free: int) -> int:
+        first = practice.played + len(self._flights.get(practice.pk, ()))
+        places = range(first, min(practice.planned, first + free))
+        try:
+            for place in places:
+                task = self._submit(practice, place)
+                self._flights.setdefault(practice.pk, deque()).append(task)
+        except store.Missing:
+            _fail(practice, "An agent is missing from the site's files.")
+        return len(places)
+
+    def _submit(self, practice: Practice, place: int) -> Played:
+        agent, draw = practice.match_at(place)
+        (opponent,) = opponents.named([practice.opponents[draw.opponent]]).values()
+        board, layout = practice.boards[draw.board]
+        match = {"board": board, "layout": layout, "side": str(draw.side), "seed": draw.seed}
+        match |= {**practice.terms, "name": str(agent), "opponent": str(opponent)}
+        files = {"team.zip": agent.sha256, "opponent.zip": opponent.stored()}
+        paths = [(str(store.path(sha256)), name) for name, sha256 in files.items()]
+        self._pymw = self._pymw or self._begin(self._workers)
+        task: Played = self._pymw.submit_task(
+            PRACTISE,
+            input_data=(match, [*files], practice.image),
+            data_files=paths,
+            timeout=deadline_of({**practice.terms, "backend": METERED_BACKEND}, matches=1),
+        )
+        task.add_done_callback(lambda _: self._wake())
+        return task
+
+
+def _fail(practice: Practice, why: str) -> None:
+    why = f"{why} That is no fault of your agent."
+    services.end(practice=practice, state=PracticeState.FAILED, why=why)
+
+
+@transaction.atomic
+def write_down(key: int, result: dict[str, Any]) -> None:
+    """As the next match, unless the practice is over or another master has written that one."""
+    practice = Practice.objects.select_for_update().get(pk=key)
+    agent, draw = practice.match_at(practice.played)
+    replay, own = result["replay"], draw.side
+    if not practice.is_open or (replay["seed"], replay[own.value]) != (draw.seed, str(agent)):
+        return
+    practice.played += 1
+    practice.save(update_fields=["played"])
+    PracticeMatch.objects.create(
+        practice=practice,
+        number=practice.played,
+        **Result.of(replay, own)._asdict(),
+        opponent_forfeited=Result.of(replay, own.other).forfeited,
+        seconds=result["seconds"],
+        replay_sha256=_keep(replay),
+        logs=_keep([result["logs"][own]]),
+        partner_logs=_keep([result["logs"][own.other]]) if practice.partner_id else "",
+    )
+    matches = list(practice.matches.all())
+    comparison = selectors.comparison_of(practice, matches)
+    if comparison and comparison.is_over:
+        move(practice, PracticeState.DONE, outcome=comparison.document()["headline"])
+    elif practice.played == practice.planned:
+        move(practice, PracticeState.DONE, outcome=selectors.tally_words(matches))
+
+
+def _keep(document: Any) -> str:
+    return store.put(json.dumps(document).encode())

@@ -1,0 +1,23 @@
+from __future__ import annotations
+
+from django.urls import path
+
+from . import match_views, views
+
+_MATCH = "practice/<int:pk>/<int:number>/"
+
+app_name = "practice"
+urlpatterns = [
+    path("my-team/practice/", views.index, name="index"),
+    path("my-team/practice/allow/", views.allow, name="allow"),
+    path("instructor/course/practice/", views.lend, name="lend"),
+    path("teams/<slug:slug>/practice/", views.of_team, name="of_team"),
+    path("practice/<int:pk>/", views.detail, name="detail"),
+    path("practice/<int:pk>/live/", views.live, name="live"),
+    path("practice/<int:pk>/stop/", views.stop, name="stop"),
+    path("practice/<int:pk>/publish/", views.publish, name="publish"),
+    path(_MATCH, match_views.match, name="match"),
+    path(f"{_MATCH}film.json", match_views.film, name="film"),
+    path(f"{_MATCH}notes-<str:side>.json", match_views.notes, name="notes"),
+    path(f"{_MATCH}proof.json", match_views.proof, name="proof"),
+]
