@@ -131,6 +131,7 @@ class Comparison:
             "matches": 2 * len(self.pairs),
             "score": mean,
             "margin": margin,
+            "new": self.new,
             "headline": self._headline(),
             "estimate": f"{100 * mean:.0f} % ± {100 * margin:.0f}",
             "lines": [*self._records(), *self._doubts()] if self.pairs else [],

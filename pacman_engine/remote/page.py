@@ -91,6 +91,7 @@ def _compare(question: Document, slot: Slot) -> Document:
         draw = plan[len(comparison.pairs)]
         board, layout = question["layouts"][draw.board]
         match = {"board": board, "layout": layout, "side": draw.side, "seed": draw.seed}
+        match |= question["terms"]
         opponent = parse_archive(slot.read(f"opponent-{draw.opponent}"))
         old, new = (play_unseen(match, team, opponent, image).replay for team in teams)
         comparison.add((Result.of(old, draw.side), Result.of(new, draw.side)))

@@ -23,6 +23,7 @@ from tournament.files import store
 from tournament.files.policy import with_editor
 from tournament.guide.hint_places import places
 from tournament.layouts.selectors import offered_layouts
+from tournament.practice.selectors import terms_of
 
 from . import selectors
 
@@ -75,6 +76,7 @@ def _page(request: HttpRequest, agent: Agent | None) -> HttpResponse:
             "boards": {
                 layout.name: layout.text for layout in offered_layouts(course=course_of(request))
             },
+            "terms": terms_of(course_of(request).pk),
             "steps": TITLES,
             "hintPlaces": places(),
         },

@@ -45,8 +45,8 @@ class Practiser:
     ) -> None:
         self._workers, self._wake, self._begin = workers, wake, begin
         self._pymw: Any = None
-        # By practice, the matches that follow those that are written down.
-        self._flights: dict[int, deque[Played]] = {}
+        # By practice, the matches that follow those that are written down, with their places.
+        self._flights: dict[int, deque[tuple[int, Played]]] = {}
         self._failures: Counter[int] = Counter()
 
     def step(self) -> bool:
@@ -70,20 +70,21 @@ class Practiser:
         self._flights.clear()
 
     def _drop(self, key: int) -> None:
-        for task in self._flights.pop(key):
+        for _, task in self._flights.pop(key):
             task.cancel()
 
     def _collect(self, key: int) -> None:
         """In their order: in a comparison quick matches must not come first."""
         flights = self._flights[key]
-        while flights and flights[0].done():
+        while flights and flights[0][1].done():
+            place, task = flights[0]
             try:
-                result = flights[0].result()
+                result = task.result()
             except Exception as error:
-                self._drop(key)
                 self._failed(key, error)
-                return
-            write_down(key, result)
+                return self._drop(key)
+            if not write_down(key, place, result):
+                return self._drop(key)
             flights.popleft()
 
     def _failed(self, key: int, error: Exception) -> None:
@@ -100,7 +101,7 @@ class Practiser:
         try:
             for place in places:
                 task = self._submit(practice, place)
-                self._flights.setdefault(practice.pk, deque()).append(task)
+                self._flights.setdefault(practice.pk, deque()).append((place, task))
         except store.Missing:
             _fail(practice, "An agent is missing from the site's files.")
         return len(places)
@@ -130,13 +131,12 @@ def _fail(practice: Practice, why: str) -> None:
 
 
 @transaction.atomic
-def write_down(key: int, result: dict[str, Any]) -> None:
-    """As the next match, unless the practice is over or another master has written that one."""
+def write_down(key: int, place: int, result: dict[str, Any]) -> bool:
+    """False if the practice is over, or another master has written that match."""
     practice = Practice.objects.select_for_update().get(pk=key)
-    agent, draw = practice.match_at(practice.played)
-    replay, own = result["replay"], draw.side
-    if not practice.is_open or (replay["seed"], replay[own.value]) != (draw.seed, str(agent)):
-        return
+    if not practice.is_open or practice.played != place:
+        return False
+    replay, own = result["replay"], practice.match_at(place)[1].side
     practice.played += 1
     practice.save(update_fields=["played"])
     PracticeMatch.objects.create(
@@ -155,6 +155,7 @@ def write_down(key: int, result: dict[str, Any]) -> None:
         move(practice, PracticeState.DONE, outcome=comparison.document()["headline"])
     elif practice.played == practice.planned:
         move(practice, PracticeState.DONE, outcome=selectors.tally_words(matches))
+    return True
 
 
 def _keep(document: Any) -> str:

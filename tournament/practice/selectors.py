@@ -7,11 +7,13 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 from statistics import fmean
+from typing import Any
 
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from pacman_engine.comparison import USUAL_MATCHES, Comparison, Draw
+from pacman_engine.teams.limits import TimeLimits
 from tournament.agents.models import Agent, Team
 from tournament.courses.models import Course
 from tournament.tournaments.models import Tournament
@@ -76,10 +78,12 @@ def quota_of(team: Team) -> Quota:
     return Quota(team.course, list(team.practices.filter(recent).defer("boards")))
 
 
-def latest_tournament(course: int) -> Tournament | None:
-    """The one that began last: practice is played by its rules."""
+def terms_of(course: int) -> dict[str, Any]:
+    """Those of the tournament that began last: which version is better depends on them."""
     begun = Tournament.objects.filter(course=course, started_at__isnull=False)
-    return begun.order_by("-started_at").first()
+    like = begun.order_by("-started_at").first() or Tournament()
+    limits = TimeLimits.parse(like.limits).document()
+    return {"rules": str(like.rules), "length": like.length, "limits": limits}
 
 
 def queue() -> list[Practice]:

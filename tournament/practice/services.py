@@ -9,8 +9,6 @@ from typing import Any
 from django.db import transaction
 
 from pacman_engine.layout import Layout
-from pacman_engine.practice import LENGTH
-from pacman_engine.teams.limits import TimeLimits
 from tournament.agents.models import Agent, Team
 from tournament.agents.refusals import Refusal
 from tournament.background.backends import standing
@@ -21,7 +19,7 @@ from tournament.tournaments.transitions import move_all
 
 from .models import Practice, PracticeState
 from .opponents import Opponent
-from .selectors import latest_tournament, quota_of
+from .selectors import quota_of, terms_of
 
 _OPEN = [PracticeState.WAITING]
 
@@ -61,17 +59,12 @@ def _ask(
     if missing := standing(Backend.WASM).missing:
         raise Refusal(f"Practice needs the sandbox. {missing}")
     agents = [agent, fields.get("old"), *(one.agent for one in opponents)]
-    like = latest_tournament(agent.team.course_id)
     return Practice.objects.create(
         team=agent.team,
         agent=agent,
         opponents=[one.key for one in opponents],
         boards=[[board.name, board.text] for board in boards],
-        terms={
-            "rules": like.rules if like else "modern",
-            "length": like.length if like else LENGTH,
-            "limits": TimeLimits.parse(like.limits if like else {}).document(),
-        },
+        terms=terms_of(agent.team.course_id),
         seed=secrets.token_hex(4),
         image=pins_for(Backend.WASM, [one for one in agents if one]).image,
         **fields,

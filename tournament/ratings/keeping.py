@@ -34,27 +34,29 @@ def refresh(row: Refresh) -> None:
     if any(work.goes_before(other, row) for other in others):
         work.postpone(row)
         return
-    changed = {one.tournament_id for one in (row, *others) if one.state != work.WorkState.DONE}
-    settled = Tournament.objects.filter(SETTLED, course=course).order_by("started_at", "pk")
-    tournaments = list(settled)
+    undone = [one for one in (row, *others) if one.state != work.WorkState.DONE]
+    changed = {one.tournament_id for one in undone if one.tournament_id}
+    tournaments = list(
+        Tournament.objects.filter(SETTLED, course=course).order_by("started_at", "pk")
+    )
     known = set(_of(tournaments).values_list("pk", flat=True))
-    if row.attempt > 1:  # it may have been lost between the tournaments and the strengths
-        changed.add(0)
     for tournament in tournaments:
         if tournament.pk in changed or tournament.pk not in known:
             changed.add(tournament.pk)
             _rate(tournament).save()
             work.keep(row)
+    # An earlier attempt may have ended between the tournaments and the strengths.
+    refitted = bool(changed) or sum(one.attempt for one in undone) > 1
     ready = Agent.objects.filter(state=AgentState.READY)
     lineup: list[Agent] = list(playing(Team.objects.filter(course=course), ready))
     stored = VersionRating.objects.filter(course=course)
     versions = list(stored.select_related("agent"))
-    if refitted := changed != {None}:
+    if refitted:
         versions = _versions(course, [one for one in tournaments if one.counts], lineup, versions)
     teams = _teams(lineup, versions)
     with transaction.atomic():
         work.finish(row)
-        # Those that are running have seen this one, and put themselves back.
+        # Those that are running put themselves back, or are lost and will be run again.
         over = [one.pk for one in others if one.state != work.WorkState.RUNNING]
         Refresh.objects.filter(pk__in=over).delete()
         if refitted:

@@ -6,12 +6,14 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from itertools import pairwise
+from statistics import median
 from typing import NamedTuple
 
 from .models import Rating, TeamRating, VersionRating
 
 _STEPS = (10, 20, 50, 100, 200, 500, 1000, 2000)
 _MOST_TICKS, _AIR = 5, 0.12
+_FAR_BEHIND = 600  # the middle wins 64 times as often
 _LABEL_HEIGHT, _LABEL_WIDTH = 9, 7
 
 
@@ -25,6 +27,14 @@ class Axis(NamedTuple):
         low, high = min(ends, default=0), max(ends, default=0)
         more = max(air * (high - low), 10)
         return cls(low - more, high + more)
+
+    @classmethod
+    def of_a_field(cls, ratings: Sequence[Rating]) -> Axis:
+        """Without guesses, and without those far behind, such as agents that always crash: they
+        would leave no room for all others."""
+        known = [one for one in ratings if one.matches] or ratings
+        least = median([one.points for one in known] or [0]) - _FAR_BEHIND
+        return cls.around(one for one in known if one.points >= least)
 
     def at(self, points: float) -> float:
         return round(min(100, max(0, 100 * (points - self.low) / (self.high - self.low))), 1)

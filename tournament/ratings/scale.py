@@ -8,7 +8,7 @@ from math import hypot, log
 
 from .strengths import Fit, Strength, Sums, Z, by_information
 
-ORIGIN = 1000
+ORIGIN = 2000
 UNIT = 100 / log(2)
 """Whoever has 100 points more wins twice as often as the other."""
 DOUBT = 1.5

@@ -18,7 +18,7 @@ from .selectors import leaderboard
 def board(request: HttpRequest) -> HttpResponse:
     course = course_of(request)
     lines = leaderboard(course=course)
-    axis = Axis.around(line.rating for line in lines if line.rating)
+    axis = Axis.of_a_field([line.rating for line in lines if line.rating])
     context = {
         "lines": [(line, line.rating and axis.interval(line.rating)) for line in lines],
         "has_baselines": any(line.team.is_baseline and line.rating for line in lines),

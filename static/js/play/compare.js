@@ -18,7 +18,7 @@ export class Comparison {
     const option = (one, place) => new Option(one.key ? `${nameOf(one)} · ${one.note}` : one.note, place);
     this.form.old.replaceChildren(element("optgroup", { label: "In this browser" }, ...others.map(option)), ...this.uploaded);
     const options = [...this.form.old.options];
-    (options.find(({ dataset }) => upload && dataset.key === upload) ?? options[0] ?? {}).selected = true;
+    (options.find(({ dataset, text }) => (upload ? dataset.key === upload : this.isOpen && text === this.last)) ?? options[0] ?? {}).selected = true;
     this.dialog.querySelector("[data-new]").textContent = nameOf(current);
     const trouble = this.dialog.querySelector("[data-trouble]");
     trouble.textContent = options.length ? "" : "There is one version only. Change the code, and compare again.";
@@ -27,6 +27,7 @@ export class Comparison {
       const opponents = new FormData(this.form).getAll("opponent"), [{ value, text }] = this.form.old.selectedOptions;
       if (!opponents.length) return void (trouble.textContent = "Tick an opponent.");
       this.dialog.close();
+      this.last = text;
       begin({ old: others[value] ?? { source: value, note: text }, opponents });
     };
     this.dialog.showModal();
@@ -35,7 +36,7 @@ export class Comparison {
   // Until it is decided; gives how it stands then. Asked the same again, it goes on where it was stopped.
   async play(version, { old, opponents }, work, told) {
     const asked = JSON.stringify([nameOf(old), nameOf(version), opponents]);
-    if (asked !== this.asked || this.found?.is_over) Object.assign(this, { asked, found: null, seed: Math.random().toString(36).slice(2, 8) });
+    if (asked !== this.asked || !this.isOpen) Object.assign(this, { asked, found: null, seed: Math.random().toString(36).slice(2, 8) });
     const former = old.files ? old : await game.open(new File([await fetched(old.source, work.signal)], "agent.zip"), "", work);
     const show = (found) => { this.show(found); told(found); };
     const question = { names: [nameOf(old), nameOf(version)], seed: this.seed };
@@ -45,10 +46,14 @@ export class Comparison {
     return this.found;
   }
 
+  get isOpen() {
+    return Boolean(this.found) && !this.found.is_over;
+  }
+
   show(found) {
     const part = (name) => this.card.querySelector(`[data-part=${name}]`);
     this.found = found;
-    for (const name of ["headline", "estimate", "matches"]) part(name).textContent = found[name];
+    for (const name of ["headline", "new", "estimate", "matches"]) part(name).textContent = found[name];
     part("axis").textContent = found.plot.matches;
     part("lines").replaceChildren(...found.lines.map((line) => element("li", {}, line)));
     this.card.querySelector("polygon").setAttribute("points", found.plot.band);

@@ -12,7 +12,7 @@ from tests.tournament.term import DAY, baselines, play_out
 from tests.tournament.tournaments.contest import play, started
 from tests.tournament.walking import A, I, M, S, Stop, T, to, trespass, unwalked, walk
 from tournament.accounts.permissions import Audience
-from tournament.agents.models import Agent, Check
+from tournament.agents.models import Agent, Check, Team
 from tournament.courses.models import Course
 from tournament.files import store
 from tournament.practice import opponents, services
@@ -40,8 +40,7 @@ class Machine:
 
     def end(self, place=0, score=1):
         task, match = self.tasks.pop(place)
-        replay = {"seed": match["seed"], "red": "", "blue": "", match["side"]: match["name"]}
-        replay |= {"layout": "", "faults": [], "starter": 0, "moves": str(next(self.moves))}
+        replay = {"layout": "", "faults": [], "starter": 0, "moves": str(next(self.moves))}
         replay["score"] = score if match["side"] == "red" else -score
         if not task.cancelled():
             task.set_result({"replay": replay, "logs": {"red": {}, "blue": {}}, "seconds": 30})
@@ -103,6 +102,7 @@ def test_a_tournament_gets_the_server_at_once_and_practice_goes_on_after_it(
     seat.take(interface="multicore", workers=1)
     ask(bob, boards=["glowworm", "citadel"])
     machine.master.step()
+    Team.objects.filter(pk=rivals[0].pk).update(name="Renamed meanwhile")
     machine.end()
     machine.master.step()
     assert "2nd in the queue.</strong> Done in about 3 min." in ask(eve)
@@ -129,7 +129,9 @@ def test_results_are_written_in_their_order_and_once_whichever_master_brings_the
     for one in (other, machine):
         one.end(0, score=7)
         one.master.step()
-    assert [match.score for match in Practice.objects.get().matches.all()] == [7, -5]
+    machine.end(score=-4)  # it has begun again where the other one stands
+    machine.master.step()
+    assert [match.score for match in Practice.objects.get().matches.all()] == [7, -4]
 
 
 def test_a_team_has_one_at_a_time_and_its_share_of_a_day(machine, ask, clock, client_of, bob, eve):

@@ -116,13 +116,13 @@ def test_a_baseline_is_the_fixed_point_also_of_the_next_course(rivals, robotics)
     baseline.agents.update(sha256="cd" * 32)
     night([*rivals, baseline])
     night([*rivals, baseline], upset=True, rounds=2)
-    assert (rating(baseline).points, rating(baseline).places) == (1000, "")
+    assert (rating(baseline).points, rating(baseline).places) == (2000, "")
     rivals[1].agents.update(sha256="ef" * 32)
     heir, newcomer = *baselines(1), *make_teams(1)
     heir.agents.update(sha256="ef" * 32)
     robotics.teams.add(heir, newcomer)
     night([heir, newcomer], course=robotics)
-    assert rating(heir).points == rating(rivals[1]).points != 1000
+    assert rating(heir).points == rating(rivals[1]).points != 2000
 
 
 def test_no_team_is_missing_without_a_word(rivals, make_team, make_user, anonymous):
