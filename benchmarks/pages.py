@@ -24,7 +24,7 @@ TEAMS = os.environ.get("TERM_TEAMS", "60")
 NIGHTS = os.environ.get("TERM_NIGHTS", "61")
 GROWTH = 2.0
 """At most, from one night to a term: lists that are paged fill their first page meanwhile."""
-LISTS = {"tournaments": 8.0, "My team": 4.0, "a team": 4.0, "notices": 4.0, "two teams": 4.0}
+LISTS = {"tournaments": 8.0, "My team": 4.0, "a team": 4.0, "notices": 4.0}
 """These show up to a page of past tournaments instead of one."""
 
 

@@ -38,7 +38,11 @@ def run() -> Figures:
 
 def _comparisons() -> Figures:
     lot = random.Random(1)
-    for name, chances in (("a third drawn", EVEN), ("none drawn", (1, 0, 1))):
+    for name, chances in (
+        ("a third drawn", EVEN),
+        ("none drawn", (1, 0, 1)),
+        ("most won", (18, 1, 1)),
+    ):
         ends = [simulation.comparison(lot, chances, chances) for _ in range(COMPARISONS)]
         wrong = 100 * fmean(verdict in ("better", "worse") for verdict, _ in ends)
         yield {

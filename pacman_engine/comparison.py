@@ -17,7 +17,7 @@ from pacman_engine.replay import Replay, fingerprint
 from pacman_engine.sequential import MATTERS, SCORES, Verdict, estimate, verdict_of
 
 MOST_PAIRS = 400
-USUAL_MATCHES = 130
+USUAL_MATCHES = 120
 """About so many it takes to find a difference that just matters; `benchmarks ratings` counts."""
 OPPONENTS = ("baseline", "tactician")
 _FEWEST_REPEATS = 12

@@ -101,6 +101,7 @@ def _private_site(settings: Any, folder_of_sites: Path) -> None:
     settings.VAR = Path(tempfile.mkdtemp(prefix="var", dir=folder_of_sites))
     settings.SANDBOX = "wasm"
     settings.ALLOW_LIGHT_ISOLATION = settings.NATIVE_TRUSTED = False
+    settings.WHITENOISE_AUTOREFRESH = True  # or each client would list all static files first
     settings.PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
 
 

@@ -10,6 +10,8 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
+from pacman_engine.comparison import USUAL_MATCHES
+from pacman_engine.layout import Layout
 from tournament.accounts.permissions import Resource, allowed, is_member, may, require, requires
 from tournament.accounts.purposes import purpose
 from tournament.accounts.requests import SignedInRequest
@@ -62,13 +64,14 @@ def index(request: SignedInRequest) -> HttpResponse:
         **forms,
         "team": team,
         "versions": versions,
+        "usual_matches": USUAL_MATCHES,
         "quota": selectors.quota_of(team),
         "practices": selectors.with_titles(selectors.practices_of(team, private=True)[:LATEST]),
     }
     return render(request, "practice/index.html", context, status=422 if posted else 200)
 
 
-def _asked(data: dict[str, Any], boards: Any, *, here: bool) -> str:
+def _asked(data: dict[str, Any], boards: list[Layout], *, here: bool) -> str:
     """The address at which it is played."""
     if "old" not in data:
         return services.practise(**data).get_absolute_url()

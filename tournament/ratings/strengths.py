@@ -20,7 +20,7 @@ Z = 1.96
 """So many errors to either side are a 95 % interval."""
 _EXACT, _LONGEST_STEP, _MOST_ROUNDS = 1e-4, 2.0, 200
 _FAINT = 0.01  # information of the prior on draws: finite also without any, or nothing else
-_SHAKES = 12
+_SHAKES = 8
 
 Sums = Mapping[tuple[int, int], Sequence[int]]
 """By pair of players: the wins, draws and losses of the first."""
