@@ -25,7 +25,7 @@ _LOPSIDED = 0.9
 _SHORTEST_AXIS = 20
 
 
-class Draw(NamedTuple):
+class Setup(NamedTuple):
     """A match of a plan: the places of its opponent and its board, the own side, and the seed."""
 
     opponent: int
@@ -42,11 +42,11 @@ class Plan:
     boards: int
     seed: str
 
-    def __getitem__(self, number: int) -> Draw:
+    def __getitem__(self, number: int) -> Setup:
         turn, side = divmod(number, 2)
         # Both change with each turn, and still every opponent gets to every board.
         board = (turn + turn // lcm(self.opponents, self.boards)) % self.boards
-        return Draw(turn % self.opponents, board, list(Side)[side], f"{self.seed}-{turn + 1}")
+        return Setup(turn % self.opponents, board, list(Side)[side], f"{self.seed}-{turn + 1}")
 
     @property
     def cycle(self) -> int:
@@ -94,9 +94,9 @@ class Comparison:
 
     def add(self, pair: Pair) -> None:
         """A pair that repeats an earlier one move by move tells nothing new, and is not counted."""
-        (old, new), draw = pair, self.plan[len(self.pairs)]
+        (old, new), setup = pair, self.plan[len(self.pairs)]
         self.pairs.append(pair)
-        same = (draw.opponent, draw.side, old.fingerprint, new.fingerprint)
+        same = (setup.opponent, setup.side, old.fingerprint, new.fingerprint)
         self._repeats_in_a_row = self._repeats_in_a_row + 1 if same in self._seen else 0
         if same not in self._seen:
             self._seen.add(same)

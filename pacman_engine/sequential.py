@@ -2,7 +2,7 @@
 
 A pair scores 0, 1/4, 1/2, 3/4 or 1, on average 1/2 for equal players; `counts` says how often each.
 The likelihood ratio is the exact, generalised one: its popular short form is made for tens of
-thousands of games, and would decide after three.
+thousands of games, and decides far too soon.
 """
 
 from __future__ import annotations
@@ -30,8 +30,9 @@ class Verdict(StrEnum):
 
 def verdict_of(counts: Sequence[int]) -> Verdict | None:
     """None while it is open. Stop at the first verdict."""
-    equal = _log_likelihood(counts, EQUAL)
-    better, worse = (_log_likelihood(counts, EQUAL + way) - equal for way in (MATTERS, -MATTERS))
+    better, worse = (
+        log_likelihood_ratio(counts, EQUAL, EQUAL + way) for way in (MATTERS, -MATTERS)
+    )
     if max(better, worse) >= _ACCEPT:
         return Verdict.BETTER if better > worse else Verdict.WORSE
     return Verdict.EQUAL if max(better, worse) <= _REFUSE else None

@@ -99,12 +99,12 @@ def _play(
 
     def orders() -> Iterator[Order]:
         for number in count():
-            draw = comparison.plan[number]
-            match = {"board": layouts[draw.board].name, "layout": layouts[draw.board].text}
-            match |= {"side": draw.side, "seed": draw.seed}
+            setup = comparison.plan[number]
+            match = {"board": layouts[setup.board].name, "layout": layouts[setup.board].text}
+            match |= {"side": setup.side, "seed": setup.seed}
             rules = {"rules": options.rules, "length": options.length}
             for version in range(_VERSIONS):
-                yield Order({**match, **rules}, version, _VERSIONS + draw.opponent)
+                yield Order({**match, **rules}, version, _VERSIONS + setup.opponent)
 
     progress = Progress("Playing", patience=0.0, bar=True)
     progress(0.0, STARTING)
@@ -142,13 +142,13 @@ def _to_watch(
     }
     if not behind:
         return
-    draw = comparison.plan[max(behind, key=behind.__getitem__)]
+    setup = comparison.plan[max(behind, key=behind.__getitem__)]
     given = {
-        draw.side: options.new,
-        draw.side.other: against[draw.opponent],
-        f"{draw.side}-main": options.main,
-        "layout": boards[draw.board],
-        "seed": draw.seed,
+        setup.side: options.new,
+        setup.side.other: against[setup.opponent],
+        f"{setup.side}-main": options.main,
+        "layout": boards[setup.board],
+        "seed": setup.seed,
         "length": options.length != LENGTH and options.length,
         "rules": options.rules != "modern" and options.rules,
         "image": options.image,

@@ -26,14 +26,12 @@ from pacman_engine.fuel import FuelDoc
 from pacman_engine.layout import RANDOM_PREFIX, Layout, load_layout
 from pacman_engine.layout_file import layout_file
 from pacman_engine.layout_flaws import flaws
-from pacman_engine.lots import Lots
 from pacman_engine.pinned_runtime import runtime_of
-from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
+from pacman_engine.practice import spec_of
+from pacman_engine.referee import Contestant, MatchRecord, play_match
 from pacman_engine.replay import MAX_NAME, Replay, Winner, actions_md5
-from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.versions import version_of
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
@@ -145,20 +143,15 @@ def _play(
         Contestant(name, team.visited(opener(options.sandbox, team.archive, image)), given)
         for name, team, given in zip(names, teams, passed, strict=True)
     )
+    match = {"board": layout.name, "layout": layout.text, "seed": options.seed}
+    match |= {"rules": options.rules, "length": options.length}
     screen = Screen(layout, names, options.length, options.fps) if options.watch else None
     progress = Progress("Playing", patience=0.0)
     if screen is None:
         progress(0.0, STARTING)
     try:
         return play_match(
-            MatchSpec(
-                layout=layout,
-                rules=Rules.named(options.rules),
-                seed=options.seed,
-                starter=Lots(options.seed, "play", "play").starter(1),
-                length=options.length,
-                engine_version=version_of(image),
-            ),
+            spec_of(match, image),
             red,
             blue,
             progress=None if screen else progress,

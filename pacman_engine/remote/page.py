@@ -88,13 +88,13 @@ def _compare(question: Document, slot: Slot) -> Document:
     found = {**comparison.document(), "pairs": comparison.pairs}
     while not comparison.is_over and len(comparison.pairs) < until:
         slot.tell(found)
-        draw = plan[len(comparison.pairs)]
-        board, layout = question["layouts"][draw.board]
-        match = {"board": board, "layout": layout, "side": draw.side, "seed": draw.seed}
-        match |= question["terms"]
-        opponent = parse_archive(slot.read(f"opponent-{draw.opponent}"))
+        setup = plan[len(comparison.pairs)]
+        board, layout = question["layouts"][setup.board]
+        match = {"board": board, "layout": layout, "side": setup.side, "seed": setup.seed}
+        match |= question["conditions"]
+        opponent = parse_archive(slot.read(f"opponent-{setup.opponent}"))
         old, new = (play_unseen(match, team, opponent, image).replay for team in teams)
-        comparison.add((Result.of(old, draw.side), Result.of(new, draw.side)))
+        comparison.add((Result.of(old, setup.side), Result.of(new, setup.side)))
         found = {**comparison.document(), "pairs": comparison.pairs}
     return found
 

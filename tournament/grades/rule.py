@@ -84,7 +84,7 @@ def _parts(
     yield grading.for_playing, Decimal(1), f"Played with v{line.entry.agent.version}"
     own, *others = (strengths.get(one.agent_id) for one in (line.entry, *baselines))
     # Rounded down, so that what is said and what is counted agree.
-    sure = [min(99, int(100 * own.beats(other))) if own and other else 0 for other in others]
+    sure = [own.percent_over(other) if own and other else 0 for other in others]
     beaten = sum(percent >= grading.confidence for percent in sure)
     each = ", ".join(
         f"{one.team} {percent} %" for one, percent in zip(baselines, sure, strict=True)

@@ -9,7 +9,6 @@ from django.urls import reverse
 from pacman_engine.agents import team_names
 from pacman_engine.teams.archive import TeamArchive, our_team
 from tournament.agents.models import Agent
-from tournament.agents.states import AgentState
 from tournament.background.backends import current_image_or_none
 from tournament.courses.models import FIRST, AnyCourse
 
@@ -48,9 +47,3 @@ def published(course: AnyCourse = FIRST) -> list[Agent]:
         team__course=course, published=True, native_only=False
     ).select_related("team")
     return list(agents.order_by("team__name_key", "-version"))
-
-
-def uploaded(team: int | None) -> list[Agent]:
-    """The versions of a team that a browser can play, the latest first. At most one query."""
-    ready = Agent.objects.filter(team=team, state=AgentState.READY, native_only=False)
-    return list(ready.select_related("team")) if team else []

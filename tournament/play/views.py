@@ -23,7 +23,7 @@ from tournament.files import store
 from tournament.files.policy import with_editor
 from tournament.guide.hint_places import places
 from tournament.layouts.selectors import offered_layouts
-from tournament.practice.selectors import terms_of
+from tournament.practice.selectors import conditions_of, own_versions
 
 from . import selectors
 
@@ -63,7 +63,7 @@ def _page(request: HttpRequest, agent: Agent | None) -> HttpResponse:
         "agent": agent,
         "baselines": {name: baselines[name] for name in good_team_names()},
         "published": selectors.published(course_of(request)),
-        "uploaded": selectors.uploaded(part_of(request).team),
+        "uploaded": own_versions(part_of(request).team),
         "usual": OPPONENTS,
         "usual_matches": USUAL_MATCHES,
         "board": DEFAULT_LAYOUT,
@@ -76,7 +76,7 @@ def _page(request: HttpRequest, agent: Agent | None) -> HttpResponse:
             "boards": {
                 layout.name: layout.text for layout in offered_layouts(course=course_of(request))
             },
-            "terms": terms_of(course_of(request).pk),
+            "conditions": conditions_of(course_of(request).pk),
             "steps": TITLES,
             "hintPlaces": places(),
         },

@@ -97,7 +97,7 @@ class LendingForm(forms.Form):
     )
     comparison_matches = forms.IntegerField(
         label="Matches of a comparison at most",
-        help_text=f"Close versions take about {USUAL_MATCHES}, now and then twice as many.",
+        help_text=f"A small difference takes about {USUAL_MATCHES}, none up to twice that.",
         min_value=20,
         max_value=2 * MOST_PAIRS,
     )

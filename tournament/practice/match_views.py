@@ -28,8 +28,8 @@ from .views import PRIVATE, visible
 def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
     found = _found(request, pk, number)
     practice, place, logs = found.practice, [pk, number], _logs(found)
-    agent, draw = practice.match_at(number - 1)
-    (opponent,) = opponents.named([practice.opponents[draw.opponent]]).values()
+    agent, setup = practice.match_at(number - 1)
+    opponent = opponents.of_match(practice, setup)
     viewer = Viewer(
         film=reverse("practice:film", args=place),
         proof=reverse("practice:proof", args=place),
@@ -43,8 +43,8 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
     context = {
         "practice": practice,
         "title": f"{agent} against {opponent}",
-        "board": practice.boards[draw.board][0],
-        "draw": draw,
+        "board": practice.boards[setup.board][0],
+        "setup": setup,
         "viewer": viewer,
     }
     return render(request, "practice/match.html", context)

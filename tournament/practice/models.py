@@ -8,7 +8,7 @@ from django.db import models
 from django.urls import reverse
 from django.utils import timezone
 
-from pacman_engine.comparison import Draw, Plan, Result
+from pacman_engine.comparison import Plan, Result, Setup
 from tournament.agents.models import Agent
 
 
@@ -37,7 +37,7 @@ class Practice(models.Model):
         "agents.Team", on_delete=models.PROTECT, null=True, related_name="+"
     )
     boards = models.JSONField()  # [name, text]
-    terms = models.JSONField()  # rules, length and limits
+    conditions = models.JSONField()  # rules, length and limits
     seed = models.CharField(max_length=16)
     image = models.CharField(max_length=64)
     planned = models.PositiveIntegerField()
@@ -72,7 +72,7 @@ class Practice(models.Model):
     def plan(self) -> Plan:
         return Plan(len(self.opponents), len(self.boards), self.seed)
 
-    def match_at(self, place: int) -> tuple[Agent, Draw]:
+    def match_at(self, place: int) -> tuple[Agent, Setup]:
         """Which version plays the match at this place, from 0, and how."""
         if self.old is None:
             return self.agent, self.plan[place]

@@ -8,11 +8,14 @@ from dataclasses import dataclass
 from django.db.models import Q
 
 from pacman_engine.agents import good_team_names
+from pacman_engine.comparison import Setup
 from tournament.agents.lineup import playing
 from tournament.agents.models import PLAYS, Agent, Team
 from tournament.agents.states import AgentState
 from tournament.files import store
 from tournament.play.selectors import baselines
+
+from .models import Practice
 
 BASELINES, PARTNERS, PUBLISHED, OF_THE_GAME = (
     "Baselines of the course",
@@ -63,3 +66,8 @@ def named(keys: Iterable[str]) -> dict[str, Opponent]:
         [int(key) for key in wanted if key.isdigit()]
     )
     return {key: Opponent(key, agents[int(key)] if key.isdigit() else None) for key in wanted}
+
+
+def of_match(practice: Practice, setup: Setup) -> Opponent:
+    key = practice.opponents[setup.opponent]
+    return named([key])[key]

@@ -30,7 +30,7 @@ log = logging.getLogger(__name__)
 PRACTISE = "pacman_engine.errands:practise"
 NICE = 15
 MATCHES_PER_WORKER = 2
-MAX_FAILURES = 3
+MAX_FAILURES = 3  # in a row
 
 
 def local_master(workers: int) -> Master:
@@ -86,6 +86,7 @@ class Practiser:
             if not write_down(key, place, result):
                 return self._drop(key)
             flights.popleft()
+            del self._failures[key]
 
     def _failed(self, key: int, error: Exception) -> None:
         log.warning("a match of practice %s was not played: %s", key, error)
@@ -107,11 +108,11 @@ class Practiser:
         return len(places)
 
     def _submit(self, practice: Practice, place: int) -> Played:
-        agent, draw = practice.match_at(place)
-        (opponent,) = opponents.named([practice.opponents[draw.opponent]]).values()
-        board, layout = practice.boards[draw.board]
-        match = {"board": board, "layout": layout, "side": str(draw.side), "seed": draw.seed}
-        match |= {**practice.terms, "name": str(agent), "opponent": str(opponent)}
+        agent, setup = practice.match_at(place)
+        opponent = opponents.of_match(practice, setup)
+        board, layout = practice.boards[setup.board]
+        match = {"board": board, "layout": layout, "side": str(setup.side), "seed": setup.seed}
+        match |= {**practice.conditions, "name": str(agent), "opponent": str(opponent)}
         files = {"team.zip": agent.sha256, "opponent.zip": opponent.stored()}
         paths = [(str(store.path(sha256)), name) for name, sha256 in files.items()]
         self._pymw = self._pymw or self._begin(self._workers)
@@ -119,7 +120,7 @@ class Practiser:
             PRACTISE,
             input_data=(match, [*files], practice.image),
             data_files=paths,
-            timeout=deadline_of({**practice.terms, "backend": METERED_BACKEND}, matches=1),
+            timeout=deadline_of({**practice.conditions, "backend": METERED_BACKEND}, matches=1),
         )
         task.add_done_callback(lambda _: self._wake())
         return task

@@ -12,7 +12,7 @@ from typing import Any
 from django.db.models import Q, QuerySet
 from django.utils import timezone
 
-from pacman_engine.comparison import USUAL_MATCHES, Comparison, Draw
+from pacman_engine.comparison import USUAL_MATCHES, Comparison, Setup
 from pacman_engine.teams.limits import TimeLimits
 from tournament.agents.models import Agent, Team
 from tournament.courses.models import Course
@@ -78,7 +78,7 @@ def quota_of(team: Team) -> Quota:
     return Quota(team.course, list(team.practices.filter(recent).defer("boards")))
 
 
-def terms_of(course: int) -> dict[str, Any]:
+def conditions_of(course: int) -> dict[str, Any]:
     """Those of the tournament that began last: which version is better depends on them."""
     begun = Tournament.objects.filter(course=course, started_at__isnull=False)
     like = begun.order_by("-started_at").first() or Tournament()
@@ -112,7 +112,7 @@ def wait_of(practice: Practice) -> Wait:
         one for one in queue() if (bool(one.old_id), one.pk) < (bool(practice.old_id), practice.pk)
     ]
     recent = PracticeMatch.objects.order_by("-pk").values_list("seconds", flat=True)[:_RECENT]
-    each = fmean([*recent] or [practice.terms["length"] * DEFAULT_SECONDS_PER_MOVE])
+    each = fmean([*recent] or [practice.conditions["length"] * DEFAULT_SECONDS_PER_MOVE])
     seconds = _START + each * sum(map(_left, [*ahead, practice])) / workers()
     estimates = [progress(one).estimate for one in running_tournaments()]
     seconds += sum(one.seconds for one in estimates if one)
@@ -145,7 +145,7 @@ def tally_words(matches: Iterable[PracticeMatch]) -> str:
 class Row:
     """A match of the plan, with what each version made of it; None: not played."""
 
-    draw: Draw
+    setup: Setup
     board: str
     opponent: opponents.Opponent
     matches: list[PracticeMatch | None]
@@ -158,13 +158,13 @@ def rows_of(practice: Practice, matches: Sequence[PracticeMatch]) -> list[Row]:
     cells = [*matches, *[None] * (total + 1 - len(matches))]
     rows = [
         Row(
-            draw,
-            practice.boards[draw.board][0],
-            known[practice.opponents[draw.opponent]],
+            setup,
+            practice.boards[setup.board][0],
+            known[practice.opponents[setup.opponent]],
             cells[at : at + width],
         )
         for at in range(0, total, width)
-        for draw in (practice.match_at(at)[1],)
+        for setup in (practice.match_at(at)[1],)
     ]
     return rows[::-1] if width == 2 else rows
 
@@ -188,6 +188,7 @@ def _title(practice: Practice, opponent: opponents.Opponent) -> str:
     return f"{practice.agent} against {opponent}"
 
 
-def own_versions(team: Team) -> QuerySet[Agent]:
-    """Those that can practise, the latest first."""
-    return team.agents.filter(opponents.IN_THE_SANDBOX).select_related("team")
+def own_versions(team: int | None) -> list[Agent]:
+    """Those that can practise, here or in a browser, the latest first. At most one query."""
+    found = Agent.objects.filter(opponents.IN_THE_SANDBOX, team=team).select_related("team")
+    return list(found) if team else []

@@ -19,7 +19,7 @@ from tournament.tournaments.transitions import move_all
 
 from .models import Practice, PracticeState
 from .opponents import Opponent
-from .selectors import quota_of, terms_of
+from .selectors import conditions_of, quota_of
 
 _OPEN = [PracticeState.WAITING]
 
@@ -64,7 +64,7 @@ def _ask(
         agent=agent,
         opponents=[one.key for one in opponents],
         boards=[[board.name, board.text] for board in boards],
-        terms=terms_of(agent.team.course_id),
+        conditions=conditions_of(agent.team.course_id),
         seed=secrets.token_hex(4),
         image=pins_for(Backend.WASM, [one for one in agents if one]).image,
         **fields,

@@ -39,7 +39,7 @@ def index(request: SignedInRequest) -> HttpResponse:
     team = team_of(request.user, course_of(request))
     if team is None:
         return redirect("agents:my_team")
-    versions, offered = list(selectors.own_versions(team)), opponents.offered(team)
+    versions, offered = selectors.own_versions(team.pk), opponents.offered(team)
     boards, posted = offered_layouts(course=team.course_id), request.method == "POST"
     compares = "old" in request.POST
     forms = {

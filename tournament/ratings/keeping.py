@@ -1,7 +1,7 @@
 """Computing the ratings of a course, as background work.
 
 The matches of a tournament are read when it has changed. Strengths are fitted from the sums of all
-tournaments, so they are the same in whatever order results came, went or were corrected.
+tournaments, so their differences are the same in whatever order results came, went or changed.
 """
 
 from __future__ import annotations

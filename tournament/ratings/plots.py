@@ -118,7 +118,7 @@ def _boxes(versions: Sequence[VersionRating], down: Axis) -> Iterator[Box]:
 
 def _change(before: VersionRating, after: VersionRating) -> Change:
     weaker, stronger = sorted((before.strength, after.strength))
-    percent = min(99, int(100 * stronger.beats(weaker)))
+    percent = stronger.percent_over(weaker)
     return Change(
         after, before, after.points - before.points, percent, stronger.surely_beats(weaker)
     )

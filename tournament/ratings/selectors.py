@@ -37,8 +37,7 @@ class Duel:
 
     @property
     def percent(self) -> int:
-        """Rounded down, and never certain."""
-        return min(99, int(100 * self.one.strength.beats(self.other.strength)))
+        return self.one.strength.percent_over(self.other.strength)
 
     @property
     def more_matches(self) -> int | None:

@@ -38,6 +38,10 @@ class Strength(NamedTuple):
         """How sure it is that this is the greater one, from 0 to 1."""
         return NormalDist().cdf((self.mean - other.mean) / hypot(self.error, other.error))
 
+    def percent_over(self, other: Strength) -> int:
+        """The same for people: rounded down, and never certain."""
+        return min(99, int(100 * self.beats(other)))
+
     def surely_beats(self, other: Strength) -> bool:
         return self.mean - other.mean > Z * hypot(self.error, other.error)
 

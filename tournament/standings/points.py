@@ -111,16 +111,15 @@ def rank(
     More points come first (points per job with `by_average`), then more jobs won, then the better
     score difference, then more matches won. Teams equal in all of them share a rank and stand in
     order of their names; the next team's rank leaves the gap that sport tables leave. `strengths`
-    go before all that, where there are averages.
+    go before all that.
     """
 
     def worth(place: Place) -> tuple[float, ...]:
-        tally = place.tally
+        tally, strength = place.tally, (strengths or {}).get(place.key, -inf)
         if by_average:
             jobs = tally.jobs or 1
-            strength = (strengths or {}).get(place.key, -inf)
             return (strength, tally.jobs > 0, tally.average, tally.won / jobs, tally.score / jobs)
-        return (tally.points, place.opponents, tally.won, tally.score, tally.matches_won)
+        return (strength, tally.points, place.opponents, tally.won, tally.score, tally.matches_won)
 
     ordered = sorted(places, key=lambda place: (place.name.casefold(), place.key))
     ordered.sort(key=worth, reverse=True)

@@ -41,7 +41,7 @@ export async function compare(teams, addresses, question, work) {
   const image = imageFor(teams, opponents), [old, recent] = await Promise.all(teams.map(async (team) => bytesOf(await zipOf(team))));
   const files = { old, new: recent, ...Object.fromEntries(opponents.map((bytes, place) => [`opponent-${place}`, bytes])) };
   const versions = teams.map(({ main }) => ({ name: "agent.zip", main }));
-  return ask([image], { ...question, do: "compare", image, terms: given.terms, versions, opponents: opponents.length, layouts: Object.entries(given.boards) }, files, work);
+  return ask([image], { ...question, do: "compare", image, conditions: given.conditions, versions, opponents: opponents.length, layouts: Object.entries(given.boards) }, files, work);
 }
 
 // The team in a file as the site would read it, with `warnings`.

@@ -14,6 +14,7 @@ from tests.tournament.walking import A, I, M, S, Stop, T, to, trespass, unwalked
 from tournament.accounts.permissions import Audience
 from tournament.agents.models import Agent, Check, Team
 from tournament.courses.models import Course
+from tournament.courses.services.courses import create_course
 from tournament.files import store
 from tournament.practice import opponents, services
 from tournament.practice.models import Practice
@@ -156,6 +157,23 @@ def test_what_the_server_cannot_play_ends_with_a_sentence_and_costs_nothing(mach
     ask(bob)
     machine.master.step()
     assert "is missing" in Practice.objects.first().outcome
+
+
+def test_failures_with_played_matches_between_them_end_nothing(machine, ask, bob):
+    ask(bob, boards=["glowworm", "citadel"])
+    for _ in range(3):
+        machine.master.step()
+        machine.tasks[0][0].set_exception(OSError())
+        machine.tasks.clear()
+        machine.master.step()
+        machine.end()
+    machine.play_all()
+    assert Practice.objects.get().outcome == "4 won, 0 drawn, 0 lost."
+
+
+def test_the_next_course_lends_what_this_one_does(course, ada):
+    course.comparisons = 3
+    assert create_course(name="Next", owner=ada, follows=course).comparisons == 3
 
 
 def test_a_team_that_takes_its_word_back_ends_what_waits(machine, rivals, ask, bob):

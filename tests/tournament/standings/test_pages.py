@@ -74,6 +74,12 @@ def test_the_number_that_decides_a_place_is_shown_and_named(url, anonymous):
     assert "Strength</th>" in words
 
 
+def test_the_leaderboard_has_the_points_per_job_of_all_versions(anonymous):
+    season(4)
+    shown = re.findall(r'([\d.]+)<span class="pick-more">score', anonymous.get(PAGES[0]).text)
+    assert shown == [f"{line.tally.average:.2f}" for line in leaderboard()]
+
+
 def test_a_team_with_a_long_past_has_its_tournaments_on_several_pages(anonymous):
     team = season(2, name="first").entries.first().team
     for night in range(SHOWN_SEASONS):

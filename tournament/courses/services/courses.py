@@ -29,9 +29,8 @@ def create_course(
     Of the one that it `follows` it has layouts and baselines, and the `best` published agents as
     further baselines.
     """
-    if follows is not None and not rules.get("time_zone"):
-        rules["time_zone"] = follows.time_zone
     if follows is not None:
+        rules["time_zone"] = rules.get("time_zone") or follows.time_zone
         lent = ("practice_matches", "comparisons", "comparison_matches")
         rules = {name: getattr(follows, name) for name in lent} | rules
     with _named_once():

@@ -22,7 +22,7 @@ class Migration(migrations.Migration):
                 ),
                 ("opponents", models.JSONField()),
                 ("boards", models.JSONField()),
-                ("terms", models.JSONField()),
+                ("conditions", models.JSONField()),
                 ("seed", models.CharField(max_length=16)),
                 ("image", models.CharField(max_length=64)),
                 ("planned", models.PositiveIntegerField()),
