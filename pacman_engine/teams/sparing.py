@@ -49,9 +49,23 @@ class SparingFinder(Loader):
         """
         whole = f"{module}.{name}"
         written = [f"{each}.{name}" for each in names_of(module) or [module]]
-        if whole in sys.modules or not self._can_do_without(written):
+        return self._replace(whole, written)
+
+    def stand_in_for_incomplete(self, error: ImportError) -> bool:
+        """The same for a module of this machine that lacks another one, as turtle may tkinter."""
+        own, step = os.path.join(os.path.realpath(self._top), ""), error.__traceback__
+        while step is not None:
+            code, name = step.tb_frame.f_code, step.tb_frame.f_globals.get("__name__", "")
+            is_own = os.path.realpath(code.co_filename).startswith(own)
+            if code.co_name == "<module>" and not is_own:
+                return self._replace(name, [name])
+            step = step.tb_next
+        return False
+
+    def _replace(self, name: str, written: list[str]) -> bool:
+        if name in sys.modules or not self._can_do_without(written):
             return False
-        sys.modules[whole] = self._stand_in(whole)
+        sys.modules[name] = self._stand_in(name)
         return True
 
     def create_module(self, spec: ModuleSpec) -> ModuleType:
@@ -130,11 +144,14 @@ def spared() -> list[Missing]:
 
 
 def can_go_on(error: ImportError) -> bool:
-    """Whether a team that failed for a name that a module lacks can now be loaded without it."""
+    """Whether a team that failed for what a module lacks can now be loaded without that."""
     finder, found = _finder(), _NO_NAME.search(str(error))
-    if finder is None or found is None or not error.name:
+    if finder is None or not error.name:
         return False
-    return finder.stand_in_for_name(error.name, found[1])
+    if found is not None:
+        return finder.stand_in_for_name(error.name, found[1])
+    # What is in an image is whole.
+    return sys.platform != "wasi" and finder.stand_in_for_incomplete(error)
 
 
 def missing(error: BaseException) -> list[Missing]:

@@ -176,3 +176,22 @@ def test_every_backend_spares_the_same(backend):
     source += "class Net(nn.Module):\n    def go(self, a: np.ndarray | None): pass"
     printed, fault = loaded(backend, "myTeam.py", source + END, {})
     assert (fault, printed[-7:]) == (None, "loaded\n")
+
+
+@pytest.mark.parametrize("use", ["", "distance()"], ids=["idle", "needed"])
+def test_a_module_that_lacks_another_one_is_missing_itself(use, tmp_path, monkeypatch):
+    """As turtle is on a server whose Python has no tkinter."""
+    (tmp_path / "tortoise.py").write_text("import no_screen")
+    monkeypatch.syspath_prepend(tmp_path)
+    printed, fault = loaded("none", "myTeam.py", f"from tortoise import distance\n{use}{END}", {})
+    if use:
+        assert fault.module == "no_screen"
+    else:
+        assert (printed, fault) == ("loaded\n", None)
+
+
+@pytest.mark.parametrize("backend", BACKENDS)
+def test_a_module_of_the_team_is_never_left_out_for_what_it_needs(backend):
+    helper = {"helper.py": "import torch\ntorch.load()"}
+    _, fault = loaded(backend, "myTeam.py", f"import helper{END}", helper)
+    assert fault.module == "torch"
