@@ -16,7 +16,6 @@ import logging
 import os
 import subprocess
 import sys
-import tarfile
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
@@ -32,8 +31,7 @@ HOST = {"host": "127.0.0.1:8000"}
 def main(archive: str, play: str = "") -> int:
     with tempfile.TemporaryDirectory(prefix="released-") as name:
         folder = Path(name)
-        with tarfile.open(archive) as data:
-            data.extractall(folder, filter="data")
+        subprocess.run(["tar", "-xf", archive, "--no-same-owner", "-C", folder], check=True)
         (folder / "site").chmod(0o700)
         os.environ["IMAGES_DIR"] = str(images_folder())
         os.environ.update(VAR_DIR=str(folder / "site"), SITE_URL="http://127.0.0.1:8000", TZ="UTC")
