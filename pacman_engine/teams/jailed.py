@@ -50,6 +50,7 @@ class JailedTeam(CallingTeam):
         layers: tuple[str, ...] = LAYERS,
     ) -> None:
         super().__init__(setup, archive.main)
+        self._late = False
         limits = limits or ProcessLimits()
         try:
             self.cell = Cell(
@@ -75,10 +76,13 @@ class JailedTeam(CallingTeam):
 
     def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
         """Send a request and wait for its reply, for ``seconds`` at most."""
+        if self._late:
+            raise HostFault("A team's process still owes an answer.")
         self.ready()
         try:
             return self.cell.ask(request, seconds)
         except TooSlow as error:
+            self._late = True
             raise too_slow(request[0], seconds, self.cell.seconds) from error
         except Stalled as error:
             raise HostFault(

@@ -16,7 +16,7 @@ from pacman_engine.rules import Rules
 from pacman_engine.teams import jailed
 from pacman_engine.teams.archive import find_team
 from pacman_engine.teams.backends import opener, require_backend
-from pacman_engine.teams.driver import BackendUnavailable, HostFault
+from pacman_engine.teams.driver import BackendUnavailable, HostFault, TeamFault
 from pacman_engine.teams.jailed import JailedTeam
 from pymw_bridge.interpreter.native import bubblewrap, landlock, seccomp
 from pymw_bridge.interpreter.native.layers import LAYERS
@@ -150,6 +150,15 @@ def test_a_move_that_never_ends_is_ended(play, body):
     fault = move_fault(play, body, 0.4)
     assert fault.kind is FaultKind.MOVE_TIME
     assert fault.seconds >= 0.4
+
+
+def test_a_team_that_is_late_is_asked_nothing_more(play):
+    """A check would wait for it again before its verdict, or take the move for its answer."""
+    team = play.ready(attacker("time.sleep(0.5); return 'Stop'"))
+    with pytest.raises(TeamFault):
+        team.act(0, observation(), 0.05)
+    with pytest.raises(HostFault, match="still owes an answer"):
+        team.ask(["written", {}], PLENTY)
 
 
 @pytest.mark.parametrize(
