@@ -8,20 +8,24 @@ from __future__ import annotations
 
 import os
 import signal
+import sqlite3
 import subprocess
 import sys
 import tempfile
 import threading
 from collections.abc import Callable, Iterator
+from contextlib import closing
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
 from django.core.cache import cache
+from django.db import connection
 from django.test import Client
 from hypothesis import HealthCheck, settings
 
 from tests.patience import PLENTY
+from tests.tables import give_tables
 from tournament import celery_app
 from tournament.background import work
 from tournament.processes import sandbox
@@ -87,6 +91,21 @@ def pytest_runtest_teardown() -> None:
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Long tests come first."""
     items.sort(key=lambda item: item.get_closest_marker("long") is None)
+
+
+@pytest.fixture(scope="session")
+def django_db_modify_db_settings(
+    django_db_modify_db_settings: None, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[None]:
+    """Django finds its database in SQLite's memory with the tables in it."""
+    if connection.vendor != "sqlite":
+        yield
+        return
+    give_tables(var := tmp_path_factory.mktemp("tables"))
+    with closing(sqlite3.connect(connection.creation._get_test_db_name(), uri=True)) as memory:
+        with closing(sqlite3.connect(var / "site.sqlite3")) as file:
+            file.backup(memory)
+        yield
 
 
 @pytest.fixture(scope="session")

@@ -12,13 +12,12 @@ import socket
 import sqlite3
 import subprocess
 import sys
-import tempfile
 from collections.abc import Callable
-from functools import cache
 from pathlib import Path
 from typing import Any
 
 from tests.programs import LIMIT, Service, await_true, command_of
+from tests.tables import give_tables
 
 ROOT = Path(__file__).resolve().parents[1]
 
@@ -43,22 +42,6 @@ def answers(port: int) -> bool:
     except OSError:
         return False
     return True
-
-
-def give_tables(var: Path) -> None:
-    """An empty SQLite database for a site: migrating takes seconds, so a process does it once."""
-    var.mkdir(mode=0o700, parents=True, exist_ok=True)
-    (var / "site.sqlite3").write_bytes(_migrated())
-
-
-@cache
-def _migrated() -> bytes:
-    with tempfile.TemporaryDirectory() as folder:
-        command = [sys.executable, ROOT / "manage.py", "migrate", "--skip-checks", "-v0"]
-        subprocess.run(
-            command, env=os.environ | {"VAR_DIR": folder, "DATABASE_URL": ""}, check=True
-        )
-        return Path(folder, "site.sqlite3").read_bytes()
 
 
 class Site(Service):

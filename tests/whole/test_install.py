@@ -9,7 +9,6 @@ import signal
 import sqlite3
 import subprocess
 import sys
-import tarfile
 import zipfile
 from collections.abc import Sequence
 from contextlib import closing
@@ -20,7 +19,8 @@ from typing import Any
 import pytest
 
 from tests.programs import Program, await_gone, busy_core, descendants
-from tests.stack import ROOT, give_tables
+from tests.stack import ROOT
+from tests.tables import give_tables
 from tournament.processes.demo import entrants
 
 pytestmark = pytest.mark.stack
@@ -67,8 +67,8 @@ def test_a_wheel_is_the_same_from_a_folder_from_an_sdist_and_from_git(tmp_path):
     run(ROOT, sys.executable, "-m", "hatchling", "build", "-t", "sdist", "-d", tmp_path)
     (sdist,) = tmp_path.glob("*.tar.gz")
     folder = tmp_path / "folder"
-    with tarfile.open(sdist) as archive:
-        archive.extractall(folder, filter="data")
+    folder.mkdir()
+    run(folder, "tar", "-xf", sdist)
     (folder,) = folder.iterdir()
     # A repository with its whole history: git clones parts of a part for ever, and pip asks it to.
     run(folder, "git", "init", "-q")

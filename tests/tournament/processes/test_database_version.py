@@ -10,7 +10,8 @@ from contextlib import closing
 
 import pytest
 
-from tests.stack import ROOT, give_tables
+from tests.stack import ROOT
+from tests.tables import give_tables
 
 UPGRADE = (
     "import django; django.setup()\n"

@@ -25,7 +25,8 @@ from tests.fill import PASSWORD
 from tests.nginx import Proxy, nginx
 from tests.patience import PLENTY
 from tests.programs import Program, await_true
-from tests.stack import ROOT, answers, free_port, give_tables
+from tests.stack import ROOT, answers, free_port
+from tests.tables import give_tables
 from tournament.processes.neighbours import proxy as doctor
 
 pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("nginx")]

@@ -11,7 +11,8 @@ from django.core.management import CommandError
 
 from pacman_engine import numpy_image
 from tests.programs import await_true
-from tests.stack import ROOT, give_tables
+from tests.stack import ROOT
+from tests.tables import give_tables
 from tournament.processes import sandbox
 
 BROKEN = [sys.executable, "-c", "import sys; print('first', file=sys.stderr); sys.exit('{}')"]

@@ -11,6 +11,7 @@ import pytest
 from benchmarks.load import played
 from benchmarks.load.site import Generator, MeasuredSite
 from pymw_bridge.boinc.states import Outcome, ServerState
+from tests.tables import give_tables
 
 pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("load")]
 
@@ -26,6 +27,7 @@ def job():
 def loaded(tmp_path_factory, job):
     """A site after a closed loop and an open one, and the figures of both."""
     folder = tmp_path_factory.mktemp("load")
+    give_tables(folder / "var")
     with MeasuredSite(folder) as site:
         hosts = site.add_hosts(HOSTS)
         site.add_workunits(WORKUNITS)
