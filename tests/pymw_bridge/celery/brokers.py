@@ -15,6 +15,8 @@ from tests.programs import await_true, program
 from tests.stack import free_port
 
 _RABBITMQ = "/usr/lib/rabbitmq/bin/rabbitmq-server"  # the one in PATH changes to another user
+_ON_LOOPBACK = "-kernel inet_dist_use_interface {127,0,0,1}"
+_THRIFTY = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"  # no thread spins while it waits
 _STRICT = """[{rabbit, [
     {max_message_size, 2000000}, {consumer_timeout, 3000}, {channel_tick_interval, 500},
     {ssl_listeners, [{"127.0.0.2", %d}, {"127.0.0.1", %d}]},
@@ -104,7 +106,7 @@ class RabbitMQ(Redis):
             RABBITMQ_NODE_IP_ADDRESS=self._address,
             RABBITMQ_NODE_PORT=str(self._port),
             RABBITMQ_DIST_PORT=str(distribution),
-            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS="-kernel inet_dist_use_interface {127,0,0,1}",
+            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=f"{_ON_LOOPBACK} {_THRIFTY}",
             RABBITMQ_MNESIA_BASE=str(self._folder / "data"),
             RABBITMQ_LOG_BASE=str(self._folder / "logs"),
             RABBITMQ_ENABLED_PLUGINS_FILE=str(self._folder / "plugins"),

@@ -29,6 +29,8 @@ FLAGS = [
     "--disable-quic",
     "--no-first-run",
 ]
+AT_REST = "/static/img/mark.svg"
+"""Where a tab waits for the next test: leaving the site would cost it its process."""
 LIMIT_MS = 120_000
 """The longest wait for anything, in milliseconds; also for what a test expects to see."""
 
@@ -80,15 +82,18 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestR
 
 
 @contextmanager
-def watched(page: Page, test: pytest.Item, **watches: Callable[[Any], object]) -> Iterator[None]:
+def watched(
+    page: Page, test: pytest.Item, rest: str = "about:blank", **watches: Callable[[Any], object]
+) -> Iterator[None]:
     """watched(page, test, console=note, ...): calls `note` for each such event of the test, and
-    keeps a picture if it fails."""
+    keeps a picture if it fails. In the end the tab goes to ``rest``."""
     for event, watch in watches.items():
         page.on(event, watch)  # type: ignore[call-overload]
     yield
     if test.stash.get(FAILED, False):
         _keep(page, re.sub(r"\W+", "-", test.name))
-    page.goto("about:blank")  # or it would go on asking its site
+    page.context.set_offline(False)
+    page.goto(rest)  # or it would go on asking its site
     for event, watch in watches.items():
         page.remove_listener(event, watch)
 
@@ -123,6 +128,7 @@ def open_page(site: Site, tab_of: Callable[[str, bool], Page], request: Any) -> 
         watch = watched(
             page,
             request.node,
+            AT_REST,
             pageerror=lambda error: complaints.append(f"{page.url}: {error}"),
             console=lambda line: complaints.extend(_complaint(page, line)),
             request=lambda asked: complaints.extend(_stranger(site, asked.url)),
@@ -133,7 +139,6 @@ def open_page(site: Site, tab_of: Callable[[str, bool], Page], request: Any) -> 
 
     def leave(page: Page, user: str) -> None:
         page.unroute_all()
-        page.context.set_offline(False)
         for other in page.context.pages[1:]:
             other.close()
         if not user:  # somebody may have signed in
