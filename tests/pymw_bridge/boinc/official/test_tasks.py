@@ -223,8 +223,9 @@ def test_a_cancelled_task_is_cancelled_at_the_project(project, make_master):
 
 
 def test_what_matters_more_comes_first(project, make_master):
-    submit(make_master(), 1, priority=1)
-    submit(make_master(), 2, priority=2.5)
+    make_master().submit_task(jobs.identity, (1,), key="earlier", priority=1)
+    wait_until(lambda: len(project.jobs) == 1)
+    make_master().submit_task(jobs.identity, (2,), key="later", priority=2.5)
     wait_until(lambda: len(project.jobs) == 2)
     assert [project.next_job().priority for _ in range(2)] == [2, 1]
 
