@@ -52,12 +52,13 @@ def test_an_image_that_is_there_is_not_built_again(store, monkeypatch):
     assert ensure(echo(), store) == image
 
 
-def test_what_the_builder_refuses_says_why_and_leaves_nothing(store, monkeypatch):
-    monkeypatch.setattr(Recipe, "world", b"world answer(:")  # the first thing that it reads
-    broken = echo()
+def test_a_program_that_cannot_be_built_in_says_why_and_leaves_nothing(tmp_path):
+    store = ImageStore(tmp_path / "images")
+    broken = echo("def answer(:\n")
     with pytest.raises(ImageError, match="could not be built") as raised:
         ensure(broken, store)
-    assert "world answer(:" in str(raised.value)
+    assert "SyntaxError" in str(raised.value)
+    assert "def answer(:" in str(raised.value)
     assert store.all() == []
     assert store.of_recipe(broken.key) is None
 

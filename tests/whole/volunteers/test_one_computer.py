@@ -61,7 +61,8 @@ def test_a_volunteers_computer_plays_a_tournament_to_the_leaderboard(run_site, t
     assert 0 < progress < 1
     (server,) = site.rows("SELECT id FROM volunteers_host WHERE user_id IS NULL")[0]
     hosts = [json.loads(row) for (row,) in site.rows("SELECT hosts FROM tournaments_job")]
-    assert hosts == [[server, host]] * JOBS  # both have played each, and agree
+    assert hosts == [[server, host]] * JOBS
+    assert site.evidence() == site.played_here()
     check_leaderboard(ada, cup)
 
 
