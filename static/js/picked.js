@@ -44,7 +44,7 @@ async function dropped(transfer, junk) {
 async function walk(entry, folder, junk, found) {
   const path = folder + entry.name;
   if (entry.isFile) found.push({ path, open: () => new Promise((done, fail) => entry.file(done, fail)) });
-  if (found.length > MOST) throw new Unreadable(`There are more than ${MOST} files in it. Drop only the folder with your agent.`);
+  if (found.length > MOST) throw new Unreadable(`You dropped more than ${MOST} files. Drop only the folder that contains your agent.`);
   if (!entry.isDirectory || junk.includes(entry.name)) return;
   const reader = entry.createReader();
   const inside = [];
@@ -81,15 +81,15 @@ async function slim(file, limit) {
 // nothing can change on the way. `limit`: { most (bytes), words (said of more), junk (folders) and
 // forPeople (endings of files) that are left out where much would be sent }. Throws Unreadable.
 export async function oneFile(picked, limit) {
-  if (!picked.length) throw new Unreadable("Choose the file with your agent first.");
-  const it = picked.length === 1 ? "it" : "your files";
+  if (!picked.length) throw new Unreadable("Choose a file to submit.");
+  const it = picked.length === 1 ? "the file" : "your files";
   const size = () => opened.reduce((sum, { file }) => sum + file.size, 0);
   let opened = [];
   for (const { path, open } of picked) {
     const file = await attempt(open, path, it);
     opened.push({ path, file, text: () => file.text() });
   }
-  if (size() > MUCH && picked.length > 1) opened = await attempt(() => needed(opened, limit), "One of them", it);
+  if (size() > MUCH && picked.length > 1) opened = await attempt(() => needed(opened, limit), "One of the files", it);
   else if (size() > MUCH) opened[0].file = await slim(opened[0].file, limit);
   if (!opened.length || size() > limit.most) throw new Unreadable(limit.words);
   const files = [];
@@ -104,6 +104,6 @@ async function attempt(read, path, it) {
   try {
     return await read();
   } catch {
-    throw new Unreadable(`${path} has changed since you chose it, or cannot be read any more. Choose ${it} again, then send.`);
+    throw new Unreadable(`${path} has changed since you chose it, or can no longer be read. Choose ${it} again, then submit.`);
   }
 }

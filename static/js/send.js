@@ -1,20 +1,20 @@
 // Sends a form with one file, and says in a sentence what became of it.
 const WHY = {
-  400: "The site could not read what this page sent. Reload the page, then choose the file again.",
-  403: "The site refused this page: you may have signed in again elsewhere. Reload the page, then choose the file again.",
-  404: "The site has no place for the file any more. Reload the page, then choose the file again.",
-  413: "A server on the way takes no files of this size. Leave out what your agent does not need.",
-  429: "Too much was sent from here in a short time. Wait a minute, then send the file again.",
-  500: "The site failed at this file; that is no fault of yours. Send it again, and if that fails too, tell your instructor.",
-  502: "The site does not answer just now; it may be starting. Send the file again in a minute.",
+  400: "The server could not read the upload. Reload the page, then choose the file again.",
+  403: "The server rejected the upload, possibly because you signed in again in another tab. Reload the page, then choose the file again.",
+  404: "This upload form is out of date. Reload the page, then choose the file again.",
+  413: "The file is too large for a proxy server between you and the site. Remove any files that your agent does not need.",
+  429: "Too many requests have come from your network. Wait a minute, then submit again.",
+  500: "A server error interrupted the upload. You did nothing wrong. Submit again, and tell your instructor if the error persists.",
+  502: "The server is not responding and may be restarting. Submit again in a minute.",
 };
 WHY[408] = WHY[503] = WHY[504] = WHY[502];
 const RELOAD = [400, 403, 404];
-const SIGNED_OUT = "You are signed out. Sign in, come back here and send the file again: it stays chosen.";
-const STRANGER = "Something else answered in the site's place, perhaps the sign-in page of your network. Open the site in a new tab, then send the file again.";
-const BROKE = "The site is there, but the file did not get through. Send it again; if that fails too, it may be too large for a server on the way.";
-const AWAY = "The site cannot be reached just now. Send the file again in a minute; if other sites do not open either, check your network.";
-const LOST = "The connection broke. Check your network, then send the file again.";
+const SIGNED_OUT = "You have been signed out. Sign in, then come back to this tab and submit again. Your file is still selected.";
+const STRANGER = "The response did not come from this site. Your network may require you to sign in first. Open the site in a new tab, then submit again.";
+const BROKE = "The site is reachable, but the upload did not arrive. Submit again. If the upload keeps failing, the file may be too large for a proxy server between you and the site.";
+const AWAY = "The site cannot be reached right now. Submit again in a minute. If other sites do not load either, check your network connection.";
+const LOST = "The connection was lost. Check your network connection, then submit again.";
 
 const SIGN_IN = { words: SIGNED_OUT, link: "sign-in" };
 
@@ -36,7 +36,7 @@ async function meaning(request, form) {
   if (place === new URL(form.dataset.signIn, form.action).pathname) return SIGN_IN;
   if (status === 403 && await signedOut(form)) return SIGN_IN;
   const words = WHY[status] ?? (status >= 500 ? WHY[500] : STRANGER);
-  return { words: status === 200 ? words : `${words} (${status})`, link: RELOAD.includes(status) ? "reload" : "" };
+  return { words: status === 200 ? words : `${words} (HTTP ${status})`, link: RELOAD.includes(status) ? "reload" : "" };
 }
 
 // No answer came: that has several causes, and only one of them is the person's own connection.

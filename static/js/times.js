@@ -26,7 +26,7 @@ function tell(part) {
   for (const element of part.querySelectorAll("[data-left]")) countDown(element, Date.now() + 1000 * element.dataset.left);
   for (const time of part.querySelectorAll("time[data-clock]")) {
     time.removeAttribute("data-clock");
-    if (isElsewhere(time)) time.append(` (for you ${CLOCK.format(new Date(time.dateTime))})`);
+    if (isElsewhere(time)) time.append(` (${CLOCK.format(new Date(time.dateTime))} your time)`);
   }
 }
 

@@ -4,7 +4,7 @@ import { Unreadable, chosen, limitOf, oneFile, takeDrops } from "./picked.js";
 import { send } from "./send.js";
 
 const NAMES_SHOWN = 3;
-const SENDING = "Sending…";
+const SENDING = "Uploading…";
 
 function size(bytes) {
   return bytes < 1024 ? `${bytes} B` : bytes < 1048576 ? `${(bytes / 1024).toFixed(1)} kB` : `${(bytes / 1048576).toFixed(1)} MB`;
@@ -15,7 +15,7 @@ function names(picked) {
   const more = tops.length - NAMES_SHOWN;
   const shown = tops.slice(0, NAMES_SHOWN).join(", ") + (more > 0 ? ` and ${more} more` : "");
   const packed = picked.length > 1 || shown.endsWith("/");
-  return packed ? `${shown} · ${picked.length} file${picked.length === 1 ? "" : "s"}, sent as one zip` : shown;
+  return packed ? `${shown} · ${picked.length} file${picked.length === 1 ? "" : "s"}, uploaded as one zip file` : shown;
 }
 
 function prepare(form) {
@@ -39,7 +39,7 @@ function prepare(form) {
     const place = form.querySelector("[data-upload-choice]");
     const select = place.querySelector("select");
     place.hidden = !choices.length;
-    select.replaceChildren(...["", ...choices].map((path) => new Option(path || "Choose one", path)));
+    select.replaceChildren(...["", ...choices].map((path) => new Option(path || "Choose a file", path)));
     if (choices.length) select.focus();
   }
   function busy(yes) { bar.hidden = !yes; bar.value = 0; button.disabled = yes; }
@@ -55,7 +55,7 @@ function prepare(form) {
     } catch (error) {
       if (picked !== found) return;
       name.textContent = "";
-      say(error instanceof Unreadable ? error.message : "This could not be read. Choose the files instead of dropping them.");
+      say(error instanceof Unreadable ? error.message : "The dropped files could not be read. Select them with the file picker instead.");
     }
   }
 

@@ -85,7 +85,7 @@ def download(request: HttpRequest, sha256: str) -> HttpResponseBase:
     """An image under its name, which means its content for ever."""
     image = store().get(sha256)
     if image is None:
-        raise Http404("There is no such image.")
+        raise Http404("Runtime image not found.")
     takes_gzip = _GZIP.search(request.headers.get("Accept-Encoding", ""))
     packed = _packed(image) if takes_gzip else None
     etag = f'"{sha256}.gz"' if packed else f'"{sha256}"'

@@ -48,7 +48,7 @@ def download(request: HttpRequest, name: str) -> HttpResponseBase:
     if name != WHEEL:
         if _ANY_VERSION.fullmatch(name):  # course handouts contain the URL of an earlier release
             return redirect("kit", WHEEL)
-        raise Http404("There is no such package. The Get started page has the install command.")
+        raise Http404("Package not found. The Get started page has the install command.")
     return send_file(request, lambda: io.BytesIO(packed()), name=WHEEL, kind="application/zip")
 
 
