@@ -9,5 +9,5 @@ for name in "${PYTHON:-}" python3.13 python3.12 python3.11 python3; do
     fi
 done
 echo "This project needs Python 3.11 or later, and none was found." >&2
-echo "Install one (Debian 12: apt-get install python3 python3-venv), or name it: PYTHON=/path make" >&2
+echo "Install it (on Debian 12: apt-get install python3 python3-venv), or give its path: PYTHON=/path/to/python make" >&2
 exit 2

@@ -32,4 +32,4 @@ record() {
 $python -m tests.whole.determinism.record --image "$image" --names "$names" > "$folder/here.json"
 record > "$folder/there.json"
 cmp "$folder/here.json" "$folder/there.json"
-echo "The same moves, fuel and output on both processors."
+echo "Moves, fuel and output are identical on both architectures."

@@ -16,7 +16,7 @@ has_sandbox() { # whether the packages of the sandbox can be had here
         --dest "$1" $(sandbox) >/dev/null 2>&1
 }
 
-echo "Installing the packages of $requirements"
+echo "Installing Python packages from $requirements"
 if install "$requirements"; then
     exit 0
 fi
@@ -28,5 +28,5 @@ if has_sandbox "$folder"; then
 fi
 grep -vE '^(wasmtime|componentize-py)=' "$requirements" > "$folder/requirements.txt"
 install "$folder/requirements.txt" || exit 2
-echo "Going on without the sandbox: there is no $(sandbox | tr '\n' ' ')for this machine."
-echo "The site runs, but plays only native tournaments (NATIVE_TRUSTED=1, see docs/operators.md)."
+echo "Continuing without the sandbox. Its packages are not available for this platform: $(sandbox | xargs)"
+echo "The site can only run agents natively (SANDBOX=native and NATIVE_TRUSTED=1; see docs/installation.md)."

@@ -44,7 +44,7 @@ if ! .venv/bin/python -c 'import MySQLdb' 2>/dev/null; then
     if [ "$mode" = test-db ] || [ "$mode" = test-all ]; then
         scripts/system-packages.sh $missing
     elif [ "$missing" ] && { [ "$kind" = dev ] || ! scripts/system-packages.sh $missing 2>/dev/null; }; then
-        echo "Going on without mysqlclient, which needs $(echo $missing): SQLite only."
+        echo "Skipping mysqlclient, so only SQLite will be available. For MySQL or MariaDB, install: $(echo $missing)"
         [ -d var ] || mkdir -m 700 var
         sort -u requirements.txt "$requirements" | grep -v '^mysqlclient\|^-r ' > var/requirements-sqlite.txt
         requirements=var/requirements-sqlite.txt
@@ -87,7 +87,7 @@ stamp_of() { cat constraints.txt requirements.txt "$1" | sha256sum | cut -d ' ' 
 stamp=$(stamp_of "$requirements")
 if ! grep -qsx "$stamp" .venv/ready-"$kind"; then
     if [ "$python" != .venv/bin/python ]; then
-        echo "Making .venv with $("$python" --version)"
+        echo "Creating .venv with $("$python" --version)"
         "$python" -m venv --clear .venv
     fi
     scripts/python-packages.sh .venv/bin/python "$kind" "$requirements"

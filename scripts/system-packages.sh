@@ -13,14 +13,14 @@ for package in "$@"; do
     esac
 done
 if ! command -v apt-get >/dev/null; then
-    echo "Missing on this system (names of Debian packages): $*" >&2
+    echo "Install your system's equivalents of these Debian packages, then try again: $*" >&2
     exit 2
 elif [ "$(id -u)" = 0 ]; then
     as_root=""
 elif command -v sudo >/dev/null && sudo -n true 2>/dev/null; then
     as_root="sudo"
 else
-    echo "These system packages are missing. Install them, then run the same target again:" >&2
+    echo "Some system packages are missing. Install them as follows, then try again:" >&2
     echo "    sudo apt-get install --no-install-recommends $*" >&2
     [ -z "$services" ] || echo "    sudo systemctl disable --now$services" >&2
     exit 2

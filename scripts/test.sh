@@ -24,7 +24,7 @@ check() {
     step "ruff format" $bin/ruff format --check .
     step "mypy" $bin/mypy
     step "Django's checks" $bin/python manage.py check
-    step "migrations are complete" $bin/python manage.py makemigrations --check --dry-run
+    step "check for missing migrations" $bin/python manage.py makemigrations --check --dry-run
     tests "quick tests" worksteal "$python_only and not slow" --durations=5 --durations-min=3
 }
 
@@ -51,10 +51,10 @@ rest)
     }
     tests "slow tests" worksteal "$python_only and slow"
     external="(stack or browser or system) and not journey"
-    tests "tests with other programs" loadgroup "$external" --ignore=tests/whole/attacks
+    tests "tests that need external programs" loadgroup "$external" --ignore=tests/whole/attacks
     # These tests watch their whole process, so no browser or broker may start or stop in it.
-    tests "attacks on jails" worksteal "$external" tests/whole/attacks
-    step "numpy for the sandbox" built
+    tests "sandbox escape tests" worksteal "$external" tests/whole/attacks
+    step "build the numpy runtime image" built
     tests "tests with numpy" load numpy tests/whole tests/pymw_bridge/interpreter
     ;;
 *)
@@ -62,4 +62,4 @@ rest)
     exit 2
     ;;
 esac
-printf '\nAll of these checks and tests passed.\n'
+printf '\nAll checks and tests passed.\n'

@@ -8,13 +8,16 @@ import sys
 from typing import NoReturn
 
 _ADVICE = {
-    "is locked|Lock wait timeout": "Another program holds it, such as a backup or a shell in the"
-    " middle of a transaction: end that, or try again later.",
-    "is full|disk I/O": "Look at the disk that it lies on.",
-    "unable to open|readonly": "This user must be allowed to write its file, and the folder of it.",
-    "no such (table|column)|Unknown column": "Run manage.py migrate.",
-    "TLS|SSL": "Add ?ssl-ca=/path/ca.pem to DATABASE_URL, with the authority that signed a"
-    " certificate for the server's name; ?ssl_mode=REQUIRED encrypts without checking it.",
+    "is locked|Lock wait timeout": "Another program, such as a backup or a shell with an open "
+    "transaction, holds a lock. Stop that program or try again "
+    "later.",
+    "is full|disk I/O": "Check the database's disk for free space and errors.",
+    "unable to open|readonly": "Check that this user can write to the database file and its "
+    "directory.",
+    "no such (table|column)|Unknown column": "Run `manage.py migrate`.",
+    "TLS|SSL": "Add ?ssl-ca=/path/ca.pem to DATABASE_URL, where ca.pem is the certificate "
+    "authority that signed the server's certificate. To encrypt without verifying "
+    "the certificate, add ?ssl_mode=REQUIRED instead.",
 }
 
 
@@ -29,7 +32,11 @@ def main() -> None:
         from django.core.management import execute_from_command_line
         from django.db import OperationalError
     except ModuleNotFoundError as error:
-        refuse(f"The site needs {error.name}: pip install 'pacman-tournament[site]'.", error)
+        refuse(
+            f"The {error.name} package is not installed. Run: pip install "
+            "'pacman-tournament[site]'",
+            error,
+        )
 
     try:
         execute_from_command_line(sys.argv)
@@ -37,13 +44,13 @@ def main() -> None:
         refuse(str(error), error)
     except OperationalError as error:
         reason = error.args[-1] if error.args else error
-        refuse(f"The database does not work: {reason}. {advice(str(reason))}", error)
+        refuse(f"Database error: {reason}. {advice(str(reason))}", error)
 
 
 def advice(reason: str) -> str:
     """What to do about a database that says so."""
     known = (sentence for words, sentence in _ADVICE.items() if re.search(words, reason))
-    return next(known, "Look at DATABASE_URL; a % in its password is written %25.")
+    return next(known, "Check DATABASE_URL. Write any % in the password as %25.")
 
 
 def refuse(sentence: str, error: Exception) -> NoReturn:

@@ -28,7 +28,9 @@ def text(name: str, default: str = "") -> str:
     try:
         return Path(path).read_text("utf-8").strip()
     except (OSError, UnicodeDecodeError) as error:
-        raise ImproperlyConfigured(f"{name}_FILE cannot be read: {error}.") from error
+        raise ImproperlyConfigured(
+            f"Cannot read the file named in {name}_FILE: {error}."
+        ) from error
 
 
 def flag(name: str, default: bool = False) -> bool:
@@ -80,7 +82,9 @@ def private_directory(name: str, default: Path) -> Path:
     try:
         path.mkdir(mode=0o700, parents=True, exist_ok=True)
     except OSError as error:
-        raise ImproperlyConfigured(f"{name}: the directory cannot be made: {error}.") from error
+        raise ImproperlyConfigured(
+            f"Cannot create the directory named in {name}: {error}."
+        ) from error
     return path
 
 
@@ -102,7 +106,7 @@ def secret_key(name: str, path: Path) -> str:
     value = text(name)
     if value:
         if len(value) < 32:
-            raise ImproperlyConfigured(f"{name} must have at least 32 characters.")
+            raise ImproperlyConfigured(f"{name} must be at least 32 characters long.")
         return value
     if not path.exists():
         _make_key(path)

@@ -70,7 +70,7 @@ class _NumberText(forms.IntegerField):
         could_be_large = text.endswith("0") and (limit is None or large <= limit)
         if "," in text or could_be_large:
             raise forms.ValidationError(
-                "%(text)s can be read in two ways. Enter %(small)s or %(large)s.",
+                "%(text)s is ambiguous. Enter %(small)s or %(large)s.",
                 code="ambiguous",
                 params={"text": text, "small": format_number(small), "large": large},
             )

@@ -33,8 +33,8 @@ def encoded(variable: str, url: str) -> str:
     user, colon, password = login.partition(":")
     if len(places) > 1 or (_is_bare(login) and _ENCODED.search(login)):
         raise ImproperlyConfigured(
-            f"The password in {variable} can be read in two ways. Write these characters of it "
-            "in another way: % as %25, @ as %40, / as %2F, : as %3A, ? as %3F, # as %23."
+            f"The password in {variable} contains characters that make the URL ambiguous. "
+            "Percent-encode them: % as %25, @ as %40, / as %2F, : as %3A, ? as %3F, # as %23."
         )
     if not _is_bare(login):
         user, password = unquote(user), unquote(password)

@@ -16,8 +16,13 @@ from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.releases import MENDED_UNTIL, RELEASE
 
 BUILD = "python -m pacman_engine image build"
-_NOT_TRUSTED = "Agents run natively only on a server that NATIVE_TRUSTED=1 marks as trusted."
-_NOT_LIGHTLY = "Light isolation must be allowed with ALLOW_LIGHT_ISOLATION=1."
+_NOT_TRUSTED = (
+    "Running agents natively is disabled on this server. To enable it, set NATIVE_TRUSTED=1."
+)
+_NOT_LIGHTLY = (
+    "Running agents without a sandbox is disabled on this server. To enable it, set "
+    "ALLOW_LIGHT_ISOLATION=1."
+)
 
 
 @dataclass(frozen=True)
@@ -64,7 +69,7 @@ def not_allowed(name: str) -> str:
         return "" if settings.NATIVE_TRUSTED else _NOT_TRUSTED
     if name == "process":
         return "" if settings.ALLOW_LIGHT_ISOLATION else _NOT_LIGHTLY
-    return f"No agents of others run in {name!r}."
+    return f"Submitted code is not allowed to run on the {name!r} backend."
 
 
 def offers_native() -> bool:
@@ -106,15 +111,15 @@ def missing_numpy() -> str:
     if found.phase == Phase.READY:
         return ""
     if not settings.NUMPY:
-        return "This server goes without numpy: whoever runs it has switched it off."
+        return "numpy is not available because the site's operator has turned it off."
     if found.phase == Phase.FAILED:
-        return f"This server goes without numpy: {found.text}"
+        return f"numpy could not be set up on this server. {found.text}"
     if found.phase == Phase.MISSING:
         return (
-            "Agents can import numpy here. The check of the first one that does waits some minutes "
-            "while this server makes it ready."
+            "Agents can import numpy. Checking the first submission that uses numpy takes a few "
+            "extra minutes while the server sets it up."
         )
-    return f"This server is making numpy ready: {found.text}. That takes some minutes."
+    return f"The server is setting up numpy, which takes a few minutes. Status: {found.text}."
 
 
 def missing_native_layers() -> list[str]:
@@ -128,18 +133,18 @@ def lines() -> list[str]:
     """One line for each backend: whether it is complete on this machine, or what it lacks."""
     wasm = standing("wasm")
     image = current_image_or_none()
-    words = f"complete, image {image.sha256[:12]}" if image and wasm.complete else wasm.missing
+    words = f"available, image {image.sha256[:12]}" if image and wasm.complete else wasm.missing
     layers = missing_native_layers()
-    native = f"lacks {'; '.join(layers)}" if layers else "complete"
+    native = f"requires {'; '.join(layers)}" if layers else "available"
     if not settings.NATIVE_TRUSTED:
-        native += " (not offered: NATIVE_TRUSTED is not set)"
-    used = f"uploads are checked in: {settings.SANDBOX}"
-    words += f" (plays engine versions {', '.join(VERSIONS)})"
+        native += " (disabled because NATIVE_TRUSTED is not set)"
+    used = f"backend for checking submissions: {settings.SANDBOX}"
+    words += f" (supports engine versions {', '.join(VERSIONS)})"
     return [
         f"backend wasm: {words}",
-        f"wasmtime {RELEASE}: its holes are mended until {MENDED_UNTIL:%-d %B %Y}, then bring this "
-        "site to a newer version",
-        f"numpy: {missing_numpy() or 'complete'}",
+        f"wasmtime {RELEASE}: receives security fixes until {MENDED_UNTIL:%-d %B %Y}; upgrade "
+        "the site by then",
+        f"numpy: {missing_numpy() or 'available'}",
         f"backend native: {native}",
         used,
     ]
@@ -148,7 +153,7 @@ def lines() -> list[str]:
 def _missing_for_wasm() -> str:
     lacking = _unavailable("wasm")
     if not lacking and current_image_or_none() is None:
-        return f"The runtime image is not built yet. Build it once with: {BUILD}"
+        return f"The runtime image has not been built yet. To build it, run: {BUILD}"
     return lacking
 
 
@@ -156,7 +161,7 @@ def _missing_for_native() -> str:
     if not settings.NATIVE_TRUSTED:
         return _NOT_TRUSTED
     layers = missing_native_layers()
-    return f"This system lacks {'; '.join(layers)}." if layers else _unavailable("native")
+    return f"The native backend requires {'; '.join(layers)}." if layers else _unavailable("native")
 
 
 def _missing_for_process() -> str:

@@ -66,13 +66,17 @@ def address(variable: str, value: str) -> str:
     for part in parts:
         scheme, found, _ = part.partition("://")
         try:
-            problem = "" if found and Connection(part).transport else "It names no kind of broker."
+            problem = (
+                ""
+                if found and Connection(part).transport
+                else "The URL does not start with a scheme such as redis://."
+            )
         except ImportError as error:
-            problem = f"For {scheme}:// a package is missing: {error}."
+            problem = f"A Python package needed for {scheme}:// is missing: {error}."
         except KeyError:
-            problem = f"There is no {scheme}://."
+            problem = f"{scheme}:// is not a supported broker type."
         except ValueError:  # its text may hold a part of the password
-            problem = "Its host or port cannot be read."
+            problem = "The host or port is not valid."
         if problem:
             raise ImproperlyConfigured(
                 f"{variable} must look like redis://:password@host:6379/0. {problem}"

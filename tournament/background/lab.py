@@ -69,7 +69,9 @@ def lend_a_hand(
         _follow(task, watch)
         return task.result()
     except TaskError as error:
-        log.warning("a machine of the lab failed, so this one does it: %s", error.message)
+        log.warning(
+            "A task failed on a lab machine and will run locally instead: %s", error.message
+        )
         raise NobodyFree from error
     finally:
         task.cancel()
@@ -100,7 +102,10 @@ def _image_of(task: Task) -> Image | None:
     if task.executable == PLAY:
         spec = task.input_data[0]
         if spec["backend"] != METERED_BACKEND:
-            raise task.failure(f"{spec['backend']} is for the server alone", WorkunitFailed)
+            raise task.failure(
+                f"jobs that use the {spec['backend']} backend can only run on the server",
+                WorkunitFailed,
+            )
         return image_for(spec["backend"], spec["engine_version"], spec["runtime"])
     if task.executable == CHECK:
         return ImageStore(settings.IMAGES).get(task.input_data[1])

@@ -145,7 +145,9 @@ def _deliver(mail: Mail, message: EmailMessage | None, *, in_request: bool) -> N
         work.finish(mail)
         return
     if mail.handed_over:
-        _record(mail, Outcome(Status.UNKNOWN, "Sending was interrupted before the server replied."))
+        _record(
+            mail, Outcome(Status.UNKNOWN, "Sending was interrupted before the mail server replied.")
+        )
         return
     if not mail.message_id:
         work.keep(mail, message_id=make_msgid(domain=str(DNS_NAME)))
@@ -171,7 +173,7 @@ def _await_reply(transfer: Transfer, mail: Mail, *, waited: float) -> None:
             work.keep(mail)
             outcome = transfer.wait(WORKER_WAIT)
             waited += WORKER_WAIT
-        timeout = f"The server did not reply within {FINAL_REPLY_TIMEOUT / 60:.0f} minutes."
+        timeout = f"The mail server did not reply within {FINAL_REPLY_TIMEOUT / 60:.0f} minutes."
         _record(mail, outcome or Outcome(Status.UNKNOWN, timeout))
 
 

@@ -13,16 +13,16 @@ from django.db import InterfaceError, OperationalError
 
 _FILES = {
     errno.ENOSPC: "The disk is full.",
-    errno.EDQUOT: "The site has used up its share of the disk.",
-    errno.EROFS: "The disk can be read, but not written.",
-    errno.EACCES: "The site may not write its files.",
-    errno.EPERM: "The site may not write its files.",
-    errno.EIO: "The disk does not work properly.",
-    errno.ESTALE: "The disk is away.",
+    errno.EDQUOT: "The site has exceeded its disk quota.",
+    errno.EROFS: "The disk is read-only.",
+    errno.EACCES: "The site does not have permission to write its files.",
+    errno.EPERM: "The site does not have permission to write its files.",
+    errno.EIO: "The disk reported an I/O error.",
+    errno.ESTALE: "The network file system is unavailable.",
     errno.EMFILE: "Too many files are open.",
     errno.ENFILE: "Too many files are open.",
-    errno.EAGAIN: "No more processes can be started.",
-    errno.ENOMEM: "There is not enough memory.",
+    errno.EAGAIN: "The server cannot start any more processes.",
+    errno.ENOMEM: "The server is out of memory.",
 }
 
 
@@ -48,7 +48,7 @@ def _trouble(error: BaseException) -> str:
     if isinstance(error, MemoryError):
         return _FILES[errno.ENOMEM]
     if isinstance(error, (OperationalError, InterfaceError)):
-        return f"The database did not do its part: {error}"
+        return f"Database error: {error}"
     return _FILES.get(error.errno or 0, "") if isinstance(error, OSError) else ""
 
 

@@ -35,8 +35,8 @@ def _publish(wakes: Iterable[tuple[str, int]]) -> None:
                     TASK, (kind, pk), queue=kind, producer=producer, retry=False, ignore_result=True
                 )
     except Exception as error:  # each kind of broker has its own
-        reason = str(error) or "it does not answer"
-        log.warning("the broker did not take a wake, it is sent again later: %s", reason)
+        reason = str(error) or "no response"
+        log.warning("Could not send a task to the message broker; will retry later: %s", reason)
 
 
 class _Sender:

@@ -311,9 +311,9 @@ def _run_claimed(kind: str, row: Work, runner: Callable[..., None], **options: A
         if row.state == WorkState.RUNNING and not row.is_continued:
             raise RuntimeError(f"the runner of {kind} did not finish its row")
         if row.is_over:
-            log.info("%s %s done in %.1f s", kind, pk, time.monotonic() - begun)
+            log.info("Task %s %s finished in %.1f s", kind, pk, time.monotonic() - begun)
     except LeaseLost:
-        log.warning("%s %s was taken over by another worker", kind, pk)
+        log.warning("Task %s %s was taken over by another worker", kind, pk)
     except Exception as error:
         _give_back(row, error)
 
@@ -322,13 +322,15 @@ def _give_back(row: Work, error: Exception) -> None:
     surroundings = trouble(error)
     try:
         if surroundings:
-            log.warning("%s %s waits: %s", row._meta.label, row.pk, surroundings, exc_info=error)
+            log.warning(
+                "Task %s %s postponed: %s", row._meta.label, row.pk, surroundings, exc_info=error
+            )
             rest(row, surroundings)
         else:
-            log.error("%s %s failed", row._meta.label, row.pk, exc_info=error)
+            log.error("Task %s %s failed", row._meta.label, row.pk, exc_info=error)
             fail(row, f"{type(error).__name__}: {error}")
     except LeaseLost:
-        log.warning("%s %s was taken over by another worker", row._meta.label, row.pk)
+        log.warning("Task %s %s was taken over by another worker", row._meta.label, row.pk)
 
 
 def sweep(*, everything: bool = False) -> int:
@@ -353,7 +355,8 @@ def _due(kind: Kind, limit: int | None) -> list[int]:
                 row,
                 WorkState.FAILED,
                 finished_at=timezone.now(),
-                error=f"Given up: its worker was lost {row.attempt} times.",
+                error=f"Gave up after {row.attempt} attempts because the background worker kept "
+                "stopping.",
             )
     if rests(model):
         return []

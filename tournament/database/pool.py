@@ -83,7 +83,10 @@ class Pool:
             try:
                 free = self._change.wait_for(lambda: self._is_turn(me), until - time.monotonic())
                 if not free:
-                    raise TimeoutError(f"all {self._most} connections of this process are in use")
+                    raise TimeoutError(
+                        "timed out waiting for a database connection (this process is limited "
+                        f"to {self._most})"
+                    )
                 if self._idle:
                     return self._idle.pop()[0]
                 self._open += 1

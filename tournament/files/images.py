@@ -7,8 +7,9 @@ from django.conf import settings
 from pymw_bridge.interpreter.images import ImageStore
 
 BRING_IMAGE = (
-    "Copy the file of that name (.wasm) into IMAGES_DIR: from where the site ran before, from a "
-    "backup, or from anybody who downloaded it on the page Runtime image. Then resume."
+    "Copy the image's .wasm file into IMAGES_DIR, then resume the tournament. You can get the "
+    "file from a backup, from the previous server, or from anyone who downloaded it from the "
+    "Runtime image page."
 )
 
 

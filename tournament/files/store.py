@@ -46,7 +46,7 @@ def path(sha256: str) -> Path:
     """Where the content named `sha256` lies, for reading only; raises Missing."""
     target = _place(sha256)
     if not target.is_file():
-        raise Missing(f"the store has no content {sha256}")
+        raise Missing(f"file {sha256} is missing from the store")
     return target
 
 
@@ -71,7 +71,7 @@ def names() -> set[str]:
 
 def _place(name: str) -> Path:
     if not _NAME.fullmatch(name):
-        raise Missing(f"{name!r} is no SHA-256 in hex")
+        raise Missing(f"{name!r} is not a hexadecimal SHA-256 hash")
     return settings.VAR / "store" / name[:2] / name[2:]
 
 

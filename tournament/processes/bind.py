@@ -16,7 +16,7 @@ _EVERYWHERE = {"": "127.0.0.1", "0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S1
 def port_number(value: str) -> int:
     """An argument type: a port from 1 to 65535."""
     if not (value.isascii() and value.isdigit() and 1 <= int(value) <= 65535):
-        raise ArgumentTypeError(f"{value!r} is no port; give a number from 1 to 65535")
+        raise ArgumentTypeError(f"{value!r} is not a valid port; use a number from 1 to 65535")
     return int(value)
 
 
@@ -24,7 +24,7 @@ def add_bind_arguments(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--host",
         default=settings.WEB_HOST,
-        help="address to listen on (default: $WEB_HOST or 127.0.0.1)",
+        help="IP address to listen on (default: $WEB_HOST or 127.0.0.1)",
     )
     parser.add_argument(
         "--port",

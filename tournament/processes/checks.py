@@ -37,8 +37,9 @@ def demo_accounts_in_danger(host: str | None = None) -> str:
     if not present:
         return ""
     return (
-        "This site has demo accounts, which are only allowed on 127.0.0.1 with DEBUG=1. "
-        "Use another database, or deactivate them: python manage.py demo --close-accounts."
+        "This site has active demo accounts, which are only allowed on 127.0.0.1 with DEBUG=1. "
+        "Use another database, or deactivate the accounts with `manage.py demo "
+        "--close-accounts`."
     )
 
 
@@ -87,10 +88,10 @@ def check_connections(databases: Sequence[str] | None = None, **kwargs: Any) -> 
         return []
     return [
         Warning(
-            f"The database allows {room.allowed} connections, but {settings.WEB_PROCESSES} web "
-            f"processes need {room.needed}.",
-            hint=f"Let the server allow them (max_connections={room.needed}, and as many for the "
-            "site's user), or set a lower WEB_PROCESSES. Until then pages wait for each other.",
+            f"The database allows {room.allowed} connections, but the site needs {room.needed} "
+            f"with WEB_PROCESSES={settings.WEB_PROCESSES}. Pages may be slow to load.",
+            hint=f"Set max_connections={room.needed} on the database server and raise any limit "
+            "on the site's database user to match, or lower WEB_PROCESSES.",
             id="tournament.W010",
         )
     ]
@@ -107,7 +108,7 @@ def check_images(databases: Sequence[str] | None = None, **kwargs: Any) -> list[
         return []
     return [
         Warning(
-            f"There is no runtime image {image} here, in which {', '.join(names)} began.",
+            f"The runtime image {image} is missing. It is needed to finish {', '.join(names)}.",
             hint=BRING_IMAGE,
             id="tournament.W011",
         )
@@ -121,16 +122,18 @@ def check_var(**kwargs: Any) -> list[CheckMessage]:
     if not os.access(settings.VAR, os.W_OK | os.X_OK):
         return [
             Error(
-                f"{settings.VAR} cannot be written.",
-                hint="Give it to the user that runs the site, or set VAR_DIR.",
+                f"The data directory {settings.VAR} is not writable.",
+                hint="Give the site's user write access to the directory, or set VAR_DIR to "
+                "another one.",
                 id="tournament.E002",
             )
         ]
     if stat.S_IMODE(settings.VAR.stat().st_mode) & 0o077:
         return [
             Error(
-                f"{settings.VAR} can be entered by other users of this machine.",
-                hint=f"It holds the key, the database and the uploads: chmod 700 {settings.VAR}",
+                f"The data directory {settings.VAR} is accessible to other users of this machine.",
+                hint="It contains the secret key, the database and students' code. Run: chmod "
+                f"700 {settings.VAR}",
                 id="tournament.E003",
             )
         ]
@@ -143,8 +146,9 @@ def check_isolation(**kwargs: Any) -> list[CheckMessage]:
         return []
     return [
         Warning(
-            "Agents are only lightly isolated: each runs in a child process with limits.",
-            hint="Unset SANDBOX: agents then run in the sandbox, whose image is built once.",
+            "Agents are not sandboxed. With SANDBOX=process, they run as ordinary child "
+            "processes with resource limits.",
+            hint="Unset SANDBOX to run agents in the WebAssembly sandbox.",
             id="tournament.W001",
         )
     ]
@@ -159,10 +163,10 @@ def check_backends(**kwargs: Any) -> list[CheckMessage]:
     found = [(standing(name), code) for name, code in wanted.items()]
     return [
         Warning(
-            f"The backend {one.name} is not complete here: {one.missing}",
-            hint="Until then no upload can be checked."
+            f"The {one.name} backend is not available. {one.missing}",
+            hint="Submissions cannot be checked until this is fixed."
             if one.name == settings.SANDBOX
-            else "Until then no native tournament can be made.",
+            else "Native tournaments cannot be created until this is fixed.",
             id=code,
         )
         for one, code in found
@@ -182,8 +186,10 @@ def check_proxy(**kwargs: Any) -> list[CheckMessage]:
         return []
     return [
         Warning(
-            "SITE_URL is https, but BEHIND_PROXY is not set: every page will redirect to itself.",
-            hint="Set BEHIND_PROXY=1 where a proxy of yours sets X-Forwarded-Proto.",
+            "SITE_URL uses https but BEHIND_PROXY is not set, so every page will redirect in a "
+            "loop.",
+            hint="Run the site behind a reverse proxy that sets X-Forwarded-Proto, and set "
+            "BEHIND_PROXY=1.",
             id="tournament.W003",
         )
     ]
@@ -195,8 +201,8 @@ def check_user(**kwargs: Any) -> list[CheckMessage]:
         return []
     return [
         Warning(
-            "The site runs as root.",
-            hint="Give it a user of its own, who owns nothing but VAR_DIR.",
+            "The site is running as root.",
+            hint="Run the site as a dedicated user that owns only the site's files.",
             id="tournament.W004",
         )
     ]
@@ -208,8 +214,9 @@ def check_debug(**kwargs: Any) -> list[CheckMessage]:
         return []
     return [
         Error(
-            "DEBUG is on although other machines can reach the site.",
-            hint="Unset DEBUG, or take other names than loopback out of SITE_URL, ALLOWED_HOSTS.",
+            "DEBUG is on, but the site is configured to be reachable from other machines.",
+            hint="Unset DEBUG, or use only localhost and loopback addresses in SITE_URL and "
+            "ALLOWED_HOSTS.",
             id="tournament.E004",
         )
     ]
@@ -222,8 +229,9 @@ def check_lab(**kwargs: Any) -> list[CheckMessage]:
         return []
     return [
         Error(
-            "PYMW_INTERFACE=celery needs a broker that the machines of the lab can reach.",
-            hint="Set CELERY_BROKER_URL to a Redis or RabbitMQ server, here and there.",
+            "PYMW_INTERFACE=celery requires a message broker that the lab machines can reach.",
+            hint="Set CELERY_BROKER_URL to the same Redis or RabbitMQ server on this machine "
+            "and on every lab machine.",
             id="tournament.E012",
         )
     ]

@@ -77,4 +77,4 @@ def ending(code: int) -> str:
     """An exit code in words."""
     if code < 0:
         return f"was killed by {signal.Signals(-code).name}"
-    return f"ended with exit code {code}"
+    return f"exited with code {code}"

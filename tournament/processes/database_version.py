@@ -12,9 +12,10 @@ from django.core.management.base import CommandError
 from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
 from django.db.migrations.loader import MigrationLoader
+from django.template.defaultfilters import pluralize
 
-NEWER = "This database belongs to a newer version of the site, which made {} in it."
-WHAT_TO_DO = "Use that version again, or the backup from before the upgrade."
+NEWER = "This database has been upgraded by a newer version of the site (unknown migrations: {})."
+WHAT_TO_DO = "Install the newer version again, or restore the backup from before the upgrade."
 
 
 def unknown_migrations() -> list[str]:
@@ -38,8 +39,8 @@ def bring_up_to_date(say: Callable[[str], object]) -> None:
     plan = executor.migration_plan(executor.loader.graph.leaf_nodes())
     if plan and executor.loader.applied_migrations:  # else it is new, or as it should be
         if connection.vendor == "sqlite":
-            say(f"The database as it was: {_copy(plan[0][0].name)}")
-        say(f"Bringing the database to this version: {len(plan)} steps")
+            say(f"Saved a copy of the database as {_copy(plan[0][0].name)}")
+        say(f"Upgrading the database: applying {len(plan)} migration{pluralize(len(plan))}")
     call_command("migrate", verbosity=0)
 
 

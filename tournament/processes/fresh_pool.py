@@ -27,7 +27,7 @@ def watch(pool: Any) -> None:
 
     def down(process: Any) -> None:
         if (process.exitcode or 0) < 0:
-            log.warning("a process of the worker was killed; the worker starts anew")
+            log.warning("A worker process was killed; restarting the background worker")
             os.kill(os.getpid(), _RENEW)
 
     # The main thread has to do it: only its parent's death ends the program that takes its place.

@@ -21,16 +21,16 @@ from tournament.tournaments.states import JobState, TournamentState
 from tournament.volunteers.models import AppFile
 
 FILES: dict[str, tuple[type[Model], tuple[str, ...]]] = {
-    "agents": (Agent, ("sha256",)),
+    "submissions": (Agent, ("sha256",)),
     "replays": (Match, ("replay_sha256",)),
-    "logs of agents": (Job, ("first_logs", "second_logs")),
-    "pictures of matches": (Gif, ("sha256", "still_sha256")),
-    "films of checks": (Check, ("gif_sha256",)),
-    "matches of practice": (PracticeMatch, ("replay_sha256", "logs", "partner_logs")),
-    "programs for volunteers": (AppFile, ("sha256",)),
+    "agent logs": (Job, ("first_logs", "second_logs")),
+    "match GIFs and stills": (Gif, ("sha256", "still_sha256")),
+    "check GIFs": (Check, ("gif_sha256",)),
+    "practice replays and logs": (PracticeMatch, ("replay_sha256", "logs", "partner_logs")),
+    "volunteer apps": (AppFile, ("sha256",)),
 }
 """By what people call them, the columns that name files."""
-WHY = "Its replays or logs were missing from the store."
+WHY = "Replay or log files were missing from the server."
 
 
 def lost_files() -> dict[str, int]:

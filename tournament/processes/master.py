@@ -54,7 +54,9 @@ def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = Fa
                 computed_by=_computed_by(),
                 duties=(Timetable(), Replayer(pymw), practiser),
             )
-            log.info("master: %s, %s workers", settings.PYMW_INTERFACE, workers)
+            log.info(
+                "Master started (interface: %s, workers: %s)", settings.PYMW_INTERFACE, workers
+            )
             dispatcher.run(stop, until_idle=until_idle)
     finally:
         _leave(owner)
@@ -110,4 +112,4 @@ def _leave(owner: str) -> None:
     try:
         seat.leave(owner)
     except OperationalError:
-        log.warning("the seat could not be given back; it is free again when its lease ends")
+        log.warning("Could not release the master lock; it will expire automatically")

@@ -73,5 +73,9 @@ def is_ready() -> bool:
 
 
 def _why_not(lines: list[str]) -> str:
-    reason = lines[-1].removeprefix("pacman_engine: ") if lines else "It does not say why."
-    return f"The sandbox cannot be made ready, and no match is played without it. {reason}"
+    reason = (
+        lines[-1].removeprefix("pacman_engine: ")
+        if lines
+        else "The build printed no error message."
+    )
+    return f"Could not build the sandbox's runtime image, which is needed to play matches. {reason}"

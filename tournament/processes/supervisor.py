@@ -95,7 +95,7 @@ class Supervisor:
         if child.age >= STEADY_AFTER:
             post.pause = FIRST_PAUSE
         code = self._bury(post, child)
-        self._say(post.name, f"{ending(code)}; starting it again in {post.pause:.0f} s")
+        self._say(post.name, f"{ending(code)}; restarting in {post.pause:.0f} s")
         post.due = time.monotonic() + post.pause
         post.pause = min(2 * post.pause, LONGEST_PAUSE)
 
@@ -136,4 +136,4 @@ class Supervisor:
             self._listen(deadline)
         late = child.exit_code() is None
         self._bury(post, child)
-        self._say(post.name, "killed, it did not end in time" if late else "ended")
+        self._say(post.name, "killed because it did not stop in time" if late else "stopped")

@@ -32,7 +32,7 @@ def _sweep_until(stop: Event, numpy: NumpyForOthers) -> None:
         try:
             numpy.look()
         except Exception:
-            log.exception("numpy could not be begun; the next try is in %.0f s", INTERVAL)
+            log.exception("Could not start building the numpy image; retrying in %.0f s", INTERVAL)
         everything = not _sweep(everything) and everything
         if stop.wait(INTERVAL):
             return
@@ -44,10 +44,10 @@ def _sweep(everything: bool) -> bool:
         sent = work.sweep(everything=everything)
         record_sweep()
     except Exception:
-        log.exception("the sweep failed; the next one is in %.0f s", INTERVAL)
+        log.exception("Could not scan for pending tasks; retrying in %.0f s", INTERVAL)
         return False
     finally:
         connections.close_all()
     if sent:
-        log.info("woke %s waiting or lost pieces of work", sent)
+        log.info("Pending or interrupted tasks sent to the workers: %s", sent)
     return True

@@ -53,4 +53,6 @@ def do_what_is_due() -> None:
             try:
                 do(row)
             except Exception:
-                log.exception("what is due for %s %s failed", row._meta.label, row.pk)
+                log.exception(
+                    "Scheduled action for %s %s failed and will be retried", row._meta.label, row.pk
+                )

@@ -9,8 +9,8 @@ from django.db import DatabaseError, connection
 from django.db.migrations.executor import MigrationExecutor
 
 _PROGRAMS = {
-    "mariadbd": "the tests on MariaDB (Debian package mariadb-server-core)",
-    "chromium-headless-shell": "the tests in a browser (the Debian package of this name)",
+    "mariadbd": "the MariaDB tests (Debian package: mariadb-server-core)",
+    "chromium-headless-shell": "the browser tests (Debian package: chromium-headless-shell)",
 }
 
 
@@ -19,19 +19,19 @@ def pending_migrations() -> list[str]:
     try:
         executor = MigrationExecutor(connection)
     except DatabaseError as error:
-        return [f"the database cannot be used: {error}"]
+        return [f"cannot access the database: {error}"]
     if executor.migration_plan(executor.loader.graph.leaf_nodes()):
-        return ["the database is not up to date: run `python manage.py migrate`"]
+        return ["the database has unapplied migrations; run `manage.py migrate`"]
     return []
 
 
 def missing_tools() -> list[str]:
     """A sentence for each program or package that is not there, with what needs it."""
     found = [
-        f"{program} is missing; it is needed for {purpose}"
+        f"{program} is not installed; it is only needed for {purpose}"
         for program, purpose in _PROGRAMS.items()
         if shutil.which(program, path="/usr/bin:/usr/sbin:/usr/local/bin:/usr/local/sbin") is None
     ]
     if importlib.util.find_spec("MySQLdb") is None:
-        found.append("mysqlclient is missing; without it only SQLite can be used")
+        found.append("mysqlclient is not installed, so the site cannot use MySQL or MariaDB")
     return found

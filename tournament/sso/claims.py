@@ -12,7 +12,10 @@ from tournament.rosters.lines import address_in
 from . import membership
 from .config import ALIASES, GIVEN_NAME, IDENTIFIERS, MAIL, SURNAME
 
-NO_IDENTIFIER = "The university sent no lasting identifier of you. Tell whoever runs this site."
+NO_IDENTIFIER = (
+    "Your university did not send the user ID that this site needs to sign you in. Ask your "
+    "instructor to report this to the site's operator."
+)
 NOT_A_MEMBER = (
     "The account you used does not have access to this site. Sign in with your university"
     " account. If you already did, contact your instructor."
@@ -84,7 +87,7 @@ def of_saml(attributes: Mapping[str, list[Any]], settings: Mapping[str, Any]) ->
     login, first, last = (_text(next(iter(attributes.get(name, [])), "")) for name in names)
     emails = _addresses(attributes.get(email_name, []))
     problem = (
-        f"no valid address was sent in {email_name}. Ask the university to release that"
+        f"no valid email address was sent in {email_name}. Ask the university to release that"
         f" attribute, or set SAML_EMAIL to the one it uses. {received}"
     )
     # Databases agree on the lower case of ASCII letters only.
@@ -111,12 +114,16 @@ def _verification_problem(received: Mapping[str, Any], trust_email: bool) -> str
     for name in ("email_verified", "xms_edov"):  # Microsoft Entra ID sends only the second
         if received.get(name) is not None:
             is_verified = str(received[name]).lower() in ("true", "1")
-            return "" if is_verified else f"the provider marks the address as unverified ({name})"
+            return (
+                ""
+                if is_verified
+                else f"the provider marks the email address as unverified ({name})"
+            )
     if trust_email:
         return ""
     return (
-        "the provider sent an address without email_verified. Set OIDC_TRUST_EMAIL=1 if users"
-        " cannot change their own address there"
+        "the provider sent an email address without email_verified. Set OIDC_TRUST_EMAIL=1 if "
+        "users cannot change their own email address there"
     )
 
 

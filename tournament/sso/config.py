@@ -61,7 +61,9 @@ def providers() -> dict[str, Any]:
     if env.text("SAML_METADATA_URL") or env.text("SAML_ENTITY_ID"):
         found[SAML] = {"APP": _saml()}
     if found and not (find_spec("allauth") and find_spec("onelogin")):
-        raise ImproperlyConfigured("The university's sign-in needs pacman-tournament[sso].")
+        raise ImproperlyConfigured(
+            "Single sign-on requires extra packages. Run: pip install 'pacman-tournament[sso]'"
+        )
     return found
 
 
@@ -104,8 +106,9 @@ def _saml() -> dict[str, Any]:
     vouched = env.flag("SAML_UID_IS_STABLE") and uid not in _NEVER and "mail" not in uid.lower()
     if uid not in STABLE.values() and not vouched:
         raise ImproperlyConfigured(
-            f"SAML_UID must name an attribute that is one person's for ever: {', '.join(STABLE)}."
-            " Another one needs SAML_UID_IS_STABLE=1; addresses, names and affiliations never do."
+            "SAML_UID must be an attribute that permanently identifies one person: "
+            f"{', '.join(STABLE)}. To use another attribute, also set SAML_UID_IS_STABLE=1. "
+            "Email addresses, names and affiliations are never accepted."
         )
     keys = {}
     if env.text("SAML_CERTIFICATE") or env.text("SAML_KEY"):
@@ -132,7 +135,7 @@ def _saml() -> dict[str, Any]:
 
 def _needed(name: str) -> str:
     if not (value := env.text(name).strip()):
-        raise ImproperlyConfigured(f"The university's sign-in needs {name}, too.")
+        raise ImproperlyConfigured(f"Single sign-on is only partly configured: {name} is not set.")
     return value
 
 

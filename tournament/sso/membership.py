@@ -80,7 +80,7 @@ def oidc_rules(issuer: str) -> dict[str, list[str]]:
         return rules
     raise ImproperlyConfigured(
         f"OIDC_ISSUER is {issuer}, which also signs in people from outside your university. "
-        f"{advice} To admit everyone, set {setting}={NO_RULES}."
+        f"{advice} To allow everyone, set {setting}={NO_RULES}."
     )
 
 

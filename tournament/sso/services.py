@@ -46,10 +46,10 @@ def connect(claims: Claims, user: User) -> None:
     """For somebody who has shown both that they are `user` and whom the provider means."""
     owner = owner_of(claims)
     if owner != user and user.identities.filter(provider=claims.provider).exists():
-        raise Refusal("This account is connected to somebody else of the university.")
+        raise Refusal("This account is already linked to a different university account.")
     key = {"provider": claims.provider, "uid": claims.uid}
     if (owner or Identity.objects.get_or_create({"user": user}, **key)[0].user) != user:
-        raise Refusal("This sign-in of the university opens another account here.")
+        raise Refusal("That university account is already linked to another account on this site.")
     take_places(claims, user)
 
 
@@ -72,7 +72,7 @@ def _account(claims: Claims) -> User | None:
     hold(Course.objects.all())  # a new account may enter one, and two tabs make one account
     user = owner_of(claims)
     if user is not None and not user.is_active:
-        raise Refusal("This account is closed. Ask your instructor.")
+        raise Refusal("This account has been deactivated. Contact your instructor.")
     holders = User.objects.filter(email__in=claims.emails).exclude(pk=user.pk if user else 0)
     for former in holders.filter(identities__provider=claims.provider):
         # The university gave the address away: a new password must not be sent there.

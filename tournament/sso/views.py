@@ -26,11 +26,15 @@ from .claims import Claims
 log = logging.getLogger(__name__)
 
 PENDING, PATIENCE = "university", 900  # a key of the session, and seconds for which it holds
-AWAY = "The university's sign-in does not answer just now. Nothing has changed: try again later."
-FAILED = "The sign-in at the university was broken off, or its answer did not hold. Try again."
+AWAY = "Your university's sign-in service is not responding. Please try again later."
+FAILED = (
+    "The sign-in was cancelled, or your university's response could not be verified. Please try "
+    "again."
+)
 HAS_ACCOUNT = (
-    "An account here has your address. Sign in to it once as you did before, or get a new"
-    " password: then your university's sign-in can open it."
+    "An account with your email address already exists. Sign in with your password once to link "
+    "that account to your university account. If you have forgotten your password, you can "
+    "reset it."
 )
 NO_EMAIL = (
     "Your university did not send a verified email address, so this site cannot send you email."
@@ -58,7 +62,7 @@ def arrived(request: HttpRequest, claims: Claims, target: str | None) -> HttpRes
         return redirect("accounts:connect")
     if user.last_login is None:
         messages.success(
-            request, f"Others see you as {user}. Choose a name on your account's page."
+            request, f"Your public username is {user}. You can change it on your account page."
         )
     if warning := _roster_warning(claims, user):
         messages.warning(request, warning)
@@ -82,12 +86,16 @@ def connect(request: SignedInRequest) -> HttpResponse:
     """Asks first: the browser may be signed in at the university as somebody else."""
     said, target, until = request.session.get(PENDING, ({}, "", 0))
     if until < time.time():
-        messages.warning(request, "That took too long. Connect your university's sign-in here.")
+        messages.warning(
+            request,
+            "The request to link your university account has expired. Please try again from "
+            "this page.",
+        )
         return redirect("accounts:account")
     if request.method != "POST":
         return render(request, "sso/connect.html", {"claims": said})
     del request.session[PENDING]
-    with told(request, "Your university's sign-in opens this account from now on."):
+    with told(request, "Your university account is now linked. You can use it to sign in."):
         services.connect(Claims(**said), request.user)
     return redirect(target)
 
@@ -97,7 +105,7 @@ def failed(request: HttpRequest, sentence: str, status: int = 401) -> HttpRespon
 
 
 def broke(request: HttpRequest, error: Exception | str | None) -> HttpResponse:
-    log.warning("a sign-in at the university failed: %r", error)
+    log.warning("Single sign-on failed: %r", error)
     return failed(request, AWAY, 503) if isinstance(error, OSError) else failed(request, FAILED)
 
 

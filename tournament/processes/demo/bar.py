@@ -31,4 +31,4 @@ class Bar:
 
     def _line(self, share: float, note: str) -> str:
         full = round(share * WIDTH)
-        return f"{self._label:<9} {'#' * full}{'.' * (WIDTH - full)} {100 * share:3.0f} %  {note}"
+        return f"{self._label:<9} {'#' * full}{'.' * (WIDTH - full)} {100 * share:3.0f}%  {note}"

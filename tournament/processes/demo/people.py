@@ -40,8 +40,8 @@ def ensure_people(students: int) -> list[Login]:
     for user in there.values():
         if not user.is_demo:
             raise NameTaken(
-                f"Somebody here is called {user.username}. Give the demo a site of its own: "
-                "VAR_DIR=/some/where make demo"
+                f"The demo needs the username {user.username}, which belongs to a real account. "
+                "Run the demo with a separate data directory: VAR_DIR=/path/to/demo make demo"
             )
     return [_make(name) for name in names if name not in there]
 

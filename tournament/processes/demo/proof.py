@@ -15,14 +15,18 @@ from tournament.tournaments.models import Backend, Match, Tournament
 def lines(tournament: Tournament) -> list[str]:
     """Where the matches were played, their fingerprint, and a command that proves one of them."""
     if tournament.backend != Backend.WASM:
-        return [f"Played in {tournament.backend}: another run may end otherwise."]
+        return [
+            f"The matches used the {tournament.backend} backend, so results may vary between runs."
+        ]
     played = [
-        f"Played in the sandbox, runtime image {tournament.image[:12]}. Every demo of this version",
-        "with this image comes to the same results, on any machine, however busy it is.",
-        f"Fingerprint of all matches, moves and fuel: {fingerprint(tournament)}",
+        f"The matches ran in the sandbox with runtime image {tournament.image[:12]}.",
+        "With the same version and image, the demo gives identical results on any machine.",
+        f"Fingerprint of all results: {fingerprint(tournament)}",
     ]
     match = _example(tournament)
-    return played if match is None else [*played, "Prove one of them:", f"  {_command(match)}"]
+    if match is None:
+        return played
+    return [*played, "To verify one of the matches, run:", f"  {_command(match)}"]
 
 
 def fingerprint(tournament: Tournament) -> str:

@@ -14,7 +14,9 @@ from tournament.tournaments.models import Match, Tournament
 def logins(accounts: Iterable[Login]) -> str:
     """The passwords, which nobody will see again."""
     lines = [f"  {a.username:<6} {a.password}   {a.role}" for a in accounts]
-    return "\n".join(["Accounts of this demo (the passwords are shown only now):", *lines])
+    return "\n".join(
+        ["Demo accounts (save these passwords; they will not be shown again):", *lines]
+    )
 
 
 def verdicts(agents: Iterable[Agent]) -> str:
@@ -22,7 +24,7 @@ def verdicts(agents: Iterable[Agent]) -> str:
     agents = list(agents)
     ready = sum(agent.state == AgentState.READY for agent in agents)
     rejected = [agent.team.name for agent in agents if agent.state == AgentState.REJECTED]
-    return f"{ready} of {len(agents)} agents are ready" + (
+    return f"{ready} of {len(agents)} submissions passed the check" + (
         f"; rejected: {', '.join(rejected)}." if rejected else "."
     )
 
@@ -30,12 +32,12 @@ def verdicts(agents: Iterable[Agent]) -> str:
 def table(tournament: Tournament) -> str:
     """The final standings."""
     head = f"{'':>3} {'team':<28} {'points':>6} {'won':>4} {'drawn':>5} {'lost':>4} "
-    lines = [f"{tournament.name}, final standings", f"{head}{'score':>6} {'faults':>6}"]
+    lines = [f"{tournament.name}, final standings", f"{head}{'score':>6} {'forfeits':>8}"]
     for line in standings(tournament):
         tally = line.tally
         lines.append(
             f"{line.rank or '-':>3} {line.entry.team.name:<28} {tally.points:>6} {tally.won:>4} "
-            f"{tally.drawn:>5} {tally.lost:>4} {tally.score:>+6} {line.faults:>6}"
+            f"{tally.drawn:>5} {tally.lost:>4} {tally.score:>+6} {line.faults:>8}"
         )
     return "\n".join(lines)
 
@@ -44,6 +46,6 @@ def pace(tournament: Tournament) -> str:
     """How long the matches took."""
     played = Match.objects.filter(job__tournament=tournament).count()
     if tournament.finished_at is None or tournament.started_at is None:
-        return f"{played} matches."
+        return f"Played {played} matches."
     seconds = max(0.1, (tournament.finished_at - tournament.started_at).total_seconds())
-    return f"{played} matches in {seconds:.0f} s: {60 * played / seconds:.0f} matches a minute."
+    return f"Played {played} matches in {seconds:.0f} s ({60 * played / seconds:.0f} per minute)."

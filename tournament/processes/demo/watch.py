@@ -30,7 +30,7 @@ def checks(stack: Stack, out: TextIO) -> None:
     def look() -> tuple[float, str]:
         left, total = entrants.checks_left()
         done = total - left
-        return (done / total if total else 1.0), f"{done} of {total} agents"
+        return (done / total if total else 1.0), f"{done} of {total} submissions"
 
     _watch(stack, Bar(out, "Checks"), look)
 
@@ -57,7 +57,7 @@ def pictures(stack: Stack, out: TextIO, tournament: Tournament) -> None:
         share = found.over / found.total if found.total else 1.0
         return share, f"{found.over} of {found.total} GIFs"
 
-    _watch(stack, Bar(out, "Pictures"), look)
+    _watch(stack, Bar(out, "GIFs"), look)
 
 
 def _watch(stack: Stack, bar: Bar, look: Look) -> None:
@@ -70,5 +70,8 @@ def _watch(stack: Stack, bar: Bar, look: Look) -> None:
         if share > best:
             best, moved = share, time.monotonic()
         elif time.monotonic() - moved > PATIENCE:
-            raise Stuck(f"Nothing has moved for {PATIENCE:.0f} s; the log is {stack.log}")
+            raise Stuck(
+                f"The demo has made no progress for {PATIENCE:.0f} seconds. Look for errors in "
+                f"{stack.log}"
+            )
         stack.pause(LOOK_EVERY)

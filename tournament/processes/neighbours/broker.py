@@ -18,8 +18,9 @@ def findings() -> list[CheckMessage]:
     except Exception as error:  # each kind of broker has its own
         return [
             Warning(
-                f"The broker does not answer: {error}",
-                hint="Look at CELERY_BROKER_URL. Until it does, uploads wait for their check.",
+                f"Cannot connect to the message broker: {error}",
+                hint="Check CELERY_BROKER_URL and that the broker is running. Submissions will "
+                "not be checked until the broker is reachable.",
                 id="tournament.W020",
             )
         ]

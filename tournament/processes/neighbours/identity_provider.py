@@ -20,7 +20,7 @@ from tournament.sso.config import OIDC, SAML, TIMEOUT
 
 EXPIRY_NOTICE = timedelta(days=30)
 _ENDPOINTS = ("issuer", "authorization_endpoint", "token_endpoint", "userinfo_endpoint", "jwks_uri")
-_CREATE_KEY = "docs/operators.md has the command that creates SAML_CERTIFICATE and SAML_KEY."
+_CREATE_KEY = "To create SAML_CERTIFICATE and SAML_KEY, see docs/single-sign-on.md."
 
 
 def findings() -> list[CheckMessage]:
@@ -44,7 +44,7 @@ def _oidc(app: Mapping[str, Any]) -> Iterator[CheckMessage]:
         response.raise_for_status()
         discovery = dict(response.json())
         if missing := [name for name in _ENDPOINTS if not isinstance(discovery.get(name), str)]:
-            raise ValueError(f"it has no {', '.join(missing)}")
+            raise ValueError(f"missing {', '.join(missing)}")
     except (OSError, ValueError, TypeError) as error:
         yield Warning(
             f"Cannot read the OpenID provider's discovery document: {error}",
@@ -54,14 +54,16 @@ def _oidc(app: Mapping[str, Any]) -> Iterator[CheckMessage]:
         return
     if discovery["issuer"].rstrip("/") != issuer:
         yield Warning(
-            f"OIDC_ISSUER is {issuer}, but the provider calls itself {discovery['issuer']}.",
+            f"OIDC_ISSUER is {issuer}, but the provider reports its issuer as "
+            f"{discovery['issuer']}.",
             hint="Set OIDC_ISSUER to the issuer of your own university, realm or tenant.",
             id="tournament.W051",
         )
     yield from _credentials(app, discovery)
     hint = (
-        "The site's log has the reason for each sign-in. If the provider sends no email_verified "
-        "and users cannot change their own address there, set OIDC_TRUST_EMAIL=1."
+        "The site's log gives the reason for each affected sign-in. If the provider does not "
+        "send email_verified and users cannot change their own email address there, set "
+        "OIDC_TRUST_EMAIL=1."
     )
     yield from _missing_addresses(discovery["issuer"], hint)
 
@@ -145,7 +147,8 @@ def _certificate(advanced: Mapping[str, Any]) -> Iterator[CheckMessage]:
     elif (expiry := certificate.not_valid_after_utc) < timezone.now() + EXPIRY_NOTICE:
         yield Warning(
             f"SAML_CERTIFICATE is only valid until {expiry:%Y-%m-%d}.",
-            hint="Renew it, and ask the university to import this site's metadata again.",
+            hint="Renew the certificate, then ask the university to import this site's metadata "
+            "again.",
             id="tournament.W056",
         )
 
@@ -161,7 +164,7 @@ def _missing_addresses(provider: str, hint: str) -> Iterator[CheckMessage]:
     if missing := addresses.count(""):
         yield Warning(
             f"No verified email address for {missing} of {len(addresses)} recent users of "
-            f"{provider}. Rosters cannot match them by address.",
+            f"{provider}. These users cannot be matched to a roster by email address.",
             hint=hint,
             id="tournament.W057",
         )

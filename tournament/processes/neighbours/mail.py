@@ -38,7 +38,7 @@ def _undelivered(kind: work.Kind) -> list[CheckMessage]:
         Warning(
             f"Delayed, rejected or unconfirmed {kind.words}: {mails.count()}."
             f" Latest reply: {latest.error}",
-            hint="Each course's staff can resend or dismiss them at /instructor/emails/.",
+            hint="Course staff can resend or dismiss these emails at /instructor/emails/.",
             id="tournament.W041",
         )
     ]
@@ -53,7 +53,7 @@ def _connection() -> list[CheckMessage]:
         place = f"{settings.EMAIL_HOST}:{settings.EMAIL_PORT}"
         return [
             Warning(
-                f"No e-mail can be sent through {place}: {describe(error)}",
+                f"Cannot send email through {place}: {describe(error)}",
                 hint=_hint(error),
                 id="tournament.W021",
             )
@@ -67,11 +67,17 @@ def _hint(error: Exception) -> str:
             " sign-in for SMTP, as Microsoft 365 is doing, ask your IT department for a relay."
         )
     if isinstance(error, SMTPNotSupportedError):
-        return "The server has no STARTTLS or no sign-in: EMAIL_USE_TLS=0, or another EMAIL_PORT."
+        return (
+            "The mail server does not support STARTTLS or authentication on this port. Try "
+            "another EMAIL_PORT, or set EMAIL_USE_TLS=0."
+        )
     if isinstance(error, ssl.SSLCertVerificationError):
-        return "EMAIL_HOST must be the name that its certificate is for, by a known authority."
+        return (
+            "Check that the mail server's certificate is valid for EMAIL_HOST and was issued by "
+            "a trusted certificate authority."
+        )
     if isinstance(error, ssl.SSLError):
-        return "This port does not begin with TLS: leave EMAIL_USE_SSL out, or set EMAIL_PORT=465."
+        return "This port does not use implicit TLS. Unset EMAIL_USE_SSL, or set EMAIL_PORT=465."
     if settings.EMAIL_PORT == 465 and settings.EMAIL_USE_TLS:
-        return "Port 465 begins with TLS, not with STARTTLS: leave EMAIL_USE_TLS out."
-    return "Look at EMAIL_HOST and EMAIL_PORT, and whether a firewall lets this machine out."
+        return "Port 465 uses implicit TLS, not STARTTLS. Unset EMAIL_USE_TLS."
+    return "Check EMAIL_HOST and EMAIL_PORT, and that no firewall is blocking the connection."

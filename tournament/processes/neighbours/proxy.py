@@ -1,6 +1,6 @@
 """Does the proxy pass on what the site must know? Asked as a visitor would, at SITE_URL.
 
-The lines in the hints are nginx's; docs/operators.md has them all.
+The lines in the hints are nginx's; docs/installation.md has them all.
 """
 
 from __future__ import annotations
@@ -41,14 +41,16 @@ def _way_past() -> Iterator[CheckMessage]:
         return
     if settings.SECURE_PROXY_SSL_HEADER:
         yield Warning(
-            f"The site listens on {host}: who comes past the proxy can claim any address.",
-            hint="Unset WEB_HOST, or let a firewall admit nobody but the proxy to WEB_PORT.",
+            f"The site listens on {host}, so a client that bypasses the proxy can fake its IP "
+            "address.",
+            hint="Unset WEB_HOST, or use a firewall so that only the proxy can reach WEB_PORT.",
             id="tournament.W028",
         )
     elif is_loopback(_host()):
         yield Warning(
-            f"Other machines can reach the site, but its pages and mails name {settings.SITE_URL}.",
-            hint="Set SITE_URL to the address that people use.",
+            "Other machines can reach the site, but links in its pages and emails point to "
+            f"{settings.SITE_URL}.",
+            hint="Set SITE_URL to the site's public URL.",
             id="tournament.W029",
         )
 
@@ -59,9 +61,10 @@ def _seen_from_outside() -> list[CheckMessage]:
     except ssl.SSLCertVerificationError as error:
         return [
             Warning(
-                f"Visitors do not trust the certificate of {settings.SITE_URL}: "
+                f"The TLS certificate of {settings.SITE_URL} is not trusted: "
                 f"{error.verify_message}",
-                hint="Browsers warn, and BOINC clients refuse. Is it the whole chain?",
+                hint="Browsers will show a warning, and BOINC clients will refuse to connect. "
+                "Check that the proxy serves the full certificate chain.",
                 id="tournament.W022",
             )
         ]
@@ -70,9 +73,9 @@ def _seen_from_outside() -> list[CheckMessage]:
             return _another_port()
         return [
             Info(
-                f"{settings.SITE_URL} does not answer from here ({error}), so its proxy was not "
-                "looked at.",
-                hint="Run the doctor again when the site is up.",
+                f"Cannot reach {settings.SITE_URL} from this machine ({error}), so the proxy "
+                "configuration was not checked.",
+                hint="Run `manage.py doctor` again once the site is running.",
                 id="tournament.I002",
             )
         ]
@@ -84,9 +87,9 @@ def _another_port() -> list[CheckMessage]:
         return []
     return [
         Warning(
-            f"Pages and mails name {settings.SITE_URL}, where nothing answers; the site itself "
-            f"listens on port {settings.WEB_PORT}.",
-            hint="Unset SITE_URL: it then follows WEB_HOST and WEB_PORT.",
+            f"Links in pages and emails point to {settings.SITE_URL}, which is not responding. "
+            f"The site is configured to listen on port {settings.WEB_PORT}.",
+            hint="Unset SITE_URL so that it is derived from WEB_HOST and WEB_PORT.",
             id="tournament.W030",
         )
     ]
@@ -100,12 +103,13 @@ def _mistakes() -> Iterator[CheckMessage]:
         answer = connection.getresponse()
         content = answer.read()
     if answer.status == 400:
-        yield _wrong_host("a name that it does not know")
+        yield _wrong_host("an unknown host name")
     elif answer.status != 200:
         yield Warning(
-            f"{settings.SITE_URL} does not lead to this site: the answer was {answer.status}.",
-            hint="proxy_pass must name WEB_HOST and WEB_PORT, and the doctor needs the "
-            "SECRET_KEY or VAR_DIR of the site.",
+            f"{settings.SITE_URL} does not appear to point to this site: a test request returned "
+            f"HTTP {answer.status}.",
+            hint="Check that proxy_pass points to WEB_HOST and WEB_PORT, and that you are "
+            "running doctor with the same SECRET_KEY or VAR_DIR as the site.",
             id="tournament.W023",
         )
     else:
@@ -120,8 +124,9 @@ def _mistakes() -> Iterator[CheckMessage]:
 def _wrong_scheme(seen: dict[str, Any]) -> Iterator[CheckMessage]:
     if settings.HTTPS and settings.SECURE_PROXY_SSL_HEADER and not seen["secure"]:
         yield Warning(
-            "The proxy does not say that visitors came by https: pages redirect to themselves.",
-            hint="Add: proxy_set_header X-Forwarded-Proto $scheme;",
+            "The proxy does not tell the site that requests use https, so pages redirect in a "
+            "loop.",
+            hint="For nginx, add: proxy_set_header X-Forwarded-Proto $scheme;",
             id="tournament.W024",
         )
 
@@ -130,14 +135,14 @@ def _wrong_address(seen: dict[str, Any], port: str) -> Iterator[CheckMessage]:
     """The port tells whether our own connection has arrived, or one that a proxy made."""
     if settings.SECURE_PROXY_SSL_HEADER:
         wrong = seen["address"] == CLAIMED or not seen["forwarded"]
-        hint = "Add: proxy_set_header X-Forwarded-For $remote_addr;"
+        hint = "For nginx, add: proxy_set_header X-Forwarded-For $remote_addr;"
     else:
         wrong = seen["port"] != port and is_loopback(seen["address"])
         hint = "Set BEHIND_PROXY=1."
     if wrong:
         yield Warning(
-            "The site does not learn where visitors come from: wrong passwords of one make all "
-            "wait, or somebody who guesses claims another address each time.",
+            "The site cannot determine visitors' IP addresses, so the limit on failed sign-ins "
+            "may lock out everyone or be bypassed.",
             hint=hint,
             id="tournament.W025",
         )
@@ -145,8 +150,8 @@ def _wrong_address(seen: dict[str, Any], port: str) -> Iterator[CheckMessage]:
 
 def _wrong_host(name: str) -> CheckMessage:
     return Warning(
-        f"The proxy asks the site for {name} instead of {_host()}.",
-        hint="Add: proxy_set_header Host $host;",
+        f"The proxy's Host header contains {name} instead of {_host()}.",
+        hint="For nginx, add: proxy_set_header Host $host;",
         id="tournament.W026",
     )
 
@@ -158,8 +163,8 @@ def _small_bodies() -> Iterator[CheckMessage]:
     for path, nbytes in wanted.items():
         if not _takes(path, nbytes):
             yield Warning(
-                f"The proxy refuses uploads of {nbytes / 1e6:.0f} MB to {path.split('/')[1]}.",
-                hint=f"Add: client_max_body_size {-(-nbytes // 2**20)}m;",
+                f"The proxy rejects {nbytes / 1e6:.0f} MB uploads to /{path.split('/')[1]}/.",
+                hint=f"For nginx, add: client_max_body_size {-(-nbytes // 2**20)}m;",
                 id="tournament.W027",
             )
 

@@ -8,6 +8,7 @@ from typing import Any
 
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
+from django.template.defaultfilters import pluralize
 
 from pacman_engine.replay import MAX_LENGTH
 from tournament import environment
@@ -26,32 +27,43 @@ from tournament.tournaments.states import TournamentState
 
 
 class Command(BaseCommand):
-    help = "Plays a sample tournament through the real site, then serves it until Ctrl-C."
+    help = "Play a tournament between sample teams, then serve the site until you press Ctrl-C."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         add_bind_arguments(parser)
-        parser.add_argument("--again", action="store_true", help="play one more tournament")
-        parser.add_argument("--length", type=int, default=contest.LENGTH, help="moves of a match")
+        parser.add_argument("--again", action="store_true", help="play another tournament")
         parser.add_argument(
-            "--teams", type=int, default=entrants.MOST, help="sample teams that take part"
+            "--length",
+            type=int,
+            default=contest.LENGTH,
+            help="maximum number of moves per match (default: %(default)s)",
+        )
+        parser.add_argument(
+            "--teams",
+            type=int,
+            default=entrants.MOST,
+            help="number of sample teams (default: %(default)s)",
         )
         parser.add_argument(
             "--no-serve",
             action="store_true",
             default=not environment.flag("SERVE", default=True),
-            help="stop after the standings (or set SERVE=0)",
+            help="exit after printing the standings (same as SERVE=0)",
         )
         parser.add_argument(
-            "--new-passwords", action="store_true", help="give the demo accounts new passwords"
+            "--new-passwords",
+            action="store_true",
+            help="reset the passwords of the demo accounts and print them",
         )
         parser.add_argument(
-            "--close-accounts", action="store_true", help="close the demo accounts, do nothing else"
+            "--close-accounts", action="store_true", help="deactivate the demo accounts and exit"
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
         bring_up_to_date(self._say)
         if options["close_accounts"]:
-            return self._say(f"Closed {people.close_accounts()} demo accounts.")
+            closed = people.close_accounts()
+            return self._say(f"Deactivated {closed} demo account{pluralize(closed)}.")
         self._check_place(options["host"])
         self._check_numbers(options)
         if not options["no_serve"]:
@@ -62,7 +74,7 @@ class Command(BaseCommand):
         except (StackEnded, watch.Stuck, people.NameTaken) as error:
             raise CommandError(str(error)) from error
         except KeyboardInterrupt:
-            self._say("\nStopped. The same command goes on where this one was.")
+            self._say("\nStopped. Run the same command again to continue.")
 
     def _run(self, options: dict[str, Any]) -> None:
         if options["new_passwords"]:
@@ -75,12 +87,13 @@ class Command(BaseCommand):
             if options["again"] or not self._is_finished():
                 self._play(stack, options)
             if serve:
-                self._say(f"\nThe site: {address(options['host'], options['port'])}/")
-                self._say(f"Its log, with the e-mails it sends: {stack.log}. Ctrl-C ends it.")
+                self._say(f"\nThe site is running at {address(options['host'], options['port'])}/")
+                self._say(f"Log messages and outgoing emails are written to {stack.log}")
+                self._say("Press Ctrl-C to stop the site.")
                 stack.run_on()
 
     def _play(self, stack: Stack, options: dict[str, Any]) -> None:
-        self.stdout.write("Filling in people, teams and agents ...")
+        self.stdout.write("Creating sample accounts, teams and submissions...")
         names = entrants.entrant_names(options["teams"])
         made = people.ensure_people(students=len(names))
         if made:
@@ -98,7 +111,7 @@ class Command(BaseCommand):
             return False
         tournament = contest.latest()
         assert tournament is not None  # noqa: S101 - it is finished
-        self._say("The demo has been played here already; --again plays one more.")
+        self._say("The demo tournament has already been played. Use --again to play another.")
         self._show(tournament)
         return True
 
@@ -118,15 +131,15 @@ class Command(BaseCommand):
     def _check_place(self, host: str) -> None:
         if not settings.DEBUG or not is_loopback(host):
             raise CommandError(
-                "The demo makes accounts for everybody to try, so it runs on 127.0.0.1 with "
-                "DEBUG=1 only: make demo, or DEBUG=1 pacman-tournament demo",
+                "The demo creates sample accounts, so it runs only on 127.0.0.1 with DEBUG=1. "
+                "Run `make demo` or `DEBUG=1 pacman-tournament demo`.",
                 returncode=2,
             )
 
     def _check_numbers(self, options: dict[str, Any]) -> None:
         for name, least, most in (("length", 1, MAX_LENGTH), ("teams", 2, entrants.MOST)):
             if not least <= options[name] <= most:
-                raise CommandError(f"--{name} must be {least} to {most}.", returncode=2)
+                raise CommandError(f"--{name} must be between {least} and {most}.", returncode=2)
 
     def _check_port(self, host: str, port: int) -> None:
         with socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET) as probe:
@@ -135,7 +148,7 @@ class Command(BaseCommand):
                 probe.bind((host, port))
             except OSError as error:
                 raise CommandError(
-                    f"Port {port} cannot be used ({error.strerror}). Choose another one: "
-                    f"WEB_PORT={port + 1} make demo",
+                    f"Cannot listen on port {port} ({error.strerror}). Choose another port, for "
+                    f"example: WEB_PORT={port + 1} make demo",
                     returncode=2,
                 ) from error

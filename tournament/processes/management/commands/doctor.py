@@ -6,6 +6,7 @@ from typing import Any
 
 from django.core import checks
 from django.core.management.base import BaseCommand, CommandParser
+from django.template.defaultfilters import pluralize
 
 from pacman_engine.teams.driver import BackendUnavailable, HostFault
 from tournament.agents.services.checks import film_again
@@ -17,15 +18,16 @@ from tournament.stalls import report
 from tournament.stalls.stall import Stall
 
 LOST = """\
-    Copy them from a backup of VAR_DIR/store that is as new as the database, or newer; existing
-    files may stay. What is in no backup: manage.py doctor --make-again plays jobs again and draws
-    pictures and films. Agents that stay missing must be uploaded again."""
+    Restore these files from a backup of VAR_DIR/store that is at least as recent as the database.
+    You do not need to delete the existing files first. If you have no such backup, run
+    `manage.py doctor --make-again` to regenerate the replays, agent logs and GIFs of tournaments
+    and checks. Missing submissions must be uploaded again."""
 
 
 class Command(BaseCommand):
     help = (
-        "Prints every problem of the set-up and all stalled work, each with a hint; exit code 1 if "
-        "one is an error."
+        "Check the site for configuration problems and stalled work, and suggest a fix for "
+        "each. Exits with status 1 if there are errors."
     )
     requires_system_checks: list[str] = []
 
@@ -33,7 +35,7 @@ class Command(BaseCommand):
         parser.add_argument(
             "--make-again",
             action="store_true",
-            help="play jobs again and draw pictures whose files are missing from the store",
+            help="regenerate replays, agent logs and GIFs that are missing from VAR_DIR/store",
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
@@ -52,7 +54,9 @@ class Command(BaseCommand):
         pending = pending_migrations()
         lost = {} if pending else lost_files()
         for what, count in lost.items():
-            self.stdout.write(self.style.ERROR(f"missing from the store: {count} {what}"))
+            self.stdout.write(
+                self.style.ERROR(f"missing from the store: {what} ({count} file{pluralize(count)})")
+            )
         if lost:
             self.stdout.write(LOST)
         stalls = [] if pending else report.of_site()
@@ -61,7 +65,7 @@ class Command(BaseCommand):
         for note in notes:
             self.stdout.write(self.style.WARNING(f"note: {note}"))
         if not findings and not notes and not lost and not stalls:
-            self.stdout.write(self.style.SUCCESS("Nothing is wrong."))
+            self.stdout.write(self.style.SUCCESS("No problems found."))
         is_stalled = any(stall.is_error for stall in stalls)
         if lost or is_stalled or any(finding.is_serious() for finding in findings):
             raise SystemExit(1)
@@ -77,18 +81,20 @@ class Command(BaseCommand):
     def _make_again(self) -> None:
         again = make_again()
         self.stdout.write(
-            f"{again.jobs} jobs are played again and {again.pictures} pictures drawn, as soon as "
-            "the master and a worker run."
+            f"Queued {again.jobs} job{pluralize(again.jobs)} and {again.pictures} "
+            f"GIF{pluralize(again.pictures)}. The master and a background worker must be running "
+            "to process the queue."
         )
         if again.left:
             self.stdout.write(
-                f"{again.left} jobs stay as they are: an agent or the runtime they were played "
-                "with is not here. Their results count."
+                f"Skipped {again.left} job{pluralize(again.left)} that cannot be re-run, for "
+                "example because a submission or the runtime image is missing. The recorded "
+                "results still count."
             )
         unfilmed = checks_without_film()
         for number, check in enumerate(unfilmed, start=1):
-            self.stdout.write(f"Making the film of a check again: {number} of {len(unfilmed)}")
+            self.stdout.write(f"Regenerating the GIF for check {number} of {len(unfilmed)}")
             try:
                 film_again(check)
             except (BackendUnavailable, HostFault) as error:
-                self.stdout.write(f"    It stays missing. {error}")
+                self.stdout.write(f"    Could not regenerate the GIF. {error}")

@@ -17,22 +17,28 @@ MAX_WORKERS = 256
 
 
 class Command(BaseCommand):
-    help = "Play the jobs of running tournaments until Ctrl-C. Only one master can run at a time."
+    help = (
+        "Run the master, which schedules tournament and practice matches and records their "
+        "results. Only one master can run at a time."
+    )
 
     def add_arguments(self, parser: CommandParser) -> None:
         parser.add_argument(
-            "--workers", type=int, default=0, help="jobs played side by side (one per core)"
+            "--workers",
+            type=int,
+            default=0,
+            help="number of jobs to run in parallel (default: one per CPU core)",
         )
         parser.add_argument(
             "--until-idle",
             action="store_true",
-            help="exit when no tournament, practice or dispute is left to play",
+            help="exit when there are no tournament, practice or dispute matches left to play",
         )
 
     def handle(self, *args: Any, **options: Any) -> None:
         workers = options["workers"]
         if not 0 <= workers <= MAX_WORKERS:
-            raise CommandError(f"--workers must be 1 to {MAX_WORKERS}.", returncode=2)
+            raise CommandError(f"--workers must be between 1 and {MAX_WORKERS}.", returncode=2)
         prepare(self.stdout.write)
         try:
             with _stopped_by_signals() as stop:

@@ -15,18 +15,21 @@ from tournament.processes.checks import demo_accounts_in_danger
 
 
 class Command(BaseCommand):
-    help = "Serves the site with gunicorn, on 127.0.0.1:8000 if nothing else is said."
+    help = "Serve the site with gunicorn, by default on 127.0.0.1:8000."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         add_bind_arguments(parser)
         parser.add_argument(
-            "--processes", type=int, default=settings.WEB_PROCESSES, help="each keeps a core busy"
+            "--processes",
+            type=int,
+            default=settings.WEB_PROCESSES,
+            help="number of web server processes (default: $WEB_PROCESSES or 1)",
         )
         parser.add_argument(
             "--threads",
             type=int,
             default=settings.WEB_THREADS,
-            help="requests that a process serves at a time",
+            help="number of concurrent requests per process (default: $WEB_THREADS or 64)",
         )
 
     def handle(

@@ -22,20 +22,23 @@ from tournament.processes.sweeper import start_sweeper
 
 
 class Command(BaseCommand):
-    help = "Runs the Celery worker with its sweeper; several may run, on several machines too."
+    help = (
+        "Run a background worker, which checks submissions, plays trial matches, renders GIFs "
+        "and sends email. You can run several workers, on one or more machines."
+    )
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument(
             "--processes",
             type=int,
-            help="pieces of work done at a time (default: $WORKER_PROCESSES or 2; with --play one "
-            "per core)",
+            help="number of tasks to run in parallel (default: $WORKER_PROCESSES or 2; with "
+            "--play, one per CPU core)",
         )
         parser.add_argument(
             "--play",
             action="store_true",
-            help="play matches for a site with PYMW_INTERFACE=celery; needs nothing of it but "
-            "$CELERY_BROKER_URL",
+            help="run as a lab machine that plays matches for a site with "
+            "PYMW_INTERFACE=celery; the only setting required is CELERY_BROKER_URL",
         )
 
     def execute(self, *args: Any, **options: Any) -> str | None:
