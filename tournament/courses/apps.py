@@ -19,7 +19,7 @@ class CoursesConfig(AppConfig):
 
         post_migrate.connect(_after_flush, sender=self)
         post_save.connect(enrolling.into_the_only_course, sender=settings.AUTH_USER_MODEL)
-        emails.register(mail.KIND, InvitationMail, mail.compose, words="invitations by mail")
+        emails.register(mail.KIND, InvitationMail, mail.compose, words="course invitation emails")
 
 
 def _after_flush(*, plan: Any = None, **_: Any) -> None:

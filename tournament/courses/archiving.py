@@ -25,14 +25,14 @@ def archive_warnings(course: Course) -> list[Need]:
         tournament__course=course, tournament__state__in=STARTED_STATES
     ):
         sentence = (
-            f"{extension.team} has an extension for {extension.tournament}. Its submission cannot"
-            " enter while the course is archived."
+            f"{extension.team} has an extension for {extension.tournament}. The team's submission"
+            " cannot be entered while the course is archived."
         )
         warnings.append(Need(sentence, f"{extension.tournament.get_absolute_url()}extensions/"))
     for grading in Grading.objects.filter(tournament__course=course).select_related("tournament"):
-        grades, url = f"The grades “{grading}” of {grading.tournament}", grading.get_absolute_url()
+        grades, url = f"The “{grading}” grades for {grading.tournament}", grading.get_absolute_url()
         if not grading.published_at:
-            warnings.append(Need(f"{grades} are not published.", url))
+            warnings.append(Need(f"{grades} have not been published.", url))
         elif preview_of(grading).changes:
             warnings.append(Need(f"{grades} have unpublished changes.", url))
     return warnings + disputes.needs(course)

@@ -24,21 +24,21 @@ def _zones() -> dict[str, str]:
 
 
 class CourseForm(forms.Form):
-    name = forms.CharField(max_length=200, help_text="With its term, such as “AI, winter 2027”.")
+    name = forms.CharField(max_length=200, help_text="Include the term, as in “AI, winter 2027”.")
     time_zone = forms.CharField(
-        help_text="Of deadlines and nights, such as Europe/Berlin or New York. Empty: the site's,"
-        f" {settings.TIME_ZONE}.",
+        help_text="Used for deadlines and scheduled tournaments. Enter a name such as Europe/Berlin"
+        f" or New York, or leave blank to use the site's time zone ({settings.TIME_ZONE}).",
         required=False,
     )
     anyone_joins = forms.BooleanField(
-        label="Anybody with an account can take part",
-        help_text="Otherwise only the people of the roster, and those who are in already.",
+        label="Anyone with an account can join",
+        help_text="If this is off, only people on the roster can join. Current members stay.",
         required=False,
         initial=True,
     )
     students_choose_teams = forms.BooleanField(
-        label="Students found, join and leave teams themselves",
-        help_text="Otherwise teams come from the roster, the lot or the staff.",
+        label="Students can create, join and leave teams",
+        help_text="If this is off, teams come from the roster or are assigned by staff.",
         required=False,
         initial=True,
     )
@@ -49,7 +49,9 @@ class CourseForm(forms.Form):
     def clean_time_zone(self) -> str:
         name = "_".join(self.cleaned_data["time_zone"].lower().split())
         if name and name not in _zones():
-            raise forms.ValidationError("There is no such time zone. Write it like Europe/Berlin.")
+            raise forms.ValidationError(
+                "Unknown time zone. Enter a name such as Europe/Berlin.", code="unknown_zone"
+            )
         return _zones()[name] if name else ""
 
 
@@ -63,14 +65,16 @@ class NewCourseForm(CourseForm):
             self.fields[name].initial = all(getattr(one, name) for one in followed or courses)
         self.fields["follows"] = forms.ModelChoiceField(
             courses,
-            label="Take over from",
-            empty_label="No course",
-            help_text="Its layouts and baselines; no people, teams or results.",
+            label="Copy from",
+            empty_label="None (start empty)",
+            help_text="Copies the layouts and baselines of an earlier course. People, teams and"
+            " results are not copied.",
             required=False,
         )
         self.fields["best"] = IntegerField(
-            label="Its best published agents as baselines",
-            help_text="So many, by its leaderboard.",
+            label="Number of top submissions to add as baselines",
+            help_text="The highest-ranked published submissions on the earlier course's leaderboard"
+            " become baselines in the new course.",
             min_value=0,
             max_value=10,
             initial=3,
@@ -80,18 +84,19 @@ class NewCourseForm(CourseForm):
 class RoleForm(forms.Form):
     role = forms.ChoiceField(
         choices=CourseRole.choices,
-        help_text="Assistants see all sources and grades, and change teams. Instructors also run"
-        " tournaments and give roles. Owners also archive the course.",
+        help_text="Teaching assistants can see all source code and grades, and can change teams."
+        " Instructors can also run tournaments and assign roles. Owners can also archive the"
+        " course.",
     )
 
 
 class AddForm(RoleForm):
-    name = forms.CharField(label="User name or e-mail address", max_length=254)
+    name = forms.CharField(label="Username or email address", max_length=254)
     field_order = ["name", "role"]
 
 
 class MoveForm(forms.Form):
-    name = forms.CharField(label="Or a new team called", required=False, max_length=200)
+    name = forms.CharField(label="Or enter a name for a new team", required=False, max_length=200)
 
     def __init__(self, *args: Any, course: Course, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -52,7 +52,7 @@ class CourseMiddleware:
             return None
         of_a_course = found.app_name in _OF_A_COURSE or found.view_name in ("home", "live_strip")
         if split(request.path)[0] and not (of_a_course and named(request)):
-            raise Http404("There is no such course, or no such page in it.")
+            raise Http404("This course or page does not exist.")
         if not of_a_course:
             return None
         course = course_of(request)

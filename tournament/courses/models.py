@@ -23,12 +23,18 @@ class CourseRole(models.TextChoices):
     """Each may do what those before it may."""
 
     STUDENT = "student", "Student"
-    ASSISTANT = "assistant", "Assistant"
+    ASSISTANT = "assistant", "Teaching assistant"
     INSTRUCTOR = "instructor", "Instructor"
     OWNER = "owner", "Owner"
 
 
 TEACHING = (CourseRole.INSTRUCTOR, CourseRole.OWNER)
+
+
+def role_with_article(role: str) -> str:
+    """Return the role for use in a sentence, such as "a student" or "an instructor"."""
+    label = CourseRole(role).label.lower()
+    return f"{'an' if label[0] in 'aeiou' else 'a'} {label}"
 
 
 class Course(models.Model):
@@ -138,7 +144,7 @@ class InvitationMail(Mail):
     is_reminder = models.BooleanField(default=False)
 
     def __str__(self) -> str:
-        return f"mail to {self.enrolment}"
+        return f"email to {self.enrolment}"
 
     @property
     def address(self) -> str:

@@ -7,15 +7,15 @@ from django.db.models import Case, OuterRef, Q, QuerySet, Subquery, When
 from tournament.accounts.models import User
 from tournament.agents.models import Membership, Team
 
-from .models import AnyCourse, CourseRole, Enrolment
+from .models import AnyCourse, CourseRole, Enrolment, role_with_article
 
 _STUDENT = Q(role=CourseRole.STUDENT)
 FILTERS = {
     "": ("All", Q(has_left=False)),
-    "absent": ("Not here yet", Q(has_left=False, user__is_placeholder=True)),
+    "absent": ("Not yet registered", Q(has_left=False, user__is_placeholder=True)),
     "alone": ("Without a team", Q(has_left=False, team_slug__isnull=True) & _STUDENT),
     "staff": ("Staff", Q(has_left=False) & ~_STUDENT),
-    "left": ("Left", Q(has_left=True)),
+    "left": ("Left the course", Q(has_left=True)),
 }
 COUNTED = Q(user__is_active=True) | Q(user__is_placeholder=True)
 """Not those whose accounts are closed."""
@@ -56,8 +56,7 @@ def team_of(person: Enrolment) -> Team | None:
 def invitation_words(person: Enrolment) -> str:
     """Who invites, into which course and team."""
     by, team = person.invited_by, team_of(person)
-    who = f"{by.get_full_name() or by} invites you" if by and by.is_active else "You are invited"
-    staff = "" if person.role == CourseRole.STUDENT else f" as an {person.role}"
-    word = "" if team and team.name_key.startswith("team ") else "the team "
-    into = f", and into {word}{team}" if team else ""
-    return f"{who} into the course {person.course}{staff}{into}."
+    who = f"{by.get_full_name() or by} invited you" if by and by.is_active else "You are invited"
+    staff = "" if person.role == CourseRole.STUDENT else f" as {role_with_article(person.role)}"
+    own_team = f" Your team is {team}." if team else ""
+    return f"{who} to join the course {person.course}{staff}.{own_team}"

@@ -109,7 +109,7 @@ class Export:
                 " or count these points. Check its type before you import."
             )
         elif holds_text(existing):
-            yield f"This column has text such as “{existing[0]}”. Check that it accepts points."
+            yield f"This column contains text such as “{existing[0]}”. Check that it takes points."
         if left_out := len(self.rows) - len(self.filled):
             yield f"{_count(left_out, 'row')} will be left out. The table below gives the reasons."
 
@@ -118,9 +118,11 @@ class Export:
         others = (at for at in range(len(sheet.header)) if at not in sheet.kept)
         if not (same := [at for at in others if has_title(sheet, at, self.title)]):
             return
-        advice = "Choose that column, or rename the grading scheme."
+        advice = "Choose the existing column, or rename the grading scheme."
         if sheet.platform is MOODLE and not set(same) & set(sheet.items):
-            advice = "To fill that item, export again with the grade display type Real."
+            advice = (
+                "To fill in the existing item, export again with the grade display type “Real”."
+            )
         yield (
             f"The gradebook already has “{sheet.header[same[0]]}”. The import may overwrite that"
             f" item or create a second one. {advice}"
@@ -170,13 +172,16 @@ class Export:
 
     def _feedback_warnings(self) -> Iterator[str]:
         if self.feedback_obstacle:
-            yield f"No feedback is written, to keep existing comments. {self.feedback_obstacle}"
+            yield (
+                "To protect existing comments, the file will not include feedback."
+                f" {self.feedback_obstacle}"
+            )
         if self.feedback is Feedback.NONE or self.column == NEW:
             return
         if self.sheet.feedback(self.column) is None:
             yield (
-                "The export does not include this item's comments. If it has any, the import"
-                f" replaces them. To prevent that, choose “{Feedback.NONE.label}”."
+                "Your file does not include this item's comments. If the item has comments, the"
+                f" import will replace them. To keep them, choose “{Feedback.NONE.label}”."
             )
         elif self.feedback is Feedback.REPLACE and self.comments:
             yield f"{_count(self.comments, 'existing comment')} will be replaced."

@@ -21,13 +21,25 @@ class Feedback(models.TextChoices):
 
 
 _SCORE = r"[\d.]{1,12} of [\d.]{1,12}"
-_EXPLANATION = re.compile(
-    rf"(Played with v\d+|\b\d{{1,4}}(st|nd|rd|th) of \d+|\b{_SCORE} points( in the group stage)?"
+_RANK = r"\d{1,4}(st|nd|rd|th) of \d+"
+_STAGE = "( in the group stage(, counting removed opponents as wins)?)?"
+_CURRENT_WORDING = (
+    rf"(Participation|Baselines beaten|Rank|Tournament points): {_SCORE}\. The team"
+    rf" (played with submission v\d+|ranked {_RANK}|won {_SCORE} possible points{_STAGE}"
+    rf"|beat {_SCORE} baselines? with at least \d+% confidence on the layouts played"
+    r"( \(.{0,2000}?%\))?)\. ?"
+    rf"|Total: {_SCORE}, scaled to {_SCORE}\."
+    rf"|The team was (withdrawn|disqualified)\.|{re.escape(ABSENT)}"
+)
+# Gradebooks and published grades still contain the wording of earlier releases.
+_EARLIER_WORDING = (
+    rf"(Played with v\d+|\b{_RANK}|\b{_SCORE} points{_STAGE}"
     rf"|\b{_SCORE} baselines beaten with \d+ % confidence( on the layouts played)?"
     rf" \(.{{0,2000}}?%\)): {_SCORE}\. ?"
     rf"|Together {_SCORE}, which is {_SCORE}\."
-    rf"|The team was (withdrawn|disqualified)\.|{re.escape(ABSENT)}"
+    r"|Was in no team that played\."
 )
+_EXPLANATION = re.compile(f"{_CURRENT_WORDING}|{_EARLIER_WORDING}")
 """Matches the sentences that an earlier export wrote, so that they are not kept as comments."""
 
 
@@ -50,8 +62,8 @@ def cannot_keep_comments(sheet: Sheet, column: int) -> str:
     at = sheet.feedback(column)
     if at is None and sheet.existing(column):
         return (
-            "This column has grades, and the export does not show their comments. To add the"
-            " explanations, export again with feedback included."
+            "This column already has grades, but your file does not include their comments. To add"
+            " the grade explanations, export the gradebook again with feedback included."
         )
     comments = [] if at is None else [cells[at] for _, cells in sheet.people if raw_cell(cells, at)]
     if sheet.is_workbook and any(len(comment) >= LONGEST for comment in comments):

@@ -70,9 +70,9 @@ def fill(
         if why := hindrances.of(row.cells):
             row.note = why
         elif row.person and times[row.person] > 1:
-            row.note = f"{row.person} is in several rows."
+            row.note = f"{row.person} appears in more than one row."
         elif row.person and row.person not in by_person:
-            row.note = "Has no grade here."
+            row.note = "This person has no grade under this grading scheme."
         elif row.person:
             _give(row, by_person[row.person], PERCENT if as_percent else most, limit, hindrances)
         if row.value is not None and comments is not None:
@@ -93,7 +93,7 @@ def _give(
         row.note += f" {above}" if limit else ""
     row.value, row.reason = value, grade.reason.replace("\n", " ")
     if most != grade.most:
-        row.reason += f" Together {grade}, which is {value} of {format_number(most)}."
+        row.reason += f" Total: {grade}, scaled to {value} of {format_number(most)}."
     old = hindrances.old(row.cells)
     if old not in NO_GRADE and parse_number(old) != value:
         row.overwrites = old
@@ -130,19 +130,25 @@ class _Hindrances:
         """Why this row is left out, or an empty string."""
         header, platform = self.sheet.header, self.sheet.platform
         if not self.sheet.kept[-1] <= len(cells) <= self.sheet.width:
-            return f"It has {len(cells)} cells, the header {len(header)}."
+            return f"The header has {len(header)} cells, but this row has {len(cells)}."
         for at in self._ids:
             if _DAMAGED.fullmatch(cell := text_in(cells, at)):
-                return f"A spreadsheet has made {cell} of its {header[at]}. Export the file again."
+                return (
+                    f"A spreadsheet program has changed “{header[at]}” to {cell}. Export the file"
+                    " again, and upload it without opening it."
+                )
             if not cell and at in self._keys:
-                return f"{platform.name} finds people by their {header[at]}, which is empty."
+                return f"“{header[at]}” is empty, so {platform.name} cannot identify this person."
         if platform is WORKSHEET and not moodle.PARTICIPANT.fullmatch(text_in(cells, 0)):
-            return "It has no number of a participant, so Moodle would skip it."
+            return "This row has no participant number, so Moodle would skip it."
         if platform is BRIGHTSPACE and text_in(cells, self.sheet.kept[-1]) != "#":
-            return "It does not end with #, so Brightspace would refuse it."
+            return "This row does not end with #, so Brightspace would reject it."
         if platform is WORKSHEET and self.sheet.worksheet.is_locked(cells):
             return "This grade is locked in Moodle."
         if platform is CANVAS and text_in(cells, 0) == "Student, Test":
-            return "The test student of Canvas."
-        states = {"EX": "Is excused, and stays so.", "N/A": "Does not have this assignment."}
+            return "This is Canvas's test student."
+        states = {
+            "EX": "This student is excused from the assignment.",
+            "N/A": "The assignment is not assigned to this student.",
+        }
         return states.get(self.old(cells).upper(), "")

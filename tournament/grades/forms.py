@@ -45,26 +45,28 @@ class GradingForm(forms.Form):
     use_required_attribute = False  # a part may be left blank
 
     name = forms.CharField(max_length=60)
-    for_baselines = _part("For baselines beaten", "An equal share for each.")
-    for_place = _part("For the place", "All for the first, nothing for the last.")
-    for_points = _part("For points", "By the share of those that could be won.")
-    for_playing = _part("For playing", "For every team that took part.")
+    for_baselines = _part("Baselines beaten", "Divided equally among the chosen baselines.")
+    for_place = _part("Rank", "From full marks for first place down to 0 for last place.")
+    for_points = _part("Tournament points", "In proportion to the points that the team won.")
+    for_playing = _part("Participation", "Full marks for every team that took part.")
     confidence = IntegerField(
-        label="Confidence in %",
-        help_text="A baseline counts as beaten if the rating is at least this confident that the"
-        " team is stronger on the layouts played.",
+        label="Required confidence (%)",
+        help_text="A baseline counts as beaten if the results show, with at least this confidence,"
+        " that the team is stronger on the layouts played.",
         min_value=50,
         max_value=99,
     )
     nights = IntegerField(
-        label="Nights in the rating",
-        help_text="This one and those before it; more matches of the same version make it surer.",
+        label="Number of scheduled tournaments to include",
+        help_text="Enter 1 to use only this tournament, or more to include earlier ones in the"
+        " series. More matches with the same submission make the comparison with baselines more"
+        " reliable.",
         min_value=1,
         max_value=MOST_NIGHTS,
     )
     absent_get_zero = forms.BooleanField(
         label="Students who did not take part get 0",
-        help_text="Otherwise they get no grade. A withdrawn team did not take part.",
+        help_text="If this is off, they get no grade. This also applies to withdrawn teams.",
         required=False,
     )
 
@@ -73,7 +75,11 @@ class GradingForm(forms.Form):
         played = grading.tournament.entries.filter(team__is_baseline=True)
         baselines = dict(played.values_list("team", "team__name"))
         self.fields["baselines"] = forms.TypedMultipleChoiceField(
-            label="To beat", choices=baselines, coerce=int, required=False, widget=PlainCheckboxes
+            label="Baselines to beat",
+            choices=baselines,
+            coerce=int,
+            required=False,
+            widget=PlainCheckboxes,
         )
         if grading.pk is None:
             self.initial["baselines"] = list(baselines)
@@ -97,15 +103,16 @@ class GradingForm(forms.Form):
     def clean(self) -> None:
         data = self.cleaned_data
         if not self.errors and not any(map(data.get, PARTS)):
-            self.add_error("for_points", "At least one part must be worth something.")
+            self.add_error("for_points", "Give at least one part more than 0 points.")
         if data.get("for_baselines") and not data.get("baselines"):
-            self.add_error("baselines", "Choose at least one.")
+            self.add_error("baselines", "Choose at least one baseline.")
 
 
 class ExportForm(forms.Form):
     file = forms.FileField(
-        label="Your platform's export",
-        help_text="From Canvas, Moodle, Blackboard, Brightspace or Sakai, as you got it.",
+        label="Gradebook file",
+        help_text="Export the gradebook from Canvas, Moodle, Blackboard, Brightspace or Sakai and"
+        " upload it unchanged. You will get it back with the grades filled in.",
         error_messages={"required": f"Choose a file of at most {MOST_BYTES // 10**6} MB."},
     )
 
@@ -147,20 +154,25 @@ class FillForm(forms.Form):
         self.title = title
         self.export = sheet = Sheet(*signing.loads(data.get("sheet", ""), salt=_SALT))
         self.needs_confirmation = False
-        new = [(NEW, f"A new one: {title}")] if sheet.platform.new else []
+        new = [(NEW, f"New column: {title}")] if sheet.platform.new else []
         self.fields["column"] = forms.TypedChoiceField(
             label="Column to fill",
-            choices=[("", "Choose"), *((at, sheet.header[at]) for at in sheet.items), *new],
+            choices=[
+                ("", "Choose a column"),
+                *((at, sheet.header[at]) for at in sheet.items),
+                *new,
+            ],
             coerce=int,
-            error_messages={"required": f"Choose the column that gets the grades of “{title}”."},
+            error_messages={"required": f"Choose the column for the “{title}” grades."},
         )
         if sheet.platform is MOODLE:
             self.fields["most"].label = "What is the item's maximum grade in Moodle?"
             self.fields["most"].required = True
             self.fields["most"].error_messages["required"] = "Enter the item's maximum grade."
             self.fields["most"].help_text = (
-                "The export does not state it. Look it up under Grades → Gradebook setup. An item"
-                f" that the import creates has a maximum of {moodle.DEFAULT_MAXIMUM}."
+                "Moodle's export does not include the maximum. You can find it in Moodle under"
+                " Grades → Gradebook setup. A new item created by the import has a maximum of"
+                f" {moodle.DEFAULT_MAXIMUM}."
             )
         if sheet.platform is SAKAI:
             self.fields["unit"].help_text = "See Gradebook → Settings → Grade Entry in Sakai."
@@ -199,7 +211,8 @@ class FillForm(forms.Form):
         if column == NEW:
             if found := re.search(misread.get(platform, "[<>]"), self.title):
                 raise forms.ValidationError(
-                    f"{platform.name} would misread a title with “{found[0]}”. Rename the rule."
+                    f"{platform.name} would misread a column title that contains “{found[0]}”."
+                    " Rename the grading scheme."
                 )
         elif platform is CANVAS and (found := re.search(CANVAS.computed, sheet.header[column])):
             raise forms.ValidationError(

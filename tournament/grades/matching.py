@@ -50,9 +50,9 @@ class People:
         accounts = {person for _, text in keys for person in self._accounts[text]}
         found = listed or {*reformatted} or accounts
         if not found:
-            return None, "Nobody of this course has this address, login or number."
+            return None, "Nobody in this course has this email address, login or student number."
         if len(found) > 1:
-            return None, f"It could be {' or '.join(sorted(map(str, found)))}."
+            return None, f"This row could be {' or '.join(sorted(map(str, found)))}."
         (person,) = found
         if listed:
             return person, ""
@@ -62,7 +62,7 @@ class People:
                 f"Matched {text} to {original} on the roster. If a spreadsheet changed the number"
                 " in this file, your platform may not recognise it."
             )
-        return person, f"Found by the account {person.user.username}, not the roster."
+        return person, f"Matched to the account {person.user.username}, not to a roster entry."
 
 
 def has_title(sheet: Sheet, column: int, title: str) -> bool:

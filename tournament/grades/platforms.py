@@ -34,26 +34,27 @@ class Platform:
 
 CANVAS = Platform(
     "Canvas",
-    "Grades → Import.",
+    "To import the file in Canvas, go to Grades → Import.",
     item=r"\(\d+\)$",
     computed=r"(Current|Final|Override) (Score|Grade|Points|Status)",
     new="{title}",
 )
 MOODLE = Platform(
     "Moodle's gradebook",
-    "Grades → Import. Map the e-mail address to useremail, and both the grade and its feedback to"
-    " the item. A grade that comes in so can no longer be edited in the assignment.",
+    "To import the file in Moodle, go to Grades → Import. Map the email address column to"
+    " “useremail”, and map the grade and feedback columns to the grade item. Grades imported this"
+    " way can no longer be edited in the assignment.",
     new="{title}",
     feedback="{title} feedback",
 )
 WORKSHEET = Platform(
     "Moodle's grading worksheet",
-    "The assignment → Upload grading worksheet.",
-    above_maximum="Moodle would skip it.",
+    "To import the file in Moodle, open the assignment and choose Upload grading worksheet.",
+    above_maximum="Moodle would skip this grade.",
 )
 BLACKBOARD = Platform(
     "Blackboard",
-    "Grade Center → Work Offline → Upload.",
+    "To import the file in Blackboard, go to Grade Center → Work Offline → Upload.",
     item=r"\|\d+$",
     # The maximum of a calculated column is a phrase, such as "up to 100".
     computed=r"^(Weighted )?Total \[|\[[^][:]*: ?[^][\d\s][^][]*\] ?\|\d+$",
@@ -66,17 +67,17 @@ BLACKBOARD = Platform(
 )
 BRIGHTSPACE = Platform(
     "Brightspace",
-    "Grades → Import.",
+    "To import the file in Brightspace, go to Grades → Import.",
     item=r" Points Grade( <.*>)?$| <[^<>:]+: ?\d[^<>]*>$",
     # In every language, the maximum is the first detail after the item's type.
     most=r" <[^<>:]+: ?(\d[\d.,]*(?: \d{3}\b[\d.,]*)?)[^<>]*>$",
     scale=r"(?i) <(Pass/?Fail|Select ?Box)\b[^<>]*>$",
     new="{title} Points Grade",
-    above_maximum="Brightspace would lower it to the maximum.",
+    above_maximum="Brightspace would lower this grade to the maximum.",
 )
 SAKAI = Platform(
     "Sakai",
-    "Gradebook → Import / Export.",
+    "To import the file in Sakai, go to Gradebook → Import / Export.",
     item=r"^[^*#].*\[[\d.,]+\]$",
     most=r"\[([\d.,]+)\]$",
     new="{title} [{most}]",
@@ -100,31 +101,31 @@ def platform_of(header: Sequence[str], rows: Rows) -> Platform:
 
     is_canvas = keys[:2] == ["student", "id"] or keys[:3] == ["lastname", "firstname", "id"]
     if is_canvas or ("id" in keys[1:3] and "sisloginid" in keys):
-        _need(canvas_section(header) is not None, CANVAS, "the column Section")
+        _need(canvas_section(header) is not None, CANVAS, "the Section column")
         return CANVAS
     has_end = end_of_line(header, rows) is not None
     if has_end or has_items(BRIGHTSPACE):
-        _need(has_end, BRIGHTSPACE, "the column End-of-Line Indicator")
+        _need(has_end, BRIGHTSPACE, "the End-of-Line Indicator column")
         has_ids = {"username", "orgdefinedid"} & {*keys} or brightspace_ids(header, rows)
-        _need(bool(has_ids), BRIGHTSPACE, "Username or OrgDefinedId")
+        _need(bool(has_ids), BRIGHTSPACE, "a Username or OrgDefinedId column")
         return BRIGHTSPACE
     if has_items(BLACKBOARD) or {"lastaccess", "availability"} <= {*keys}:
         # A full export in an unknown language has six columns before its first grade.
         first = next((at for at, one in enumerate(header) if re.search(BLACKBOARD.item, one)), 0)
-        _need(Meaning.LOGIN in meanings or first >= 6, BLACKBOARD, "the column Username")
+        _need(Meaning.LOGIN in meanings or first >= 6, BLACKBOARD, "the Username column")
         return BLACKBOARD
     if has_items(SAKAI) or keys[:2] in (["studentid", "studentname"], ["studentid", "name"]):
         return SAKAI
     if moodle.is_worksheet(header, rows):
         has_time = moodle.read_worksheet(header, rows).modified is not None
-        _need(has_time, WORKSHEET, "the columns Grade and Last modified (grade)")
+        _need(has_time, WORKSHEET, "the columns “Grade” and “Last modified (grade)”")
         return WORKSHEET
     has_emails = any(holds_emails(column_of(rows, at)) for at in range(len(header)))
     if Meaning.EMAIL in meanings or has_emails or moodle.has_known_items(header):
         return MOODLE
     raise Unreadable(
-        "This is no file of grades from Canvas, Moodle, Blackboard, Brightspace or Sakai. Export"
-        " the grades there, and upload that file as it is."
+        "This does not look like a gradebook export from Canvas, Moodle, Blackboard, Brightspace or"
+        " Sakai. Export the grades from your learning platform and upload that file unchanged."
     )
 
 
@@ -155,4 +156,7 @@ def brightspace_ids(header: Sequence[str], rows: Rows) -> list[int]:
 
 def _need(has: bool, platform: Platform, what: str) -> None:
     if not has:
-        raise Unreadable(f"{platform.name} takes no file without {what}. Export it again.")
+        raise Unreadable(
+            f"{platform.name} requires {what}, which this file does not have. Export the grades"
+            " again and upload the file unchanged."
+        )

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from decimal import ROUND_HALF_UP, Decimal
 
+from django.template.defaultfilters import pluralize
+
 from pacman_engine.job_documents import MATCHES
 from pacman_engine.trial_words import ordinal
 from tournament.courses.models import CourseRole
@@ -20,8 +22,8 @@ from tournament.tournaments.states import STARTED_STATES, EntryState
 
 from .models import Grade, Grading
 
-ABSENT = "Was in no team that played."
-Part = tuple[Decimal, Decimal, str]  # what it is worth, the share that was reached, why
+ABSENT = "Not a member of any team that played in this tournament."
+Part = tuple[str, Decimal, Decimal, str]  # label, maximum, share that was earned, explanation
 Strengths = dict[int, Strength]  # by version
 
 
@@ -75,9 +77,13 @@ def grades_of(grading: Grading) -> list[Grade]:
 
 def _sum(parts: list[Part]) -> tuple[Decimal, str]:
     """Each part is rounded, so that the reason adds up."""
-    got = [(rounded(worth * share), Decimal(worth), why) for worth, share, why in parts if worth]
-    words = (f"{why}: {value.normalize():f} of {worth.normalize():f}." for value, worth, why in got)
-    return sum((value for value, *_ in got), Decimal()), "\n".join(words)
+    total, lines = Decimal(), []
+    for label, worth, share, why in parts:
+        if worth:
+            value = rounded(worth * share)
+            total += value
+            lines.append(f"{label}: {value.normalize():f} of {Decimal(worth).normalize():f}. {why}")
+    return total, "\n".join(lines)
 
 
 def _parts(
@@ -87,7 +93,9 @@ def _parts(
     baselines: Sequence[Entry],
     ratings: Sequence[Strengths],
 ) -> Iterator[Part]:
-    yield grading.for_playing, Decimal(1), f"Played with v{line.entry.agent.version}"
+    # `feedback.py` must recognise every sentence of an explanation.
+    why = f"The team played with submission v{line.entry.agent.version}."
+    yield "Participation", grading.for_playing, Decimal(1), why
     ratings = ratings if line.entry.in_final_since else ratings[:1]
     sure = [
         max((_confidence(one, line.entry, baseline) for one in ratings), default=0)
@@ -95,12 +103,16 @@ def _parts(
     ]
     beaten = sum(percent >= grading.confidence for percent in sure)
     each = ", ".join(
-        f"{one.team} {percent} %" for one, percent in zip(baselines, sure, strict=True)
+        f"{one.team}: {percent}%" for one, percent in zip(baselines, sure, strict=True)
     )
-    why = f"{beaten} of {len(sure)} baselines beaten with {grading.confidence} % confidence"
-    yield grading.for_baselines, _share(beaten, len(sure)), f"{why} on the layouts played ({each})"
+    why = (
+        f"The team beat {beaten} of {len(sure)} baseline{pluralize(sure)} with at least"
+        f" {grading.confidence}% confidence on the layouts played{f' ({each})' if each else ''}."
+    )
+    yield "Baselines beaten", grading.for_baselines, _share(beaten, len(sure)), why
     rank = line.rank or teams
-    yield grading.for_place, 1 - _share(rank - 1, teams - 1), f"{ordinal(rank)} of {teams}"
+    why = f"The team ranked {ordinal(rank)} of {teams}."
+    yield "Rank", grading.for_place, 1 - _share(rank - 1, teams - 1), why
 
 
 def _confidence(strengths: Strengths, entry: Entry, baseline: Entry) -> int:
@@ -116,8 +128,8 @@ def _points(grading: Grading, overall: Tally, in_group: Tally | None, has_walkov
         tally, stage = in_group, " in the group stage"
         stage += ", counting removed opponents as wins" if has_walkovers else ""
     most = WIN_POINTS * tally.jobs
-    why = f"{tally.points} of {most} points{stage}"
-    return grading.for_points, _share(tally.points, most), why
+    why = f"The team won {tally.points} of {most} possible points{stage}."
+    return "Tournament points", grading.for_points, _share(tally.points, most), why
 
 
 def _share(part: int, whole: int) -> Decimal:

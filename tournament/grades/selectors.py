@@ -64,14 +64,14 @@ def obstacle(grading: Grading) -> str:
     """Why its grades cannot be published now, or an empty string."""
     for tournament in evidence_of(grading):
         if tournament.state != TournamentState.FINISHED:
-            return f"{tournament} is not finished."
+            return f"{tournament} has not finished."
         if tournament.jobs.filter(state=JobState.UNDECIDED).exists():
-            return f"A job of {tournament} needs a decision."
+            return f"A pairing in {tournament} needs a decision."
     if grading.tournament.withholds:
-        return f"The results of {grading.tournament} are not public, and grades would tell them."
+        return f"The results of {grading.tournament} are not public, and grades would reveal them."
     playing = grading.tournament.entries.filter(team__in=grading.baselines, state=EntryState.ACTIVE)
     if grading.for_baselines and not playing.exists():
-        return "All baselines of this rule were taken out. Edit the rule."
+        return "All the chosen baselines were removed from the tournament. Edit the grading scheme."
     return ""
 
 
@@ -81,7 +81,7 @@ def open_ends(grading: Grading) -> list[str]:
     contests = undecided().filter(job__tournament=grading.tournament).select_related("team")
     return [
         *(f"{one.team} has an extension." for one in extended),
-        *(f"{one.team} contests a match." for one in contests),
+        *(f"{one.team} has an open dispute." for one in contests),
     ]
 
 
@@ -98,9 +98,9 @@ def for_files(grading: Grading) -> list[Grade]:
 
 def doubt_about_files(grading: Grading) -> str:
     if not grading.published_at:
-        return f"These grades are not published. {obstacle(grading)}"
+        return f"These grades have not been published. {obstacle(grading)}"
     differ = preview_of(grading).changes
-    return "These are the published grades. Changes wait to be published." if differ else ""
+    return "The file has the published grades, without the unpublished changes." if differ else ""
 
 
 def rows_of(grading: Grading) -> list[dict[str, Any]]:
@@ -134,7 +134,7 @@ def needs(course: Course) -> list[Need]:
     )
     since = AuditEvent.objects.filter(same, action__in=_CHANGES, at__gt=OuterRef("published_at"))
     return [
-        Need(f"{one}: results changed after its grades were published", one.get_absolute_url())
+        Need(f"{one}: results have changed since the grades were published", one.get_absolute_url())
         for one in Grading.objects.filter(Exists(since), tournament__course=course)
     ]
 

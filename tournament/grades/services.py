@@ -36,18 +36,20 @@ def publish(*, grading: Grading, seen: str, actor: User) -> int:
         raise Refusal(why)
     preview = preview_of(grading)
     if preview.seal != seen:
-        raise Refusal("The grades have changed since you looked. Look at them again, please.")
+        raise Refusal(
+            "The grades have changed since you opened this page. Review them and publish again."
+        )
     grading.grades.all().delete()
     Grade.objects.bulk_create(preview.grades, batch_size=200)
     grading.published_at = timezone.now()
     grading.save(update_fields=["published_at"])
-    sentence = f"Published the grades of {grading}: {len(preview.changes)} new or changed."
+    sentence = f"Published the “{grading}” grades ({len(preview.changes)} new or changed)."
     event = record(tournament=grading.tournament, actor=actor, action="grade", sentence=sentence)
     news = {}
     for change in preview.changes:  # without the grade, which is not for a mail
-        words = "Your grade has changed." if change.old else "Your grade is there."
+        words = "Your grade has changed." if change.old else "Your grade has been published."
         news[change.person.user_id] = News(
-            f"event-{event.pk}", grading.name, words, "my-team/grades/", "See it"
+            f"event-{event.pk}", grading.name, words, "my-team/grades/", "View grade"
         )
     tell(course.pk, news)
     return len(preview.changes)
@@ -57,6 +59,6 @@ def publish(*, grading: Grading, seen: str, actor: User) -> int:
 def remove(*, grading: Grading, actor: User) -> None:
     """With its grades."""
     lock(grading.tournament.course_id)
-    sentence = f"Removed the grades of {grading}."
+    sentence = f"Deleted the grading scheme “{grading}” and its grades."
     record(tournament=grading.tournament, actor=actor, action="grade", sentence=sentence)
     grading.delete()

@@ -53,9 +53,12 @@ class Sheet:
         rows = [row for row in read_rows(data)[0] if "".join(row[1]).strip()]
         rows = rows[1:] if rows and rows[0][1][0].startswith("sep=") else rows
         if len(rows) < 2:
-            raise Unreadable("There is nobody in this file.")
+            raise Unreadable("This file does not list any students.")
         if len(rows) > MOST_LINES + 3 or len(rows[0][1]) > MOST_COLUMNS:
-            raise Unreadable(f"It may have {MOST_LINES} people and {MOST_COLUMNS} columns at most.")
+            raise Unreadable(
+                f"The file is too large. The limit is {MOST_LINES:,} people and {MOST_COLUMNS:,}"
+                " columns."
+            )
         header = [" ".join(cell.split()) for cell in rows[0][1]]
         while not header[-1]:
             header.pop()
@@ -70,9 +73,15 @@ class Sheet:
                 " points. Set its grade type to Point in Moodle and download the worksheet again."
             )
         if not (sheet.items or sheet.platform.new):
-            raise Unreadable(f"Make the column in {sheet.platform.name} first, and export again.")
+            raise Unreadable(
+                f"This file has no grade column to fill in. Create one in {sheet.platform.name},"
+                " then export the grades again."
+            )
         if not sheet.identifying:
-            raise Unreadable("It has no e-mail addresses, logins or student numbers to go by.")
+            raise Unreadable(
+                "This file has no email addresses, logins or student numbers, so its rows cannot be"
+                " matched to students. Export the grades again with one of these columns."
+            )
         return sheet
 
     @cached_property

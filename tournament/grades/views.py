@@ -72,7 +72,8 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
         "obstacle": selectors.obstacle(grading),
         "open_ends": selectors.open_ends(grading),
         "ungraded": selectors.ungraded(grading, preview.grades),
-        "spread": values and {"lowest": min(values), "median": median(values), "best": max(values)},
+        "spread": values
+        and {"lowest": min(values), "median": median(values), "highest": max(values)},
         "page": Paginator(preview.grades, PER_PAGE).get_page(request.GET.get("page")),
         "form": ExportForm(),
     }
@@ -85,14 +86,14 @@ def publish(request: SignedInRequest, pk: int) -> HttpResponse:
     grading, seen = _found(pk), request.POST.get("seen", "")
     with told(request):
         changed = services.publish(grading=grading, seen=seen, actor=request.user)
-        messages.success(request, f"Published: {changed} new or changed.")
+        messages.success(request, f"Grades published ({changed} new or changed).")
     return redirect(grading)
 
 
 @require_POST
 @requires(Resource.MANAGE)
 def remove(request: SignedInRequest, pk: int) -> HttpResponse:
-    with told(request, "The rule and its grades are removed."):
+    with told(request, "The grading scheme and its grades have been deleted."):
         services.remove(grading=_found(pk), actor=request.user)
     return redirect("grades:list")
 
@@ -141,7 +142,7 @@ def _rule(request: HttpRequest, grading: Grading) -> HttpResponse:
         with told(request):
             services.save(grading=grading, **form.cleaned_data)
             total = format_number(grading.most)
-            messages.success(request, f"Saved. The highest possible grade is {total}.")
+            messages.success(request, f"Scheme saved. The highest possible grade is {total}.")
             return redirect(grading)
     context = {"form": form, "grading": grading}
     return render(request, "grades/form.html", context, status=422 if form.errors else 200)
@@ -156,7 +157,9 @@ def _review(request: HttpRequest, grading: Grading, form: FillForm) -> HttpRespo
             name = _file_name(grading, "txt" if sheet.platform.separator == "\t" else "csv")
             return download(request, lambda: io.BytesIO(export.content), name=name, kind="text/csv")
         if "download" in request.POST:
-            messages.warning(request, "The file is another one now. Look at it, then download it.")
+            messages.warning(
+                request, "The file has changed since the last preview. Review it, then download it."
+            )
         context |= {
             "export": export,
             "lines": sorted(export.rows, key=lambda row: (row.value is not None, not row.note)),

@@ -79,12 +79,12 @@ def doubts(table: Table, meanings: Sequence[Meaning]) -> list[str]:
     """What the instructor should look at."""
     found = []
     if Meaning.LAST in meanings and not parse(table.header[meanings.index(Meaning.LAST)]).meaning:
-        found.append("No heading says which column is the family name. Check that, please.")
+        found.append("The family name column was guessed. Check that it is correct.")
     if Meaning.EMAIL not in meanings and not any("@" in "".join(row) for _, row in table.rows):
         if not NAMES.intersection(meanings):
             found.append(
                 "This list has no names and no email addresses, so its people will appear only as"
-                " IDs and cannot be invited. If you can, export a list with names and addresses."
+                " IDs and cannot be invited. If you can, export a list that includes both."
             )
         keys = set(map(key, table.header))
         found += [hint for needed, hint in _BETTER_EXPORTS.items() if keys.issuperset(needed)]
@@ -93,10 +93,13 @@ def doubts(table: Table, meanings: Sequence[Meaning]) -> list[str]:
         has_teams = set(_TEAMS).intersection(meanings)
         if not meaning and (is_named_team or (not has_teams and _may_be_teams(table, at))):
             label = f"“{heading}”" if heading else at + 1
-            found.append(f"Column {label} is ignored. If it has the teams, set it to Team.")
+            found.append(f"Column {label} is ignored. If it contains teams, set it to Team.")
         is_group = key(heading).endswith(("group", "gruppe"))
         if meaning == Meaning.SECTION and is_group and not has_teams:
-            found.append(f"Column “{heading}” is read as sections. For teams, set it to Team.")
+            found.append(
+                f"Column “{heading}” is read as class sections. If it contains teams, set it to"
+                " Team."
+            )
         is_choice = meaning in (Meaning.ROLE, Meaning.STATUS)
         if is_choice and len({row[at] for _, row in table.rows}) > MAX_VALUES:
             found.append(

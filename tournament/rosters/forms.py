@@ -28,17 +28,19 @@ class ListForm(forms.Form):
     """Gives `table`."""
 
     file = forms.FileField(
-        label="Drop the file here, or choose it", required=False, allow_empty_file=True
+        label="Drop a file here or choose one", required=False, allow_empty_file=True
     )
     text = forms.CharField(
         label="Or paste the list",
-        help_text="Cells of a spreadsheet, or the recipients of a mail.",
+        help_text="You can paste cells from a spreadsheet or the recipients of an email.",
         required=False,
         strip=False,
         widget=forms.Textarea(attrs={"rows": 6, "wrap": "off", "spellcheck": "false"}),
     )
     encoding = forms.ChoiceField(
-        label="Encoding of the file", required=False, choices=[("", "Find out"), *ENCODINGS.items()]
+        label="File encoding",
+        required=False,
+        choices=[("", "Detect automatically"), *ENCODINGS.items()],
     )
 
     def __init__(self, *args: Any, upload_too_large: bool = False) -> None:
@@ -52,7 +54,9 @@ class ListForm(forms.Form):
             raise ValidationError(f"The file is too large. The limit is {megabytes:g} MB.")
         file, text, encoding = (self.cleaned_data.get(name) or "" for name in self.fields)
         if not file and not text:
-            raise ValidationError(f"Choose a file or paste a list. {TOO_LARGE}")
+            raise ValidationError(
+                f"Choose a file or paste a list of at most {MOST_BYTES // 10**6} MB."
+            )
         try:
             data = self.cleaned_data["file"].read(MOST_BYTES + 1) if file else b""
             return {"table": read_file(data, encoding) if file else read_text(text)}
@@ -65,15 +69,16 @@ class ReviewForm(forms.Form):
 
     table = forms.CharField(widget=forms.HiddenInput)
     rule = forms.CharField(
-        label="Rule for missing addresses",
-        help_text="Such as LOGIN@example.edu or s-NUMBER@example.edu.",
+        label="Pattern for missing email addresses",
+        help_text="For example, LOGIN@example.edu or s-NUMBER@example.edu. LOGIN and NUMBER are"
+        " replaced by each person's login and student number.",
         required=False,
         max_length=100,
     )
-    invite = forms.BooleanField(label="Invite them by mail now", required=False)
+    invite = forms.BooleanField(label="Send invitation emails now", required=False)
     remove = forms.BooleanField(
-        label="Take them out of the course and their teams",
-        help_text="Their part in past tournaments stays.",
+        label="Remove these students from the course and their teams",
+        help_text="Their results in past tournaments are kept.",
         required=False,
     )
 
@@ -101,12 +106,12 @@ class ReviewForm(forms.Form):
         local = re.sub(r"(?i)[{<]?(login|number)[}>]?", lambda word: word[1].upper(), local)
         rule = f"{local}{at}{domain.lower()}"
         if rule and rule != "LOGIN" and not (address_in(rule) and re.search("LOGIN|NUMBER", rule)):
-            raise ValidationError("Write an address with LOGIN or NUMBER in it.")
+            raise ValidationError("Enter an email address that contains LOGIN or NUMBER.")
         return rule
 
     def clean(self) -> None:
         if twice := conflict(self.sheet.header, self.meanings):
-            raise ValidationError(f"Two columns mean “{twice.label}”. Choose one.")
+            raise ValidationError(f"Two columns are set to “{twice.label}”. Change one of them.")
 
     @property
     def meanings(self) -> list[Meaning]:

@@ -44,9 +44,13 @@ def teams_of(
             if same_name_key(found[line]) != same_name_key(names[best]):
                 line.notes.append(f"“{names[best]}” is read as the team “{found[line]}”")
         elif names:
-            line.notes.append(f"“{line.team}” has more than {MAX_MEMBERS} people, so it is no team")
+            line.notes.append(
+                f"“{line.team}” has more than {MAX_MEMBERS} people, so it is not imported as a team"
+            )
         if len(small) > 1:
-            line.notes.append(f"of “{line.team}” the team is taken to be {found[line]}")
+            line.notes.append(
+                f"“{line.team}” lists several groups; {found[line]} is used as the team"
+            )
     return found
 
 
@@ -66,7 +70,9 @@ def unnamed_teams(lines: Sequence[Line]) -> list[list[Line]]:
             teams.append(team)
             continue
         for line in team:
-            line.notes.append(f"no team is created for more than {MAX_MEMBERS} people")
+            line.notes.append(
+                f"no team is created, because a team can have at most {MAX_MEMBERS} members"
+            )
     return teams
 
 
@@ -142,5 +148,5 @@ def _groups(line: Line, several: bool) -> dict[str, str]:
             )
             found[team_key(name)] = name
         except ValidationError as error:
-            line.notes.append(f"“{text}” makes no team. {error.messages[0].rstrip('.')}")
+            line.notes.append(f"“{text}” is not a valid team name. {error.messages[0].rstrip('.')}")
     return found

@@ -9,16 +9,16 @@ from django.db import models
 
 
 class Meaning(models.TextChoices):
-    NOTHING = "", "Not needed"
+    NOTHING = "", "Ignore this column"
     FIRST = "first", "Given name"
     LAST = "last", "Family name"
-    NAME = "name", "Whole name"
-    EMAIL = "email", "E-mail address"
+    NAME = "name", "Full name"
+    EMAIL = "email", "Email address"
     LOGIN = "login", "Login"
     NUMBER = "number", "Student number"
-    IDENTIFIER = "identifier", "Address, login or number"
+    IDENTIFIER = "identifier", "Email, login or student number"
     TEAM = "team", "Team"
-    GROUPS = "groups", "Groups, one is the team"
+    GROUPS = "groups", "Groups (one is the team)"
     SECTION = "section", "Section"
     ROLE = "role", "Role"
     STATUS = "status", "Status"

@@ -21,15 +21,15 @@ from .sheets import chosen_sheets
 from .table import Table
 from .team_cells import DATE, TeamCell, team_cells, team_key
 
-IDENTIFIERS = {"email": "address", "login": "login", "number": "number"}
+IDENTIFIERS = {"email": "email address", "login": "login", "number": "student number"}
 """What tells who somebody is, the surest first; never the name."""
 LONGEST = 150
 _ROUNDED = re.compile(r"\d([.,]\d+)?E\+?\d{1,2}", re.IGNORECASE)
 _EMPTY = {"-", "\N{EN DASH}", "\N{EM DASH}", "n/a", "#n/a", "#nv", "\\n"}
 _ERROR = re.compile(r"#(REF|VALUE|DIV/0|NULL|NUM|SPILL|ERROR|BEZUG|WERT)!|#NAME\?|Err:\d{3}")
 _FORMULA = re.compile(r"[=+@].+|-.*[(!|].*")
-_WHOLE = "the name is kept whole, since nothing says where the given name ends"
-_NO_ID = "no address, login or number"
+_WHOLE = "the name could not be split into given name and family name, so it is stored as written"
+_NO_ID = "no email address, login or student number"
 _SUFFIX = re.compile(r"([JS]r\.?|II|III|IV)")
 
 
@@ -108,7 +108,7 @@ def read_lines(
                 team = replace(team, team=members[number].teams[position])
             line = _line(Line(number, position), person, team, rule)
             line.shared_rows = [number] if members[number].form_team else []
-            line.why = "the header again" if row == table.header else _why_not(line, person, row)
+            line.why = "repeated header row" if row == table.header else _why_not(line, person, row)
             if number in excluded and not line.why:
                 line.why = f"listed under “{excluded[number]}”"
             remark = remarks.get(number)
@@ -204,7 +204,7 @@ def _line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
     line.number = _number(line, digits)
     line.email = address_in(cells[Meaning.EMAIL])
     if cells[Meaning.EMAIL] and not line.email:
-        line.notes.append(f"“{cells[Meaning.EMAIL]}” is no e-mail address")
+        line.notes.append(f"“{cells[Meaning.EMAIL]}” is not a valid email address")
     parts = {"LOGIN": line.login, "NUMBER": line.number}
     if rule and not line.email and all(value for word, value in parts.items() if word in rule):
         line.email = address_in(re.sub("LOGIN|NUMBER", lambda word: parts[word[0]], rule))
@@ -220,12 +220,12 @@ def _line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
 def _doubts(line: Line, team: TeamCell) -> list[str]:
     found = [team.note] if team.note else []
     if DATE.fullmatch(line.team):
-        found.append("a spreadsheet seems to have made a date of the team")
+        found.append("a spreadsheet program seems to have turned the team name into a date")
     for text in dict.fromkeys([line.first_name, line.last_name, line.team]):
         if _FORMULA.fullmatch(text):
             found.append(f"“{text}” looks like a formula, not a name; it is imported as text")
         elif text != line.team and re.fullmatch(r"[\d\W]+|\S+@\S+", text):
-            found.append("the name looks like a number or an address; check the columns")
+            found.append("the name looks like a number or an email address; check the columns")
     return found
 
 
@@ -243,7 +243,10 @@ def _names(line: Line, cells: dict[Meaning, str]) -> tuple[str, str]:
 
 def _number(line: Line, text: str) -> str:
     if _ROUNDED.fullmatch(text):
-        line.notes.append("a spreadsheet has damaged the number (such as 2,6E+06): it is left out")
+        line.notes.append(
+            "the student number is ignored, because a spreadsheet program has rounded it (as in"
+            " 2.6E+06)"
+        )
         return ""
     text = re.sub(r"^(\d{4,})[.,]00?$", r"\1", text)
     if re.fullmatch(r"\d{1,3}([ ,.'\u2019]\d{3})+", text):
@@ -253,7 +256,7 @@ def _number(line: Line, text: str) -> str:
 
 def _fitting(line: Line, what: str, pattern: str, text: str) -> str:
     if text and not re.fullmatch(pattern, text):
-        line.notes.append(f"“{text}” is no {what}")
+        line.notes.append(f"“{text}” is not a valid {what}")
         return ""
     return text
 
@@ -262,11 +265,11 @@ def _why_not(line: Line, person: Person, row: list[str]) -> str:
     is_named = all(re.match(r"\D", name) for name in (line.first_name, line.last_name))
     has_address = address_in(person.get(Meaning.EMAIL, ""))
     if is_total(next(filter(None, row), "")) and not (is_named or has_address):
-        return "no person"
+        return "summary row, not a person"
     if not line.keys:
         return "; ".join([_NO_ID, *(n for n in line.notes if n != _WHOLE)])
     is_made_up = re.fullmatch(r"[0-9a-f]{40}|.*_previewuser", line.login)
-    return "the platform's test student" if is_made_up and not line.number else ""
+    return "the learning platform's test student" if is_made_up and not line.number else ""
 
 
 def _comparable(line: Line) -> list[tuple[str, str]]:
@@ -282,10 +285,11 @@ def _compare(line: Line, seen: dict[tuple[str, str], Line], questions: Questions
         _join(line, person, questions)
     elif shared:
         word = " and ".join(IDENTIFIERS[name] for name, _ in shared)
-        line.why = f"has the {word} of line {seen[shared[0]].line}, but seems to be somebody else"
+        other = seen[shared[0]].line
+        line.why = f"has the same {word} as line {other}, but seems to be a different person"
         choices = {"skip": "Leave this line out"}
         if len(shared) < len(line.keys):
-            choices["take"] = f"Take the person without this {word}"
+            choices["take"] = f"Import this person without this {word}"
         line.do = Do(_ask(line, choices, questions) or Do.ASK)
         for name, _ in shared if line.do == Do.TAKE else ():
             setattr(line, name, "")
@@ -315,7 +319,7 @@ def _join(line: Line, first: Line, questions: Questions) -> None:
         setattr(first, name, getattr(first, name) or getattr(line, name))
     first.shared_rows += line.shared_rows
     if line.team and team_key(line.team) != team_key(first.team):
-        line.why = f"is in two teams: line {first.line} has another one"
+        line.why = f"is listed with a different team on line {first.line}"
         answer = _ask(line, {"first": first.team, "this": line.team}, questions)
         if answer == "this":
             first.team, first.section = line.team, line.section

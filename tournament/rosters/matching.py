@@ -63,13 +63,13 @@ def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool
     answer = questions.ask(
         f"identity-{line.id}",
         f"line {line.line}",
-        f"Line {line.line}: {line.name} ({line.email}) has the login or student number of"
+        f"Line {line.line}: {line.name} ({line.email}) has the same login or student number as"
         f" {person} ({person.email}).",
-        {"same": "The same person: update the name and address", "skip": "Leave this line out"},
+        {"same": "Same person: update the name and email address", "skip": "Leave this line out"},
     )
     if answer != "same":
         line.do = Do.SKIP if answer else Do.ASK
-        line.why = f"has the login or student number of {person}"
+        line.why = f"has the same login or student number as {person}"
     return answer == "same"
 
 
@@ -175,7 +175,7 @@ class TeamMatcher:
             f"the team “{names[0]}”",
             f"Some teams already exist, with members who are not on this list: {examples(names)}.",
             {
-                "join": "Add these people to the existing teams, whose code they can then read",
+                "join": "Add these people to the existing teams (they will see those teams' code)",
                 "separate": "Create separate teams",
             },
             "" if any(map(is_numbered, names)) else "join",

@@ -66,11 +66,11 @@ def resolve_address_columns(
         answer = questions.ask(
             f"addresses-{at}",
             f"column {label}",
-            f"Column {label} has more email addresses ({examples(extra)}). Whose are they?",
+            f"Column {label} has additional email addresses ({examples(extra)}). Whose are they?",
             {
                 "ignore": "Ignore this column",
-                "teammate": "Teammates: import them too",
-                "own": "The students' own: use this column for their addresses",
+                "teammate": "They belong to teammates: import those people too",
+                "own": "They belong to the students: use this column for their email addresses",
             },
             _address_default(table, meanings, at),
         )
@@ -185,7 +185,7 @@ def _ask_about_members(
     titles: Sequence[str],
     questions: Questions,
 ) -> str:
-    choices = {"teams": "Import everyone; people in the same row are a team"}
+    choices = {"teams": "Import everyone; people in the same row form a team"}
     if titles:
         choices["columns"] = f"Import everyone; the teams are side by side: {examples(titles)}"
     if Meaning.TEAM not in meanings:
@@ -216,8 +216,11 @@ def _with_alternative_addresses(rows: dict[int, list[Person]], questions: Questi
         answer = questions.ask(
             f"several-{lines[0]}",
             f"line {lines[0]}",
-            f"Line {lines[0]} has one name but several addresses or IDs: {cells}.{others}",
-            {"one": "One person: use the first", "several": "Several people: import everyone"},
+            f"Line {lines[0]} has one name but several email addresses or IDs: {cells}.{others}",
+            {
+                "one": "One person: use the first email address or ID",
+                "several": "Several people: import everyone",
+            },
         )
         found += lines if answer != "several" else []
     return found

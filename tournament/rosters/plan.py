@@ -49,13 +49,13 @@ class Step:
     def words(self) -> str:
         """Empty if nothing changes."""
         if self.person is None:
-            return "new assistant" if self.line.is_staff else "new"
+            return "new teaching assistant" if self.line.is_staff else "new"
         if self.person.has_left:
-            return "comes back"
+            return "rejoins the course"
         if not self.person.on_roster:
-            return f"has the account {self.person.user.username}"
+            return f"linked to the account {self.person.user.username}"
         was = ((FIELDS.get(name, "team"), getattr(self.person, name)) for name in self.changes)
-        return "; ".join(f"{word} was {old or 'not known'}" for word, old in was)
+        return "; ".join(f"{word} was {old or 'blank'}" for word, old in was)
 
 
 @dataclass(frozen=True)
@@ -123,7 +123,7 @@ def plan_of(
     steps = [_step(line, known.get(line), teams.get(line, "")) for line in taken]
     for step in steps:
         if "roster_team" in step.changes and (team := state.teams.get(same_name_key(step.team))):
-            step.line.notes.append(f"{team} is there already, and keeps its members and versions")
+            step.line.notes.append(f"{team} already exists and keeps its members and submissions")
     met = set(known.values())
     students = [one for one in state.people if one.on_roster and one.role == CourseRole.STUDENT]
     return Plan(
@@ -179,9 +179,11 @@ def _step(line: Line, person: Enrolment | None, team: str) -> Step:
     if team and (was.has_left or same_name_key(team) != same_name_key(was.roster_team)):
         changes["roster_team"] = team
     if person and line.is_staff and person.role == CourseRole.STUDENT:
-        line.notes.append("a list changes nobody's role: do that on the person's page")
+        line.notes.append(
+            "an import does not change existing roles; you can change the role on the person's page"
+        )
     if not (line.email or (person and person.address)):
-        line.notes.append("without an address no invitation can be sent")
+        line.notes.append("no email address, so no invitation can be sent")
     return Step(line, person, team, changes)
 
 

@@ -112,7 +112,7 @@ def excluded_by_remark(
         "remarks",
         f"line {min(found)}",
         "Some people seem not to be enrolled:"
-        f" {examples(f'“{cell}” in line {line}' for line, cell in found.items())}."
+        f" {examples(f'“{cell}” on line {line}' for line, cell in found.items())}."
         " Should they be imported?",
         {"exclude": "No, leave them out", "import": "Yes, import them"},
         "exclude",

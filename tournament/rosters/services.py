@@ -19,10 +19,10 @@ from tournament.database.transactions import atomically
 from .plan import Plan, Step
 
 OTHER = (
-    "Nothing was imported yet: your choices, or somebody else meanwhile, changed what would happen."
-    " Look at it again, then import."
+    "Nothing was imported, because your choices or someone else's changes to the course"
+    " have altered the preview. Review it, then import again."
 )
-PLACEHOLDER = "somebody invited"
+PLACEHOLDER = "invited member"
 
 
 def import_roster(
@@ -37,7 +37,9 @@ def import_roster(
         enrolling.lock(course)
         now = plan()
         if open_one := next((one for one in now.questions if not one.answer), None):
-            raise Refusal(f"Nothing was imported yet: {open_one.subject} needs your answer.")
+            raise Refusal(
+                f"Nothing was imported. Answer the question about {open_one.subject} first."
+            )
         if now.digest != seen:
             raise Refusal(OTHER)
         users = _carry_out(course, now, by, now.missing if remove else [])

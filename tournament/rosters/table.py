@@ -34,8 +34,8 @@ ENCODINGS = {
     "gb18030": "Chinese",
     "cp932": "Japanese",
 }
-TOO_LARGE = f"A list has at most {MOST_BYTES // 10**6} MB. Leave out the columns of grades."
-_TOO_LONG = f"A list has at most {MOST_LINES} lines. Import it in parts: they add up."
+TOO_LARGE = f"The list is larger than {MOST_BYTES // 10**6} MB. Remove any unneeded columns."
+_TOO_LONG = f"The list has more than {MOST_LINES} lines. Split it and import each part in turn."
 _NO_TABLE = "This file cannot be read as a table. Save it as CSV or .xlsx, without a password."
 _TOO_MANY_CELLS = (
     f"A workbook may have at most {workbook.MOST_CELLS:,} cells, and a list at most {MOST_LINES}"
@@ -112,7 +112,7 @@ def read_rows(data: bytes, encoding: str = "") -> tuple[Rows, list[str]]:
     encoding = encoding or max(ENCODINGS, key=lambda name: _sense(data[:20_000], name))
     note = (
         f"The file was read as {ENCODINGS[encoding]} text. If names look wrong, go back and choose"
-        " its encoding."
+        " a different file encoding."
     )
     return _of_text(data.decode(encoding, "replace")), [note]
 
@@ -124,13 +124,13 @@ def _of_text(text: str) -> Rows:
     ):
         raise Unreadable(_NO_TABLE)
     if teams := _team_lines(text):
-        return [(0, ["Team", "E-mail"]), *teams]
+        return [(0, ["Team", "Email"]), *teams]
     if listed := recipients(text):
-        return [(0, ["Name", "E-mail"]), *listed]
+        return [(0, ["Name", "Email"]), *listed]
     text, separator = _delimited(text)
     rows = _rows(text, separator, 2 * MOST_LINES)
     if line := _unclosed_quote(text, separator, 2 * MOST_LINES):
-        raise Unreadable(f"Line {line} opens a quotation mark and does not close it.")
+        raise Unreadable(f"Line {line} has an unclosed quotation mark.")
     return rows
 
 
@@ -196,7 +196,7 @@ def _addresses_in(rows: Rows) -> set[str]:
 def _unread_sheets(read: list[str], count: int) -> list[str]:
     names = ", ".join(f"“{name}”" for name in read)
     verb = "was" if len(read) == 1 else "were"
-    return [f"Of {count} sheets only {names} {verb} read."] if count > len(read) else []
+    return [f"The file has {count} sheets. Only {names} {verb} read."] if count > len(read) else []
 
 
 def _of_workbook(data: bytes) -> tuple[dict[str, Rows], str, int]:
@@ -285,7 +285,7 @@ def _rows(text: str, separator: str, most: int) -> Rows:
         return list(islice((row for row in enumerate(reader, 1) if any(row[1])), most))
     except csv.Error as error:
         raise Unreadable(
-            f"Line {reader.line_num} is too long, or a quotation mark is open."
+            f"Line {reader.line_num} is too long or has an unclosed quotation mark."
         ) from error
 
 
@@ -360,7 +360,9 @@ def _table(rows: Rows) -> Table:
     table = Table(
         [names[column] for column in kept],
         [(line, [_lines_in(cells, column) for column in kept]) for line, cells in body],
-        [f"Dropped unread: {', '.join(names[column] for column in private)}."] if private else [],
+        [f"Ignored columns with private data: {', '.join(names[c] for c in private)}."]
+        if private
+        else [],
         [text_in(above, column) for column in kept] if sum(map(bool, above)) > 1 else [],
     )
     for line, cells in body:

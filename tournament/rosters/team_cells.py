@@ -242,7 +242,7 @@ def _clear_placeholders(cells: list[TeamCell], questions: Questions) -> None:
         if name not in is_team:
             is_team[name] = not _is_placeholder(name) and _confirm_team(cell.team, sizes, questions)
         if not is_team[name]:
-            cell.note = f"“{cell.team}” is read as no team" if key(name) else ""
+            cell.note = f"“{cell.team}” is taken to mean no team" if key(name) else ""
             cell.team = ""
 
 

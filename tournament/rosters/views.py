@@ -77,9 +77,9 @@ def _import(request: SignedInRequest, form: ReviewForm) -> HttpResponse:
         invite=form.cleaned_data["invite"],
         remove=remove,
     )
-    left = f", {len(done.missing)} taken out" if remove else ""
-    summary = f"Imported: {len(done.new)} new, {len(done.changed)} changed{left}."
+    left = f", {len(done.missing)} removed" if remove else ""
+    summary = f"Roster imported: {len(done.new)} new, {len(done.changed)} changed{left}."
     if unconfirmed := len(done.staff) - sum(step.makes_assistant for step in done.steps):
-        summary += f" Staff left out because you did not confirm them: {unconfirmed}."
+        summary += f" Staff members left out because you did not tick them: {unconfirmed}."
     messages.success(request, summary)
     return redirect("agents:people")

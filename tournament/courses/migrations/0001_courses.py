@@ -52,7 +52,7 @@ class Migration(migrations.Migration):
                     models.CharField(
                         choices=[
                             ("student", "Student"),
-                            ("assistant", "Assistant"),
+                            ("assistant", "Teaching assistant"),
                             ("instructor", "Instructor"),
                             ("owner", "Owner"),
                         ],

@@ -64,7 +64,10 @@ def archive(*, course: Course) -> None:
     row = lock(course)
     for tournament in row.tournaments.select_for_update().order_by("pk"):
         if tournament.state in UNDER_WAY:
-            raise Refusal(f"{tournament} is not over. Let it finish, or cancel it, first.")
+            raise Refusal(
+                f"{tournament} is still in progress. Wait for it to finish, or cancel it, before"
+                " you archive the course."
+            )
     for one in row.series.all():
         series.end(series=one)
     row.tournaments.update(starts_itself=False)
@@ -82,4 +85,4 @@ def _named_once() -> Iterator[None]:
         with transaction.atomic():
             yield
     except IntegrityError as error:
-        raise Refusal("There is a course of this name. Add the term or the year.") from error
+        raise Refusal("A course with this name already exists. Add the term or year.") from error

@@ -11,7 +11,7 @@ from tournament.agents.refusals import Refusal
 
 from ..models import TEACHING, AnyCourse, Course, CourseRole, Enrolment, key_of
 
-ARCHIVED = "{} is archived: it can be read, but nothing in it changes."
+ARCHIVED = "{} has been archived and is now read-only."
 
 
 def lock(course: AnyCourse, *, even_archived: bool = False) -> Course:
@@ -33,9 +33,12 @@ def why_not_in(course: Course, user: User) -> str:
     """Why somebody can take no part in the course; "" if they can. One query."""
     known = course.enrolments.filter(user=user).first()
     if known and known.has_left:
-        return f"You are no longer in {course}. Its instructors can take you back in."
+        return f"You are no longer in {course}. Ask an instructor to add you back."
     if not known and not course.anyone_joins:
-        return f"{course} is for the people of its roster. Follow your invitation, or ask for one."
+        return (
+            f"Only people on the roster can join {course}. Use the link in your invitation email,"
+            " or ask your instructor for an invitation."
+        )
     return ""
 
 
@@ -57,7 +60,7 @@ def appoint(*, course: AnyCourse, user: User, role: str, by: User | None = None)
     User.objects.select_for_update().get(pk=user.pk)
     person, _ = Enrolment.objects.get_or_create(course=course, user=user)
     if role == CourseRole.OWNER and not user.is_active:
-        raise Refusal(f"{person} cannot sign in yet, and so cannot own the course.")
+        raise Refusal(f"{person} has no active account and cannot be made an owner.")
     check_change(person, role, by)
     person.role, person.has_left = role, False
     person.save(update_fields=["role", "has_left"])
@@ -68,10 +71,10 @@ def check_change(person: Enrolment, role: str, by: User | None) -> None:
     """Raises Refusal unless the course keeps an owner, and only owners decide about owners."""
     owners = owners_of(person.course_id)
     if by and owners and by.pk not in owners and CourseRole.OWNER in (role, person.role):
-        raise Refusal("Only an owner of the course decides who owns it.")
+        raise Refusal("Only an owner of the course can add or remove owners.")
     if role != CourseRole.OWNER and owners == {person.user_id}:
         raise Refusal(
-            f"{person} is the only owner of {person.course}. Make somebody else an owner first."
+            f"{person} is the only owner of {person.course}. Make someone else an owner first."
         )
 
 

@@ -49,5 +49,5 @@ def compose(mail: InvitationMail) -> EmailMessage | None:
         return None
     context = {"person": person, "words": invitation_words(person)}
     text = render_to_string("courses/invitation_mail.txt", context)
-    subject = f"{'Reminder: join' if mail.is_reminder else 'Join'} {person.course}"
+    subject = f"{'Reminder: your' if mail.is_reminder else 'Your'} invitation to {person.course}"
     return EmailMessage(subject, text, to=[person.email])

@@ -17,7 +17,10 @@ from ..models import CourseRole, Enrolment, InvitationMail
 from ..selectors import open_places, team_of
 from .enrolling import check_change, lock, mirror_role
 
-USED = "This invitation was used or withdrawn. Sign in, or ask your instructor for a new one."
+USED = (
+    "This invitation has already been used or was withdrawn. If you have an account, sign in."
+    " Otherwise, ask your instructor for a new invitation."
+)
 
 
 def claim(*, place: Enrolment, user: User) -> None:
@@ -35,7 +38,10 @@ def _claim(place: Enrolment, user: User) -> None:
         raise Refusal(USED)
     own = course.enrolments.filter(user=user).first()
     if own and own.on_roster and not own.has_left:
-        raise Refusal(f"{user.username} is on the roster already, as {own}; this is for {person}.")
+        raise Refusal(
+            f"The account {user.username} is already on the roster as {own}, so it cannot also be"
+            f" linked to {person}."
+        )
     placeholder = person.user
     has_team = Membership.objects.filter(course=course, user=user).exists()
     placing.place(course, {placeholder: None, **({} if has_team else {user: team_of(person)})})

@@ -41,7 +41,7 @@ def create(request: SignedInRequest) -> HttpResponse:
         pk for pk, one in parts_of(user).items() if allowed(user, Resource.SEQUEL, one.course)
     ]
     if not taught:
-        raise PermissionDenied("Instructors begin courses.")
+        raise PermissionDenied("Only instructors can create courses.")
     form = NewCourseForm(request.POST or None, taught=taught, initial=request.GET.dict())
     if form.is_valid():
         try:
@@ -50,7 +50,7 @@ def create(request: SignedInRequest) -> HttpResponse:
             form.add_error("name", str(refusal))
         else:
             names = ", ".join(course.teams.values_list("name", flat=True)) or "none yet"
-            messages.success(request, f"{course} has begun. Its baselines: {names}.")
+            messages.success(request, f"Created {course}. Baselines: {names}.")
             return redirect(reverse("agents:people", urlconf_of(course.slug)))
     return render(request, "courses/new.html", {"form": form}, status=422 if form.errors else 200)
 
@@ -61,7 +61,7 @@ def settings(request: HttpRequest) -> HttpResponse:
     course = course_of(request)
     if request.method == "POST":
         require(request.user, Resource.MANAGE, course)
-        with told(request, "Saved."):
+        with told(request, "Course settings saved."):
             courses.change_course(course=course, **cleaned(CourseForm(request.POST)))
         return redirect("course:settings")
     now = model_to_dict(course)
@@ -76,6 +76,6 @@ def settings(request: HttpRequest) -> HttpResponse:
 def archive(request: HttpRequest) -> HttpResponse:
     """Or opens it again."""
     ends = bool(request.POST.get("archived"))
-    with told(request, "The course is archived." if ends else "The course is open again."):
+    with told(request, "Course archived." if ends else "Course reopened."):
         (courses.archive if ends else courses.reopen)(course=course_of(request))
     return redirect("course:settings")

@@ -35,7 +35,7 @@ def by_link(request: HttpRequest, token: str) -> HttpResponse:
     """Who invites into what; a POST accepts, with a new account if nobody is signed in."""
     own = Enrolment.objects.filter(token=token, user=request.user.pk or 0, has_left=False).first()
     if own:
-        messages.success(request, f"{invitation_words(own)} You are in.")
+        messages.success(request, f"{invitation_words(own)} You have now joined.")
         page = "agents:my_team" if own.role == "student" else "agents:instructor"
         return redirect(reverse(page, urlconf_of(own.course.slug)))
     place = open_places().filter(token=token).first()
@@ -67,7 +67,8 @@ def _accept(request: HttpRequest, place: Enrolment, form: SignUpForm) -> None:
 @requires(Resource.ACCOUNT)
 def send_again(request: SignedInRequest) -> HttpResponse:
     """For whoever signed up by themselves, and is on a roster."""
-    with told(request, f"The link goes to {request.user.email}. Look into the spam folder, too."):
+    done = f"Your invitation is being sent to {request.user.email}. Check your spam folder too."
+    with told(request, done):
         for place in places_for(request.user):
             mail.invite(course=place.course_id, people=[place.pk])
     return redirect("agents:my_team")
@@ -76,6 +77,6 @@ def send_again(request: SignedInRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.ACCOUNT)
 def enrol(request: SignedInRequest) -> HttpResponse:
-    with told(request, f"You are in {course_of(request)}."):
+    with told(request, f"You have joined {course_of(request)}."):
         enrolling.enrol(course=course_of(request), user=request.user)
     return redirect("agents:my_team")

@@ -22,7 +22,7 @@ from tournament.privacy.deletion import delete_student
 from .. import selectors
 from ..addresses import course_of
 from ..forms import AddForm, MoveForm, RoleForm
-from ..models import CourseRole, Enrolment
+from ..models import CourseRole, Enrolment, role_with_article
 from ..services import enrolling, mail, people
 
 PER_PAGE = 50
@@ -72,10 +72,12 @@ def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
     with told(request):
         sent = mail.invite(course=course_of(request), people=None if pk is None else [pk])
         if sent:
-            messages.success(request, f"{sent} {pluralize(sent, 'mail is,mails are')} on the way.")
+            messages.success(request, f"Sending {sent} invitation email{pluralize(sent)}.")
         else:
             messages.warning(
-                request, "No mail was sent: they have no address, or got one just now."
+                request,
+                "No emails were sent. The site skips people who have no email address or who were"
+                " already emailed in the last 10 minutes.",
             )
     return redirect("agents:people")
 
@@ -84,7 +86,7 @@ def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
 @requires(Resource.TEAMS)
 def move(request: HttpRequest, pk: int) -> HttpResponse:
     found = _person(request, pk)
-    with told(request, "Moved. Tournaments that have begun keep their people."):
+    with told(request, "Team changed. Tournaments that have already started are not affected."):
         to = cleaned(MoveForm(request.POST, course=found.course))
         placing.move(course=found.course, user=found.user, to=to["name"] or to["team"])
     return redirect(found)
@@ -98,7 +100,7 @@ def promote(request: SignedInRequest) -> HttpResponse:
         given = cleaned(AddForm({"role": CourseRole.INSTRUCTOR, **request.POST.dict()}))
         user, role = find_person(given["name"]), given["role"]
         enrolling.appoint(course=course_of(request), user=user, role=role, by=request.user)
-        messages.success(request, f"{user} is {'a' if role == 'student' else 'an'} {role} now.")
+        messages.success(request, f"{user} is now {role_with_article(role)}.")
     return redirect("agents:people")
 
 
@@ -110,7 +112,7 @@ def role(request: SignedInRequest, pk: int) -> HttpResponse:
     steps_down = found.user == request.user and request.POST.get("role") == CourseRole.STUDENT
     if not steps_down:
         require(request.user, Resource.MANAGE, found.course)
-    with told(request, "The role is changed."):
+    with told(request, "Role changed."):
         given = cleaned(RoleForm(request.POST))
         enrolling.appoint(course=found.course, user=found.user, by=request.user, **given)
     return redirect("home" if steps_down else found)
@@ -121,7 +123,7 @@ def role(request: SignedInRequest, pk: int) -> HttpResponse:
 def give_place(request: HttpRequest, pk: int) -> HttpResponse:
     """An instructor knows which account somebody of the roster has."""
     found = _person(request, pk)
-    with told(request, f"{found} has this account now."):
+    with told(request, f"The account is now linked to {found}."):
         people.claim(place=found, user=find_person(request.POST.get("account", "")))
     return redirect(found)
 
@@ -130,7 +132,7 @@ def give_place(request: HttpRequest, pk: int) -> HttpResponse:
 @requires(Resource.MANAGE)
 def remove(request: SignedInRequest, pk: int) -> HttpResponse:
     found = _person(request, pk)
-    with told(request, f"{found} is no longer in the course."):
+    with told(request, f"{found} has been removed from the course."):
         people.remove(person=found, by=request.user)
     return redirect("home" if found.user == request.user else "agents:people")
 
