@@ -1,7 +1,7 @@
-"""Makes the native worker for every system, on Linux: a small program and wasmtime's library.
+"""Build the volunteer app for all supported platforms. Run this script on Linux.
 
-The same sources and pinned releases give the same bytes. `boinc_release` signs and publishes the
-folder as a whole.
+The app is a small program plus wasmtime's library. The same sources and pinned releases give the
+same bytes. `boinc_release` signs and publishes the folder as a whole.
 """
 
 from __future__ import annotations
@@ -105,7 +105,9 @@ def _files(folder: Path, platform: str) -> tuple[WorkerFile, WorkerFile]:
         made = Path(work, program.name)
         _compile(system.target, made, found.stat().st_size)
         if _machine(made) != _machine(found):
-            raise CannotBuild(f"The library in the wheel for {system.tag} is of another system.")
+            raise CannotBuild(
+                f"The wasmtime wheel for {system.tag} contains the wrong platform's library."
+            )
         write_whole(program, made.read_bytes(), PROGRAM)
         write_whole(beside, found.read_bytes(), PUBLIC)
     return _listed(folder, program, ""), _listed(folder, beside, "library")
@@ -128,7 +130,7 @@ def _compile(target: str, program: Path, library_size: int) -> None:
         check=False,
     )
     if done.returncode != 0:
-        raise CannotBuild(f"The compiler failed for {target}; see above.")
+        raise CannotBuild(f"Compilation failed for {target}. See the compiler's output above.")
 
 
 def _machine(path: Path) -> bytes:
@@ -152,10 +154,16 @@ def main() -> int:
     var = Path(os.environ.get("VAR_DIR") or ROOT / "var")
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument(
-        "--platform", action="append", choices=SYSTEMS, help="only this one; may be repeated"
+        "--platform",
+        action="append",
+        choices=SYSTEMS,
+        help="build only for this platform (may be repeated)",
     )
     parser.add_argument(
-        "--to", type=Path, default=var / "worker" / "native", help="a folder (default: %(default)s)"
+        "--to",
+        type=Path,
+        default=var / "worker" / "native",
+        help="output folder (default: %(default)s)",
     )
     options = parser.parse_args()
     try:
@@ -164,15 +172,15 @@ def main() -> int:
         print(error, file=sys.stderr)
         return 2
     except KeyboardInterrupt:
-        print("\nBroken off. The same command goes on where this one was.", file=sys.stderr)
+        print("\nInterrupted. Run the same command again to resume the build.", file=sys.stderr)
         return 130
     except OSError as error:
         print(f"{error.filename}: {error.strerror}", file=sys.stderr)
         return 2
     for platform, files in worker.files.items():
         size = sum((worker.folder / one.path).stat().st_size for one in files)
-        print(f"{platform}: {size / 1e6:.1f} MB, SHA-256 of the program {files[0].sha256}")
-    print(f"The worker is in {worker.folder}")
+        print(f"{platform}: {size / 1e6:.1f} MB, executable SHA-256 {files[0].sha256}")
+    print(f"Built the volunteer app in {worker.folder}")
     return 0
 
 

@@ -31,7 +31,7 @@ def compiler() -> Path:
     """The C compiler for all systems, which runs on Linux."""
     folder = CACHE / f"zig-{ZIG}"
     if not folder.exists():
-        print(f"Getting the compiler, zig {ZIG}", flush=True)
+        print(f"Downloading the compiler (zig {ZIG})", flush=True)
         with _unfinished() as work:
             _pip(
                 "install", "--target", f"{work}/whole", release=f"ziglang=={ZIG}", sha256=ZIG_WHEELS
@@ -44,7 +44,7 @@ def library(tag: str, sha256: str) -> Path:
     """Wasmtime's library out of the wheel with this tag of a platform."""
     folder = CACHE / f"wasmtime-{WASMTIME}-{sha256[:16]}"
     if not folder.exists():
-        print(f"Getting wasmtime {WASMTIME} for {tag}", flush=True)
+        print(f"Downloading wasmtime {WASMTIME} for {tag}", flush=True)
         with _unfinished() as work:
             where = ("--only-binary", ":all:", "--platform", tag, "--dest", work)
             _pip("download", *where, release=f"wasmtime=={WASMTIME}", sha256=(sha256,))
@@ -52,7 +52,9 @@ def library(tag: str, sha256: str) -> Path:
                 names = [name for name in wheel.namelist() if "wasmtime." in name.split("/")[-1]]
                 names = [name for name in names if name.endswith((".so", ".dylib", ".dll"))]
                 if len(names) != 1:
-                    raise CannotGet(f"The wheel of wasmtime for {tag} has not one library in it.")
+                    raise CannotGet(
+                        f"Expected exactly one library in the wasmtime wheel for {tag}."
+                    )
                 place = Path(work, "whole", names[0].split("/")[-1])
                 place.parent.mkdir()
                 place.write_bytes(wheel.read(names[0]))
@@ -76,7 +78,7 @@ def _pip(command: str, *options: str, release: str, sha256: tuple[str, ...]) -> 
     if done.returncode != 0:
         errors = [line for line in done.stderr.splitlines() if line.strip()] or [""]
         why = errors[-1].removeprefix("ERROR: ")
-        raise CannotGet(f"pip could not get {release} from the package index: {why}")
+        raise CannotGet(f"pip could not download {release} from the package index: {why}")
 
 
 def _unfinished() -> tempfile.TemporaryDirectory[str]:

@@ -15,7 +15,7 @@ from tournament.background.mail import Mail
 from tournament.background.work import WorkState
 from tournament.tournaments.models import QueueSweep
 
-from .stall import FOR_INSTRUCTORS, Stall, age, elapsed, latest
+from .stall import FOR_INSTRUCTORS, Stall, age, counted, elapsed, latest
 
 TAKE_TIMEOUT = timedelta(minutes=1)
 """How long due work may wait while no worker does anything at all."""
@@ -75,7 +75,7 @@ def failures() -> list[Stall]:
     """Return the kinds of work with tasks that failed and wait for an instructor to retry them."""
     return [
         Stall(
-            f"{backlog.failed} {backlog.words} failed.",
+            f"{counted(backlog.failed, 'background task')} failed ({backlog.words}).",
             reverse("agents:instructor"),
             hint=FOR_INSTRUCTORS,
             is_error=False,
@@ -115,15 +115,16 @@ def _not_taken(queues: list[_Queue], since: datetime, *, worker_is_running: bool
     sentence = f"Background work has made no progress for {elapsed(since)} ({waiting})."
     if worker_is_running:
         return Stall(
-            f"{sentence} The worker is running but takes no work.",
+            f"{sentence} The background worker is running but is not picking up tasks.",
             advice="Ask the site's operator to check the message broker and restart the worker.",
             hint="Check that the broker is running and that the worker's log shows no errors, "
             "then restart the worker: manage.py worker",
         )
     return Stall(
-        f"{sentence} The worker is not running.",
-        advice="Ask the site's operator to start the worker. The work then resumes automatically.",
-        hint="Start the worker, or restart it if it hangs: manage.py worker",
+        f"{sentence} The background worker is not running.",
+        advice="Ask the site's operator to start the background worker. The work will then resume "
+        "automatically.",
+        hint="Start the background worker, or restart it if it is stuck: manage.py worker",
     )
 
 
@@ -137,17 +138,19 @@ def _not_finished(queue: _Queue) -> Stall | None:
     if age(since) <= FINISH_TIMEOUT:
         return None
     return Stall(
-        f"The worker is busy, but one queue has made no progress for {elapsed(since)} ({queue}).",
-        advice="Ask the site's operator to check the worker and restart it.",
+        f"The background worker is busy, but one queue has made no progress for {elapsed(since)} "
+        f"({queue}).",
+        advice="Ask the site's operator to check the background worker and restart it.",
         hint="Look for errors in the worker's log and check the numpy status above, then restart "
         "the worker: manage.py worker",
     )
 
 
 def _blocked(backlog: Backlog) -> Stall:
+    tasks = counted(backlog.waiting, "background task")
     return Stall(
-        f"{backlog.waiting} {backlog.words} wait: {backlog.reason}",
-        advice="They are retried automatically. If this continues, tell the site's operator.",
-        hint="The worker keeps retrying. Its log has the full error.",
+        f"{tasks} delayed ({backlog.words}): {backlog.reason}",
+        advice="The site retries automatically. If the delay continues, tell the site's operator.",
+        hint="The background worker keeps retrying. Its log has the full error.",
         is_error=False,
     )

@@ -21,16 +21,16 @@ WARN_AHEAD = timedelta(days=1)
 
 _EXPLANATIONS = {
     Shortage.NO_APP: (
-        "no published volunteer app can run it",
+        "no published version of the volunteer app can run its jobs",
         "Ask the site's operator to publish the volunteer app",
     ),
-    Shortage.NO_HOST: ("no admitted volunteer's host is online", "Bring a host online"),
+    Shortage.NO_HOST: ("no admitted volunteer has a host online", "Bring a host online"),
     Shortage.NO_TRUSTED_HOST: (
-        "it is limited to trusted hosts, and none of the hosts online is trusted",
+        "only trusted hosts are allowed, and no trusted host is online",
         "Trust a host, allow all volunteers",
     ),
     Shortage.CONFLICT_OF_INTEREST: (
-        "every host online belongs to a member of a team in the remaining pairings",
+        "every online host belongs to someone whose team is in the remaining pairings",
         "Admit another volunteer",
     ),
     Shortage.NO_SECOND_OWNER: (
@@ -57,17 +57,17 @@ def no_host(tournament: Tournament, *, only_urgent: bool = False) -> Stall | Non
     if shortage == Shortage.NO_APP and not is_running:
         if only_urgent:
             return None
-        advice, takes_over = f"{remedy}.", " Until then, this server plays every job."
+        advice, takes_over = f"{remedy}.", " Until then, this server will play every pairing."
     elif settings.PYMW_INTERFACE == "fallback":
         wait = duration(settings.VOLUNTEER_PATIENCE)
-        takes_over = f" Otherwise this server takes over after {wait}."
+        takes_over = f" Otherwise this server will take over after {wait}."
     page = "tournaments:settings" if is_running else "tournaments:detail"
     return Stall(
-        f"No available host may play this tournament: {reason}.",
+        f"No host can play this tournament, because {reason}.",
         f"{reverse(page, args=[tournament.slug])}#hosts",
         advice=advice + takes_over,
-        link="Choose who plays",
-        hint=f"For an instructor, on the tournament's page: {advice}{takes_over}",
+        link="Choose machines",
+        hint=f"An instructor can fix this on the tournament's page. {advice}{takes_over}",
         is_error=is_running and not takes_over,
     )
 

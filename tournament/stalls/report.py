@@ -107,7 +107,7 @@ def _tournament_stalls(
 def _duty_stalls(due: Iterable[Duty]) -> list[Stall]:
     return [
         Stall(
-            f"The master is running, but has made no progress on {duty.name} for "
+            f"The master process is running, but has made no progress on {duty.name} for "
             f"{elapsed(duty.since)}.",
             advice=ASK_TO_RESTART_MASTER,
             hint=RESTART_MASTER,
@@ -119,7 +119,7 @@ def _duty_stalls(due: Iterable[Duty]) -> list[Stall]:
 
 def _no_master(waiting: list[str]) -> Stall:
     return Stall(
-        f"The site's master is not running. Waiting for it: {', '.join(waiting)}.",
-        advice="Ask the site's operator to start the master. The work then resumes automatically.",
-        hint="Start the master, or restart it if it hangs: manage.py master",
+        f"The master process is not running. This is holding up: {', '.join(waiting)}.",
+        advice="Ask the site's operator to start the master. Work will then resume automatically.",
+        hint="Start the master, or restart it if it is stuck: manage.py master",
     )

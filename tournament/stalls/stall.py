@@ -10,7 +10,7 @@ from django.utils import timezone
 from tournament.tournaments.selectors import Need
 from tournament.tournaments.words import duration
 
-ASK_TO_RESTART_MASTER = "Ask the site's operator to check the master and restart it."
+ASK_TO_RESTART_MASTER = "Ask the site's operator to check the master process and restart it."
 RESTART_MASTER = "Look for errors in the master's log, then restart it: manage.py master"
 FOR_INSTRUCTORS = "An instructor can resolve this from the course's overview page."
 

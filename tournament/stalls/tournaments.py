@@ -90,13 +90,17 @@ def _explained(tournament: Tournament, since: datetime) -> Stall:
     sentence = f"No progress for {elapsed(since)}."
     if volunteers_help() and who_computes(tournament) != ComputedBy.SERVER:
         holding = hosts_holding(tournament)
-        cause = f"Jobs are held by {counted(holding, 'host')}." if holding else "No host has a job."
+        cause = (
+            f"Waiting for results from {counted(holding, 'host')}."
+            if holding
+            else "No host is working on this tournament."
+        )
         return Stall(
             f"{sentence} {cause}",
             f"{reverse('tournaments:settings', args=[tournament.slug])}#hosts",
-            advice="Reissue the jobs in the volunteers' queue, or play the rest on this server.",
-            link="Choose who plays",
-            hint="An instructor can reissue the jobs in the volunteers' queue, or move them to "
+            advice="Reissue the jobs under Volunteers > Queue, or play the rest on this server.",
+            link="Choose machines",
+            hint="An instructor can reissue the jobs under Volunteers > Queue, or move them to "
             "this server in the tournament's settings. Also look for errors in the master's log.",
         )
     failed = tournament.jobs.filter(state__in=OPEN_JOB_STATES).exclude(reason="")
@@ -105,7 +109,7 @@ def _explained(tournament: Tournament, since: datetime) -> Stall:
         f"{sentence} Last error: {reason}" if reason else sentence,
         reverse("tournaments:jobs", args=[tournament.slug]),
         advice=ASK_TO_RESTART_MASTER,
-        link="View jobs",
+        link="View pairings",
         hint=RESTART_MASTER,
     )
 
@@ -126,10 +130,10 @@ def not_started(tournament: Tournament, since: datetime) -> Stall | None:
     if age(since) <= START_TIMEOUT:
         return None
     return Stall(
-        f"The start is {elapsed(since)} overdue.",
+        f"The tournament should have started {elapsed(since)} ago.",
         tournament.get_absolute_url(),
-        advice="Check the plan and start the tournament from there. If that fails, ask the site's "
-        "operator to check the master.",
-        link="Open plan",
+        advice="Open the tournament and start it manually. If that fails, ask the site's operator "
+        "to check the master process.",
+        link="Open tournament",
         hint=RESTART_MASTER,
     )

@@ -10,17 +10,17 @@ LINUX = "x86_64-pc-linux-gnu"
 PLATFORMS = {
     LINUX: "Linux on 64-bit Intel and AMD processors",
     "aarch64-unknown-linux-gnu": "Linux on 64-bit ARM processors",
-    "windows_x86_64": "Windows, 64 bit",
+    "windows_x86_64": "Windows on 64-bit Intel and AMD processors",
     "x86_64-apple-darwin": "macOS on Intel processors",
     "arm64-apple-darwin": "macOS on Apple processors",
     "windows_arm64": "Windows on ARM processors",
 }
 UNTRIED = {
-    "aarch64-unknown-linux-gnu": "It was tried in an emulator, on no real computer of this kind.",
-    "windows_x86_64": "It was tried with Wine, on no real Windows.",
-    "windows_arm64": "It was never run on such a computer.",
-    "x86_64-apple-darwin": "It was never run on a real Mac.",
-    "arm64-apple-darwin": "It was never run on a real Mac.",
+    "aarch64-unknown-linux-gnu": "Tested only in an emulator so far.",
+    "windows_x86_64": "Tested only under Wine so far, not on Windows itself.",
+    "windows_arm64": "Not yet tested on this kind of computer.",
+    "x86_64-apple-darwin": "Not yet tested on a real Mac.",
+    "arm64-apple-darwin": "Not yet tested on a real Mac.",
 }
 """What is known of a worker before a computer with the system has had a result confirmed."""
 SERVICE = "sudo systemctl enable --now boinc-client"
@@ -103,21 +103,23 @@ def commands(url: str) -> dict[str, str]:
 def _debian(attach: str) -> tuple[Step, ...]:
     return (
         Step("debian-install", "Install BOINC", "sudo apt install boinc-client"),
-        Step("debian-attach", "Attach", f"{ANYWHERE} {attach}"),
+        Step("debian-attach", "Attach to this project", f"{ANYWHERE} {attach}"),
     )
 
 
 def _service(slug: str, install: str, attach: str) -> tuple[Step, ...]:
     return (
         Step(f"{slug}-install", "Install BOINC", f"sudo {install}"),
-        Step(f"{slug}-start", "Start it, now and after every boot", SERVICE),
-        Step(f"{slug}-attach", "Attach", IN_ITS_FOLDER.format(attach)),
+        Step(f"{slug}-start", "Start BOINC now and at every boot", SERVICE),
+        Step(f"{slug}-attach", "Attach to this project", IN_ITS_FOLDER.format(attach)),
     )
 
 
 def _manager(slug: str, url: str) -> tuple[Step, ...]:
     return (
-        Step(f"{slug}-get", "Install BOINC from boinc.berkeley.edu and start the BOINC Manager."),
-        Step(f"{slug}-url", "In Tools, Add project, enter this address", url),
-        Step(f"{slug}-who", "Choose “existing user”, with your e-mail address and BOINC password."),
+        Step(f"{slug}-get", "Install BOINC from boinc.berkeley.edu and open BOINC Manager."),
+        Step(f"{slug}-url", "Choose Tools > Add project and enter this URL", url),
+        Step(
+            f"{slug}-who", "Choose “existing user” and enter your email address and BOINC password."
+        ),
     )

@@ -36,7 +36,7 @@ def check_official(**kwargs: Any) -> list[CheckMessage]:
         return []
     return [
         Error(
-            "PYMW_INTERFACE=official needs a BOINC project and the key of an account there.",
+            "PYMW_INTERFACE=official requires a BOINC project's URL and an account key.",
             hint="Set PYMW_OFFICIAL_PROJECT and PYMW_OFFICIAL_KEY, or choose another interface.",
             id="tournament.E011",
         )
@@ -57,11 +57,12 @@ def check_program(**kwargs: Any) -> list[CheckMessage]:
         return []
     return [
         Warning(
-            "The programs for volunteers that are published are of an older release, so their "
-            "computers get no work of new tournaments."
+            "The published volunteer app is from an older release, so BOINC clients receive no "
+            "work from new tournaments."
             if apps
-            else "No program for volunteers is published, so their computers get no work.",
-            hint="Build a worker, sign and publish it: docs/machines.md, Publish a worker",
+            else "The volunteer app has not been published, so BOINC clients receive no work.",
+            hint="Build, sign and publish the volunteer app. See 'Publish the volunteer app' in "
+            "docs/machines.md.",
             id="tournament.W009",
         )
     ]
@@ -74,8 +75,9 @@ def check_private_key(**kwargs: Any) -> list[CheckMessage]:
     found = [path for path in folder.glob("*") if path.is_file() and _is_private_key(path)]
     return [
         Warning(
-            f"{path} is a private key.",
-            hint="Keep it on a machine that serves nothing; publish with --signature.",
+            f"A private key is stored on the web server: {path}",
+            hint="Move the key to a machine that is not a server, and sign the volunteer app there "
+            "with: manage.py boinc_release sign",
             id="tournament.W008",
         )
         for path in found
@@ -86,7 +88,7 @@ def _address() -> list[CheckMessage]:
     try:
         check_master_url(master_url())
     except ValueError as error:
-        hint = "Set SITE_URL to an address that volunteers can reach."
+        hint = "Set SITE_URL to a URL that volunteers can reach."
         return [Error(f"{error}.", hint=hint, id="tournament.E006")]
     return []
 
@@ -95,13 +97,13 @@ def _public_key() -> list[CheckMessage]:
     try:
         if keyring().public_key:
             return []
-        problem = "There is no key that programs for volunteers are signed with."
+        problem = "No signing key has been set up for the volunteer app."
     except UnusableKeyring as error:
         problem = f"{error}."
     return [
         Warning(
             problem,
-            hint="Make one and publish a program: manage.py boinc_release --help",
+            hint="Create a signing key and publish the app. See: manage.py boinc_release --help",
             id="tournament.W007",
         )
     ]

@@ -13,7 +13,7 @@ class DeviceForm(forms.Form):
     """A new key for one of the person's computers."""
 
     name = forms.CharField(
-        label="Name of the computer",
+        label="Computer name",
         max_length=MAX_DEVICE_NAME,
         widget=forms.TextInput(attrs={"placeholder": "laptop", "autocomplete": "off"}),
     )

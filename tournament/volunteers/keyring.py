@@ -62,7 +62,7 @@ def _read(path: Path, changed: int, inode: int) -> Keyring:
     try:
         content = json.loads(path.read_text("ascii"))
         if content["format"] != FORMAT:
-            raise ValueError(f"its format is {content['format']!r}")
+            raise ValueError(f"unknown format {content['format']!r}")
         return Keyring(str(content["public_key"]), dict(content["introductions"]))
     except (OSError, ValueError, KeyError, TypeError) as error:
-        raise UnusableKeyring(f"{path} is no list of public keys of ours: {error}") from error
+        raise UnusableKeyring(f"{path} is not a valid public key file: {error}") from error

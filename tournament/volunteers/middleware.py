@@ -36,13 +36,13 @@ class BoincMiddleware:
             match = resolve(request.path_info)
             response: HttpResponseBase = match.func(request, *match.args, **match.kwargs)
         except Http404:
-            response = plain("There is nothing here.", status=404)
+            response = plain("Not found.", status=404)
         except StoreUnavailable:
-            response = plain("The project is down for a moment.", status=503)
+            response = plain("The project is temporarily unavailable.", status=503)
         except Exception:
             # Neither the body nor the query of a request is ever logged: they hold keys.
             log.exception("%s %s failed", request.method, request.path_info)
-            response = plain("The project failed.", status=500)
+            response = plain("Internal server error.", status=500)
         response.headers.setdefault("Cache-Control", "no-store")
         if not response.streaming:
             response.headers.setdefault("Content-Length", str(len(response.content)))

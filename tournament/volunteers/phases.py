@@ -10,15 +10,15 @@ from .states import Outcome, ServerState, ValidateState
 class Phase(TextChoices):
     """Where a result is; every combination of states belongs to exactly one."""
 
-    UNSENT = "unsent", "Waits for a host"
-    COMPUTING = "computing", "On a host"
-    CHECKING = "judging", "Being checked"
+    UNSENT = "unsent", "Waiting for a host"
+    COMPUTING = "computing", "In progress"
+    CHECKING = "judging", "Validating"
     PROVISIONAL = "provisional", "Provisional"
     VALID = "valid", "Valid"
-    REFUSED = "refused", "Refused"
+    REFUSED = "refused", "Rejected"
     BROKEN = "broken", "Failed"
     MISSED = "missed", "Deadline missed"
-    LEFT = "left", "Given up"
+    LEFT = "left", "Abandoned"
     LATE = "late", "Too late"
     UNNEEDED = "unneeded", "Not needed"
 
@@ -51,7 +51,9 @@ def phase_of(server_state: int, outcome: int, validate_state: int) -> Phase:
         seen = zip(wanted, (server_state, outcome, validate_state), strict=True)
         if all(want is None or want == state for want, state in seen):
             return phase
-    raise ValueError(f"no result has the states {server_state}, {outcome}, {validate_state}")
+    raise ValueError(
+        f"invalid combination of result states: {server_state}, {outcome}, {validate_state}"
+    )
 
 
 def in_phase(phase: Phase) -> Q:

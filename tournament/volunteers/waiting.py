@@ -76,33 +76,37 @@ def why_it_waits(workunit: Waiting, present: Sequence[Present], *, master: bool)
     if workunit.has_failed:
         return ""
     if workunit.has_result:
-        return "" if master else "Finished, but no master is running to write it down"
+        return "" if master else "Finished, but not saved because the master is not running"
     if workunit.being_checked:
-        return "A result is being checked" if master else "A result came, but no master checks it"
+        if master:
+            return "A result is being validated"
+        return "A result has arrived, but cannot be validated because the master is not running"
     if any(attempt.phase == Phase.COMPUTING for attempt in workunit.attempts):
         return _under_way(workunit)
     unsent = [attempt for attempt in workunit.attempts if attempt.phase == Phase.UNSENT]
     if not unsent:
-        return "The master decides what comes next" if master else "No master is running"
+        return (
+            "Waiting for the master to process this job" if master else "The master is not running"
+        )
     if all(attempt.for_trusted for attempt in unsent):
         return _for_trusted(present, master)
     if any(attempt.for_trusted for attempt in unsent) and master:
-        return "This server plays it as soon as it can, unless other hosts are quicker"
+        return "This server will play the job unless a host takes it first"
     return _for_hosts(workunit, present)
 
 
 def _under_way(workunit: Waiting) -> str:
     if any(attempt.phase == Phase.PROVISIONAL for attempt in workunit.attempts):
-        return "Provisional: another host is computing it to confirm it"
+        return "Another host is confirming the provisional result"
     return ""
 
 
 def _for_trusted(present: Sequence[Present], master: bool) -> str:
     if master:
-        return "Must be confirmed: this server or a trusted host plays it next"
+        return "Waiting for confirmation by this server or a trusted host"
     if any(host.trusted for host in present):
-        return "Must be confirmed by a trusted host; no master is running to do it here"
-    return "Must be confirmed, but no trusted host is here and no master is running"
+        return "Waiting for confirmation by a trusted host, because the master is not running"
+    return "Needs confirmation, but no trusted host is online and the master is not running"
 
 
 def shortage(workunit: Waiting, present: Sequence[Present]) -> Shortage | None:
@@ -133,12 +137,12 @@ def _for_hosts(workunit: Waiting, present: Sequence[Present]) -> str:
     """For what any host of the right kind may take: which of the conditions none fulfils."""
     match shortage(workunit, present):
         case Shortage.NO_APP:
-            return "No published program for volunteers can play it: a new one is needed"
+            return "Waiting for a version of the volunteer app that can run this job"
         case Shortage.NO_HOST | Shortage.NO_TRUSTED_HOST:
             only_trusted = workunit.reach == Reach.TRUSTED
-            return "No trusted host is here" if only_trusted else "No host is here"
+            return "No trusted host is online" if only_trusted else "No host is online"
         case Shortage.CONFLICT_OF_INTEREST:
-            return "All hosts that are here belong to people whose teams play in it"
+            return "Every online host belongs to a member of one of the two teams"
         case Shortage.NO_SECOND_OWNER:
             owners = {host.owner for host in _allowed(workunit, present)}
             return _for_another_owner(workunit, owners)
@@ -146,16 +150,18 @@ def _for_hosts(workunit: Waiting, present: Sequence[Present]) -> str:
     free = [host for host in fresh if not host.busy]
     if not free:
         count = len(fresh)
-        return "The only host that may take it is busy" if count == 1 else _all_busy(count)
-    return "Goes to the next host that asks for work"
+        return "The only eligible host is busy" if count == 1 else _all_busy(count)
+    return "Will be sent to the next host that asks for work"
 
 
 def _for_another_owner(workunit: Waiting, owners: set[int]) -> str:
     kept = {attempt.owner for attempt in workunit.attempts if attempt.phase not in _LOST}
     if owners <= kept:
-        return "Waits for a second owner: everybody who is here had it already"
-    return "Waits for another owner; who failed or missed it may have it again after a while"
+        return (
+            "Waiting for another volunteer, because everyone online has already computed this job"
+        )
+    return "Waiting for another volunteer, or for a retry by one whose earlier attempt failed"
 
 
 def _all_busy(hosts: int) -> str:
-    return f"All {hosts} hosts that may take it are busy"
+    return f"All {hosts} eligible hosts are busy"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from django.conf import settings
+from django.template.defaultfilters import pluralize
 
 from pymw_bridge.boinc.rows import EXIT_OUT_OF_MEMORY
 
@@ -14,24 +15,24 @@ from .states import ClientState, Outcome
 EXIT_ABORTED = frozenset({-197, 197, 202, 203})
 EXIT_UNSTARTED_LATE = 200
 UNDER_WAY = {
-    ClientState.NEW: "sent, not begun yet",
-    ClientState.FILES_DOWNLOADING: "fetching its files",
-    ClientState.FILES_DOWNLOADED: "playing",
+    ClientState.NEW: "not started yet",
+    ClientState.FILES_DOWNLOADING: "downloading files",
+    ClientState.FILES_DOWNLOADED: "running",
     ClientState.COMPUTE_ERROR: "failed, not yet reported",
-    ClientState.FILES_UPLOADING: "sending its result",
-    ClientState.FILES_UPLOADED: "sent, not yet reported",
+    ClientState.FILES_UPLOADING: "uploading the result",
+    ClientState.FILES_UPLOADED: "uploaded, not yet reported",
     ClientState.ABORTED: "aborted, not yet reported",
-    ClientState.UPLOAD_FAILED: "its result could not be sent",
+    ClientState.UPLOAD_FAILED: "upload failed",
 }
 ENDED = {
     Phase.UNSENT: "",
-    Phase.CHECKING: "The moves are being played again to see whether they are legal.",
-    Phase.PROVISIONAL: "It waits for a second host to return the same.",
+    Phase.CHECKING: "The server is checking that every move is legal.",
+    Phase.PROVISIONAL: "Waiting for a second computer to confirm this result.",
     Phase.VALID: "",
-    Phase.MISSED: "It was not there in time: another host got the job.",
-    Phase.LEFT: "The host left before it was done, or the job was taken from it.",
-    Phase.LATE: "It came after the job was settled. Nothing is wrong with it.",
-    Phase.UNNEEDED: "The job was settled without it.",
+    Phase.MISSED: "No result arrived before the deadline, so the job went to another computer.",
+    Phase.LEFT: "The computer left the project before finishing, or the job was reassigned.",
+    Phase.LATE: "The job had already ended when this result arrived. This is not an error.",
+    Phase.UNNEEDED: "The job ended without needing this result.",
 }
 
 
@@ -40,7 +41,7 @@ def result_words(result: Result, phase: Phase) -> str:
     if phase == Phase.COMPUTING:
         return UNDER_WAY.get(ClientState(result.client_state), "")
     if phase == Phase.REFUSED:
-        return result.problem or "It is not what other hosts found for the same job."
+        return result.problem or "This result differs from other computers' results for the job."
     if phase == Phase.BROKEN:
         return result.problem or _broken(result)
     return ENDED[phase]
@@ -48,36 +49,42 @@ def result_words(result: Result, phase: Phase) -> str:
 
 def _broken(result: Result) -> str:
     if result.exit_status == EXIT_UNSTARTED_LATE:
-        return "It had not begun at its deadline. Is the clock of the host right?"
+        return (
+            "The job had not started by its deadline. Check that the computer's clock is correct."
+        )
     if result.exit_status == EXIT_OUT_OF_MEMORY:
-        return "The host returned the job: it needs more swap space than BOINC may use there."
+        return "The job needed more swap space than BOINC is allowed to use on this computer."
     if result.client_state == ClientState.ABORTED or result.exit_status in EXIT_ABORTED:
-        return "It was aborted on the host."
+        return "The job was aborted on the computer that was running it."
     if result.client_state == ClientState.UPLOAD_FAILED:
-        return "Its result could not be sent."
+        return "The result could not be uploaded."
     if result.outcome == Outcome.CLIENT_ERROR and result.exit_status:
-        return f"The program ended with status {result.exit_status}."
-    return "The program failed on the host."
+        return f"The volunteer app exited with status {result.exit_status}."
+    return "The volunteer app stopped with an error."
 
 
 def trust_words(host: Host, *, admitted: bool) -> str:
     """What becomes of what this host returns, and why; needs no query."""
     if host.is_server:
-        return "What this server plays itself needs no second opinion."
+        return "Results computed by this server are accepted without confirmation."
     if host.distrusted:
-        return f"It gets no work, and nothing counts on its word any more: {host.distrusted}"
+        return (
+            "This computer is distrusted, so it receives no work and its results no longer count. "
+            f"Reason: {host.distrusted}"
+        )
     if not admitted:
-        return "It gets work as soon as an instructor has admitted its owner."
+        return "This computer will receive work once an instructor has admitted its owner."
     if not host.trusted:
-        return "A result of it counts as soon as a computer of somebody else returns the same."
+        return "This computer's results count once another volunteer's computer has confirmed them."
     right = host.consecutive_valid
     enough = settings.VOLUNTEER_RELIABLE_AFTER
     if right < enough:
         return (
-            "An instructor trusts it. Its results are confirmed by others until "
-            f"{enough} in a row were right; now it is at {right}."
+            "An instructor has marked this computer as trusted. Its results still need "
+            f"confirmation until {enough} in a row have been valid ({right} so far)."
         )
     return (
-        f"An instructor trusts it, and its last {right} results were right: most of what it "
-        "returns counts at once, and some is checked by others and then called confirmed."
+        f"This computer is trusted and has a streak of {right} valid result{pluralize(right)}, so "
+        "most of its results are accepted immediately. The rest are spot-checked, and only those "
+        "are counted as confirmed."
     )

@@ -86,7 +86,7 @@ static bool compile_alone(const char *code_folder, intptr_t *held) {
     char path[PATH];
     snprintf(path, sizeof path, "%s/lock", code_folder);
     enum lock lock = file_lock(path, held);
-    if (lock == TAKEN) fprintf(stderr, "Another program compiles the image: waiting for it.\n");
+    if (lock == TAKEN) fprintf(stderr, "Waiting for another process to compile the runtime image.\n");
     for (int seconds = PATIENCE; lock == TAKEN && seconds; seconds--) {
         sleep_ms(1000);
         lock = file_lock(path, held);
@@ -167,7 +167,7 @@ image *image_load(const char *path, const char *code_folder, char words[WORDS]) 
     if (made && load_known(made, path, code_folder, card)) return made;
     bytes content = file_read(path, LARGEST_IMAGE);
     if (!content.data || !made) {
-        snprintf(words, WORDS, "The image cannot be read.");
+        snprintf(words, WORDS, "Cannot read the runtime image.");
         free(content.data);
         free(made);
         return NULL;
@@ -178,7 +178,7 @@ image *image_load(const char *path, const char *code_folder, char words[WORDS]) 
         keep_card(made, content.size, card);
         return made;
     }
-    snprintf(words, WORDS, "%.80s is damaged, or no runtime image: %.180s.", file_name(path), why);
+    snprintf(words, WORDS, "%.80s is damaged or is not a runtime image: %.170s.", file_name(path), why);
     free(made);
     return NULL;
 }

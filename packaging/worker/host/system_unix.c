@@ -176,11 +176,11 @@ const char *memory_limited(void) {
         fclose(file);
     }
     if (is_limited(RLIMIT_AS))
-        return "The memory of this process is limited (ulimit -v): start BOINC without that limit.";
+        return "This process has a memory limit (ulimit -v). Start BOINC without that limit.";
     if (is_limited(RLIMIT_DATA))
-        return "The memory of this process is limited (ulimit -d): start BOINC without that limit.";
+        return "This process has a memory limit (ulimit -d). Start BOINC without that limit.";
     if (overcommit == '2')
-        return "This system gives out no memory beyond what it has: set vm.overcommit_memory to 0.";
+        return "Memory overcommit is disabled on this computer. Set vm.overcommit_memory to 0.";
     return NULL;
 }
 

@@ -113,8 +113,8 @@ bool process_exists(long number) {
 const char *memory_limited(void) {
     MEMORYSTATUSEX memory = {.dwLength = sizeof memory};
     if (!GlobalMemoryStatusEx(&memory) || memory.ullAvailPageFile >= 1ull << 30) return NULL;
-    return "This computer has less than 1 GB of memory left: close programs, or let Windows have a "
-           "larger page file.";
+    return "This computer has less than 1 GB of free memory. Close some programs or increase the "
+           "size of the Windows page file.";
 }
 void addresses_spare(void) {} /* nobody counts them here */
 virtual_size address_space(void) { return (virtual_size){0, 0}; }

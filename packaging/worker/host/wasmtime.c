@@ -19,7 +19,7 @@ static bool is_ours(const char *path) {
 }
 
 const char *wasmtime_load(const char *path) {
-    if (!is_ours(path)) return "it is missing, damaged or of another version";
+    if (!is_ours(path)) return "it is missing, damaged or the wrong version";
     void *library = library_open(path);
     if (!library) return library_error();
 #define F(result, name, arguments) \

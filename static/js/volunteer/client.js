@@ -5,8 +5,8 @@ import { asked, rest, restAfter } from "./line.js";
 import { ABORTED, ABORTED_BY_PROJECT, DONE, readReply, request } from "./protocol.js";
 
 const LATEST = 30; // seconds between calls: a tab has no button to update the project
-const AWAY = "The site cannot be reached just now. This tab goes on by itself when it can.";
-const UNKNOWN = "The site no longer takes the key of this tab.";
+const AWAY = "Cannot reach the site. Computing will resume automatically when the connection is back.";
+const UNKNOWN = "This tab’s account key is no longer valid. Click “Start computing” to get a new one.";
 
 export class Client {
   jobs = [];

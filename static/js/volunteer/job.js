@@ -53,7 +53,7 @@ export class Job {
     for (const input of this.inputs.filter(({ name }) => name !== IMAGE)) {
       const bytes = await asked(input.path, async (answer) => new Uint8Array(await answer.arrayBuffer()));
       if (!bytes) return this.end(ABORTED_BY_PROJECT);
-      if (md5(bytes) !== input.md5) throw new Error("A file of the job did not arrive whole.");
+      if (md5(bytes) !== input.md5) throw new Error("One of the job’s files was damaged during download.");
       files[input.name] = bytes;
     }
     return files;

@@ -15,9 +15,9 @@ const write = (name, words) => { if (part(name).textContent !== words) part(name
 
 function show() {
   const { running, words } = client, bars = part("bars");
-  write("button", isOn() ? "Stop" : label);
+  write("button", isOn() ? "Stop computing" : label);
   part("button").classList.toggle("button-main", !isOn());
-  write("status", running.some(({ share }) => share < 1) ? "Computing." : `${isOn() ? "Waiting." : "Stopped."} ${words}`);
+  write("status", running.some(({ share }) => share < 1) ? "Computing." : `${isOn() ? "Waiting for work." : "Stopped."} ${words}`);
   while (bars.children.length > running.length) bars.lastChild.remove();
   running.forEach(({ share }, place) => {
     const bar = bars.children[place] ?? bars.appendChild(document.createElement("progress"));
@@ -42,7 +42,7 @@ async function attach(form) {
   requireSandbox();
   const answer = await fetch(form.action, { method: "POST", body: new FormData(form) }).catch(() => null);
   if (!(answer?.status < 500)) throw new Trouble("network");
-  const account = await answer.json().catch(() => ({ error: "You were signed out meanwhile. Load this page again." }));
+  const account = await answer.json().catch(() => ({ error: "You have been signed out. Reload this page and sign in again." }));
   if (account.error) throw new Error(account.error);
   return account;
 }

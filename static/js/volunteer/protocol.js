@@ -41,7 +41,7 @@ const number = (parent, tag) => Number(text(parent, tag));
 
 function rootOf(body, tag) {
   const document = new DOMParser().parseFromString(body, "text/xml");
-  if (document.documentElement.tagName !== tag || document.querySelector("parsererror")) throw new Error(`this is no ${tag}`);
+  if (document.documentElement.tagName !== tag || document.querySelector("parsererror")) throw new Error(`the response is not a valid ${tag}`);
   return document.documentElement;
 }
 

@@ -39,7 +39,9 @@ def finding_in(spec: Mapping[str, Any], output: bytes) -> Finding:
         return Finding(problem=f"The output cannot be read: {error}.")
     if document.error is not None:
         failure = document.error
-        return Finding(problem=f"The host failed: {failure['type']}: {failure['message']}"[:500])
+        return Finding(
+            problem=f"The host reported an error: {failure['type']}: {failure['message']}"[:500]
+        )
     try:
         return _finding(spec, document.value)
     except MemoryError:
@@ -53,7 +55,8 @@ def _finding(spec: Mapping[str, Any], result: Any) -> Finding:
     if isinstance(result, dict):
         for field in _VERSIONS:
             if field in result and result[field] != spec[field]:
-                return Finding(problem=f"It was played with another {field.replace('_', ' ')}.")
+                name = field.replace("_", " ")
+                return Finding(problem=f"The job was played with the wrong {name}.")
     problems = check_result(spec, result)
     if problems:
         return Finding(problem=problems[0][:500], forged=True)

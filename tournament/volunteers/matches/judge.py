@@ -15,10 +15,10 @@ from tournament.tournaments.playing.validate import Validator
 
 from .evidence import finding_of
 
-_GONE = Finding(problem="There is no such job any more.")
-_TOO_SLOW = Finding(problem="It could not be checked in time.")
+_GONE = Finding(problem="The job no longer exists.")
+_TOO_SLOW = Finding(problem="Validating the result took too long.")
 # Whoever stops that process, its host is not to be called a liar for it.
-_DEADLY = Finding(problem="Checking it ended the checking process.")
+_DEADLY = Finding(problem="The validation process crashed while checking this result.")
 
 Examined = tuple[Workunit, Result, Path]
 

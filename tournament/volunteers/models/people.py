@@ -73,3 +73,8 @@ class Device(models.Model):
     def is_by_email(self) -> bool:
         """Whether it stands for all computers that attached by e-mail address."""
         return self.name == BY_EMAIL
+
+    @property
+    def label(self) -> str:
+        """Return the name to display. BY_EMAIL is stored in existing rows, so it cannot change."""
+        return "Attached by email" if self.is_by_email else self.name

@@ -17,8 +17,8 @@ from ..states import Outcome
 from .lines import ResultLine, line_of
 
 HERE = {
-    JobState.RUNNING: "This server plays it now: no host brought it to an end, or not in time.",
-    JobState.DONE: "This server played it: no host brought it to an end, or not in time.",
+    JobState.RUNNING: "This server is playing the matches because no volunteer finished in time.",
+    JobState.DONE: "This server played the matches because no volunteer finished in time.",
 }
 
 
@@ -86,14 +86,14 @@ def _waits_for(lines: list[ResultLine]) -> str:
         return ""
     open_ones = [line for line in lines if line.phase in (Phase.UNSENT, Phase.COMPUTING)]
     if open_ones and all(line.result.for_trusted for line in open_ones):
-        return "this server or a trusted host to confirm it"
-    return "a second host to return the same"
+        return "this server or a trusted computer"
+    return "a second computer"
 
 
 def player_of(result: Result, viewer: Visitor | None) -> Player:
     """Whose host has the result; no query if it was read with its host, user and volunteer."""
     if result.host is None:
-        return Player("a trusted host" if result.for_trusted else "a host")
+        return Player("a trusted computer" if result.for_trusted else "a computer")
     return _player(result.host, result.user, viewer)
 
 
@@ -105,8 +105,8 @@ def _player(host: Host, owner: User | None, viewer: Visitor | None) -> Player:
         if owner and owner.pk == viewer.user:
             return Player(f"your computer {host}", page)
         if viewer.manages:
-            return Player(f"computer {host} of {owner}", page)
-    return Player(f"a computer of {_public_name(owner)}")
+            return Player(f"computer {host} (owner: {owner})", page)
+    return Player(f"a computer owned by {_public_name(owner)}")
 
 
 def _public_name(user: User | None) -> str:

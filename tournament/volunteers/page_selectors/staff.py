@@ -64,14 +64,14 @@ def needs(course: AnyCourse = FIRST) -> list[Need]:
     waiting = waiting_people(course) if volunteers_help() else 0
     if not waiting:
         return []
-    words = "1 person waits" if waiting == 1 else f"{waiting} people wait"
-    return [Need(f"{words} to be admitted as volunteers", reverse("volunteers:people"))]
+    words = "1 volunteer is" if waiting == 1 else f"{waiting} volunteers are"
+    return [Need(f"{words} waiting to be admitted", reverse("volunteers:people"))]
 
 
 # --- Hosts -------------------------------------------------------------------------------------
 
 HOST_FILTERS = {
-    "here": "Here now",
+    "here": "Online",
     "trusted": "Trusted",
     "distrusted": "Distrusted",
 }

@@ -7,6 +7,7 @@ from datetime import timedelta
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse
+from django.template.defaultfilters import pluralize
 from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.safestring import mark_safe
@@ -33,10 +34,8 @@ from tournament.volunteers.services.devices import TooManyDevices, device_for_em
 LOOKUP_ADDRESS = throttle.Limit("BOINC look-up of an address from a place", 10)
 LOOKUP_PLACE = throttle.Limit("BOINC look-up from a place", 60, timedelta(hours=1))
 MAX_PARAMETER = 254
-WRONG = (
-    "Unknown e-mail address or wrong BOINC password. The password stands on your volunteer page."
-)
-ELSEWHERE = "Accounts are made on the website of the project. Sign up there, then attach."
+WRONG = "Incorrect email address or BOINC password. Find your password on the Volunteer page."
+ELSEWHERE = "You cannot create an account from BOINC. Sign up on the project's website first."
 XML = "text/xml; charset=utf-8"
 
 
@@ -46,8 +45,8 @@ def master_page(request: HttpRequest) -> HttpResponse:
     tags = mark_safe(write_master_page_lines(project_settings().addresses[0]))  # noqa: S308 - ours
     page = format_html(
         '<!doctype html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n{}'
-        "<title>{}</title>\n</head>\n<body>\n<p>This is the address of a BOINC project.</p>\n"
-        '<p><a href="{}">How to take part</a></p>\n</body>\n</html>\n',
+        "<title>{}</title>\n</head>\n<body>\n<p>This is the URL of a BOINC project.</p>\n"
+        '<p><a href="{}">How to volunteer</a></p>\n</body>\n</html>\n',
         tags,
         settings.VOLUNTEER_PROJECT_NAME,
         f"{settings.SITE_URL}{reverse('volunteers:start')}",
@@ -86,7 +85,8 @@ def lookup_account(request: HttpRequest) -> HttpResponse:
     wait = throttle.wait(*tries)
     if wait is not None:
         minutes = int(wait.total_seconds() // 60) + 1
-        return _error(BoincError.GENERIC, f"Too many tries. Wait {minutes} minutes.")
+        advice = f"Try again in {minutes} minute{pluralize(minutes)}."
+        return _error(BoincError.GENERIC, f"Too many failed attempts. {advice}")
     volunteer = _volunteer(email, given)
     if volunteer is None:
         throttle.count(*tries)

@@ -20,7 +20,7 @@ from tournament.volunteers.rpc_views.length import declared_length
 PIECE = 65_536
 # So many bytes the system takes at once: whoever reads them slowly holds no thread.
 SHORT = 16_384
-BUSY = UploadReply(UploadStatus.TRANSIENT, message="too many are uploading at the moment")
+BUSY = UploadReply(UploadStatus.TRANSIENT, message="too many uploads; try again shortly")
 
 
 @require_POST
@@ -56,7 +56,7 @@ def _sent(request: HttpRequest, found: Download | None) -> HttpResponseBase:
     try:
         taking.take()
     except Crowded:
-        return plain("Too many are downloading at the moment.", status=503)
+        return plain("Too many downloads; try again shortly.", status=503)
     try:
         file = Held(found.path.open("rb"), taking)
     except BaseException:

@@ -28,7 +28,7 @@ def scheduler(request: HttpRequest) -> HttpResponse:
     reason to wait longer each time.
     """
     if (declared_length(request) or 0) > MAX_REQUEST:
-        return plain(f"A request has at most {MAX_REQUEST} bytes.", status=413)
+        return plain(f"The request is too large. The limit is {MAX_REQUEST} bytes.", status=413)
     try:
         with slots(SENDING).one():
             body = _read(request)

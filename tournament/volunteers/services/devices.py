@@ -27,7 +27,9 @@ def create_device(*, user: User, name: str) -> Device:
     with transaction.atomic():
         User.objects.select_for_update().get(pk=user.pk)
         if user.devices.filter(revoked_at=None).count() >= MAX_DEVICES:
-            raise TooManyDevices(f"You have {MAX_DEVICES} keys. Revoke one that you do not use.")
+            raise TooManyDevices(
+                f"You can have at most {MAX_DEVICES} keys. Revoke one that you no longer use."
+            )
         volunteer_of(user=user)
         return Device.objects.create(user=user, name=name, nonce=new_nonce())
 

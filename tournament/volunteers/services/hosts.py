@@ -38,7 +38,7 @@ def trust(*, host: Host, actor: Actor) -> None:
             raise CannotTrust(f"{row} is distrusted. Restore it first.")
         if not row.trusted:
             _save(row, trusted=True)
-            record(action="trust", sentence=f"Trusted {row}.", actor=actor, host=row)
+            record(action="trust", sentence=f"Marked {row} as trusted.", actor=actor, host=row)
 
     atomically(change)
 
@@ -52,7 +52,7 @@ def untrust(*, host: Host, actor: Actor) -> None:
             _save(row, trusted=False)
             # It may not have the former any more, and its word would not settle the latter.
             give_up_results(Q(reach=Reach.TRUSTED) | Q(for_trusted=True), host=row.pk)
-            sentence = f"{row} is not trusted any more."
+            sentence = f"Revoked trust in {row}."
             record(action="untrust", sentence=sentence, actor=actor, host=row)
 
     atomically(change)
@@ -68,8 +68,8 @@ def distrust(*, host: Host, reason: str, actor: Actor) -> int:
     def change() -> int:
         row = _locked(host)
         if row.is_server:
-            raise CannotTrust("This server cannot be distrusted: it decides what is true.")
-        why = reason or "An instructor decided so."
+            raise CannotTrust("You cannot distrust the site's own server.")
+        why = reason or "An instructor distrusted this host."
         store.distrust_host(row.pk, reason=why)
         Host.objects.filter(pk=row.pk).update(consecutive_valid=0)
         unconfirmed = store.unconfirmed_without(row.pk)
@@ -93,8 +93,8 @@ def after_distrust(
 
 def _played_again(jobs: int) -> str:
     if jobs == 1:
-        return "One job is played again."
-    return f"{jobs or 'No'} jobs are played again."
+        return "1 job will be played again."
+    return f"{jobs or 'No'} jobs will be played again."
 
 
 def restore(*, host: Host, actor: Actor) -> None:
@@ -125,7 +125,9 @@ def _jobs(task_keys: set[str]) -> list[Job]:
 
 def _play_again(job: Job, host: Host, actor: Actor) -> bool:
     try:
-        play_afresh(job=job, actor=actor, why=f"{host} had computed it, which is distrusted.")
+        play_afresh(
+            job=job, actor=actor, why=f"The host that computed it, {host}, is now distrusted."
+        )
     except IllegalTransition:  # its tournament was cancelled: nothing is played any more
         return False
     return True

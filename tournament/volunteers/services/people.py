@@ -57,7 +57,7 @@ def unadmit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
             elif not Volunteer.objects.filter(admitted_to(course), user=user).exists():
                 had = Workunit.objects.filter(results__user=user)
                 keep_from(user, had.exclude(batch__in=foreign_batches(course)))
-            sentence = f"{user} is no volunteer any more."
+            sentence = f"Revoked admission for {user}."
             record(action="unadmit", sentence=sentence, actor=actor, user=user)
 
     atomically(change)

@@ -46,7 +46,7 @@ def publish(*, worker: WorkerFolder, number: int | None = None) -> list[rows.App
         with transaction.atomic():
             return [DjangoStore().add_app_version(version) for version in versions]
     except ValueError as error:
-        raise CannotRelease(f"{error}. Give another --number.") from error
+        raise CannotRelease(f"{error}. Choose a different version with --number.") from error
 
 
 def offer_to_tabs() -> None:
@@ -78,12 +78,14 @@ def use_key(*, public_key: str, introductions: Iterable[str] = (), forget: bool 
         introduced = _introduced(formers, public_key, list(introductions))
         verify(public_key, "0" * 32, "")
     except UnusableKey as error:
-        raise CannotRelease(f"This is no public key of a BOINC project: {error}") from error
+        raise CannotRelease(f"This is not a valid BOINC public key: {error}") from error
     if now.public_key and now.public_key not in introduced and not forget:
         raise CannotRelease(
-            "Clients trust the key in use. Let it introduce the new one, where it lies: "
-            "manage.py boinc_release introduce NEW.pub --key OLD --to NEW.introduction; "
-            "or say --forget, and attach all clients again."
+            "Clients accept a new key only if it is signed with the current one. On the machine "
+            "with the current private key, run:\n"
+            "  manage.py boinc_release introduce NEW.pub --key OLD --to NEW.introduction\n"
+            "Then repeat this command with --introduction NEW.introduction. If the current key is "
+            "lost, use --forget instead. All volunteers must then attach their computers again."
         )
     with transaction.atomic():
         in_use = AppVersion.objects.workers()
@@ -105,11 +107,13 @@ def _introduced(formers: list[str], public_key: str, signatures: list[str]) -> d
 def _check_signatures(worker: WorkerFolder, versions: Iterable[rows.AppVersion]) -> None:
     public_key = keyring().public_key
     if not public_key:
-        raise CannotRelease("The site has no public key yet: manage.py boinc_release use KEY.pub")
+        raise CannotRelease(
+            "The site has no public key yet. Run: manage.py boinc_release use KEY.pub"
+        )
     for version in versions:
         for one, file in zip(worker.files[version.platform], version.files, strict=True):
             if not file.signature:
                 sign = f"manage.py boinc_release sign {worker.folder.name} --key KEY"
-                raise CannotRelease(f"{one.path} is not signed: {sign}")
+                raise CannotRelease(f"{one.path} is not signed. Run: {sign}")
             if not verify(public_key, file.md5, file.signature):
-                raise CannotRelease(f"{one.path} has no signature by the key that the site uses.")
+                raise CannotRelease(f"{one.path} was not signed with the key that the site uses.")

@@ -5,6 +5,8 @@ from __future__ import annotations
 import time
 from dataclasses import replace
 
+from django.template.defaultfilters import pluralize
+
 from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.states import ErrorMask
 from tournament.accounts.models import User
@@ -48,7 +50,8 @@ def reissue(*, workunit: Workunit, actor: User) -> int:
     def give_up() -> int:
         row = _under_way(store, workunit)
         given_up = give_up_results(workunit=row.id)
-        sentence = f"Sent {row.name} ({row.key}) out again; {given_up} results were given up."
+        abandoned = f"{given_up} unfinished result{pluralize(given_up)}"
+        sentence = f"Reissued {row.name} ({row.key}) and abandoned {abandoned}."
         record(action="reissue", sentence=sentence, actor=actor, workunit=workunit)
         return given_up
 
@@ -73,5 +76,5 @@ def cancel_unwanted() -> int:
 def _under_way(store: DjangoStore, workunit: Workunit) -> rows.Workunit:
     row = store.lock_workunit(workunit.pk)
     if row is None or row.canonical or row.error_mask:
-        raise NotUnderWay(f"{workunit} is not under way any more.")
+        raise NotUnderWay(f"{workunit} has already ended.")
     return row

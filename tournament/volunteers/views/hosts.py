@@ -55,8 +55,8 @@ def _lead_of_all() -> str:
     """How fresh the page is: a client tells how far it is, but not that somebody paused it."""
     poll = duration(settings.VOLUNTEER_POLL)
     return (
-        f"The computers that compute in your name. Each calls about every {poll}; this is what "
-        "it said last. What you paused looks as if it were played."
+        f"Each of your computers reports its progress about every {poll}. Jobs that you have "
+        "paused in BOINC are still shown as running."
     )
 
 
@@ -81,11 +81,11 @@ def _hosts(request: SignedInRequest) -> dict[str, Any]:
 def _host(request: HttpRequest, pk: int) -> dict[str, Any]:
     found = Host.objects.select_related("user", "device").filter(pk=pk, merged_into=0).first()
     if found is None:
-        raise Http404("There is no such host.")
+        raise Http404("This computer was not found.")
     known = Host.objects.filter(known_to(course_of(request)), pk=pk)
     manage = may(request, Resource.MANAGE) and known.exists()
     if found.user_id != request.user.pk and not manage:
-        raise PermissionDenied("The host belongs to somebody else.")
+        raise PermissionDenied("This computer belongs to someone else.")
     page = Paginator(mine.last_results(found), RESULTS_PER_PAGE).get_page(request.GET.get("page"))
     results = lines_of(page)
     running = mine.running_on([found])
@@ -110,11 +110,11 @@ def _host(request: HttpRequest, pk: int) -> dict[str, Any]:
 def _nothing(host: Host) -> str:
     """Why there may be no results to show."""
     if host.valid or host.invalid or host.errors or host.missed:
-        return "Nothing of late. What became of older results is not kept."
-    return "It has not been sent anything yet."
+        return "No recent results. Records of older results have expired."
+    return "This computer has not finished any jobs yet."
 
 
 def _lead(host: Host) -> str:
     if host.is_server:
-        return "This server itself: it confirms what nobody else may."
+        return "This is the site's own server. It settles results that volunteers cannot confirm."
     return f"{host.os_name or 'A computer'} with {host.ncpus} core{'' if host.ncpus == 1 else 's'}"

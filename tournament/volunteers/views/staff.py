@@ -12,6 +12,7 @@ from django.core.paginator import Page, Paginator
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
+from django.template.defaultfilters import pluralize
 from django.urls import reverse
 from django.views.decorators.http import require_POST, require_safe
 
@@ -38,9 +39,9 @@ PARTS = {
     "all_hosts": "Hosts",
     "queue": "Queue",
     "results": "Results",
-    "log": "Log",
+    "log": "Activity log",
 }
-NEXT_CALL = ": their computers get work when they call next, within minutes."
+NEXT_CALL = "Their hosts can receive work within a few minutes."
 PEOPLE_FILTERS = {"": "All", "waiting": "Waiting", "admitted": "Admitted"}
 HOST_FILTERS = {"": "All", **staff.HOST_FILTERS}
 
@@ -111,7 +112,7 @@ def admit(request: SignedInRequest, pk: int) -> HttpResponse:
     admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
     messages.success(
         request,
-        f"{volunteer} is admitted{NEXT_CALL}",
+        f"Admitted {volunteer}. {NEXT_CALL}",
     )
     return redirect("volunteers:people")
 
@@ -126,11 +127,7 @@ def admit_all(request: SignedInRequest) -> HttpResponse:
     for volunteer in waiting:
         admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
     count = len(waiting)
-    people_are = "1 person is" if count == 1 else f"{count} people are"
-    messages.success(
-        request,
-        f"{people_are} admitted{NEXT_CALL}",
-    )
+    messages.success(request, f"Admitted {count} volunteer{pluralize(count)}. {NEXT_CALL}")
     return redirect("volunteers:people")
 
 
@@ -139,14 +136,14 @@ def admit_all(request: SignedInRequest) -> HttpResponse:
 def dismiss(request: SignedInRequest, pk: int) -> HttpResponse:
     volunteer = _volunteer(request, pk)
     admitting.unadmit(user=volunteer.user, actor=request.user, course=course_of(request))
-    messages.success(request, f"{volunteer} is admitted no longer.")
+    messages.success(request, f"Revoked admission for {volunteer}.")
     return redirect("volunteers:people")
 
 
 JUDGEMENTS: dict[str, tuple[Callable[..., object], str]] = {
-    "trust": (trusting.trust, "is trusted now."),
-    "untrust": (trusting.untrust, "is an ordinary host again."),
-    "restore": (trusting.restore, "may compute again."),
+    "trust": (trusting.trust, "is now trusted."),
+    "untrust": (trusting.untrust, "is no longer trusted."),
+    "restore": (trusting.restore, "has been restored and can receive work again."),
 }
 
 
@@ -172,17 +169,17 @@ def distrust(request: SignedInRequest, pk: int) -> HttpResponse:
     host = _host(request, pk)
     form = ReasonForm(request.POST)
     if not form.is_valid():
-        messages.error(request, "Say why you distrust it: its owner reads the reason.")
+        messages.error(request, "Enter a reason for distrusting this host. Its owner will see it.")
         return redirect("volunteers:host", pk)
     again = trusting.distrust(host=host, reason=form.cleaned_data["reason"], actor=request.user)
-    jobs = f"{again or 'no'} job{'' if again == 1 else 's'} will be played again"
-    messages.success(request, f"Nothing of {host} counts any more; {jobs}.")
+    jobs = f"{again or 'No'} job{'' if again == 1 else 's'} will be played again"
+    messages.success(request, f"{host} is now distrusted, and its results no longer count. {jobs}.")
     return redirect("volunteers:host", pk)
 
 
 WORKUNIT_ACTIONS: dict[str, tuple[Callable[..., object], str]] = {
-    "abort": (workunits.abort, "Aborted. The hosts that play it are told to stop."),
-    "reissue": (workunits.reissue, "Issued again: other hosts get it."),
+    "abort": (workunits.abort, "Job aborted. Hosts that are working on it will be told to stop."),
+    "reissue": (workunits.reissue, "Job reissued. Other hosts can now take it."),
 }
 
 

@@ -29,7 +29,7 @@ from ..project import master_url
 from ..services import devices, people, releases
 
 PER_PAGE = 50
-IN_YOUR_NAME = "Your computers compute in your name, so that you see what they gave."
+IN_YOUR_NAME = "You need an account to attach your computers and see your contribution."
 SANDBOX_MEGABYTES = MEMORY // 2**20
 
 
@@ -75,9 +75,9 @@ def attach_tab(request: SignedInRequest) -> HttpResponse:
 def revoke_device(request: SignedInRequest, pk: int) -> HttpResponse:
     device = Device.objects.filter(pk=pk, user=request.user).first()
     if device is None:
-        raise Http404("You have no such key.")
+        raise Http404("This account key was not found.")
     devices.revoke_device(device=device)
-    messages.success(request, f"The key of {device.name} is revoked.")
+    messages.success(request, f"Revoked the account key “{device.label}”.")
     return redirect("volunteers:start")
 
 
@@ -85,7 +85,7 @@ def revoke_device(request: SignedInRequest, pk: int) -> HttpResponse:
 @requires(Resource.ACCOUNT)
 def new_password(request: SignedInRequest) -> HttpResponse:
     people.reset_password(user=request.user)
-    messages.success(request, "You have a new BOINC password.")
+    messages.success(request, "Your new BOINC password is shown below.")
     return redirect(f"{reverse('volunteers:start')}?password=shown#by-mail")
 
 
@@ -94,8 +94,8 @@ def new_password(request: SignedInRequest) -> HttpResponse:
 def show_name(request: SignedInRequest) -> HttpResponse:
     shows = bool(request.POST.get("shows_name"))
     people.show_name(user=request.user, shows_name=shows)
-    words = "shows your name" if shows else "calls you “a volunteer”"
-    messages.success(request, f"The table of volunteers {words} now.")
+    words = "shown in" if shows else "hidden from"
+    messages.success(request, f"Your name is now {words} the list of volunteers.")
     return redirect("volunteers:start")
 
 
@@ -117,7 +117,7 @@ def everybody(request: HttpRequest) -> HttpResponse:
 
 def tabs(request: HttpRequest, current: str) -> list[dict[str, Any]]:
     """The tabs of the volunteer's pages for this visitor."""
-    words = {"start": "How it works", "hosts": "My hosts", "everybody": "Everybody"}
+    words = {"start": "How it works", "hosts": "My computers", "everybody": "All volunteers"}
     if not request.user.is_authenticated:
         del words["hosts"]
     return [

@@ -19,39 +19,56 @@ from tournament.volunteers.models import TAB, AppVersion
 from tournament.volunteers.services import releases
 from tournament.volunteers.services.releases import CannotRelease
 
+APP_HELP = "the folder built by `make worker`, or a single-file app from an older release"
+NEXT_STEP = "Next, on the site's server, run: manage.py"
+
 
 class Command(BaseCommand):
     help = (
-        "Publishes programs for volunteers' machines. Keep the private key on another machine: "
-        "keygen, sign and introduce need no database and no site."
+        "Sign and publish the volunteer app, which BOINC clients download and run. Keep the "
+        "private key on a separate machine and run keygen, sign and introduce there. These three "
+        "commands do not need a database or a running site."
     )
     requires_system_checks = []
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         commands = parser.add_subparsers(dest="command", required=True, metavar="COMMAND")
         _offline(commands)
-        use = commands.add_parser("use", help="make this the key that programs are signed with")
-        use.add_argument("public", type=_text, metavar="KEY.pub")
+        use = commands.add_parser("use", help="set the public key that the site gives to clients")
+        use.add_argument("public", type=_text, metavar="KEY.pub", help="the public key file")
         use.add_argument(
             "--introduction", type=_text, action="append", default=[], metavar="FILE",
-            help="what `introduce` made with a former key",
+            help="file created by `introduce` with a previous key (may be repeated)",
         )  # fmt: skip
-        use.add_argument("--forget", action="store_true", help="attach all clients again")
-        publish = commands.add_parser(
-            "publish", help="publish a worker for all systems, or a program for one platform"
+        use.add_argument(
+            "--forget",
+            action="store_true",
+            help="switch keys without an introduction; all volunteers must then attach again",
         )
-        publish.add_argument("worker", type=_worker, metavar="WORKER")
-        publish.add_argument("--platform", help=f"of a program (default: {ONE_FILE})")
-        publish.add_argument("--number", type=_number, help="102 or 1.02; the next if not given")
+        publish = commands.add_parser("publish", help="publish a signed volunteer app")
+        publish.add_argument("worker", type=_worker, metavar="WORKER", help=APP_HELP)
+        publish.add_argument(
+            "--platform", help=f"BOINC platform of a single-file app (default: {ONE_FILE})"
+        )
+        publish.add_argument(
+            "--number",
+            type=_number,
+            help="version number, such as 102 or 1.02 (default: the next one)",
+        )
         signed = publish.add_mutually_exclusive_group()
         signed.add_argument(
-            "--signature", type=_text, metavar="FILE", help="what `sign` made of a file"
+            "--signature",
+            type=_text,
+            metavar="FILE",
+            help="signature of a single-file app, from `sign`",
         )
-        signed.add_argument("--key", type=_key, help="the private key, if it must be here")
-        commands.add_parser("list", help="list the versions")
-        deprecate = commands.add_parser("deprecate", help="send a version to nobody any more")
-        deprecate.add_argument("number", type=_number)
-        deprecate.add_argument("--platform")
+        signed.add_argument(
+            "--key", type=_key, help="sign now with this private key file (for test sites)"
+        )
+        commands.add_parser("list", help="list the published versions")
+        deprecate = commands.add_parser("deprecate", help="stop sending a version to clients")
+        deprecate.add_argument("number", type=_number, help="version number, such as 102 or 1.02")
+        deprecate.add_argument("--platform", help="only for this BOINC platform (default: all)")
 
     def handle(self, *args: Any, command: str, **options: Any) -> None:
         do: Callable[..., None] = getattr(self, f"_{command}")
@@ -64,40 +81,44 @@ class Command(BaseCommand):
 
     def _keygen(self, *, to: Path, **options: Any) -> None:
         if to.absolute().is_relative_to(settings.VAR):
-            raise CannotRelease(f"{settings.VAR} is the web server's. Keep the key elsewhere.")
+            raise CannotRelease(
+                f"The web server can read {settings.VAR}. Store the private key somewhere else."
+            )
         key = SigningKey.generate()
         to.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         _write_new(to, key.dump(), mode=0o600)
         public = to.with_name(f"{to.name}.pub")
         _write_new(public, key.public_text.encode(), mode=0o644)
-        self.stdout.write(f"{to} is the private key: copy it to a safe place, off the web server.")
-        self.stdout.write(f"On the site: manage.py boinc_release use {public.name}")
+        self.stdout.write(
+            f"Created the private key {to}. Back it up and keep it off the web server."
+        )
+        self.stdout.write(f"{NEXT_STEP} boinc_release use {public.name}")
 
     def _sign(self, *, worker: Path, key: SigningKey, to: Path | None, **options: Any) -> None:
         if worker.is_dir():
-            _refuse(to, "--to", f"the signatures of a folder are kept in its {LIST}")
+            _refuse(to, "--to", f"a folder's signatures are stored in its {LIST}")
             WorkerFolder.read(worker).signed(key.sign_file).write()
-            self.stdout.write(f"On the site: manage.py boinc_release publish {worker.name}")
+            self.stdout.write(f"{NEXT_STEP} boinc_release publish {worker.name}")
             return
         if to is None:
-            raise CannotRelease("Say where the signature of a file is to go: --to FILE")
+            raise CannotRelease(
+                "To sign a single file, use --to FILE to say where to save the signature."
+            )
         to.write_text(key.sign_file(worker), "ascii")
-        self.stdout.write(
-            f"On the site: manage.py boinc_release publish {worker.name} --signature {to.name}"
-        )
+        self.stdout.write(f"{NEXT_STEP} boinc_release publish {worker.name} --signature {to.name}")
 
     def _introduce(self, *, public: str, key: SigningKey, to: Path, **options: Any) -> None:
         to.write_text(key.introduce(public), "ascii")
-        self.stdout.write(
-            f"On the site: manage.py boinc_release use NEW.pub --introduction {to.name}"
-        )
+        self.stdout.write(f"{NEXT_STEP} boinc_release use NEW.pub --introduction {to.name}")
 
     def _use(self, *, public: str, introduction: list[str], forget: bool, **options: Any) -> None:
         ended = releases.use_key(public_key=public, introductions=introduction, forget=forget)
-        self.stdout.write("The site uses this key.")
+        self.stdout.write("The site now uses this key.")
         if ended:
             were = "1 version was" if ended == 1 else f"{ended} versions were"
-            self.stdout.write(f"{were} signed by the former one: publish again.")
+            self.stdout.write(
+                f"{were} signed with the previous key. Sign and publish the app again."
+            )
 
     def _publish(
         self,
@@ -111,12 +132,12 @@ class Command(BaseCommand):
     ) -> None:
         found = WorkerFolder.at(worker, platform)
         if worker.is_dir():
-            _refuse(signature, "--signature", "a folder holds its signatures")
+            _refuse(signature, "--signature", "a folder already contains its signatures")
         if key or signature:
             found = found.signed(key.sign_file if key else lambda _: signature or "")
         for version in releases.publish(worker=found, number=number):
             size = sum(file.nbytes for file in version.files)
-            self.stdout.write(f"{version} is published, {size:,} bytes.")
+            self.stdout.write(f"Published {version} ({size:,} bytes).")
 
     def _list(self, **options: Any) -> None:
         for version in AppVersion.objects.exclude(platform=TAB).prefetch_related("files"):
@@ -128,22 +149,33 @@ class Command(BaseCommand):
 
     def _deprecate(self, *, number: int, platform: str | None, **options: Any) -> None:
         if not releases.deprecate(number=number, platform=platform or ""):
-            raise CannotRelease(f"There is no version {number_text(number)} in use.")
-        self.stdout.write(f"Version {number_text(number)} is sent to nobody any more.")
+            raise CannotRelease(f"Version {number_text(number)} is not in use.")
+        self.stdout.write(f"Version {number_text(number)} will no longer be sent to clients.")
 
 
 def _offline(commands: Any) -> None:
     """The commands for the machine where the private key is."""
-    keygen = commands.add_parser("keygen", help="make a private key and its public key")
-    keygen.add_argument("to", type=Path, metavar="KEY")
-    sign = commands.add_parser("sign", help="sign a worker, or a program")
-    sign.add_argument("worker", type=_worker, metavar="WORKER")
-    introduce = commands.add_parser("introduce", help="let a former key introduce a new one")
-    introduce.add_argument("public", type=_text, metavar="NEW.pub")
+    keygen = commands.add_parser("keygen", help="create a key pair for signing the volunteer app")
+    keygen.add_argument(
+        "to",
+        type=Path,
+        metavar="KEY",
+        help="private key file to create; the public key is saved as KEY.pub",
+    )
+    sign = commands.add_parser("sign", help="sign a volunteer app")
+    sign.add_argument("worker", type=_worker, metavar="WORKER", help=APP_HELP)
+    introduce = commands.add_parser(
+        "introduce", help="sign a new public key with a previous key, so that clients accept it"
+    )
+    introduce.add_argument("public", type=_text, metavar="NEW.pub", help="the new public key file")
     for one in (sign, introduce):
-        one.add_argument("--key", type=_key, required=True, help="the private key")
-    sign.add_argument("--to", type=Path, metavar="FILE", help="where the signature of a file goes")
-    introduce.add_argument("--to", type=Path, required=True, metavar="FILE")
+        one.add_argument("--key", type=_key, required=True, help="the private key file")
+    sign.add_argument(
+        "--to", type=Path, metavar="FILE", help="where to save the signature of a single-file app"
+    )
+    introduce.add_argument(
+        "--to", type=Path, required=True, metavar="FILE", help="where to save the introduction"
+    )
 
 
 def _write_new(path: Path, content: bytes, *, mode: int) -> None:
@@ -154,7 +186,7 @@ def _write_new(path: Path, content: bytes, *, mode: int) -> None:
 
 def _refuse(value: object, option: str, why: str) -> None:
     if value is not None:
-        raise CannotRelease(f"Leave out {option}: {why}.")
+        raise CannotRelease(f"Omit {option}, because {why}.")
 
 
 def _worker(value: str) -> Path:
@@ -164,7 +196,7 @@ def _worker(value: str) -> Path:
 
 def _file(value: str) -> Path:
     if not Path(value).is_file():
-        raise ArgumentTypeError(f"there is no file {value}")
+        raise ArgumentTypeError(f"file not found: {value}")
     return Path(value)
 
 
@@ -172,7 +204,7 @@ def _text(value: str) -> str:
     try:
         return _file(value).read_text("ascii").strip()
     except (OSError, UnicodeDecodeError) as error:
-        raise ArgumentTypeError(f"{value} cannot be read: {error}") from error
+        raise ArgumentTypeError(f"cannot read {value}: {error}") from error
 
 
 def _key(value: str) -> SigningKey:
@@ -186,5 +218,5 @@ def _number(value: str) -> int:
     found = re.fullmatch(r"(\d{1,4})(?:\.(\d\d))?", value, re.ASCII)
     number = 0 if found is None else int(found[1] + found[2]) if found[2] else int(found[1])
     if not number:
-        raise ArgumentTypeError(f"{value!r} is no version; give one such as 102 or 1.02")
+        raise ArgumentTypeError(f"{value!r} is not a version number such as 102 or 1.02")
     return number
