@@ -127,8 +127,8 @@ def _look_into(executable: Any, modules: tuple[str, ...], deps: tuple[Any, ...])
         return _from_text(executable)
     if not callable(executable):
         raise BadExecutable(
-            "an executable is a function, 'module:function' or the path of a script,"
-            f" not {type(executable).__name__}"
+            "the executable must be a function, 'module:function' or the path of a script, not"
+            f" {type(executable).__name__}"
         )
     if isinstance(executable, types.MethodType):
         return _from_method(executable, modules, deps)
@@ -148,7 +148,9 @@ def _from_function(
 ) -> _Target:
     label = f"{function.__module__}.{function.__qualname__}"
     if function.__name__ == "<lambda>":
-        raise BadExecutable(f"{label}: a lambda cannot be sent to a worker; define a function")
+        raise BadExecutable(
+            f"{label}: a lambda cannot be sent to a worker; define a function with def"
+        )
     if not (modules or deps) and _importable(function):
         return _Target(label, ("ref", f"{function.__module__}:{function.__qualname__}"))
     return _from_source(function, place_of(function)[0], modules, (*deps, function))
@@ -193,7 +195,7 @@ def _from_object(thing: Callable[..., Any]) -> _Target:
     while isinstance(inner, partial):
         inner = inner.func
     if getattr(inner, "__name__", "") == "<lambda>":
-        raise BadExecutable("a lambda cannot be sent to a worker; define a function")
+        raise BadExecutable("a lambda cannot be sent to a worker; define a function with def")
     name = getattr(inner, "__qualname__", type(inner).__qualname__)
     return _Target(
         f"{getattr(inner, '__module__', None) or 'builtins'}.{name}", ("pickle", ""), (), thing
@@ -216,7 +218,7 @@ def _names(modules: Iterable[str]) -> tuple[str, ...]:
     names = (modules,) if isinstance(modules, str) else tuple(modules)
     for name in names:
         if not isinstance(name, str) or not re.fullmatch(r"[A-Za-z_][\w.]*", name):
-            raise TaskException(f"modules holds {name!r}, which is not the name of a module")
+            raise TaskException(f"`modules` contains {name!r}, which is not a valid module name")
     return names
 
 
@@ -266,7 +268,7 @@ def _checked_files(data_files: Iterable[DataFile]) -> tuple[tuple[str, str], ...
             raise TaskException(f"data file {full} does not exist or is not a file")
         if files.setdefault(name, full) != full:
             raise TaskException(
-                f"data files {files[name]} and {full} would both be called {name!r};"
-                " give one another name with a pair (path, name)"
+                f"data files {files[name]} and {full} would both be called {name!r}; rename one by"
+                " passing it as a (path, name) pair"
             )
     return tuple((path, name) for name, path in files.items())

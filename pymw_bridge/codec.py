@@ -57,7 +57,9 @@ def dump_value(value: Any, limits: Limits = Limits()) -> str:
     """
     text = json.dumps(_tagged(value, limits.depth), separators=(",", ":"), allow_nan=False)
     if len(text) > limits.size:
-        raise CodecError(f"the value takes {len(text)} bytes as JSON, the limit is {limits.size}")
+        raise CodecError(
+            f"the value is {len(text)} bytes as JSON; the limit is {limits.size} bytes"
+        )
     return text
 
 
@@ -136,12 +138,12 @@ def _read_tag(name: str, content: Any, depth: int) -> Any:
     except CodecError:
         raise
     except (TypeError, ValueError, LookupError, InvalidOperation) as error:
-        raise CodecError(f"bad content of {name}: {error}") from error
+        raise CodecError(f"invalid content for the tag {name}: {error}") from error
 
 
 def _items(content: Any, depth: int) -> list[Any]:
     if not isinstance(content, list):
-        raise CodecError("a tag that needs a list has none")
+        raise CodecError("the content of this tag must be a list")
     return [_untagged(item, depth) for item in content]
 
 
@@ -149,7 +151,7 @@ def _pairs(content: Any, depth: int) -> dict[Any, Any]:
     pairs = {}
     for pair in content:
         if not isinstance(pair, list):
-            raise CodecError("a pair of a dict is no list")
+            raise CodecError("each key-value pair of a dict must be a list")
         key, item = pair
         pairs[_untagged(key, depth)] = _untagged(item, depth)
     return pairs
@@ -196,7 +198,7 @@ class TaskDocument:
         schema = {"function": str, "args": list, "kwargs": dict, "files": list}
         fields = read_document(text, TASK_FORMAT, schema, limits)
         if not all(isinstance(name, str) for name in fields["files"]):
-            raise CodecError("files: every name must be text")
+            raise CodecError("files: every name must be a string")
         return cls(**fields)
 
 
@@ -235,10 +237,10 @@ class ResultDocument:
         }
         fields = read_document(text, RESULT_FORMAT, schema, limits)
         if fields["ok"] is (fields["error"] is not None):
-            raise CodecError("error: must be there exactly if ok is false")
+            raise CodecError("error: must be set if and only if ok is false")
         for name in ("type", "message", "traceback"):
             if fields["error"] is not None and not isinstance(fields["error"].get(name), str):
-                raise CodecError(f"error.{name}: must be text")
+                raise CodecError(f"error.{name}: must be a string")
         return cls(**fields)
 
 
@@ -256,7 +258,7 @@ def read_document(
     """
     content = _parsed(text, limits)
     if not isinstance(content, dict) or content.pop("format", None) != name:
-        raise CodecError(f"this is no document of format {name}")
+        raise CodecError(f"expected a document in the format {name}")
     if content.keys() != schema.keys():
         raise CodecError(f"fields must be {sorted(schema)}, not {sorted(content)[:20]}")
     for key, kind in schema.items():
@@ -271,7 +273,7 @@ def read_document(
 
 def _parsed(text: str | bytes, limits: Limits) -> Any:
     if len(text) > limits.size:
-        raise CodecError(f"the document has {len(text)} bytes, the limit is {limits.size}")
+        raise CodecError(f"the document is {len(text)} bytes; the limit is {limits.size} bytes")
     try:
         return json.loads(text, parse_constant=_no_constant)
     except (ValueError, RecursionError) as error:

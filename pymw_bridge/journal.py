@@ -92,7 +92,7 @@ class FileJournal:
         try:
             return Entry(**load_value(line, self._limits))
         except (CodecError, TypeError) as error:
-            raise JournalError(f"{self.path}: the entry of {key} is damaged: {error}") from error
+            raise JournalError(f"{self.path}: the entry for {key} is damaged: {error}") from error
 
     def record(self, entries: Sequence[Entry]) -> None:
         """Append entries with one write and one fsync."""
@@ -133,7 +133,9 @@ class FileJournal:
         try:
             return dump_value(content, self._limits).encode("ascii") + b"\n"
         except CodecError as error:
-            _log.warning("the result of task %s is not kept in the journal: %s", entry.key, error)
+            _log.warning(
+                "the result of task %s cannot be saved in the journal: %s", entry.key, error
+            )
             return None
 
     def _take(self) -> None:
@@ -141,7 +143,8 @@ class FileJournal:
             fcntl.flock(self._file.fileno(), fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError as error:
             raise JournalError(
-                f"the journal {self.path} is in use by another program; give each its own"
+                f"the journal {self.path} is in use by another program; give each program its own"
+                " journal file"
             ) from error
 
     def _read(self) -> None:
@@ -153,7 +156,7 @@ class FileJournal:
                 return
             for number, line in enumerate(reader, start=2):
                 if not line.endswith(b"\n"):
-                    _log.warning("%s: dropped a last line that was cut off", self.path)
+                    _log.warning("%s: discarded an incomplete last line", self.path)
                     self._file.truncate(place)
                     break
                 self._places[self._key_of(line, number)] = (place, len(line))
@@ -167,10 +170,10 @@ class FileJournal:
         if not _HEADER.startswith(header):
             if header.startswith(_KIND):
                 raise JournalError(
-                    f"{self.path} is the journal of another version, which has to go on with it;"
-                    " name another file"
+                    f"the journal {self.path} was written by another version of PyMW; resume it"
+                    " with that version, or use a different file"
                 )
-            raise JournalError(f"{self.path} is no journal; name another file or remove it")
+            raise JournalError(f"{self.path} is not a journal; remove it or use a different file")
         return 0
 
     def _begin(self) -> None:
@@ -182,13 +185,13 @@ class FileJournal:
             return _entry_key(json.loads(line))
         except (ValueError, KeyError, TypeError) as error:
             raise JournalError(
-                f"{self.path}, line {number} is damaged; remove that line to compute"
-                " its task again, or remove the file to start anew"
+                f"{self.path}, line {number} is damaged; remove that line to compute its task"
+                " again, or remove the file to start from scratch"
             ) from error
 
 
 def _entry_key(content: dict[str, Any]) -> str:
     key = content["key"]
     if not isinstance(key, str):
-        raise TypeError("a key is text")
+        raise TypeError("the key must be a string")
     return key

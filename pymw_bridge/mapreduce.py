@@ -71,7 +71,9 @@ class MapReduce:
         byte ranges of equal total size.
         """
         if num_worker < 1 or (red_worker < 1 and red_worker != -1):
-            raise TaskException("num_worker is at least 1; red_worker too, or -1")
+            raise TaskException(
+                "num_worker must be at least 1, and red_worker must be at least 1 or -1"
+            )
         data: Sequence[Any] = [] if input_data is None else input_data
         slices = byte_ranges(data, num_worker) if file_input else split(data, num_worker)
         job = _Job(

@@ -40,15 +40,15 @@ _WITH_FOLDER = ("boinc", "fallback")
 _WITH_PROJECT = (*_WITH_FOLDER, "official")
 _WORKERS_OF_2008 = 4
 _ABOUT_PROJECT = (
-    "folder of the BOINC project (default: $PYMW_BOINC_PROJECT, else var/boinc), or the address of"
-    " an official one (default for the interface official: $PYMW_OFFICIAL_PROJECT)"
+    "folder of a standalone BOINC project (default: $PYMW_BOINC_PROJECT or var/boinc), or URL of"
+    " an official one (default with -i official: $PYMW_OFFICIAL_PROJECT)"
 )
 
 # Options of 2008 that mean something to what is not here: by its name in the options, why not.
 WITHOUT_MEANING = {
-    "ganga_loc": ("-g", "there is no interface for Ganga"),
-    "app_path": ("-c", "volunteers run the worker that the project has published"),
-    "app_args": ("-a", "the worker that the project has published takes no arguments"),
+    "ganga_loc": ("-g", "the Ganga interface is not supported"),
+    "app_path": ("-c", "volunteers always run the app that the project has published"),
+    "app_args": ("-a", "the app that the project has published takes no arguments"),
 }
 
 _told: set[str] = set()  # why something has no effect, as far as that was said
@@ -68,7 +68,7 @@ class _BothNames:
     def __getattr__(self, name: str) -> Any:
         if name in _NAMES_OF_2008:
             return getattr(self, _NAMES_OF_2008[name])
-        raise AttributeError(f"there is no option {name!r}")
+        raise AttributeError(f"unknown option {name!r}")
 
     def __setattr__(self, name: str, value: Any) -> None:
         super().__setattr__(_NAMES_OF_2008.get(name, name), value)
@@ -95,14 +95,16 @@ def get_interface(name: Any, **options: Any) -> Any:
         name = "official"
     if name not in INTERFACES:
         known = ", ".join(INTERFACES)
-        raise InterfaceException(f"there is no interface {name!r}; choose one of {known}")
+        raise InterfaceException(f"unknown interface {name!r}; choose one of {known}")
     module, kind = INTERFACES[name]
     interface = getattr(import_module(module), kind)
     try:
         inspect.signature(interface).bind(**options)
     except TypeError as error:
         accepted = ", ".join(inspect.signature(interface).parameters)
-        raise InterfaceException(f"interface {name}: {error}; it takes {accepted}") from error
+        raise InterfaceException(
+            f"invalid options for the {name!r} interface: {error}; valid options are {accepted}"
+        ) from error
     return interface(**options)
 
 
@@ -115,7 +117,7 @@ def add_options(
         "--interface",
         choices=sorted(INTERFACES),
         default=interface,
-        help="what runs the tasks (default: %(default)s)",
+        help="interface that runs the tasks (default: %(default)s)",
     )
     parser.add_argument(
         "-n",
@@ -123,7 +125,7 @@ def add_options(
         type=_number_of_workers,
         default=workers,
         metavar="WORKERS",
-        help="how many at a time (default: %(default)s)",
+        help="number of tasks to run at once (default: %(default)s)",
     )
 
 
@@ -177,14 +179,14 @@ def _parse_old(
         parser,
         ("-i", "--interface"),
         "generic",
-        "what runs the tasks (default: %default)",
+        "interface that runs the tasks (default: %default)",
         "INTERFACE",
     )
     _add_old(
         parser,
         ("-n", "--num_workers"),
         _WORKERS_OF_2008,
-        "how many at a time (default: %default)",
+        "number of tasks to run at once (default: %default)",
         "WORKERS",
     )
     _add_old(parser, ("-p", "--project_home"), "", _ABOUT_PROJECT, "PROJECT")
@@ -192,7 +194,9 @@ def _parse_old(
         _add_old(parser, (short, f"--{name}"), "", optparse.SUPPRESS_HELP)
     values, rest = parser.parse_args(args, _Values(parser.get_default_values().__dict__))
     if _OLD_NAMES.get(values.interface, values.interface) not in INTERFACES:
-        parser.error(f"there is no interface {values.interface!r}; choose {', '.join(INTERFACES)}")
+        parser.error(
+            f"unknown interface {values.interface!r}; choose one of {', '.join(INTERFACES)}"
+        )
     try:
         values.num_workers = _number_of_workers(values.num_workers)
     except argparse.ArgumentTypeError as error:
@@ -222,9 +226,9 @@ def _check_project(parser: Any, options: Any) -> None:
     """`-p` names a folder or an address, and is for those who use one."""
     project = options.project_home
     if project and options.interface not in _WITH_PROJECT:
-        _say(f"-p has no effect: the interface {options.interface} has no project")
+        _say(f"-p has no effect: the {options.interface!r} interface does not use a project")
     elif project and options.interface in _WITH_FOLDER and not _may_be_there(project):
-        parser.error(f"-p: there is no folder {project!r}")
+        parser.error(f"-p: the folder {project!r} does not exist")
 
 
 def _may_be_there(project: str) -> bool:
@@ -247,5 +251,7 @@ def _number_of_workers(text: str) -> int:
     except ValueError:
         number = 0
     if not 1 <= number <= _MOST_WORKERS:
-        raise argparse.ArgumentTypeError(f"{text!r} is no number from 1 to {_MOST_WORKERS}")
+        raise argparse.ArgumentTypeError(
+            f"{text!r} is not a whole number from 1 to {_MOST_WORKERS}"
+        )
     return number

@@ -19,12 +19,15 @@ def check_plain(value: Any, depth: int = MAX_DEPTH) -> None:
     if kind is dict:
         for key, item in value.items():
             if type(key) is not str:
-                raise TypeError(f"a dict key is {key!r}; JSON has only text as keys")
+                raise TypeError(f"JSON keys must be strings, but a dict has the key {key!r}")
             check_plain(item, depth - 1)
     elif kind is list:
         for item in value:
             check_plain(item, depth - 1)
     elif kind is float and not math.isfinite(value):
-        raise TypeError(f"JSON has no {value!r}")
+        raise TypeError(f"JSON cannot represent {value!r}")
     elif kind not in (type(None), bool, int, float, str):
-        raise TypeError(f"JSON has no {kind.__qualname__}; convert it (a tuple: to a list) first")
+        raise TypeError(
+            f"JSON cannot represent the type {kind.__qualname__}; convert the value first (for"
+            " example, a tuple to a list)"
+        )

@@ -182,7 +182,9 @@ class Task(Future[Any]):
     def move(self, state: TaskState) -> None:
         """Change the state; only for the owner, under its lock. RuntimeError if not allowed."""
         if state not in TRANSITIONS[self.state]:
-            raise RuntimeError(f"{self.name}: {self.state.value} cannot become {state.value}")
+            raise RuntimeError(
+                f"{self.name}: cannot change state from {self.state.value} to {state.value}"
+            )
         self.state = state
 
     # What an interface calls.

@@ -46,7 +46,7 @@ class Timeline:
             if done >= work:
                 return begin + (work / fraction if fraction else 0.0)
             work -= done
-        raise AssertionError("a timeline has no end")
+        raise AssertionError("a timeline must be infinite")
 
 
 @dataclass(eq=False)
@@ -76,7 +76,7 @@ class VirtualHost:
                 raise ValueError(f"host {self.name} would never be available")
             segments = itertools.cycle(segments)
         if self.speed <= 0:
-            raise ValueError(f"host {self.name}: a speed is positive, not {self.speed}")
+            raise ValueError(f"host {self.name}: speed must be positive, not {self.speed}")
         self.timeline = Timeline(segments)
         self.lots = random.Random(f"{self.seed}/{self.name}/lots")  # noqa: S311 - a simulation
 
@@ -111,7 +111,7 @@ def make_hosts(
 ) -> list[VirtualHost]:
     """Hosts of one kind; `spread` = how far speeds lie from 1 (0.5: between 0.5 and 1.5)."""
     if not 0 < availability <= 1:
-        raise ValueError(f"availability lies above 0 and up to 1, not at {availability}")
+        raise ValueError(f"availability must be greater than 0 and at most 1, not {availability}")
     hosts = []
     for index in range(number):
         name = f"host-{index + 1}"

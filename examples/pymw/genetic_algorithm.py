@@ -1,4 +1,4 @@
-"""Breed bit strings with many ones: generation after generation of tasks."""
+"""Evolve bit strings towards all ones, running one batch of tasks per generation."""
 
 from __future__ import annotations
 
@@ -16,37 +16,41 @@ MUTATION = 1 / BITS
 
 
 def fitness(strings: list[int]) -> list[int]:
-    """The number of ones in each string: cheap here, costly in earnest."""
+    """Count the ones in each string. In a real application this is the expensive step."""
     return [string.bit_count() for string in strings]
 
 
-def child(lots: random.Random, mother: int, father: int) -> int:
-    """Each bit from one of the parents, and now and then turned over."""
-    mask = lots.getrandbits(BITS)
-    flips = sum(1 << bit for bit in range(BITS) if lots.random() < MUTATION)
+def child(rng: random.Random, mother: int, father: int) -> int:
+    """Take each bit from a random parent, and occasionally flip it."""
+    mask = rng.getrandbits(BITS)
+    flips = sum(1 << bit for bit in range(BITS) if rng.random() < MUTATION)
     return ((mother & mask) | (father & ~mask)) ^ flips
 
 
-def next_generation(lots: random.Random, ranked: list[int]) -> list[int]:
-    """The better half goes on, and has children in place of the other half."""
+def next_generation(rng: random.Random, ranked: list[int]) -> list[int]:
+    """Keep the fitter half of the population and replace the rest with its children."""
     parents = ranked[: max(2, len(ranked) // 2)]
-    children = [child(lots, *lots.sample(parents, 2)) for _ in ranked[len(parents) :]]
+    children = [child(rng, *rng.sample(parents, 2)) for _ in ranked[len(parents) :]]
     return parents + children
 
 
 def main(arguments: list[str] | None = None) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument(
-        "-g", "--generations", type=int, default=20, help="generations (default: %(default)s)"
+        "-g",
+        "--generations",
+        type=int,
+        default=20,
+        help="number of generations (default: %(default)s)",
     )
     parser.add_argument(
-        "-s", "--size", type=int, default=40, help="strings in each (default: %(default)s)"
+        "-s", "--size", type=int, default=40, help="strings per generation (default: %(default)s)"
     )
     options = parse_options(parser, arguments)
     if options.generations < 1 or options.size < 4:
-        parser.error("at least one generation of at least four")
-    lots = random.Random("the first of them all")
-    strings = [lots.getrandbits(BITS) for _ in range(options.size)]
+        parser.error("--generations must be at least 1 and --size at least 4")
+    rng = random.Random("the first of them all")
+    strings = [rng.getrandbits(BITS) for _ in range(options.size)]
     with Master(get_interface(options)) as master:
         for generation in range(options.generations):
             pieces = [strings[part :: options.num_workers] for part in range(options.num_workers)]
@@ -58,7 +62,7 @@ def main(arguments: list[str] | None = None) -> None:
             }
             strings.sort(key=scores.__getitem__, reverse=True)
             print(f"generation {generation + 1}: best {scores[strings[0]]} of {BITS}")
-            strings = next_generation(lots, strings)
+            strings = next_generation(rng, strings)
 
 
 if __name__ == "__main__":

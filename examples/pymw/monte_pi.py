@@ -1,4 +1,4 @@
-"""Estimate pi by throwing darts: helper functions, modules, results in any order."""
+"""Estimate pi by throwing random darts. Shows helper functions and results in completion order."""
 
 from __future__ import annotations
 
@@ -13,25 +13,27 @@ from pymw_bridge import Master, get_interface, parse_options
 
 
 def is_hit(x: float, y: float) -> bool:
-    """Whether a dart in the unit square lies in the quarter circle."""
+    """Return True if a dart in the unit square lands inside the quarter circle."""
     return x * x + y * y < 1
 
 
 def throw(darts: int, seed: str) -> int:
-    """Hits among so many darts."""
-    lots = random.Random(seed)
-    return sum(is_hit(lots.random(), lots.random()) for _ in range(darts))
+    """Throw the given number of darts and count the hits."""
+    rng = random.Random(seed)
+    return sum(is_hit(rng.random(), rng.random()) for _ in range(darts))
 
 
 def main(arguments: list[str] | None = None) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("-t", "--tasks", type=int, default=10, help="tasks (default: %(default)s)")
+    parser.add_argument(
+        "-t", "--tasks", type=int, default=10, help="number of tasks (default: %(default)s)"
+    )
     parser.add_argument(
         "-d", "--darts", type=int, default=100_000, help="darts per task (default: %(default)s)"
     )
     options = parse_options(parser, arguments)
     if options.tasks < 1 or options.darts < 1:
-        parser.error("there must be at least one task and one dart")
+        parser.error("--tasks and --darts must be at least 1")
     hits = 0
     with Master(get_interface(options)) as master:
         tasks = [

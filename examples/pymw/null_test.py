@@ -1,4 +1,4 @@
-"""What does a task cost that does nothing? Time per task, with some data each way."""
+"""Measure the overhead per task, using tasks that only send their input back."""
 
 from __future__ import annotations
 
@@ -19,22 +19,24 @@ def echo(data: bytes) -> bytes:
 
 def main(arguments: list[str] | None = None) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("-t", "--tasks", type=int, default=50, help="tasks (default: %(default)s)")
     parser.add_argument(
-        "-s", "--size", type=int, default=1, help="kB of data each way (default: %(default)s)"
+        "-t", "--tasks", type=int, default=50, help="number of tasks (default: %(default)s)"
+    )
+    parser.add_argument(
+        "-s", "--size", type=int, default=1, help="data per task, in kB (default: %(default)s)"
     )
     options = parse_options(parser, arguments)
     if options.tasks < 1 or options.size < 0:
-        parser.error("there must be at least one task, and no less than no data")
+        parser.error("--tasks must be at least 1 and --size must not be negative")
     data = bytes(options.size * 1024)
     with Master(get_interface(options)) as master:
         begin = time.perf_counter()
         tasks = [master.submit(echo, data) for _ in range(options.tasks)]
         wrong = sum(task.result() != data for task in tasks)
         seconds = time.perf_counter() - begin
-    print(f"{options.tasks} tasks in {seconds:.3f} s: {options.tasks / seconds:.0f} a second")
+    print(f"{options.tasks} tasks in {seconds:.3f} s: {options.tasks / seconds:.0f} per second")
     if wrong:
-        sys.exit(f"{wrong} tasks came back with other data")
+        sys.exit(f"{wrong} of {options.tasks} tasks returned the wrong data")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Find the prime numbers of a range: a parameter sweep over uneven pieces."""
+"""Find all primes below a limit. Shows a parameter sweep with tasks of different lengths."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pymw_bridge import Master, get_interface, parse_options
 
 
 def is_prime(number: int) -> bool:
-    """By trial division: large numbers take longer, so the pieces are uneven."""
+    """Test by trial division. Larger numbers take longer, so the tasks differ in length."""
     if number < 2:
         return False
     divisor = 2
@@ -24,24 +24,28 @@ def is_prime(number: int) -> bool:
 
 
 def primes_between(start: int, end: int) -> list[int]:
-    """All primes from `start` up to, but without, `end`."""
+    """Return all primes from `start` up to, but not including, `end`."""
     return [number for number in range(start, end) if is_prime(number)]
 
 
 def main(arguments: list[str] | None = None) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument(
-        "-r", "--range", type=int, default=20_000, help="look below this (default: %(default)s)"
+        "-r",
+        "--range",
+        type=int,
+        default=20_000,
+        help="find primes below this number (default: %(default)s)",
     )
     parser.add_argument(
         "-s", "--step", type=int, default=2_500, help="numbers per task (default: %(default)s)"
     )
     options = parse_options(parser, arguments)
     if options.range < 1 or options.step < 1:
-        parser.error("range and step must be at least 1")
+        parser.error("--range and --step must be at least 1")
     with Master(get_interface(options)) as master:
         tasks = [
-            # The last pieces take longest: begin with them.
+            # The highest ranges take longest, so give them the highest priority.
             master.submit_task(
                 primes_between,
                 (start, min(start + options.step, options.range)),

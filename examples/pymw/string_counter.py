@@ -1,4 +1,4 @@
-"""Count a word in files that travel to the workers as data files."""
+"""Count a word in several files. Shows how to send data files to workers."""
 
 from __future__ import annotations
 
@@ -12,16 +12,16 @@ from pymw_bridge import Master, TaskException, get_interface, parse_options
 
 
 def count(word: str, name: str) -> int:
-    """How often a word stands in a file of the current directory."""
+    """Count the occurrences of a word in a file in the task's working directory."""
     with open(name, encoding="utf-8", errors="replace") as file:
         return sum(line.count(word) for line in file)
 
 
 def main(arguments: list[str] | None = None) -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("-w", "--word", default="the", help="the word (default: %(default)s)")
+    parser.add_argument("-w", "--word", default="the", help="word to count (default: %(default)s)")
     parser.add_argument(
-        "files", nargs="*", default=[__file__], help="files to look into (default: this program)"
+        "files", nargs="*", default=[__file__], help="files to search (default: this program)"
     )
     options = parse_options(parser, arguments)
     if not options.word:
@@ -29,7 +29,7 @@ def main(arguments: list[str] | None = None) -> None:
     with Master(get_interface(options)) as master:
         try:
             tasks = [
-                # Two files may have one name; on the worker they need not.
+                # Each task has its own directory, so every file can be called "text" there.
                 master.submit_task(count, (options.word, "text"), data_files=[(path, "text")])
                 for path in options.files
             ]

@@ -1,7 +1,7 @@
-"""Simulate a crowd of volunteers: how much does it help to give tasks to the fastest host?
+"""Simulate volunteer hosts to see how much it helps to give long tasks to fast hosts.
 
-By default the tasks run on virtual hosts that come and go, in virtual time. With another
-interface they really run, and the matcher has nothing to choose from.
+By default, the tasks run in virtual time on simulated hosts that go online and offline. With any
+other interface, the tasks run in real time and no scheduling strategies are compared.
 """
 
 from __future__ import annotations
@@ -21,23 +21,23 @@ HOUR = 3600.0
 
 
 def work_unit(number: int) -> int:
-    """Stands for hours of work; the simulation knows what it costs."""
+    """Stand in for hours of real work. The simulator gets the duration from `cost`."""
     return number * number
 
 
 def cost(task: Task) -> float:
-    """CPU seconds of a work unit: from one to three hours."""
+    """Return the task's CPU time in seconds: one, two or three hours."""
     (number,) = task.input_data
     return HOUR * (1 + number % 3)
 
 
 def fastest_first(tasks: list[Task], hosts: Sequence[VirtualHost]) -> tuple[Task, VirtualHost]:
-    """The most costly task to the fastest host."""
+    """Assign the longest task to the fastest host."""
     return max(tasks, key=cost), max(hosts, key=lambda host: host.speed)
 
 
 def simulate(options: argparse.Namespace, clever: bool) -> str:
-    """Run all tasks once; a line about it."""
+    """Simulate all tasks and return a one-line summary."""
     hosts = make_hosts(
         options.num_workers,
         seed=options.seed,
@@ -59,7 +59,7 @@ def simulate(options: argparse.Namespace, clever: bool) -> str:
 
 
 def run_for_real(options: argparse.Namespace) -> str:
-    """The same tasks on another interface."""
+    """Run the same tasks on an interface other than the simulator."""
     with Master(get_interface(options)) as master:
         results = list(master.map(work_unit, range(options.tasks)))
     return f"{len(results)} tasks done"
@@ -67,20 +67,26 @@ def run_for_real(options: argparse.Namespace) -> str:
 
 def main(arguments: list[str] | None = None) -> None:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None)
-    parser.add_argument("-t", "--tasks", type=int, default=100, help="tasks (default: %(default)s)")
     parser.add_argument(
-        "-v", "--availability", type=float, default=0.4, help="of a host (default: %(default)s)"
+        "-t", "--tasks", type=int, default=100, help="number of tasks (default: %(default)s)"
     )
-    parser.add_argument("--seed", type=int, default=1, help="of all lots (default: %(default)s)")
+    parser.add_argument(
+        "-v",
+        "--availability",
+        type=float,
+        default=0.4,
+        help="fraction of the time that a host is online (default: %(default)s)",
+    )
+    parser.add_argument("--seed", type=int, default=1, help="random seed (default: %(default)s)")
     add_options(parser, interface="simulator", workers=20)
     options = parser.parse_args(arguments)
     if options.tasks < 1 or not 0 < options.availability <= 1:
-        parser.error("at least one task, and an availability above 0 and up to 1")
+        parser.error("--tasks must be at least 1, and --availability above 0 and at most 1")
     if options.interface != "simulator":
         print(run_for_real(options))
         return
-    print(f"first to any:     {simulate(options, clever=False)}")
-    print(f"most to fastest:  {simulate(options, clever=True)}")
+    print(f"first task to any host:       {simulate(options, clever=False)}")
+    print(f"longest task to fastest host: {simulate(options, clever=True)}")
 
 
 if __name__ == "__main__":

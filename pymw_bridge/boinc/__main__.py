@@ -55,64 +55,92 @@ def _complain(sentence: str) -> int:
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog=_PROGRAM,
-        description="A BOINC project on this machine: BOINC clients compute PyMW tasks for it. "
-        "Programs use it with `-i boinc`.",
+        description="Run a standalone BOINC project on this machine, so that BOINC clients can"
+        " compute your PyMW tasks. To send a PyMW program's tasks to the project, run"
+        " the program with `-i boinc`.",
     )
     where = argparse.ArgumentParser(add_help=False)
     where.add_argument(
         "--dir",
         type=folder,
         default=default_folder(),
-        help="the project's folder (default: PYMW_BOINC_PROJECT, else var/boinc)",
+        help="project folder (default: $PYMW_BOINC_PROJECT, or var/boinc if that is not set)",
     )
     kinds = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
-    _add_serve(kinds.add_parser("serve", parents=[where], help="serve a project; make it first"))
-    _add_device(kinds.add_parser("device", help="keys for computers: add, list, revoke"), where)
-    _add_release(kinds.add_parser("release", parents=[where], help="publish a worker"))
-    status = kinds.add_parser("status", parents=[where], help="what the project holds")
+    _add_serve(
+        kinds.add_parser("serve", parents=[where], help="serve the project, creating it if needed")
+    )
+    _add_device(
+        kinds.add_parser(
+            "device", help="add, list or revoke devices (one account key per computer)"
+        ),
+        where,
+    )
+    _add_release(
+        kinds.add_parser(
+            "release", parents=[where], help="sign and publish a version of the volunteer app"
+        )
+    )
+    status = kinds.add_parser(
+        "status", parents=[where], help="show statistics, app versions and the last client contact"
+    )
     status.set_defaults(run=commands.status)
-    _add_check(kinds.add_parser("check", help="look at a project on the official BOINC server"))
+    _add_check(
+        kinds.add_parser("check", help="check a project that runs the official BOINC server")
+    )
     return parser
 
 
 def _add_check(parser: argparse.ArgumentParser) -> None:
     parser.set_defaults(run=command.check)
     parser.description = (
-        "Says whether a project on the official BOINC server takes tasks, and what its operator"
-        " must change. PYMW_OFFICIAL_KEY is the key of your account there."
+        "Check whether a project that runs the official BOINC server accepts tasks, and list"
+        " anything its operator needs to change. Set PYMW_OFFICIAL_KEY to your account key for"
+        " that project first."
     )
-    parser.add_argument("project", metavar="ADDRESS", help="such as https://example.org/project/")
-    parser.add_argument("--app", default="pymw", help="name of the app (default: %(default)s)")
+    parser.add_argument(
+        "project", metavar="ADDRESS", help="project URL, such as https://example.org/project/"
+    )
+    parser.add_argument("--app", default="pymw", help="BOINC app name (default: %(default)s)")
     parser.add_argument(
         "--job",
         type=whole_number(1, 1_000_000),
         metavar="SECONDS",
-        help="wait so long for a host to compute a small task, too",
+        help="also submit a small test task, and wait up to SECONDS for a host to compute it",
     )
 
 
 def _add_serve(parser: argparse.ArgumentParser) -> None:
     parser.set_defaults(run=commands.serve)
-    parser.add_argument("--host", help="listen on this address (default: the one of the project)")
     parser.add_argument(
-        "--port", type=whole_number(1, 65_535), help="listen on this port (new projects: 8080)"
+        "--host", help="IP address or host name to listen on (default: taken from the project URL)"
     )
-    parser.add_argument("--name", help="name of a new project (default: PyMW)")
     parser.add_argument(
-        "--url", help="where clients find a new project (default: http://HOST:PORT/)"
+        "--port",
+        type=whole_number(1, 65_535),
+        help="port to listen on (default: taken from the project URL; 8080 for a new project)",
+    )
+    parser.add_argument("--name", help="name for a new project (default: PyMW)")
+    parser.add_argument(
+        "--url", help="URL that clients attach to, for a new project (default: http://HOST:PORT/)"
     )
 
 
 def _add_device(parser: argparse.ArgumentParser, where: argparse.ArgumentParser) -> None:
     kinds = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
-    add = kinds.add_parser("add", parents=[where], help="make a key for a computer")
+    add = kinds.add_parser("add", parents=[where], help="add a device and print its account key")
     add.set_defaults(run=commands.add_device)
-    add.add_argument("name", metavar="NAME", help="whose computer it is")
+    add.add_argument("name", metavar="NAME", help="name of the computer or its owner")
     listing = kinds.add_parser("list", parents=[where], help="list devices")
     listing.set_defaults(run=commands.list_devices)
-    revoke = kinds.add_parser("revoke", parents=[where], help="make a key worthless")
+    revoke = kinds.add_parser("revoke", parents=[where], help="revoke a device's account key")
     revoke.set_defaults(run=commands.revoke_device)
-    revoke.add_argument("number", metavar="NUMBER", type=whole_number(1, 10**9))
+    revoke.add_argument(
+        "number",
+        metavar="NUMBER",
+        type=whole_number(1, 10**9),
+        help="device number, as shown by `device list`",
+    )
 
 
 def _add_release(parser: argparse.ArgumentParser) -> None:
@@ -121,14 +149,20 @@ def _add_release(parser: argparse.ArgumentParser) -> None:
         "worker",
         metavar="WORKER",
         type=Path,
-        help="the folder that `make worker` wrote, or a program",
+        help="the folder created by `make worker`, or a single executable",
     )
-    parser.add_argument("--platform", help=f"of a program (default: {ONE_FILE})")
     parser.add_argument(
-        "--number", type=whole_number(1, 1_000_000), help="102 means 1.02; the next if not given"
+        "--platform", help=f"BOINC platform, if WORKER is a single executable (default: {ONE_FILE})"
     )
-    parser.add_argument("--app", default="pymw", help="name of the app (default: %(default)s)")
-    parser.add_argument("--friendly-name", help="what people see (default: the name)")
+    parser.add_argument(
+        "--number",
+        type=whole_number(1, 1_000_000),
+        help="version number, where 102 means 1.02 (default: the next number)",
+    )
+    parser.add_argument("--app", default="pymw", help="BOINC app name (default: %(default)s)")
+    parser.add_argument(
+        "--friendly-name", help="app name shown in BOINC Manager (default: same as --app)"
+    )
 
 
 if __name__ == "__main__":

@@ -92,17 +92,19 @@ class WorkunitDocument:
     def _check(self) -> None:
         pattern = _NAME if self.source else _ENTRY
         if not pattern.fullmatch(self.function):
-            raise CodecError(f"function: {self.function[:80]!r} is none for this kind of task")
+            raise CodecError(
+                f"function: {self.function[:80]!r} is not a valid name for this kind of task"
+            )
         if self.image and not _SHA256.fullmatch(self.image):
-            raise CodecError("image: must be a whole SHA-256 in small hexadecimal digits")
+            raise CodecError("image: must be a full SHA-256 in lowercase hexadecimal")
         if bool(self.image) is not bool(self.wasmtime):
-            raise CodecError("wasmtime: must be there exactly if there is an image")
+            raise CodecError("wasmtime: must be set if and only if image is set")
         if self.source and not self.image:
-            raise CodecError("image: a function from source needs one to run in")
+            raise CodecError("image: required for a function that is sent as source code")
         if type(self.fuel) is not int or not 0 <= self.fuel <= _MOST_FUEL:
-            raise CodecError(f"fuel: must be 0 to {_MOST_FUEL}")
+            raise CodecError(f"fuel: must be an integer from 0 to {_MOST_FUEL}")
         if not _HEX.fullmatch(self.seed):
-            raise CodecError("seed: must be at most 64 bytes in small hexadecimal digits")
+            raise CodecError("seed: must be at most 64 bytes in lowercase hexadecimal")
         self._check_files()
 
     def _check_files(self) -> None:
@@ -110,9 +112,9 @@ class WorkunitDocument:
             if not (_is_plain_name(open_name) and _is_plain_name(name)):
                 raise CodecError("files: every name must be a plain file name")
         if len(set(self.files.values())) < len(self.files):
-            raise CodecError("files: two of them have the same name")
+            raise CodecError("files: two files have the same name")
         if not {TASK_NAME, IMAGE_NAME, RESULT_NAME}.isdisjoint(self.files):
-            raise CodecError("files: an open name is taken by the task, the image or the result")
+            raise CodecError("files: the names of the task, image and result files are reserved")
 
 
 def _is_plain_name(name: object) -> bool:
@@ -148,16 +150,16 @@ def read_output(output: Path | bytes, most_bytes: int) -> ResultDocument:
 def _unpacked(output: Path | bytes, most_bytes: int) -> bytes:
     data = output if isinstance(output, bytes) else _read(output, most_bytes)
     if len(data) > most_bytes:
-        raise CodecError(f"the output file has more than {most_bytes} bytes")
+        raise CodecError(f"the output file is larger than {most_bytes} bytes")
     unpacker = zlib.decompressobj(_GZIP)
     try:
         text = unpacker.decompress(data, most_bytes + 1)
     except zlib.error as error:
-        raise CodecError(f"the output file is no gzip: {error}") from error
+        raise CodecError(f"the output file is not a valid gzip file: {error}") from error
     if len(text) > most_bytes:
-        raise CodecError(f"the output has more than {most_bytes} bytes when it is unpacked")
+        raise CodecError(f"the output is larger than {most_bytes} bytes when decompressed")
     if not unpacker.eof or unpacker.unused_data:
-        raise CodecError("the output file is cut off, or goes on after its end")
+        raise CodecError("the output file is truncated or has trailing data")
     return text
 
 

@@ -50,7 +50,7 @@ class SigningKey:
         try:
             key = serialization.load_pem_private_key(pem, password=None)
         except (ValueError, TypeError) as error:
-            raise UnusableKey("this is no private key in PEM without a password") from error
+            raise UnusableKey("expected an unencrypted private key in PEM format") from error
         if not isinstance(key, rsa.RSAPrivateKey) or key.key_size != KEY_BITS:
             raise UnusableKey(f"BOINC clients need an RSA key of {KEY_BITS} bits")
         return cls(key)
@@ -116,7 +116,7 @@ def _bytes_of(block: str) -> bytes:
     digits, dot, rest = block.partition(".")
     digits = "".join(digits.split())
     if not dot or rest.strip() or not _HEX.fullmatch(digits):
-        raise ValueError("no block of hex digits that ends with a dot")
+        raise ValueError("expected a block of hexadecimal digits followed by a dot")
     return bytes.fromhex(digits)
 
 
@@ -125,13 +125,13 @@ def _public_key(text: str) -> rsa.RSAPublicKey:
     try:
         data = _bytes_of(block)
         if bits.strip() != str(KEY_BITS) or len(data) != 2 * _NBYTES:
-            raise ValueError(f"not {KEY_BITS} bits")
+            raise ValueError(f"expected a key of {KEY_BITS} bits")
         modulus, exponent = (
             int.from_bytes(half, "big") for half in (data[:_NBYTES], data[_NBYTES:])
         )
         return rsa.RSAPublicNumbers(exponent, modulus).public_key()
     except ValueError as error:
-        raise UnusableKey(f"this is no public key of BOINC: {error}") from error
+        raise UnusableKey(f"not a valid BOINC public key: {error}") from error
 
 
 def _md5_of_file(path: Path) -> str:

@@ -54,16 +54,19 @@ class WorkerFolder:
         try:
             content = json.loads((folder / LIST).read_text("utf-8"))
             if content["format"] != FORMAT:
-                raise UnusableFolder(f"{folder / LIST} is of another version of this project.")
+                raise UnusableFolder(
+                    f"{folder / LIST} was written by another version of this software. Run `make"
+                    " worker` again."
+                )
             found = {name: tuple(map(_file, files)) for name, files in content["files"].items()}
             worker = cls(folder, str(content["wasmtime"]), found)
         except FileNotFoundError as error:
             raise UnusableFolder(
-                f"There is no {LIST} in {folder}: name the folder that `make worker` wrote."
-                " If that was broken off, run it again: it goes on where it was."
+                f"There is no {LIST} in {folder}. Specify the folder created by `make worker`. If"
+                " that command was interrupted, run it again to resume the build."
             ) from error
         except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as error:
-            raise UnusableFolder(f"{folder / LIST} is damaged: build the worker again.") from error
+            raise UnusableFolder(f"{folder / LIST} is damaged. Run `make worker` again.") from error
         worker._check()
         return worker
 
@@ -75,11 +78,16 @@ class WorkerFolder:
         """
         if place.is_dir():
             if platform is not None:
-                raise UnusableFolder("Leave out --platform: a folder is published for all it has.")
+                raise UnusableFolder(
+                    "Do not use --platform with a folder. A folder is published for every"
+                    " platform it contains."
+                )
             return cls.read(place)
         platform = platform or ONE_FILE
         if not _PLATFORM.fullmatch(platform):
-            raise UnusableFolder(f"{platform!r} is no platform of BOINC's, such as {ONE_FILE}")
+            raise UnusableFolder(
+                f"{platform!r} is not a valid BOINC platform name (example: {ONE_FILE})."
+            )
         return cls(place.parent, "", {platform: (WorkerFile(place.name, "", _sha256_of(place)),)})
 
     def signed(self, sign: Callable[[Path], str]) -> WorkerFolder:
@@ -100,7 +108,7 @@ class WorkerFolder:
     def _check(self) -> None:
         for platform, some in self.files.items():
             if not _PLATFORM.fullmatch(platform) or [one.open_name for one in some].count("") != 1:
-                raise UnusableFolder(f"{self.folder / LIST} is damaged: build the worker again.")
+                raise UnusableFolder(f"{self.folder / LIST} is damaged. Run `make worker` again.")
             for one in some:
                 self._check_file(one)
 
@@ -111,7 +119,7 @@ class WorkerFolder:
         except OSError as error:
             raise UnusableFolder(f"{path} cannot be read: {error.strerror}.") from error
         if found != one.sha256:
-            raise UnusableFolder(f"{path} has changed since it was built: build or copy it again.")
+            raise UnusableFolder(f"{path} has changed since it was built. Build or copy it again.")
 
 
 def _sha256_of(path: Path) -> str:

@@ -41,45 +41,49 @@ def main(arguments: Sequence[str] | None = None) -> int:
 def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="python -m pymw_bridge.celery",
-        description="Computes PyMW tasks that come through a Redis or RabbitMQ server.",
+        description="Compute PyMW tasks received through a Redis or RabbitMQ broker.",
     )
     kinds = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
-    worker = kinds.add_parser("worker", help="compute tasks on this machine until Ctrl-C")
+    worker = kinds.add_parser("worker", help="compute tasks on this machine until you press Ctrl-C")
     worker.add_argument(
         "--broker",
         metavar="ADDRESS",
-        help="such as redis://:password@host:6379/0 (default:"
-        " $CELERY_BROKER_URL, where other users of this machine cannot read the password)",
+        help="broker URL, such as redis://:password@host:6379/0 (default: $CELERY_BROKER_URL;"
+        " prefer the variable, because other users of this machine can read command-line"
+        " arguments)",
     )
     worker.add_argument(
         "--processes",
         type=_whole_number,
         default=os.cpu_count() or 1,
-        help="tasks at a time (default: one per core, %(default)s)",
+        help="number of tasks to run at once (default: %(default)s, one per core)",
     )
     worker.add_argument(
         "--entry",
         action="append",
         default=[],
         metavar="MODULE:FUNCTION",
-        help="a function installed here that masters may call outside the interpreter; repeatable",
+        help="allow masters to call this locally installed function outside the sandbox (can be"
+        " repeated)",
     )
     worker.add_argument(
-        "--program", default="pymw", help="take tasks of this program only (default: %(default)s)"
+        "--program",
+        default="pymw",
+        help="accept tasks only from masters that use this program name (default: %(default)s)",
     )
     worker.add_argument(
         "--images",
         type=Path,
         default=users_folder(),
         metavar="FOLDER",
-        help="where runtime images are kept (default: %(default)s)",
+        help="folder for runtime images (default: %(default)s)",
     )
     return parser
 
 
 def _whole_number(text: str) -> int:
     if not text.isdecimal() or not 1 <= int(text) <= 1024:
-        raise argparse.ArgumentTypeError(f"{text!r} is no number from 1 to 1024")
+        raise argparse.ArgumentTypeError(f"{text!r} is not a whole number from 1 to 1024")
     return int(text)
 
 

@@ -19,8 +19,8 @@ try:
     from pymw_bridge.celery import connections
 except ImportError as error:
     raise InterfaceException(
-        f"Tasks on Celery workers need the package celery, and redis for a Redis server: {error}."
-        " Run `pip install celery redis`"
+        "The 'celery' interface needs the celery package, and the redis package for a Redis"
+        f" broker ({error}). Run `pip install celery redis`"
     ) from error
 
 __all__ = ["WORK", "Broker", "broker_at", "drop"]
@@ -93,25 +93,27 @@ def broker_at(url: str | None, program: str) -> Broker:
     url = url or os.environ.get(VARIABLE, "")
     if not url:
         raise InterfaceException(
-            "no broker is given; name one, such as redis://:password@host:6379/0 or"
+            "no broker URL was given; pass one, such as redis://:password@host:6379/0 or"
             f" amqp://user:password@host:5672//, or set {VARIABLE}"
         )
     if not _PROGRAM.fullmatch(program):
-        raise InterfaceException(f"the name of a program is a word, not {program!r}")
+        raise InterfaceException(f"the program name must be a single word, not {program!r}")
     broker = Broker(connections.verified(url), f"pymw-1-{program}-{WASMTIME}")
     scheme = url.partition("://")[0]
     if scheme not in _SCHEMES:
         raise InterfaceException(
-            "the address of a broker begins with redis://, rediss://, amqp:// or amqps://"
+            "the broker URL must start with redis://, rediss://, amqp:// or amqps://"
         )
     try:
         broker.connection().transport  # noqa: B018 - looks for its package
         broker.connection().info()
     except (ImportError, AttributeError) as error:  # kombu stumbles over the missing redis
         package = "redis" if scheme.startswith("redis") else "amqp"
-        raise InterfaceException(f"{scheme}:// needs a package: `pip install {package}`") from error
+        raise InterfaceException(
+            f"{scheme}:// brokers need an extra package; run `pip install {package}`"
+        ) from error
     except ValueError:  # its text may hold a part of the password
-        raise InterfaceException("host or port of the broker's address cannot be read") from None
+        raise InterfaceException("the host or port in the broker URL is invalid") from None
     return broker
 
 
@@ -123,4 +125,4 @@ def drop(connection: Connection) -> None:
         # Kombu makes this the default of the whole process, and threads would leave it so.
         connection.collect(socket_timeout=socket.getdefaulttimeout())
     except Exception as error:  # each kind of broker has its own
-        _log.debug("a connection was not closed in order: %s", error)
+        _log.debug("a broker connection did not close cleanly: %s", error)

@@ -98,7 +98,7 @@ class Executor:
                 self._carry_out(master, attempt, content)
         except Silence:
             if not self._questions.has_ended(master):
-                _log.warning("a master does not answer any more; its task is given up")
+                _log.warning("a master has stopped responding; abandoning its task")
                 self._silent[master] = time.monotonic()
         except Leaving:
             self._transport.send(master, Message("back", self._transport.inbox, "", attempt))
@@ -129,7 +129,7 @@ class Executor:
 
     def _deliver(self, master: str, attempt: str, output: bytes) -> None:
         if len(output) > LARGEST:
-            reason = too_large("result has", len(output), LARGEST)
+            reason = too_large("the result", len(output), LARGEST)
             output = pack_output(failure("CodecError", reason))
         *parts, last = range(0, len(output), PIECE)
         for at in parts:
@@ -142,7 +142,10 @@ class Executor:
         document = job.document
         if not document.source:
             if document.function not in self._entries:
-                raise CodecError(f"this worker has no {document.function}; start it with --entry")
+                raise CodecError(
+                    f"this worker does not provide {document.function}; start the worker with"
+                    " --entry to allow that function"
+                )
             document = replace(document, function=self._entries[document.function])
         fetch = partial(self._fetch, master, attempt)
 
@@ -167,7 +170,9 @@ class Executor:
                 master, "piece", attempt, sha256=sha256, offset=len(content)
             )
             if not answer:
-                raise Gone(f"a file of the task is not on the master's machine any more: {sha256}")
+                raise Gone(
+                    f"one of the task's files no longer exists on the master's machine: {sha256}"
+                )
             piece = unpacked(answer["data"], PIECE)
             if not piece:
                 return bytes(content)

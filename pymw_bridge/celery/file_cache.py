@@ -83,4 +83,4 @@ def _fetched(sha256: str, fetch: Fetch) -> bytes:
         data = fetch(sha256)
         if hashlib.sha256(data).hexdigest() == sha256:
             return data
-    raise Gone(f"a file changed on its way, or on the master's machine: {sha256}")
+    raise Gone(f"a file was corrupted in transfer or changed on the master's machine: {sha256}")

@@ -34,7 +34,7 @@ class Job:
         if len(text) <= PIECE:
             return {"document": packed(text), **rest}, b""
         if len(text) > _MOST_DOCUMENT:
-            raise CodecError(too_large("function and arguments have", len(text), _MOST_DOCUMENT))
+            raise CodecError(too_large("the function and its arguments", len(text), _MOST_DOCUMENT))
         return {"sha256": hashlib.sha256(text).hexdigest(), **rest}, text
 
     @classmethod
@@ -45,11 +45,11 @@ class Job:
         document = WorkunitDocument.load(text)
         files, timeout = content.get("files"), content.get("timeout")
         if not isinstance(files, dict) or set(files) != set(document.files.values()):
-            raise CodecError("files: must be those of the task")
+            raise CodecError("files: must match the files listed in the task")
         if not all(isinstance(one, str) and _SHA256.fullmatch(one) for one in files.values()):
-            raise CodecError("files: each has a whole SHA-256")
+            raise CodecError("files: every file must have a full SHA-256")
         if not isinstance(timeout, int | float | None):
-            raise CodecError("timeout: must be seconds or nothing")
+            raise CodecError("timeout: must be a number of seconds or null")
         return cls(document, files, timeout)
 
 
@@ -75,4 +75,7 @@ def failure(kind: str, message: str, traceback: str = "") -> ResultDocument:
 
 def too_large(what: str, size: int, most: int) -> str:
     """Why something does not travel."""
-    return f"its {what} {size} bytes, and at most {most} travel through a broker"
+    return (
+        f"cannot send {what} through the broker: the size is {size} bytes and the limit is {most}"
+        " bytes"
+    )

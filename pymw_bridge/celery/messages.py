@@ -79,12 +79,12 @@ def packed(data: bytes) -> str:
 def unpacked(text: object, most: int) -> bytes:
     """What was `packed`, at most so many bytes; else CodecError."""
     if not isinstance(text, str):
-        raise CodecError("data: must be text")
+        raise CodecError("data: must be a string")
     unpacker = zlib.decompressobj()
     try:
         data = unpacker.decompress(base64.b64decode(text, validate=True), most + 1)
     except (binascii.Error, ValueError, zlib.error) as error:
-        raise CodecError(f"data: cannot be unpacked: {error}") from error
+        raise CodecError(f"data: cannot be decompressed: {error}") from error
     if len(data) > most or not unpacker.eof:
-        raise CodecError(f"data: is cut off, or has more than {most} bytes")
+        raise CodecError(f"data: truncated, or larger than {most} bytes")
     return data

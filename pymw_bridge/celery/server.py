@@ -172,14 +172,17 @@ class TaskServer:
             ]
             hopeless = [attempt for name, attempt in lost if not self._lose(name, attempt)]
         for attempt in hopeless:
-            text = f"{_MOST_LOST} workers were lost while they ran it, the last on {attempt.host}"
+            text = (
+                f"{_MOST_LOST} workers were lost while running this task, the last one on"
+                f" {attempt.host}"
+            )
             attempt.task.task_finished(attempt.task.failure(text, WorkerDied))
         return [attempt.worker for _, attempt in lost]
 
     def _lose(self, name: str, attempt: _Attempt) -> bool:
         """Let the task wait again; False if that has happened too often."""
         _log.warning(
-            "a worker on %s was not heard of for %g seconds: %s waits for another",
+            "a worker on %s has not responded for %g seconds; requeueing %s",
             attempt.host,
             LEASE,
             attempt.task,
@@ -204,7 +207,7 @@ class TaskServer:
         """The content of the answer; None for what is no question."""
         question = self._questions.get(message.kind)
         if question is None:
-            _log.warning("a worker asks for %r, which nobody here knows", message.kind[:40])
+            _log.warning("a worker sent an unknown request: %r", message.kind[:40])
             return None
         with self._lock:
             self._heard[message.sender] = now = time.monotonic()
@@ -279,7 +282,7 @@ class TaskServer:
                 file.seek(offset)
                 return {"data": packed(file.read(PIECE))}
         except OSError as error:
-            _log.warning("a worker needs %s, which cannot be read: %s", path, error)
+            _log.warning("cannot read %s, which a worker requested: %s", path, error)
             return {}
 
     def _beat(self, message: Message, attempt: _Attempt | None) -> dict[str, Any]:
@@ -321,7 +324,9 @@ def _ending(message: Message, parts: bytes, host: str) -> Ending:
         output = parts + unpacked(message.content.get("result"), LARGEST)
         ending = told(read_output(output, LARGEST))
     except CodecError as error:
-        return Ending(kind=WorkunitFailed, message=f"the result of {host} cannot be read: {error}")
+        return Ending(
+            kind=WorkunitFailed, message=f"the result from {host} cannot be read: {error}"
+        )
     own = _OWN_ERRORS.get(ending.exc_type)
     return ending if own is None else replace(ending, kind=own)
 

@@ -38,7 +38,7 @@ class Transport:
 
     def __init__(self, broker: Broker, inbox: str, receive: Callable[[Message], None]) -> None:
         self.inbox = inbox
-        self.trouble = "not reached yet"
+        self.trouble = "not connected yet"
         self.up_since = 0.0
         self._broker = broker
         self._receive = receive
@@ -70,7 +70,7 @@ class Transport:
                     delivery_mode="transient",
                 )
             except Exception as error:  # each kind of broker has its own
-                _log.debug("a message to %s was not sent: %s", to, error)
+                _log.debug("could not send a message to %s: %s", to, error)
                 self._hang_up()
                 return False
         return True
@@ -83,7 +83,7 @@ class Transport:
             try:
                 self._line.default_channel.queue_purge(inbox)
             except Exception as error:
-                _log.debug("the inbox %s was not emptied: %s", inbox, error)
+                _log.debug("could not empty the queue %s: %s", inbox, error)
                 self._hang_up()
 
     def close(self) -> None:
@@ -130,13 +130,13 @@ class Transport:
             now = time.monotonic()
             if now >= echo:
                 if not self.send(self.inbox, Message("echo")):
-                    raise ConnectionError("it takes no messages")
+                    raise ConnectionError("the broker is not accepting messages")
                 echo = now + _ECHO
             try:
                 connection.drain_events(timeout=1)
             except TimeoutError:
                 if now - self.heard > _DEAF:
-                    raise ConnectionError(f"nothing came through for {_DEAF:g} seconds") from None
+                    raise ConnectionError(f"no messages received for {_DEAF:g} seconds") from None
 
     def _leave(self, connection: Connection) -> None:
         connection.default_channel.queue_delete(self.inbox)
@@ -149,9 +149,9 @@ class Transport:
             if message.kind != "echo":
                 self._receive(message)
         except CodecError as error:
-            _log.warning("a message cannot be read: %s", error)
+            _log.warning("received an invalid message: %s", error)
         except Exception:
-            _log.exception("a message was not dealt with")
+            _log.exception("error while handling a message")
 
     def _found(self) -> None:
         if self.trouble and self.up_since == 0.0:
@@ -162,7 +162,7 @@ class Transport:
     def _lost(self, error: Exception) -> None:
         reason = str(error) or type(error).__name__
         if reason != self.trouble:
-            _log.warning("cannot talk with the broker %s: %s; trying again", self._broker, reason)
+            _log.warning("cannot reach the broker %s: %s; retrying", self._broker, reason)
         self.trouble, self.up_since = reason, 0.0
         with self._sending:
             self._hang_up()

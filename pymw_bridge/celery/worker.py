@@ -49,7 +49,9 @@ def run_worker(
     )
 
     def ready(**_: object) -> None:
-        _log.info("%s takes %s tasks at a time from %s", broker.queue, processes, broker)
+        _log.info(
+            "worker ready (queue: %s, processes: %s, broker: %s)", broker.queue, processes, broker
+        )
 
     def leave(**_: object) -> None:
         executor.leave()

@@ -23,10 +23,10 @@ def describe(error: BaseException, own: str = _OWN_FRAMES) -> tuple[str, str, st
         text = "".join(traceback.format_exception(type(error), error, trace))
         message = str(error)
     except Exception as second:  # an exception whose own __str__ fails
-        text, message = "", f"(its text cannot be shown: {type(second).__name__})"
+        text, message = "", f"(message unavailable: str() raised {type(second).__name__})"
     return ("error", type(error).__qualname__, message[:_MESSAGE_LIMIT], _end_of(text))
 
 
 def _end_of(text: str) -> str:
     cut = len(text) - _TRACEBACK_LIMIT
-    return text if cut <= 0 else f"[{cut} characters were cut off here]\n{text[cut:]}"
+    return text if cut <= 0 else f"[{cut} earlier characters omitted]\n{text[cut:]}"

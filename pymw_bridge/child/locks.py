@@ -45,7 +45,7 @@ class LockPickler(pickle.Pickler):
 class _CheckingPickler(LockPickler):
     def reducer_override(self, thing: Any) -> Any:
         if isinstance(thing, PROCESS_BOUND):
-            raise TypeError(f"a {type(thing).__name__} works only in the process that made it")
+            raise TypeError(f"a {type(thing).__name__} works only in the process that created it")
         return super().reducer_override(thing)
 
 

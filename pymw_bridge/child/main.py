@@ -146,7 +146,9 @@ class _Worker:
 
     def _fit(self, value: bytes, number: int) -> tuple[Any, ...]:
         if len(value) > self._max_result:
-            text = f"the result has {len(value)} bytes pickled, the limit is {self._max_result}"
+            text = (
+                f"the pickled result is {len(value)} bytes; the limit is {self._max_result} bytes"
+            )
             return ("error", "ResultTooLarge", text, "")
         return ("ok", spill(value, f"{self._spill_prefix}{number}.result"))
 

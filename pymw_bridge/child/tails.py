@@ -59,7 +59,7 @@ class Tail:
         if cut <= 0:
             return kept.decode("utf-8", "replace")
         at = total % self._capacity
-        return f"[{cut} bytes were cut off here]\n" + _whole_characters(kept[at:] + kept[:at])
+        return f"[{cut} earlier bytes omitted]\n" + _whole_characters(kept[at:] + kept[:at])
 
 
 def _whole_characters(data: bytes) -> str:

@@ -123,7 +123,7 @@ class PyMW_Master:
         elif isinstance(task, Sequence) and not isinstance(task, str):
             ended = self._of_list(self._checked(task), blocking)
         else:
-            raise TaskException(f"a result is asked for with a task or a list, not {task!r}")
+            raise TaskException(f"expected a task or a list of tasks, not {task!r}")
         if ended is None:
             return None, None
         self._claim(ended)
@@ -161,7 +161,7 @@ class PyMW_Master:
     def _checked(self, tasks: Sequence[Any]) -> list[_Result]:
         for task in tasks:
             if not isinstance(task, Task | MapReduceTask) or task not in self._submitted:
-                raise TaskException(f"{task!r} is no task of this master")
+                raise TaskException(f"{task!r} was not submitted to this master")
         return list(tasks)
 
     def _any(self, blocking: bool) -> _Result | None:
@@ -169,12 +169,12 @@ class PyMW_Master:
             if not self._submitted:
                 raise TaskException("No tasks have been submitted")
             if len(self._claimed) == len(self._submitted):
-                raise TaskException("The results of all tasks have been got already")
+                raise TaskException("All task results have already been retrieved")
             # Taken while the lock is held: of two threads each must get another one.
             if blocking:
                 self._lock.wait_for(lambda: self._unclaimed or self._all_claimed())
             if self._all_claimed():
-                raise TaskException("The results of all tasks have been got already")
+                raise TaskException("All task results have already been retrieved")
             ended = next(iter(self._unclaimed), None)
             if ended is not None:
                 self._unclaimed.pop(ended)

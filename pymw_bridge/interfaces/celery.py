@@ -67,14 +67,14 @@ class CeleryInterface(SendingInterface):
         if not self._tasks.is_waiting(task) or time.monotonic() - self._idle_since() < patience:
             return ""
         trouble: str = self.get_status()["trouble"]
-        return trouble or f"no worker has asked for a task for {patience:g} seconds"
+        return trouble or f"no worker has requested a task for {patience:g} seconds"
 
     def get_status(self) -> dict[str, Any]:
         """Tasks by the name of the machine that is at them, and what is in the way."""
         status = {"broker": str(self._broker), "hosts": self._tasks.hosts, **super().get_status()}
         trouble = self._transport.trouble
         if trouble:
-            status["trouble"] = f"cannot talk with the broker {self._broker}: {trouble}"
+            status["trouble"] = f"cannot reach the broker {self._broker}: {trouble}"
         return status
 
     def _read(self, message: Message) -> None:
@@ -106,19 +106,20 @@ class CeleryInterface(SendingInterface):
             self._lonely_since = time.monotonic()
         elif time.monotonic() - self._idle_since() > _LONELY:
             others = self._wakes.others()
-            advice = f"no worker for {self._broker.queue} is at the broker"
+            advice = f"no worker for the queue {self._broker.queue} is connected to the broker"
             if others:
-                advice += f", only {', '.join(others[:5])}: install the same release there"
+                advice += (
+                    f" (other workers found: {', '.join(others[:5])}); use the same release and"
+                    " program name on the master and the workers"
+                )
             raise _Lonely(advice)
 
     def _explained(self, error: Exception) -> str:
         if isinstance(error, _Lonely):
             return str(error)
         self._wakes.hang_up()
-        reason = str(error) or "it does not answer"
-        return (
-            f"the broker does not do its part: {reason}"  # each kind of broker has its own errors
-        )
+        reason = str(error) or "no response"
+        return f"broker error: {reason}"  # each kind of broker has its own errors
 
     def _finish(self) -> None:
         for inbox in self._tasks.workers() if self._transport.up_since else ():

@@ -131,7 +131,7 @@ class FallbackInterface:
                     if not task.moved and not leg.done():
                         self._move_if_stalled(task, leg)
                 except Exception:
-                    _log.exception("%s could not be looked after; going on", task.name)
+                    _log.exception("could not check whether %s is stuck; continuing", task.name)
 
     def _room(self) -> float:
         """How many tasks the second should have; any number if it does not tell its workers."""
@@ -148,7 +148,7 @@ class FallbackInterface:
             self._turn_to_second(task, leg, reason)
 
     def _turn_to_second(self, task: Task, leg: Leg, reason: str) -> None:
-        _log.info("%s moves to the second interface: %s", task.name, reason)
+        _log.info("moving %s to the second interface: %s", task.name, reason)
         leg.outer = None
         task.moved = reason
         task.set_progress(0.0)

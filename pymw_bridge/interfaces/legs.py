@@ -117,5 +117,5 @@ class Legs:
 def _submit(task: Task, master: LegMaster) -> Leg:
     leg = master.submit_call(task.call, priority=task.priority, timeout=task.timeout, key=task.key)
     if not isinstance(leg, Leg):
-        raise TypeError("an inner master makes legs")
+        raise TypeError("the inner master must return Leg tasks")
     return leg

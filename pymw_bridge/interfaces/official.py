@@ -103,13 +103,13 @@ class OfficialInterface(SendingInterface):
         now = time.monotonic()
         trouble = self._trouble()
         if trouble is not None and now - trouble.since >= patience:
-            return f"the project has not gone on for {patience:g} seconds: {trouble.reason}"
+            return f"the project has been unavailable for {patience:g} seconds: {trouble.reason}"
         attempt = self._ledger.numbered(self._tasks.workunit_of(task))
         if attempt is None or attempt.state != "UNSENT":
             return ""
         if now - max(attempt.since, self._follower.last_begun) < patience:
             return ""
-        return f"no host has taken a task from the project for {patience:g} seconds"
+        return f"no host has picked up a task from the project for {patience:g} seconds"
 
     def copies(self, task: Task) -> list[str]:
         """In words of the server, how each copy of a task's job is; empty if there is none."""

@@ -58,13 +58,13 @@ class Trouble:
         self._pause = min(self._most, max(self._least, 2 * self._pause))
         self._until = now + self._pause
         if reason != self.reason:
-            _log.warning("tasks wait: %s", reason)
+            _log.warning("tasks are on hold: %s", reason)
         self.reason = reason
 
     def end(self) -> None:
         """It went well."""
         if self.reason:
-            _log.warning("tasks go on")
+            _log.warning("tasks have resumed")
         self.reason, self._pause, self.since = "", 0.0, 0.0
 
 
@@ -156,7 +156,7 @@ class SendingInterface:
 
     def _explained(self, error: Exception) -> str:
         """Why a part failed, for people."""
-        _log.error("a part of the work failed; going on with the rest", exc_info=error)
+        _log.error("a background step failed; continuing with the other steps", exc_info=error)
         return f"{type(error).__name__}: {error}"
 
     def _finish(self) -> None:
@@ -181,7 +181,9 @@ class SendingInterface:
         try:
             self._finish()
         except Exception as error:
-            _log.warning("not all was told at the end: %s", self._explained(error))
+            _log.warning(
+                "could not send all pending updates during shutdown: %s", self._explained(error)
+            )
 
     def _turn(self) -> float:
         """Do a bounded amount of everything; how many seconds to wait if nothing is announced."""

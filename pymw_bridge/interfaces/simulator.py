@@ -187,10 +187,13 @@ class SimulatorInterface:
         if event.kind == "done":
             self._here.run(task).tell()
         elif event.kind == "timeout":
-            text = f"ran longer than its timeout of {task.timeout:g} virtual seconds on {name}"
+            text = (
+                f"the task ran longer than its timeout of {task.timeout:g} virtual seconds"
+                f" on {name}"
+            )
             task.task_finished(task.failure(text, TaskTimeout))
         elif event.kind == "lost":
-            task.task_finished(task.failure(f"{name} never answered", WorkerDied))
+            task.task_finished(task.failure(f"{name} never responded", WorkerDied))
         else:
             task.task_finished(task.failure(f"{name} reported an error", exc_type="HostError"))
 

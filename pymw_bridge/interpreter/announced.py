@@ -16,7 +16,7 @@ from pymw_bridge.interpreter.build import Progress
 from pymw_bridge.whole_file import PUBLIC, write_whole
 
 _LOOK_EVERY = 0.5
-_SOON = "it begins in a moment"
+_SOON = "about to start"
 
 
 class Phase(StrEnum):
@@ -91,7 +91,7 @@ class Announced:
                 step = self._read().text
             if attempt and step != said:  # the first time it may be somebody who only looks
                 said = step
-                progress(f"Waiting for another process that does this: {step or 'it has begun'}")
+                progress(f"Waiting for another process to finish the build: {step or 'started'}")
             sleep(_LOOK_EVERY)
 
     def want(self) -> None:

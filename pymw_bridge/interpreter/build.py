@@ -42,7 +42,7 @@ def ensure(
         found = store.of_recipe(recipe.key)
         if found is None:
             took = "about ten seconds" if packages is None else "about a minute"
-            tell(f"Building the runtime image (once, {took})")
+            tell(f"Building the runtime image (first time only, takes {took})")
             found = store.add(_build(recipe, packages), recipe.key)
     return found
 
@@ -59,7 +59,7 @@ def _lock(folder: Path, tell: Progress) -> Iterator[None]:
         folder.mkdir(exist_ok=True)
         file = open(folder / "lock", "w")  # noqa: SIM115 - closed below
     except OSError as error:
-        raise ImageError(f"No image can be kept in {folder}: {error.strerror}.") from error
+        raise ImageError(f"Cannot store runtime images in {folder}: {error.strerror}.") from error
     with file:
         if fcntl is None:
             yield
@@ -67,7 +67,7 @@ def _lock(folder: Path, tell: Progress) -> Iterator[None]:
         try:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except OSError:
-            tell("Waiting for another process that builds the runtime image")
+            tell("Waiting for another process to finish building the runtime image")
             fcntl.flock(file, fcntl.LOCK_EX)
         yield
 
@@ -87,11 +87,12 @@ def _require_builder() -> None:
     try:
         version = importlib.metadata.version(BUILDER)
     except importlib.metadata.PackageNotFoundError:
-        version = "missing"
+        version = "none"
     if version != BUILDER_VERSION:
         raise ImageError(
-            f"Building an image needs {BUILDER} {BUILDER_VERSION}, which is {version}: "
-            f"pip install {BUILDER}=={BUILDER_VERSION}, or give an image with --image."
+            f"Building a runtime image requires {BUILDER} {BUILDER_VERSION} (installed version:"
+            f" {version}). Run `pip install {BUILDER}=={BUILDER_VERSION}`, or pass an existing"
+            " image with --image."
         )
 
 
@@ -121,7 +122,7 @@ def _run(folder: Path) -> None:
             timeout=LONGEST_BUILD,
         )
     except subprocess.TimeoutExpired as error:
-        raise ImageError("Building the image took too long.") from error
+        raise ImageError("Building the runtime image timed out.") from error
     if done.returncode != 0 or not (folder / "image.wasm").exists():
         words = (done.stderr + done.stdout).partition("Stack backtrace:")[0].strip()[-3_000:]
-        raise ImageError(f"The image could not be built: {words}")
+        raise ImageError(f"The runtime image could not be built: {words}")

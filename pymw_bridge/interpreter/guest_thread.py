@@ -48,7 +48,7 @@ class _GuestThread:
 
     def ask_outside(self, function: Callable[[], T]) -> T:
         if self.given_up:
-            raise WallClock("nobody waits for this any more")
+            raise WallClock("the caller has stopped waiting for this call")
         self.messages.put(("call", function))
         result, error = self.answers.get()
         if error is not None:
@@ -72,7 +72,7 @@ def in_guest_thread(function: Callable[[], T]) -> T:
         return result
     except BaseException:
         thread.given_up = True
-        thread.answers.put((None, WallClock("nobody waits for this any more")))
+        thread.answers.put((None, WallClock("the caller has stopped waiting for this call")))
         raise
 
 
@@ -98,7 +98,7 @@ def watched(seconds: float) -> None:
     thread = current()
     if thread is not None:
         if thread.given_up:
-            raise WallClock("nobody waits for this any more")
+            raise WallClock("the caller has stopped waiting for this call")
         thread.deadline = thread.now() + seconds
 
 
@@ -139,8 +139,9 @@ def _attend(thread: _GuestThread) -> Any:
             deadline = thread.deadline  # once: the other thread may clear it at any moment
             if deadline is not None and thread.now() >= deadline:
                 raise WallClock(
-                    "A guest's call took far longer than its fuel should: this machine is "
-                    "overloaded, suspended or broken."
+                    "A call in the sandbox took far longer than expected for its computing"
+                    " budget. This machine may be overloaded or faulty, or it may have been"
+                    " suspended."
                 ) from None
             continue
         if kind == "result":

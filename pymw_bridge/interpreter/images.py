@@ -41,9 +41,13 @@ class Image:
         try:
             data = self.path.read_bytes()
         except OSError as error:
-            raise ImageError(f"The image {self.path} cannot be read: {error.strerror}.") from error
+            raise ImageError(
+                f"Cannot read the runtime image {self.path}: {error.strerror}."
+            ) from error
         if hashlib.sha256(data).hexdigest() != self.sha256:
-            raise ImageError(f"The image {self.path} is damaged: remove it and build it again.")
+            raise ImageError(
+                f"The runtime image {self.path} is damaged. Delete it and build it again."
+            )
         return data
 
 
@@ -76,21 +80,23 @@ class ImageStore:
             if len(found) == 1:
                 return found[0]
             if found:
-                raise ImageError(f"Several images begin with {text}: give more digits.")
+                raise ImageError(
+                    f"Several runtime images have a hash that starts with {text}. Give more digits."
+                )
         path = Path(text)
         if path.is_file():
             return self._from_file(path)
         raise ImageError(
-            f"There is no image {text} here. Download it from the site that played with it and "
-            "give the file."
+            f"The runtime image {text} was not found on this machine. Download the image from the"
+            " site that ran the match, and pass the path of the downloaded file."
         )
 
     def _from_file(self, path: Path) -> Image:
         if path.stat().st_size > LARGEST:
-            raise ImageError(f"{path} is larger than any image.")
+            raise ImageError(f"{path} is too large to be a runtime image.")
         data = path.read_bytes()
         if not data.startswith(_MAGIC):
-            raise ImageError(f"{path} is no image: it is not WebAssembly.")
+            raise ImageError(f"{path} is not a runtime image: it is not a WebAssembly file.")
         try:
             return self.keep(data)
         except OSError:  # nothing can be kept: then it is used from where it is

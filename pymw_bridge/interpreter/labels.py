@@ -20,7 +20,7 @@ def labelled(image: bytes, label: str) -> bytes:
     if not label:
         return image
     if len(label) > LONGEST or not (label.isascii() and label.isprintable()):
-        raise ValueError(f"{label!r} cannot be the label of an image")
+        raise ValueError(f"{label!r} is not a valid image label")
     content = bytes([len(_NAME)]) + _NAME + label.encode("ascii")
     return image + b"\0" + bytes([len(content)]) + content
 

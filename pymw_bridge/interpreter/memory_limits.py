@@ -21,13 +21,14 @@ def unfit() -> str | None:
     for name, option in ((resource.RLIMIT_AS, "-v"), (resource.RLIMIT_DATA, "-d")):
         if resource.getrlimit(name)[0] != resource.RLIM_INFINITY:
             return (
-                f"the memory of this process is limited (ulimit {option}), so a team could be "
-                f"blamed for what this machine lacks: start it with ulimit {option} unlimited."
+                f"this process has a memory limit (ulimit {option}), so a team could be blamed"
+                f" when the process runs out of memory. Run `ulimit {option} unlimited` before"
+                " starting it."
             )
     if _read(_OVERCOMMIT) == _NEVER_BEYOND_WHAT_THERE_IS:
         return (
-            "this system gives out no memory beyond what it has (vm.overcommit_memory is 2), so a "
-            "team could be blamed for what this machine lacks: set it to 0."
+            "memory overcommit is disabled on this system (vm.overcommit_memory is 2), so a team"
+            " could be blamed when the system refuses memory. Set vm.overcommit_memory to 0."
         )
     return None
 

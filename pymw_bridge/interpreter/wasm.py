@@ -38,11 +38,11 @@ def missing_part() -> str | None:
         found = version("wasmtime")
         import wasmtime  # noqa: F401 - its native library may be missing for this machine
     except PackageNotFoundError:
-        return f"wasmtime is not installed: pip install wasmtime=={RELEASE}."
+        return f"wasmtime is not installed. Run `pip install wasmtime=={RELEASE}`."
     except (ImportError, OSError, RuntimeError) as error:
         return f"wasmtime does not run on this machine: {error}."
     if not runs_guests(found):
-        return f"wasmtime {found} is installed, and results need {RELEASE}."
+        return f"wasmtime {found} is installed, but reproducible results require {RELEASE}."
     return memory_limits.unfit()
 
 
@@ -69,7 +69,7 @@ class Guest:
         from wasmtime.component import Linker
 
         if guest_thread.current() is None:
-            raise RuntimeError("a guest needs the large stack of a guest thread")
+            raise RuntimeError("a guest must be created on a guest thread, which has a large stack")
         engine, component = _loaded(image)
         self.fuel = 0
         self._budget = BIRTH_FUEL
@@ -92,11 +92,13 @@ class Guest:
         except WasmtimeError as error:
             self.close()
             why = str(error).strip().splitlines()[-1].strip()
-            raise InterpreterError(f"this machine could not make a guest: {why}") from error
+            raise InterpreterError(f"this machine could not start the sandbox: {why}") from error
         function: Callable[..., Any] | None = instance.get_func(store, "call")
         if function is None:
             self.close()
-            raise ImageError("This image is of another make: it has no function to call.")
+            raise ImageError(
+                "This runtime image is not compatible: it does not export a `call` function."
+            )
         return function
 
     def call(self, request: str, fuel: int) -> str:
@@ -132,7 +134,7 @@ class Guest:
         spent = self._budget - left
         self.close()
         if not isinstance(error, Trap | WasmtimeError):  # while texts crossed the border
-            return InterpreterError(f"the host failed: {error!r:.300}")
+            return InterpreterError(f"the sandbox runtime failed: {error!r:.300}")
         failure = self._imports.failure
         if isinstance(failure, Refused):
             return self.judge(Ending(str(error), left, spent, refused=str(failure)))
@@ -191,7 +193,9 @@ def _load(image: Image, process: int) -> tuple[Engine, Component]:
     except WasmtimeError as error:
         path.unlink(missing_ok=True)
         cause = str(error).strip().splitlines()[-1].strip()  # after what wasmtime was about
-        raise ImageError(f"The image {image.sha256[:12]} cannot be loaded: {cause}.") from error
+        raise ImageError(
+            f"The runtime image {image.sha256[:12]} cannot be loaded: {cause}."
+        ) from error
 
 
 def _compile(engine: Engine, image: Image) -> bytes:

@@ -64,7 +64,7 @@ class ForkServer:
             socket.send_fds(near, [dumps(request)], far)
             answer = near.recv(_MAX_ANSWER)
             if not answer:
-                raise ConnectionResetError(f"{self._python} ended before it answered")
+                raise ConnectionResetError(f"{self._python} exited without replying")
         except OSError:
             self.close()  # the next one starts anew
             raise

@@ -185,11 +185,11 @@ class ChildProcess:
         code = self._process.reap()
         self._close_files()
         if code >= 0:
-            return f"ended with exit status {code}"
+            return f"exited with status {code}"
         try:
-            return f"was ended by {signal.Signals(-code).name}"
+            return f"was killed by {signal.Signals(-code).name}"
         except ValueError:
-            return f"was ended by signal {-code}"
+            return f"was killed by signal {-code}"
 
     def _send(self, message: bytes) -> bool:
         try:

@@ -40,7 +40,7 @@ class Settled:
             value = loads(read_body(body))
         except Exception as error:
             _log.warning("the result of %s cannot be read", self.task.name, exc_info=True)
-            text = f"the result cannot be read in the master: {error}"
+            text = f"the master cannot unpickle the result: {error}"
             kind = type(error).__qualname__
             self.task.task_finished(self.task.failure(text, exc_type=kind))
             return

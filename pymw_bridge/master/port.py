@@ -23,7 +23,7 @@ class Port:
     def __init__(self, interface: Any) -> None:
         if not callable(getattr(interface, "execute_task", None)):
             raise InterfaceException(
-                "an interface needs a method execute_task(task, worker)", repr(interface)
+                "an interface must have an execute_task(task, worker) method", repr(interface)
             )
         self.interface = interface
         self.batches = self._has("execute_batch") and self._has("free_slots")
@@ -51,7 +51,7 @@ class Port:
         try:
             self.interface.execute_batch(tasks)
         except Exception as error:
-            _log.exception("execute_batch of %r failed", self.interface)
+            _log.exception("execute_batch() failed on %r", self.interface)
             for task in tasks:
                 task.task_finished(error)
 
@@ -60,7 +60,7 @@ class Port:
         try:
             self.interface.execute_task(task, worker)
         except Exception as error:
-            _log.debug("execute_task of %r failed", self.interface, exc_info=True)
+            _log.debug("execute_task() failed on %r", self.interface, exc_info=True)
             task.task_finished(error)
 
     def available_workers(self) -> list[Any]:
@@ -111,5 +111,5 @@ class Port:
         try:
             return getattr(self.interface, name)(*args)
         except Exception:
-            _log.exception("%s of %r failed", name, self.interface)
+            _log.exception("%s() failed on %r", name, self.interface)
             return _FAILED

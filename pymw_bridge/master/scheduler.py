@@ -124,7 +124,7 @@ class Scheduler:
             try:
                 self._turn()
             except Exception:
-                _log.exception("a turn of the scheduler failed; going on")
+                _log.exception("error in the scheduler loop; continuing")
         self._runners.close()
         self._close_up()
 
@@ -216,7 +216,7 @@ class Scheduler:
         try:
             task, worker = self._matcher(list(tasks), list(workers))  # type: ignore[misc]
         except Exception:
-            _log.exception("the matcher failed; the first task goes to the first worker")
+            _log.exception("the matcher failed; assigning the first task to the first worker")
             return tasks[0], workers[0]
         return task, worker  # type: ignore[return-value]
 
@@ -228,7 +228,7 @@ class Scheduler:
                 self._overdue[task] = attempt
                 self._deadlines.add(task, _LAST_CHANCE)
             return
-        text = f"ran longer than its timeout of {task.timeout:g} seconds"
+        text = f"the task ran longer than its timeout of {task.timeout:g} seconds"
         if killed:
             self.release(task)
         else:

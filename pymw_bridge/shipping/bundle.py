@@ -162,7 +162,7 @@ class Bundle:
     def _bring_definition(self, name: str, value: Any, around: dict[str, Any]) -> None:
         thing = inspect.unwrap(value)
         if thing.__module__ in _OF_MASTERS:
-            raise Unsendable("only tasks on the master's own machine can submit tasks")
+            raise Unsendable("only tasks that run on the master's own machine can submit tasks")
         if thing.__name__ == "<lambda>":
             self._assign(name, self._lambda(thing))
         elif "<locals>" in thing.__qualname__ and statement_of(name, text_of_module(around)):
@@ -202,7 +202,9 @@ class Bundle:
     def _lambda(self, function: types.FunctionType) -> str:
         node = lambda_in(function)
         if node is None or function.__code__.co_freevars or function.__defaults__:
-            raise Unsendable("it is a lambda that needs its surroundings; define a function")
+            raise Unsendable(
+                "it is a lambda that depends on its enclosing scope; define a function with def"
+            )
         around, text = function.__globals__, ast.unparse(node)
         imports = _imports(text_around(function), around.get("__package__") or "")
         self._own.need_parts(text, around)
@@ -218,8 +220,9 @@ class Bundle:
     def _claim(self, name: str, meaning: Any) -> None:
         if self._meanings.setdefault(name, meaning) != meaning:
             raise _Clash(
-                f"{name!r} means different things in the modules that this task uses, and all that"
-                " travels shares one module: give one of them another name"
+                f"the name {name!r} refers to different objects in the modules that this task"
+                " uses; rename one of them, because the code is sent to the worker as a single"
+                " module"
             )
 
     def _origin(self, value: Any, name: str) -> tuple[str, str] | None:

@@ -124,9 +124,12 @@ class OwnModules:
 def _text_of_own(name: str) -> str:
     origin = getattr(getattr(sys.modules.get(name), "__spec__", None), "origin", None) or ""
     if name == "__main__" or not origin.endswith(".py"):
-        raise Unsendable(f"the module {name} is not there")
+        raise Unsendable(f"the source of the module {name} cannot be found")
     if any(Path(origin).is_relative_to(folder) for folder in _INSTALLED):
-        raise Unsendable(f"the module {name} is installed only here")
+        raise Unsendable(
+            f"the module {name} is an installed package, and installed packages are not sent to"
+            " workers"
+        )
     return Path(origin).read_text("utf-8")
 
 

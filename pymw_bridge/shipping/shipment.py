@@ -136,7 +136,9 @@ class Shipment:
         name = re.match(r"name '(\w+)' is not defined", message)
         for packed in (self._bundle, self._source):
             if name and packed and name[1] in packed.missing:
-                return f"{message}: it cannot travel to a worker ({packed.missing[name[1]]})"
+                return (
+                    f"{message}: its value cannot be sent to a worker ({packed.missing[name[1]]})"
+                )
         return message
 
 

@@ -35,21 +35,24 @@ _COMMAND, _INPUT = "<string>", "<stdin>"  # files of `python -c` and `python < p
 def text_of(thing: Any) -> str:
     """The source of a function or class; BadExecutable if it has none or needs its surroundings."""
     if not isinstance(thing, types.FunctionType | type):
-        raise BadExecutable(f"{thing!r} is neither a function nor a class; its source is not known")
+        raise BadExecutable(
+            f"cannot get the source of {thing!r}, because it is neither a function nor a class"
+        )
     if thing.__name__ == "<lambda>":
-        raise BadExecutable("a lambda cannot be sent to a worker; define a function")
+        raise BadExecutable("a lambda cannot be sent to a worker; define a function with def")
     if isinstance(thing, types.FunctionType) and thing.__code__.co_freevars:
         names = ", ".join(thing.__code__.co_freevars)
         raise BadExecutable(
-            f"{thing.__qualname__} uses {names} of the function around it, which a worker has not:"
-            " pass them as input, or define it at the top level of a module"
+            f"{thing.__qualname__} uses variables of its enclosing function ({names}), which are"
+            " not available on a worker; pass them as arguments, or define it at the top level of"
+            " a module"
         )
     _remember_program()
     try:
         return textwrap.dedent(inspect.getsource(thing))
     except (OSError, TypeError) as error:
         raise BadExecutable(
-            f"the source of {thing.__qualname__} cannot be read ({error}); put it in a file"
+            f"the source of {thing.__qualname__} cannot be read ({error}); define it in a file"
         ) from error
 
 

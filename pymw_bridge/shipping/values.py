@@ -117,7 +117,7 @@ class Writer:
         """What belongs to this process, and has its like in any other."""
         kind = type(value)
         if isinstance(value, PROCESS_BOUND):
-            raise Unsendable(f"a {kind.__name__} works only in the process that made it")
+            raise Unsendable(f"a {kind.__name__} works only in the process that created it")
         if kind in LOCKS:
             return f"_pymw_made({self._refer(threading)}.{LOCKS[kind]}, ())"
         if kind is threading.Condition:
@@ -141,10 +141,10 @@ class Writer:
         if isinstance(parts, str):
             if hasattr(value, "__wrapped__") or self._is_there(value):
                 return self._refer(value)
-            raise Unsendable(f"{parts} is known only by its name")
+            raise Unsendable(f"{parts} can only be pickled by name")
         make, args, *more = parts
         if len(more) > 3 and more[3] is not None:
-            raise Unsendable("it has a way of its own to be put together")
+            raise Unsendable("it uses a custom state setter for pickling")
         state, items, pairs = (*more[:3], None, None, None)[:3]
         words = [self._write(make), self._write(args)]
         if not (state is None and items is None and pairs is None):

@@ -38,7 +38,7 @@ def function_image(store: ImageStore, progress: Progress | None = None) -> Image
     """The image, from a store of images or built now and kept there; raises `ImageError`."""
 
     def tell(step: str) -> None:
-        _log.warning("%s; it is kept in %s", step, store.folder)
+        _log.warning("%s; the image is stored in %s", step, store.folder)
 
     return ensure(recipe(), store, progress or tell)
 

@@ -99,7 +99,7 @@ def _run(
     try:
         check_plain(value)
     except TypeError as error:
-        raise TypeError(f"the result cannot be sent back: {error}") from None
+        raise TypeError(f"the result cannot be sent back to the master: {error}") from None
     return value
 
 

@@ -46,7 +46,7 @@ def _task() -> str:
     try:
         document = WorkunitDocument.load(_read(TASK_NAME), _LIMITS)
         if not document.source:
-            return f"refused\nThis program knows no function {document.function}."
+            return f"refused\nThis app does not provide the function {document.function}."
         return f"done\n{_result(document).decode('latin-1')}"
     except CodecError as error:
         return f"refused\nThe task cannot be read: {error}."

@@ -102,7 +102,9 @@ class _Call:
             return _read(self._guest.call(request, fuel))
         except OutOfFuel:
             seconds = fuel / FUEL_PER_SECOND
-            return _failure("OutOfFuel", f"It took more than {seconds:g} reference seconds.")
+            return _failure(
+                "OutOfFuel", f"The function took more than {seconds:g} reference seconds."
+            )
         except Interrupted as error:
             return _failure(type(error).__name__, str(error))
 
@@ -133,19 +135,21 @@ def _pieces(path: Path) -> Iterator[bytes]:
 def _read(reply: str) -> dict[str, Any]:
     """The first fields of a `ResultDocument`. What is in the guest may answer anything."""
     if len(reply) > MOST_REPLY:
-        return _failure("BadReply", f"Its result has more than {MOST_REPLY} characters.")
+        return _failure(
+            "BadReply", f"The function's result is longer than {MOST_REPLY} characters."
+        )
     try:
         content = json.loads(reply)
         check_plain(content)
     except (ValueError, RecursionError, TypeError) as error:
-        return _failure("BadReply", f"What came back is no result: {error}")
+        return _failure("BadReply", f"The sandbox returned an invalid result: {error}")
     if isinstance(content, dict) and content.keys() == {"ok"}:
         return {"ok": True, "value": content["ok"]}
     try:
         told = content["error"]
         return _failure(told["type"], told["message"], told["traceback"])
     except (TypeError, LookupError, AttributeError):
-        return _failure("BadReply", "What came back is no result.")
+        return _failure("BadReply", "The sandbox returned an invalid result.")
 
 
 def _failure(kind: str, message: str, traceback: str = "") -> dict[str, Any]:

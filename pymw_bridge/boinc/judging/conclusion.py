@@ -21,9 +21,9 @@ from pymw_bridge.boinc.states import AssimilateState, ErrorMask, Outcome, Server
 
 __all__ = ["conclude"]
 
-_REFUTED = "was refuted by this server or a trusted host"
-_OTHER_EVIDENCE = "its evidence is not that of the canonical result"
-_COUNTS_FOR_NOTHING = "nothing of its host counts"
+_REFUTED = "did not match the result from the server or a trusted host"
+_OTHER_EVIDENCE = "the result does not match the accepted (canonical) result"
+_COUNTS_FOR_NOTHING = "results from this host are no longer accepted"
 _OPEN = frozenset({ValidateState.INIT, ValidateState.INCONCLUSIVE})
 
 
@@ -80,7 +80,7 @@ def _examined(result: Result, finding: Finding, notes: _Notes) -> None:
     result.validate_state = ValidateState.INVALID
     if finding.forged:
         notes.marks.append(Mark(result.host, invalid=1))
-        notes.distrusted[result.host] = f"{result.name} was forged: {finding.problem}"
+        notes.distrusted[result.host] = f"result {result.name} was forged: {finding.problem}"
     else:
         result.outcome = Outcome.VALIDATE_ERROR
         notes.marks.append(Mark(result.host, errors=1))
@@ -99,7 +99,7 @@ def _decided(workunit: Workunit, result: Result, decision: Decision, notes: _Not
         result.validate_state, result.problem = ValidateState.INVALID, _OTHER_EVIDENCE
         notes.marks.append(Mark(result.host, invalid=1))
         if decision.refuted:
-            notes.distrusted[result.host] = f"{result.name} {_REFUTED}"
+            notes.distrusted[result.host] = f"result {result.name} {_REFUTED}"
     elif result.id in decision.discounted:
         result.validate_state, result.problem = ValidateState.INVALID, _COUNTS_FOR_NOTHING
     else:

@@ -128,7 +128,7 @@ class Daemon:
         except _ChangedMeanwhile:
             pass
         except Exception:
-            _log.exception("workunits cannot be moved on together")
+            _log.exception("could not process the workunits as one batch; trying them one by one")
         due = self._store.atomically(lambda: self._due(now))
         for workunit in due:
             self._carefully(workunit.id, now, partial(self._transition_one, workunit.id, now))
@@ -176,9 +176,9 @@ class Daemon:
         except StoreUnavailable:
             raise
         except _ChangedMeanwhile:
-            _log.debug("workunit %s changed meanwhile; the next step comes back to it", number)
+            _log.debug("workunit %s changed during processing; retrying on the next pass", number)
         except Exception:
-            _log.exception("workunit %s cannot be moved on; it waits a minute", number)
+            _log.exception("could not process workunit %s; retrying in a minute", number)
             self._store.atomically(lambda: self._put_off(number, now))
 
     def _put_off(self, number: int, now: float) -> None:
@@ -228,9 +228,11 @@ class Daemon:
         if host is None or host.distrusted:
             return
         if host.owner == SERVER_OWNER:
-            _log.error("this server is said to have lied, which is a defect of it: %s", reason)
+            _log.error(
+                "one of this server's own results was rejected, which indicates a bug: %s", reason
+            )
             return
-        _log.warning("host %s is distrusted: %s", number, reason)
+        _log.warning("results from host %s are no longer accepted: %s", number, reason)
         self._store.distrust_host(number, reason=reason)
         if self._on_distrust is not None:
             unconfirmed = self._store.unconfirmed_without(number)
@@ -254,7 +256,7 @@ class Daemon:
             for file in workunit.files:
                 self._delete(file)
         except Exception:
-            _log.exception("files of workunit %s cannot be deleted", workunit.name)
+            _log.exception("could not delete the files of workunit %s", workunit.name)
             return FileDeleteState.ERROR
         return FileDeleteState.DONE
 

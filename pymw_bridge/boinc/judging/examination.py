@@ -17,7 +17,7 @@ _log = logging.getLogger(__name__)
 
 _MOST_TRIES = 5  # while the judge manages others; the daemon tries once a minute
 _MOST_TRIES_ALONE = 60
-_UNREADABLE = Finding(problem="the validator fails on it")
+_UNREADABLE = Finding(problem="the validator crashed on this result")
 
 Job = tuple[Workunit, Result, Path]
 
@@ -60,7 +60,9 @@ class Examiner:
             return {job[1].id: one for job, one in zip(jobs, findings, strict=True)}
         except Exception:
             names = ", ".join(result.name for _, result, _ in jobs[:3])
-            _log.exception("the judge failed on %s results: %s", len(jobs), names)
+            _log.exception(
+                "the validator crashed on a batch of results (%s in total): %s", len(jobs), names
+            )
             return None
 
     def _alone(self, job: Job) -> dict[int, Finding | None]:

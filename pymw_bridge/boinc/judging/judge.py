@@ -34,9 +34,9 @@ class Finding:
 
     def __post_init__(self) -> None:
         if bool(self.digest) is bool(self.problem):
-            raise ValueError("a finding has a digest or a problem, and never both")
+            raise ValueError("a Finding must have either a digest or a problem, but not both")
         if self.forged and not self.problem:
-            raise ValueError("a forged result needs a problem that says why it is forged")
+            raise ValueError("a Finding marked as forged must give the reason in `problem`")
 
 
 class Judge(Protocol):

@@ -68,7 +68,7 @@ class Purger:
         except StoreUnavailable:
             raise
         except Exception:
-            _log.exception("old workunits cannot be removed; trying again in an hour")
+            _log.exception("could not delete old workunits; retrying in an hour")
             more = False
         if not more:
             self._next, self._seen = now + _EVERY, 0
@@ -91,4 +91,4 @@ class Purger:
             if workunit and may_go(workunit, results.get(workunit.id, []), before=before)
         ]
         self._store.remove_workunits(gone)
-        _log.debug("%s of %s old workunits are forgotten", len(gone), len(numbers))
+        _log.debug("deleted %s of %s old workunits", len(gone), len(numbers))

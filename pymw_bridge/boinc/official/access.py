@@ -22,15 +22,23 @@ _KEY = re.compile(r"[0-9A-Za-z_]{8,255}")
 
 # What the operator of a project does about a refusal, by how that begins.
 _ADVICE = {
-    "bad authenticator": "the account key is wrong: on the project's site it stands on the page of"
-    " the account, under 'Account keys'",
+    "bad authenticator": (
+        "the account key is wrong; you can find yours on the project's website, on your account"
+        " page under 'Account keys'"
+    ),
     "no authenticator": "the account key is missing",
-    "no file access": "the account may not submit jobs: the project's operator adds it on"
-    " manage_project.php, 'Job submission access control', with all apps",
-    "no submit access": "the account may not submit jobs to the app {app}: the project's operator"
-    " adds it on manage_project.php, 'Job submission access control'",
-    "app not found": "the project has no app {app}: its operator adds it to project.xml and runs"
-    " bin/xadd, or you name another app",
+    "no file access": (
+        "this account is not allowed to submit jobs; ask the project's operator to give it access"
+        " to all apps under 'Job submission access control' on manage_project.php"
+    ),
+    "no submit access": (
+        "this account is not allowed to submit jobs to the app {app}; ask the project's operator"
+        " to give it access under 'Job submission access control' on manage_project.php"
+    ),
+    "app not found": (
+        "the project has no app named {app}; choose another app, or ask the project's operator to"
+        " add the app to project.xml and run bin/xadd"
+    ),
 }
 
 
@@ -42,19 +50,19 @@ def client_of(project: str | None, key: str | None) -> Client:
     url = project or os.environ.get(PROJECT, "")
     if not url:
         raise InterfaceException(
-            "the interface official needs the address of a project", f"give it, or set {PROJECT}"
+            "the 'official' interface needs a project URL", f"pass one or set {PROJECT}"
         )
     key = (key or os.environ.get(KEY, "")).strip()
     if not _KEY.fullmatch(key):
         raise InterfaceException(
-            "the interface official needs the key of an account",
-            f"set {KEY} to the account key that the project's site shows to its owner",
+            "the 'official' interface needs an account key",
+            f"set {KEY} to the key shown on your account page on the project's website",
         )
     try:
         return Client(Web(url), key)
     except ValueError as error:
         raise InterfaceException(
-            "the interface official cannot use its project", str(error)
+            "the 'official' interface cannot use this project", str(error)
         ) from error
 
 
@@ -67,9 +75,13 @@ def enter(client: Client, app: str) -> None:
         client.discard_batch(client.create_batch(app, batch_name()))
     except Refused as refusal:
         client.close()
-        raise InterfaceException("the project refuses tasks", advice(refusal, app)) from refusal
+        raise InterfaceException(
+            "the project is not accepting tasks", advice(refusal, app)
+        ) from refusal
     except ServerAway as problem:
-        _log.warning("%s cannot take tasks now: %s; they wait", client.url, problem)
+        _log.warning(
+            "%s is unavailable (%s); tasks will wait until it is back", client.url, problem
+        )
 
 
 def advice(refusal: Refused, app: str) -> str:

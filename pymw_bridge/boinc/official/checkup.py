@@ -24,18 +24,18 @@ _LOCAL = ("127.0.0.1", "::1", "localhost")
 def findings(client: Client, app: str) -> Iterator[str]:
     """Sentences that say what is not as it should be; none if tasks can be submitted."""
     if urlsplit(client.url).scheme == "http" and urlsplit(client.url).hostname not in _LOCAL:
-        yield "The account key travels readable: use the project's https:// address."
+        yield "Your account key is being sent unencrypted. Use the project's https:// URL."
     try:
         if has_messages_of_php(client.ping()):
             yield (
-                "PHP writes its messages into replies: the operator sets `php_admin_flag"
-                " display_errors off` in the web server's configuration."
+                "The server's replies contain PHP warnings. Ask the project's operator to set"
+                " `php_admin_flag display_errors off` in the web server configuration."
             )
         yield from _refusals(client, app)
     except NoServer as problem:
-        yield f"There is no BOINC server at {client.url} that takes jobs: {problem}."
+        yield f"No BOINC server that accepts jobs was found at {client.url}: {problem}."
     except ServerAway as problem:
-        yield f"The project does not take requests now: {problem}. Try again later."
+        yield f"The project is not accepting requests at the moment: {problem}. Try again later."
 
 
 def _refusals(client: Client, app: str) -> Iterator[str]:
@@ -50,12 +50,13 @@ def _refusals(client: Client, app: str) -> Iterator[str]:
             yield f"{_capital(advice(refusal, app))}."
             return
         except Refused as refusal:
-            yield f"The project refuses a request that others take: {refusal}."
+            yield f"The project rejected a standard request: {refusal}."
             return
     if client.has_template(app):
         yield (
-            f"The project has templates of its own for the app {app}, with which some releases"
-            f" refuse every job: the operator removes templates/{app}_in and templates/{app}_out."
+            f"The project has its own templates for the app {app}, which makes some BOINC server"
+            f" versions reject every job. Ask the project's operator to remove templates/{app}_in"
+            f" and templates/{app}_out."
         )
 
 
@@ -63,15 +64,19 @@ def held_up(copies: Sequence[str], app: str) -> str:
     """Why a job is not done, from what the server says of its copies."""
     if any(state.startswith("Completed") for state in copies):
         return (
-            "A host has computed the task, but no validator looks at results: the operator adds"
-            f" `sample_trivial_validator --app {app} --sleep_interval 1` to the daemons in"
-            f" config.xml, with <pid_file>validator_{app}.pid</pid_file>."
+            "A host has computed the task, but no validator is checking results. Ask the"
+            f" project's operator to add `sample_trivial_validator --app {app} --sleep_interval 1`"
+            f" to the daemons in config.xml, with <pid_file>validator_{app}.pid</pid_file>."
         )
     if "In progress" in copies:
-        return "A host has the task and has not reported it yet: give it more time with --job."
+        return (
+            "A host has received the task but has not reported a result yet. Run the check again"
+            " with a larger --job value."
+        )
     return (
-        "No host has taken the task: none is attached that wants work, the app has no version for"
-        " their systems (bin/update_versions), or the project's daemons do not run (bin/start)."
+        "No host has picked up the task. Check that an attached host is requesting work, that the"
+        " app has a version for that host's platform (bin/update_versions), and that the"
+        " project's daemons are running (bin/start)."
     )
 
 

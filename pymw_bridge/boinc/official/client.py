@@ -60,7 +60,7 @@ class Client:
             "batch_id"
         )
         if not number:
-            raise BrokenReply("it made a batch without a number")
+            raise BrokenReply("the server created a batch but did not return its ID")
         return number
 
     def submit(self, app: str, batch: int, jobs: Sequence[Job]) -> None:

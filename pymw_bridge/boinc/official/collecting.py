@@ -29,11 +29,11 @@ _MOST_UNUSABLE = 3  # outputs of a task that are none
 _MOST_BROKEN = 5
 _MEANINGS = {
     "too_many_error_results": "too many hosts failed",
-    "too_many_success_results": "too many results came back and they do not agree",
-    "too_many_total_results": "it was tried too often",
-    "couldnt_send_result": "it could be sent to no host",
-    "no_canonical_result": "its results do not agree",
-    "cancelled": "it was cancelled at the project",
+    "too_many_success_results": "too many results were returned without reaching agreement",
+    "too_many_total_results": "the maximum number of attempts was reached",
+    "couldnt_send_result": "the task could not be sent to any host",
+    "no_canonical_result": "the hosts' results do not agree",
+    "cancelled": "the job was cancelled on the project's server",
 }
 
 
@@ -133,7 +133,7 @@ class Collector:
         if attempt.failed and failure.reason == "cancelled":  # see `stranded`
             count = self._stranded.pop(task, 0) + attempt.failed
             if count <= MOST_ERRORS:
-                _log.warning("%s is submitted again: %s copies of it have failed", task.name, count)
+                _log.warning("resubmitting %s (failed copies so far: %s)", task.name, count)
                 self._stranded[task] = count
                 self._renew(task, attempt)
                 return
@@ -165,7 +165,7 @@ class Collector:
         try:
             return told(self._opinions.result(task, attempt.name))
         except Unbelievable as problem:
-            return Ending(kind=WorkunitFailed, message=f"its result does not count: {problem}")
+            return Ending(kind=WorkunitFailed, message=f"the result was rejected: {problem}")
         except Unusable as problem:
             return problem
         except BrokenReply as problem:
@@ -177,7 +177,7 @@ class Collector:
     def _try_again(self, task: Task, attempt: Attempt, problem: str) -> None:
         self._unusable[task] = self._unusable.get(task, 0) + (not attempt.met)
         if self._unusable[task] < _MOST_UNUSABLE:
-            _log.warning("%s is computed again: %s", task.name, problem)
+            _log.warning("computing %s again: %s", task.name, problem)
             self._renew(task, attempt)
         else:
             self._settle(task, attempt, Ending(kind=WorkunitFailed, message=problem))
@@ -211,12 +211,12 @@ def _if_there() -> Iterator[None]:
 
 def _failed(failure: Failure) -> Ending:
     statuses = failure.exit_statuses
-    reasons = [_MEANINGS.get(failure.reason, failure.reason[:100] or "it gives no reason")]
+    reasons = [_MEANINGS.get(failure.reason, failure.reason[:100] or "the project gave no reason")]
     if statuses:
-        words = ", ".join(f"{status} ({count} x)" for status, count in Counter(statuses).items())
-        reasons.append(f"their programs ended with status {words}")
+        words = ", ".join(f"{status} ({count}x)" for status, count in Counter(statuses).items())
+        reasons.append(f"exit status on the hosts: {words}")
     stopped = bool(statuses) and set(statuses) == {TIME_LIMIT_EXCEEDED}
     return Ending(
         kind=TaskTimeout if stopped else WorkunitFailed,
-        message=f"no host brought a result that counts: {'; '.join(reasons)}",
+        message=f"no host returned a valid result: {'; '.join(reasons)}",
     )

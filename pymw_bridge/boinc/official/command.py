@@ -30,10 +30,10 @@ def check(options: argparse.Namespace) -> int:
         client.close()
     print(*found, sep="\n", end="\n" * bool(found))
     if not found:
-        print(f"{client.url} takes tasks for the app {options.app}.", flush=True)
+        print(f"{client.url} accepts tasks for the app {options.app}.", flush=True)
         if options.job:
             return _try_job(options.project, options.app, options.job)
-        print("Whether they are computed, and results kept, says --job SECONDS with a real task.")
+        print("To check that tasks are computed and results are kept, add --job SECONDS.")
     return TO_CHANGE if found else 0
 
 
@@ -49,30 +49,31 @@ def _try_job(project: str, app: str, seconds: int) -> int:
             print(interface.get_status()["trouble"] or held_up(interface.copies(task), app))
             return TO_CHANGE
         except TaskError as error:
-            print(f"The task was computed to no end: {error.message}.")
+            print(f"The test task failed: {error.message}.")
             return TO_CHANGE
         finally:
             task.cancel()
-    print(f"A host has computed a task; it took {time.monotonic() - began:.0f} seconds.")
+    print(f"A host computed the test task in {time.monotonic() - began:.0f} seconds.")
     return _try_output(project, key)
 
 
 def _try_output(project: str, key: str) -> int:
-    print(f"Waiting {_KEPT} seconds to see whether its output is kept.", flush=True)
+    print(f"Waiting {_KEPT} seconds to check that the project keeps the task's output.", flush=True)
     time.sleep(_KEPT)
     with closing(client_of(project, None)) as client:
         try:
             client.output(job_name(client.root_of(key), 1))
         except Refused:
             print(
-                "It is gone, and so would be those that a program does not fetch at once: the"
-                " operator sets delete_delay_hours in config.xml, then runs bin/stop and bin/start."
+                "The project has already deleted the output, so programs would lose any result"
+                " that they do not fetch immediately. Ask the project's operator to set"
+                " delete_delay_hours in config.xml, then run bin/stop and bin/start."
             )
             return TO_CHANGE
         except ServerAway as problem:
-            print(f"The project does not answer now: {problem}. Try again later.")
+            print(f"The project is not responding: {problem}. Try again later.")
             return TO_CHANGE
-    print("It is kept.")
+    print("The project kept the output.")
     return 0
 
 

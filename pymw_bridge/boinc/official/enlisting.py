@@ -153,10 +153,10 @@ class Enlister:
         for (task, attempt), terms in zip(attempts.items(), terms_of, strict=True):
             try:
                 if terms is None:
-                    raise task.failure("no host may compute it", WorkunitFailed)
+                    raise task.failure("no host is allowed to compute this task", WorkunitFailed)
                 yield make_order(self._packer, task, attempt, terms, self._votes)
             except Exception as error:
-                _log.debug("no job for %s", task.name, exc_info=True)
+                _log.debug("could not create a job for %s", task.name, exc_info=True)
                 self._fail(task, error)
 
     def _fail(self, task: Task, error: Exception) -> None:
@@ -191,7 +191,7 @@ class Enlister:
             plan.failed += 1
             if plan.failed < _MOST_FAILURES or self._client.names(plan.batch):
                 raise
-            self._split(plan, f"the server fails on it: {problem}")
+            self._split(plan, f"the request caused a server error: {problem}")
             return True
         self._accept(plan, plan.orders)
         return True
@@ -246,7 +246,9 @@ class Enlister:
             self._put_back(plan.orders)
         elif len(plan.orders) == 1:
             task = plan.orders[0].task
-            self._fail(task, task.failure(f"the project refuses it: {reason}", WorkunitFailed))
+            self._fail(
+                task, task.failure(f"the project rejected the task: {reason}", WorkunitFailed)
+            )
         else:
             half = len(plan.orders) // 2
             parts = (plan.orders[:half], plan.orders[half:])

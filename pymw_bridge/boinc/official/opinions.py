@@ -21,7 +21,7 @@ MOST_BYTES = 64 << 20
 _MOST_COPIES = 16
 _MOST_VOTES = 5
 _DELETED = (
-    "the project had deleted its output already: its operator must set delete_delay_hours in"
+    "the project had already deleted the output; ask its operator to set delete_delay_hours in"
     " config.xml"
 )
 
@@ -39,8 +39,10 @@ class Votes:
     def change(self, quorum: int, copies: int) -> None:
         """For jobs that are submitted from now on, and for results that come."""
         if not 1 <= quorum <= copies <= _MOST_VOTES:
-            said = f"not {quorum!r}" if quorum == copies else f"not {quorum!r} of {copies!r}"
-            raise InterfaceException(f"a quorum is 1 to {_MOST_VOTES} hosts, {said}")
+            said = f"got quorum={quorum!r}, copies={copies!r}"
+            raise InterfaceException(
+                f"quorum and copies must satisfy 1 <= quorum <= copies <= {_MOST_VOTES}; {said}"
+            )
         self.quorum, self.copies = quorum, copies
 
 
@@ -57,7 +59,7 @@ def examine(task: Task, output: bytes) -> Finding:
     try:
         return Finding(result_digest(read_output(output, MOST_BYTES)))
     except CodecError as error:
-        return Finding(problem=f"its result cannot be read: {error}")
+        return Finding(problem=f"the result cannot be read: {error}")
 
 
 class Opinions:
@@ -75,13 +77,16 @@ class Opinions:
         for output in self._outputs(job):
             finding = self._examine(task, output)
             if finding.faults:
-                raise Unbelievable("it charges a program with a fault, which hosts may not do")
+                raise Unbelievable(
+                    "the result blames a program for a fault, and hosts are not trusted to report"
+                    " faults"
+                )
             problem = finding.problem or problem
             if finding.digest:
                 votes[finding.digest] = votes.get(finding.digest, 0) + 1
                 if votes[finding.digest] == self._votes.quorum:
                     return read_output(output, MOST_BYTES)
-        raise Unusable(problem or "its hosts do not agree")
+        raise Unusable(problem or "the hosts' results do not agree")
 
     def _outputs(self, job: str) -> Iterator[bytes]:
         """The output that counts, or those of all copies if more than one must be believed."""
@@ -104,4 +109,6 @@ class Opinions:
 
 
 def _unusable(refusal: Refused) -> Unusable:
-    return Unusable(_DELETED if "no such file" in str(refusal) else f"it has no output: {refusal}")
+    return Unusable(
+        _DELETED if "no such file" in str(refusal) else f"the job has no output: {refusal}"
+    )

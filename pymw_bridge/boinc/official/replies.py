@@ -117,8 +117,8 @@ def read(data: bytes, operation: str) -> Element:
         element = parse(data, root, limits=_LIMITS, raw=frozenset({"error_msg"}))
     except ProtocolError as problem:
         if f"<{root}>".encode() not in data:
-            raise NoServer(f"what came is no reply to {operation}") from problem
-        raise BrokenReply(f"its reply to {operation} breaks off", data) from problem
+            raise NoServer(f"the response to {operation} is not a BOINC reply") from problem
+        raise BrokenReply(f"the server's reply to {operation} is incomplete", data) from problem
     error = element if root == "error" else element.child("error")
     if error is not None:
         raise _refusal(error)
@@ -135,14 +135,14 @@ def _refusal(error: Element) -> Exception:
     if error.integer_of("error_num", least=-(2**31)) == BoincError.PROJECT_DOWN:
         return ServerAway(text or "project down for maintenance")
     kind = NoAccess if text.startswith(_OF_OPERATOR) else Refused
-    return kind(text or "it gives no reason")
+    return kind(text or "the server gave no reason")
 
 
 def read_absent(data: bytes) -> list[int]:
     """Of the files that `query_files` asked for, the indices of those that are missing."""
     absent = read(data, "query_files").child("absent_files")
     if absent is None:
-        raise BrokenReply("its reply to query_files names no files")
+        raise BrokenReply("the server's reply to query_files has no file list")
     return [int(file.text) for file in absent.all("file") if file.text.isdecimal()]
 
 

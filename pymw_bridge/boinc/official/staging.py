@@ -53,8 +53,9 @@ class Staging:
             if "can't parse" not in str(refusal) and "exceeds" not in str(refusal):
                 raise
             raise Refused(
-                f"it does not take a file of {max(len(content) for _, content in parcel):,} bytes:"
-                " its operator must raise upload_max_filesize and post_max_size in php.ini"
+                f"the server rejected a file of {max(len(content) for _, content in parcel):,}"
+                " bytes; ask the project's operator to raise upload_max_filesize and"
+                " post_max_size in php.ini"
             ) from refusal
         except BrokenReply:  # so it answers, too, if another master was faster
             if self._client.absent([name for name, _ in parcel]):

@@ -48,7 +48,7 @@ class Stock:
         """A submission that failed in the middle leaves jobs in a batch that has not begun."""
         since = self._half_made.setdefault(info.name, time.monotonic())
         if time.monotonic() - since < _LONGEST_SUBMISSION:
-            raise ServerAway("it is still taking jobs that were submitted before")
+            raise ServerAway("the server is still processing jobs that were submitted earlier")
         self._client.abort_batch(info.id)
 
 

@@ -29,7 +29,7 @@ class Web:
         parts = urlsplit(url)
         if parts.scheme not in ("http", "https") or not parts.hostname or parts.query:
             raise ValueError(
-                f"{url!r} is no address of a project, such as https://example.org/name/"
+                f"{url!r} is not a valid project URL (example: https://example.org/name/)"
             )
         self.url = url if url.endswith("/") else f"{url}/"
         self._path = urlsplit(self.url).path
@@ -67,10 +67,10 @@ class Web:
             data = reply.read(_MOST_BYTES + 1)
         except (OSError, http.client.HTTPException) as error:
             connection.close()
-            raise ServerAway(f"no answer: {str(error) or type(error).__name__}") from error
+            raise ServerAway(f"no response: {str(error) or type(error).__name__}") from error
         if len(data) > _MOST_BYTES:
             connection.close()
-            raise BrokenReply(f"its reply has more than {_MOST_BYTES} bytes")
+            raise BrokenReply(f"the server's reply is larger than {_MOST_BYTES} bytes")
         with self._lock:
             self._idle.append((connection, time.monotonic()))
         _check_status(reply, data)
@@ -97,10 +97,10 @@ def _check_status(reply: http.client.HTTPResponse, data: bytes) -> None:
     if reply.status == http.client.OK:
         return
     if reply.status == http.client.INTERNAL_SERVER_ERROR:
-        raise BrokenReply("its program failed (status 500)", data)
+        raise BrokenReply("internal server error (HTTP status 500)", data)
     if reply.status == http.client.NOT_FOUND:
-        raise NoServer("it has no such page (status 404)")
+        raise NoServer("page not found (HTTP status 404)")
     place = reply.getheader("Location")
     if place:
-        raise ServerAway(f"it sends everybody to {place[:200]}: use that address")
-    raise ServerAway(f"it answers with status {reply.status} ({reply.reason[:100]})")
+        raise ServerAway(f"the server redirects to {place[:200]}; use that URL instead")
+    raise ServerAway(f"the server returned HTTP status {reply.status} ({reply.reason[:100]})")

@@ -64,7 +64,7 @@ class Element:
         child = self.child(name)
         found = "" if child is None else child.text
         if not found or len(found.encode()) > 255:
-            raise ProtocolError(f"<{self.name}> has no usable <{name}>")
+            raise ProtocolError(f"<{name}> in <{self.name}> is missing or invalid")
         return found
 
     def number_of(
@@ -115,11 +115,11 @@ def parse(
     cut off. Takes time in proportion to the bytes.
     """
     if len(data) > limits.nbytes:
-        raise ProtocolError(f"longer than {limits.nbytes} bytes")
+        raise ProtocolError(f"the message is longer than {limits.nbytes} bytes")
     reader = _Reader(data.decode("latin-1"), limits, raw)
     element, complete = reader.read(root)
     if closed and not complete:
-        raise ProtocolError(f"cut off: there is no </{root}>")
+        raise ProtocolError(f"the message is truncated (</{root}> is missing)")
     return element
 
 
@@ -157,7 +157,7 @@ class _Reader:
         """The root, and whether its end tag was there."""
         start = self.source.find(f"<{root}>")
         if start < 0:
-            raise ProtocolError(f"there is no <{root}>")
+            raise ProtocolError(f"<{root}> is missing")
         top = self._enter(root, "")
         at = start + len(root) + 2
         while self.open:
@@ -174,7 +174,7 @@ class _Reader:
         """Take what begins with the `<` at `mark`; returns where the rest begins."""
         self.marks += 1
         if self.marks > self.limits.marks:
-            raise ProtocolError(f"more than {self.limits.marks} tags")
+            raise ProtocolError(f"the message has more than {self.limits.marks} tags")
         source = self.source
         if source.startswith("<![CDATA[", mark):
             end, after = self._until("]]>", mark + 9)
@@ -210,7 +210,7 @@ class _Reader:
 
     def _enter(self, name: str, attributes: str) -> Element:
         if len(self.open) >= self.limits.depth:
-            raise ProtocolError(f"more than {self.limits.depth} elements inside each other")
+            raise ProtocolError(f"elements are nested more than {self.limits.depth} levels deep")
         element = Element(name, attributes)
         if self.open:
             self.open[-1].children.append(element)

@@ -111,7 +111,7 @@ _FILE_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]{0,254}")
 def check_file_name(name: str) -> str:
     """`name`, if it can be a file's name in one folder on any system; else ProtocolError."""
     if not _FILE_NAME.fullmatch(name) or ".." in name:
-        raise ProtocolError("this cannot be the name of a file here")
+        raise ProtocolError("invalid file name")
     return name
 
 
@@ -122,7 +122,7 @@ def _read_header(header: bytes) -> SizeQuery | Upload:
     upload = root.child("file_upload")
     info = upload.child("file_info") if upload else None
     if upload is None or info is None or upload.child("data") is None:
-        raise ProtocolError("neither an upload nor a question for a size")
+        raise ProtocolError("the request is neither an upload nor a file size query")
     return _checked(
         Upload(
             name=check_file_name(info.name_of()),
@@ -137,15 +137,15 @@ def _read_header(header: bytes) -> SizeQuery | Upload:
 def _size(element: Element, tag: str) -> int:
     number = element.integer_of(tag, -1, most=EXACT)
     if number < 0:
-        raise ProtocolError(f"there is no usable <{tag}>")
+        raise ProtocolError(f"<{tag}> is missing or invalid")
     return number
 
 
 def _checked(upload: Upload) -> Upload:
     if not upload.offset <= upload.nbytes <= upload.max_nbytes:
-        raise ProtocolError("its offset, size and greatest size contradict each other")
+        raise ProtocolError("the upload's offset, size and maximum size are inconsistent")
     if not _MD5.fullmatch(upload.md5):
-        raise ProtocolError("there is no usable <md5_cksum>")
+        raise ProtocolError("<md5_cksum> is missing or invalid")
     return upload
 
 

@@ -128,7 +128,7 @@ def write_master_page_lines(scheduler_url: str) -> str:
         f'<link rel="boinc_scheduler" href="{address}">',
     )
     if any(len(line.encode()) >= LONGEST_NAME for line in lines):
-        raise ValueError("the scheduler's address is too long for BOINC clients")
+        raise ValueError("the scheduler URL is too long for BOINC clients")
     return "".join(f"{line}\n" for line in lines)
 
 
@@ -166,15 +166,16 @@ def check_master_url(url: str) -> None:
     try:
         parts.port  # noqa: B018 - it is only read now
     except ValueError as error:
-        raise ValueError(f"BOINC clients do not attach to {url!r}: {error}") from error
+        raise ValueError(f"BOINC clients cannot attach to {url!r}: {error}") from error
     if parts.scheme not in ("http", "https") or "." not in (parts.hostname or "").strip("."):
         raise ValueError(
-            f"BOINC clients do not attach to {url!r}: it needs http:// or https:// and a dot in "
-            "its host name (127.0.0.1 instead of localhost)"
+            f"BOINC clients cannot attach to {url!r}: the URL must start with http:// or https://"
+            " and have a dot in its host name (use 127.0.0.1 instead of localhost)"
         )
     if not parts.path.endswith("/") or parts.query or parts.fragment or "//" in parts.path:
         raise ValueError(
-            f"BOINC clients do not attach to {url!r}: it must end with one slash, without ? or #"
+            f"BOINC clients cannot attach to {url!r}: the URL must end with a single slash and"
+            " must not contain ? or #"
         )
     if len(url) > LONGEST_NAME:
-        raise ValueError(f"the address of the project is longer than {LONGEST_NAME} characters")
+        raise ValueError(f"the project URL is longer than {LONGEST_NAME} characters")

@@ -76,7 +76,7 @@ class Lines:
     def raw(self, tag: str, text: str, *, most: int = LONGEST_KEY) -> None:
         """An element that clients copy up to its end tag; ValueError if `text` has that in it."""
         if f"</{tag}" in text or len(text.encode()) > most:
-            raise ValueError(f"this cannot be the contents of <{tag}>")
+            raise ValueError(f"the text for <{tag}> is too long or contains the closing tag")
         text = text.strip("\n")
         self._lines += [f"<{tag}>", *([text] if text else []), f"</{tag}>"]
 

@@ -23,14 +23,17 @@ _DAY = 86_400
 class Refusal(Enum):
     """Why a host gets no more, or not this one; the values are for its owner's log."""
 
-    NOTHING_WAITS = "No work is waiting at the moment."
-    NOT_FOR_YOU = "What is waiting now is for other computers: nobody has a say in a job twice."
-    PLATFORM = "There is no program for your computer's system yet."
-    FULL = "Your computer has enough to do for now."
-    QUOTA = "Daily quota reached: your computer gets more work tomorrow."
-    MEMORY = "The jobs that are waiting need more memory than your computer has."
-    DISK = "The jobs that are waiting need more disk space than BOINC may use on your computer."
-    TOO_SLOW = "Your computer could not finish the waiting jobs before their deadlines."
+    NOTHING_WAITS = "No jobs are available at the moment."
+    NOT_FOR_YOU = (
+        "The remaining jobs are for other computers. Each volunteer can contribute only one"
+        " result per job."
+    )
+    PLATFORM = "The volunteer app is not available for your operating system or processor yet."
+    FULL = "Your computer has enough work for now."
+    QUOTA = "Daily quota reached. Your computer will receive more work tomorrow."
+    MEMORY = "The available jobs need more memory than your computer has."
+    DISK = "The available jobs need more disk space than BOINC is allowed to use on your computer."
+    TOO_SLOW = "Your computer would not finish the available jobs before their deadlines."
 
 
 class Allowance:

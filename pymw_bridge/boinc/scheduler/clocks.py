@@ -31,6 +31,7 @@ def complaint(fast: float) -> str:
         return ""
     size, unit = next(each for each in _UNITS if off >= 2 * each[0])
     return (
-        f"Your computer's clock is {off / size:.0f} {unit} {'fast' if fast > 0 else 'slow'}, or its"
-        " time zone is wrong: set it right. Until then its deadlines are by that clock."
+        f"Your computer's clock is {off / size:.0f} {unit} {'fast' if fast > 0 else 'slow'}, or"
+        " its time zone is wrong. Please correct the time. Until then, job deadlines are adjusted"
+        " to match your clock."
     )

@@ -30,29 +30,30 @@ _SHORT_DELAY = 60.0  # before a client tries again what went wrong on the way, o
 _SOONEST = 5.0  # seconds; no client looks oftener whether it is to call
 
 _NO_KEY = (
-    "Invalid or missing account key. To fix: detach this project, copy your device's key from its"
-    " website, and attach again."
+    "Invalid or missing account key. Remove this project, copy your device's account key from the"
+    " project's website, and attach again."
 )
 _NOT_ADMITTED = (
-    "This computer is attached, but it gets no work yet: it is waiting for an instructor to admit"
-    " you. Ask one of them, then update the project."
+    "This computer is attached, but it will not receive work until an instructor approves you as"
+    " a volunteer. Ask an instructor for approval, then update the project."
 )
 _TOO_MANY_HOSTS = (
-    "Too many new computers were attached to your account today. Those that are attached go on; try"
-    " again tomorrow, or ask an instructor."
+    "Too many new computers were attached to your account today. Computers that are already"
+    " attached will keep working. Try again tomorrow, or ask an instructor."
 )
 _TOO_OLD = (
-    "Your BOINC client is too old for this project, so it gets no work: install version"
-    f" {'.'.join(map(str, OLDEST_CLIENT))} or a later one."
+    "Your BOINC client is too old to receive work from this project. Install version"
+    f" {'.'.join(map(str, OLDEST_CLIENT))} or later."
 )
-_NO_GPU = "This project has no work for GPUs, only for processors."
+_NO_GPU = "This project has work for CPUs only, not for GPUs."
 _SWAP_LIMIT = (
-    "A job needed more swap space than BOINC may use on your computer, so another computer will run"
-    " it. To run such jobs, add swap, raise 'Page/swap file: use at most' or upgrade BOINC."
+    "A job needed more swap space than BOINC is allowed to use on your computer, so another"
+    " computer will run it. To run such jobs, add swap space, raise 'Page/swap file: use at most'"
+    " or upgrade BOINC."
 )
-_BUSY = "The project is busy at the moment. Your client asks again by itself in a minute or two."
+_BUSY = "The project is busy. Your client will try again automatically in a minute or two."
 _KEY_CHANGED = (
-    "This project signs its programs with a new key that your client cannot check. Remove the"
+    "This project now signs its app with a new key that your client cannot verify. Remove the"
     " project and attach again."
 )
 
@@ -308,7 +309,9 @@ def _why_excluded(device: Device, host: Host, request: SchedulerRequest) -> str:
     if (0, 0) < request.client_version[:2] < OLDEST_CLIENT:
         return _TOO_OLD
     if host.distrusted:
-        return f"Results of this computer are not used any more: {host.distrusted}"
+        return (
+            f"The project no longer accepts results from this computer. Reason: {host.distrusted}"
+        )
     return "" if device.admitted else _NOT_ADMITTED
 
 

@@ -124,7 +124,9 @@ def received(
         stderr=report.stderr[-_MOST_STDERR:],
         output_md5=output.md5 if output else "",
         output_nbytes=output.nbytes if output else 0,
-        problem="" if succeeded or not report.success else "its output did not arrive as reported",
+        problem=""
+        if succeeded or not report.success
+        else "the output file is missing or does not match the host's report",
     )
 
 

@@ -69,7 +69,7 @@ class File(Database):
         try:
             self.atomically(self._create)
         except sqlite3.DatabaseError as error:
-            raise ValueError(f"{path} is no project's database: {error}") from error
+            raise ValueError(f"{path} is not a valid project database: {error}") from error
 
     def close(self) -> None:
         """Close all connections; those in use close when their thread is done with them."""
@@ -104,7 +104,9 @@ class File(Database):
         if found == [(VERSION,)]:
             return self._complete()
         if found != [(0,)] or self.rows("SELECT 1 FROM sqlite_master"):
-            raise ValueError(f"{self._path} was made by another program or version")
+            raise ValueError(
+                f"{self._path} was created by another program or another version of PyMW"
+            )
         for statement in SCHEMA.split(";\n"):
             self.change(statement)
         self.change(f"PRAGMA user_version = {VERSION}")

@@ -30,8 +30,8 @@ _TEXT = "text/plain; charset=utf-8"
 _MOST_REQUEST = 8_000_000  # bytes of a scheduler request
 _GET = ("GET", "HEAD")
 _ATTACH_BY_KEY = (
-    "This project knows no e-mail addresses: attach with the account key of a device, which its"
-    " operator makes"
+    "This project does not use email addresses. Ask its operator for an account key, and attach"
+    " with that key"
 )
 
 
@@ -93,11 +93,13 @@ class Addresses:
         place, parts = self._place(question.path)
         methods, route = self._routes.get((place, len(parts)), ((), _nothing))
         if methods and question.method not in methods:
-            return Answer(405, b"wrong method\n", headers=(("Allow", ", ".join(methods)),))
+            return Answer(405, b"Method not allowed\n", headers=(("Allow", ", ".join(methods)),))
         try:
             return route(question, *parts)
         except StoreUnavailable:
-            return Answer(503, b"try again later\n", headers=(("Retry-After", "60"),))
+            return Answer(
+                503, b"Service unavailable; try again later\n", headers=(("Retry-After", "60"),)
+            )
 
     def place(self, path: str) -> str:
         """What a request was for, for a log: no names, tokens or queries."""
@@ -116,7 +118,7 @@ class Addresses:
         page = (
             f'<!DOCTYPE html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n'
             f"<title>{name}</title>\n{links}</head>\n<body>\n<h1>{name}</h1>\n"
-            "<p>This is a BOINC project. Attach a computer with the key of a device:</p>\n"
+            "<p>This is a BOINC project. Attach a computer with its account key:</p>\n"
             f"<pre>boinccmd --project_attach {url} KEY</pre>\n</body>\n</html>\n"
         )
         return Answer(200, page.encode(), "text/html; charset=utf-8")
@@ -135,9 +137,9 @@ class Addresses:
 
     def _scheduler(self, question: Question) -> Answer:
         if question.length is None:
-            return Answer(411, b"say how long the request is\n")
+            return Answer(411, b"A Content-Length header is required\n")
         if question.length > _MOST_REQUEST:
-            return Answer(413, b"the request is too long\n")
+            return Answer(413, b"Request too large\n")
         try:
             body = _whole(question)
         except OSError:
@@ -165,7 +167,7 @@ class Addresses:
 
 
 def _nothing(_question: Question, *_parts: str) -> Answer:
-    return Answer(404, b"there is nothing here\n")
+    return Answer(404, b"Not found\n")
 
 
 def _file(found: Download | None, question: Question) -> Answer:
@@ -194,5 +196,5 @@ def _whole(question: Question) -> bytes:
         pieces.append(piece)
         left -= len(piece)
     if left:
-        raise OSError("the body ended early")
+        raise OSError("the request body ended early")
     return b"".join(pieces)

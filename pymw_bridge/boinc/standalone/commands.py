@@ -40,10 +40,10 @@ def serve(options: argparse.Namespace) -> None:
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
     with _opened(options, make=True) as project, _listening(project, options) as server:
         host, port = server.server_address[:2]
-        print(f"{project.settings.name} listens on {host!s}, port {port!s}")
-        print(f"Clients find it at {project.settings.master_url}; its folder is {project.folder}")
-        print("Give a computer a key: python -m pymw_bridge.boinc device add NAME", _dir(options))
-        print("Ctrl-C stops it.", flush=True)
+        print(f"{project.settings.name} is listening on {host!s}, port {port!s}")
+        print(f"Project URL: {project.settings.master_url} (files in {project.folder})")
+        print("To add a computer, run: python -m pymw_bridge.boinc device add NAME", _dir(options))
+        print("Press Ctrl-C to stop.", flush=True)
         signal.signal(signal.SIGTERM, _stop)
         try:
             server.serve_forever()
@@ -55,12 +55,12 @@ def add_device(options: argparse.Namespace) -> None:
     """Make an account key, and say how to use it."""
     name = options.name.strip()
     if not name or not name.isprintable() or len(name) > 100 or "<" in name:
-        raise ProjectError("a device needs a name of 1 to 100 characters, without '<'")
+        raise ProjectError("a device name must be 1 to 100 printable characters, without '<'")
     with _opened(options) as project:
         device, key = project.store.add_device(name, created=time.time())
-        print(f"Device {device.id} of {device.owner_name}. Attach its BOINC client with")
+        print(f"Added device {device.id} for {device.owner_name}. To attach its BOINC client, run:")
         print(f"boinccmd --project_attach {project.settings.master_url} {key}")
-        print("The key is not kept: who loses it needs a new device.")
+        print("This key will not be shown again. If you lose it, add a new device.")
 
 
 def list_devices(options: argparse.Namespace) -> None:
@@ -75,14 +75,17 @@ def revoke_device(options: argparse.Namespace) -> None:
     """Let a key open nothing any more."""
     with _opened(options) as project:
         if not project.store.revoke_device(options.number):
-            raise ProjectError(f"there is no device {options.number}")
-        print(f"Device {options.number} is revoked.")
+            raise ProjectError(f"there is no device with the number {options.number}")
+        print(f"Revoked device {options.number}.")
 
 
 def release(options: argparse.Namespace) -> None:
     """Sign a worker and publish it."""
     if not _APP_NAME.fullmatch(options.app):
-        raise ProjectError(f"{options.app!r} is no name of an app: up to 32 of a-z, 0-9 and _")
+        raise ProjectError(
+            f"{options.app!r} is not a valid app name: use up to 32 characters from a-z, 0-9 and"
+            " _, starting with a letter"
+        )
     with _opened(options) as project:
         versions = publish(
             project,
@@ -93,7 +96,7 @@ def release(options: argparse.Namespace) -> None:
         )
         for version in versions:
             nbytes = sum(file.nbytes for file in version.files)
-            print(f"{version} is published: {version.files[0].name}, {nbytes:,} bytes")
+            print(f"Published {version}: {version.files[0].name}, {nbytes:,} bytes")
 
 
 def status(options: argparse.Namespace) -> None:
@@ -134,8 +137,9 @@ def _check_unchanged(project: Project, options: argparse.Namespace) -> None:
         if given not in (None, kept):
             project.close()
             raise ProjectError(
-                f"the project in {project.folder} is {kept!r} already; to change that, edit"
-                " project.json there (clients then attach anew)"
+                f"the project in {project.folder} is already set up as {kept!r}; to change its"
+                " name or URL, edit project.json in that folder (clients will have to attach"
+                " again)"
             )
 
 
@@ -148,8 +152,8 @@ def _listening(project: Project, options: argparse.Namespace) -> Iterator[Projec
         server = ProjectServer((host, port), Addresses(project))
     except OSError as error:
         raise ProjectError(
-            f"cannot listen on {host}, port {port}: {error.strerror or error};"
-            " say --host and --port"
+            f"cannot listen on {host}, port {port}: {error.strerror or error}; choose another"
+            " address with --host and --port"
         ) from error
     with server:
         yield server
@@ -173,7 +177,7 @@ def folder(text: str) -> Path:
     """The argument of --dir."""
     path = Path(text)
     if path.exists() and not path.is_dir():
-        raise argparse.ArgumentTypeError(f"{text} is no folder")
+        raise argparse.ArgumentTypeError(f"{text} is not a folder")
     return path
 
 
@@ -186,7 +190,9 @@ def whole_number(least: int, most: int) -> Any:
         except ValueError:
             number = least - 1
         if not least <= number <= most:
-            raise argparse.ArgumentTypeError(f"{text!r} is no number from {least} to {most}")
+            raise argparse.ArgumentTypeError(
+                f"{text!r} is not a whole number from {least} to {most}"
+            )
         return number
 
     return parse

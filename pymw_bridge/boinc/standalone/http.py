@@ -92,7 +92,7 @@ class ProjectServer(ThreadingMixIn, TCPServer):
 
     def handle_error(self, request: Any, client_address: Any) -> None:
         """A connection broke, which is the client's business."""
-        _log.debug("a connection from %s broke", client_address[0], exc_info=True)
+        _log.debug("lost a connection from %s", client_address[0], exc_info=True)
 
     def server_close(self) -> None:
         """Stop listening, let requests under way end if they do soon, close all connections."""
@@ -172,13 +172,13 @@ class _Connection(BaseHTTPRequestHandler):
         body = _Body(self._reader, self.headers.get_all("Content-Length", []))
         if "Transfer-Encoding" in self.headers or body.length == -1:
             self.close_connection = True
-            self._send(Answer(411, b"say how long the request is\n"))
+            self._send(Answer(411, b"A Content-Length header is required\n"))
             return
         try:
             answer = self.server.addresses.answer(self._question(body))
         except Exception:
-            _log.exception("a request failed")
-            answer = Answer(500, b"an error of this server\n")
+            _log.exception("error while handling a request")
+            answer = Answer(500, b"Internal server error\n")
         if body.left:  # what is not read would be taken for the next request
             self.close_connection = True
         self._send(answer)

@@ -64,7 +64,7 @@ class Project:
         place = Path(folder).absolute()
         _check(name, master_url)
         if (place / "project.json").exists():
-            raise ProjectError(f"{place} holds a project already")
+            raise ProjectError(f"{place} already contains a project")
         with _complaints(place):
             for part in ("files", "uploads", "keys"):
                 (place / part).mkdir(parents=True, exist_ok=True)
@@ -115,7 +115,7 @@ class Project:
         try:
             return SigningKey.load(place.read_bytes())
         except (OSError, ValueError) as error:
-            raise ProjectError(f"the key {place} cannot be read: {error}") from error
+            raise ProjectError(f"cannot read the signing key {place}: {error}") from error
 
     def close(self) -> None:
         """Close the database."""
@@ -124,7 +124,10 @@ class Project:
 
 def _check(name: str, master_url: str) -> None:
     if not name.strip() or len(name.encode()) > 200 or not name.isprintable() or "<" in name:
-        raise ProjectError(f"{name!r} cannot be a project's name: 1 to 200 bytes, no '<'")
+        raise ProjectError(
+            f"{name!r} is not a valid project name: use 1 to 200 bytes of printable text, without"
+            " '<'"
+        )
     try:
         check_master_url(master_url)
     except ValueError as error:
@@ -150,12 +153,15 @@ def _read_settings(folder: Path) -> ProjectSettings:
     place = folder / "project.json"
     if not place.exists():
         raise ProjectError(
-            f"there is no project in {folder}: make one with"
-            f" `python -m pymw_bridge.boinc serve --dir {folder}`"
+            f"there is no project in {folder}; create one with `python -m pymw_bridge.boinc serve"
+            f" --dir {folder}`"
         )
     content = json.loads(place.read_text("utf-8"))
     if not isinstance(content, dict) or content.get("format") != FORMAT:
-        raise ProjectError(f"{place} is no {FORMAT}; it was written by another program or version")
+        raise ProjectError(
+            f"{place} is not in the format {FORMAT}; it was written by another program or another"
+            " version of PyMW"
+        )
     _check(content["name"], content["master_url"])
     keys = folder / "keys"
     return ProjectSettings(
@@ -172,7 +178,7 @@ def _tuned(settings: Mapping[str, Any]) -> dict[str, Any]:
     for name, value in settings.items():
         kind = _TUNABLE.get(name)
         if kind is None:
-            raise ValueError(f"there is no setting {name!r}")
+            raise ValueError(f"unknown setting {name!r}")
         if type(value) is not kind and not (kind is float and type(value) is int):
             raise ValueError(f"the setting {name!r} must be of type {kind.__name__}")
     return dict(settings)

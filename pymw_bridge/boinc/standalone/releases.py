@@ -27,8 +27,8 @@ def release(
     """
     if worker.wasmtime not in ("", WASMTIME):
         raise ProjectError(
-            f"this worker has fuel table {worker.wasmtime}, but tasks need {WASMTIME}:"
-            " build it again with `make worker`"
+            f"this volunteer app was built for wasmtime {worker.wasmtime}, but tasks need"
+            f" {WASMTIME}; rebuild the app with `make worker`"
         )
     store, signed = project.store, worker.signed(project.signing_key().sign_file)
     if number is None:

@@ -123,7 +123,7 @@ class Hosts(Part):
         see accomplices who are found out at the same moment. ValueError without a reason.
         """
         if not reason:
-            raise ValueError("say why the host is distrusted")
+            raise ValueError("a reason is required to distrust a host")
         row = Host(host_id, 0, 0, distrusted=reason)
 
         def distrust() -> None:

@@ -32,7 +32,7 @@ class AppVersions(Part, ABC):
             return replace(version, id=self._db.atomically(lambda: self._publish(version)))
         except self._db.taken as error:
             raise ValueError(
-                f"{version.app_name} {version.number} for {version.platform} exists already"
+                f"{version.app_name} {version.number} for {version.platform} already exists"
             ) from error
 
     def public_file(self, name: str) -> InputFile | None:

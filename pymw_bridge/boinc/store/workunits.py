@@ -59,7 +59,7 @@ class Workunits(Results):
         try:
             return self._db.atomically(add)
         except self._db.taken as error:
-            raise ValueError(f"the name of a workunit is taken: {error}") from error
+            raise ValueError(f"a workunit with this name already exists: {error}") from error
 
     def workunits_by_key(self, keys: Collection[str]) -> dict[str, Workunit]:
         """By key, the latest workunit that has it. Without files."""
@@ -147,7 +147,7 @@ class Workunits(Results):
             key for key in wanted if wanted[key] > 1
         }
         if taken:
-            raise ValueError(f"the key of a workunit is taken: {min(taken)}")
+            raise ValueError(f"a workunit with this key already exists: {min(taken)}")
 
     def _with_files(self, condition: str, *parameters: object) -> list[Workunit]:
         workunits = self._tables.workunits.find(condition, parameters)

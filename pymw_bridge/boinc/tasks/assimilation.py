@@ -82,7 +82,10 @@ class Assimilator:
         self._unclaimed = {each.id: self._unclaimed.get(each.id, now) for each in unclaimed}
         for workunit in unclaimed:
             if now - self._unclaimed[workunit.id] > self._patience:
-                _log.info("nobody wants the outcome of workunit %s any more", workunit.name)
+                _log.info(
+                    "no task is waiting for workunit %s any more; discarding its result",
+                    workunit.name,
+                )
                 self._delivered.append(workunit.id)
 
     def _mark_delivered(self, now: float) -> int:

@@ -131,12 +131,12 @@ class Enlister:
         for task, terms in zip(tasks, self._terms(tasks) if tasks else (), strict=True):
             try:
                 if terms is None:
-                    raise task.failure("no host may compute it", WorkunitFailed)
+                    raise task.failure("no host is allowed to compute this task", WorkunitFailed)
                 made.append((task, self._submitter.workunit(task, terms, now)))
             except Exception as error:
                 if _is_ours(error):
                     raise
-                _log.debug("no workunit for %s", task.name, exc_info=True)
+                _log.debug("could not create a workunit for %s", task.name, exc_info=True)
                 if self._tasks.settle(task):
                     self._tasks.fail(task, error)
         return made

@@ -55,7 +55,9 @@ class Packer:
         try:
             self._function_image()
         except ImageError as error:
-            raise TaskException(f"{task.name} has no image to run in: {error}") from error
+            raise TaskException(
+                f"no runtime image is available for {task.name}: {error}"
+            ) from error
 
     def image(self, task: Task, terms: Terms) -> Image | None:
         """What the task runs in."""

@@ -81,7 +81,7 @@ def stand_alone(folder: str | os.PathLike[str] | None = None) -> Resources:
     try:
         project = Project.open(folder)
     except ProjectError as error:
-        raise InterfaceException("the interface boinc needs a project", str(error)) from error
+        raise InterfaceException("the 'boinc' interface needs a project", str(error)) from error
 
     def stage(file: InputFile, content: bytes | Path) -> None:
         place = project.keep(file.name, content)

@@ -150,7 +150,7 @@ class ServerHost:
         try:
             task = self._submit(assignment)
         except Exception as error:
-            _log.exception("the server cannot compute %s", result.name)
+            _log.exception("the server could not start computing %s", result.name)
             self._save([_failed(result, str(error), result.sent)], ServerState.IN_PROGRESS)
             return
         self._running[result.id] = result, task

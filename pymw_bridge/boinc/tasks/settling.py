@@ -20,12 +20,12 @@ TIME_LIMIT_EXCEEDED = 197
 """Exit status that a client writes when it stops a task for its time."""
 _MOST_BYTES = 64 << 20
 _MEANINGS = {
-    ErrorMask.COULDNT_SEND: "it could be sent to no host",
+    ErrorMask.COULDNT_SEND: "the task could not be sent to any host",
     ErrorMask.TOO_MANY_ERRORS: "too many hosts failed",
-    ErrorMask.TOO_MANY_SUCCESSES: "too many results came back and they do not agree",
-    ErrorMask.TOO_MANY_TOTAL: "it was tried too often",
-    ErrorMask.CANCELLED: "it was cancelled",
-    ErrorMask.NO_CANONICAL: "its results do not agree",
+    ErrorMask.TOO_MANY_SUCCESSES: "too many results were returned without reaching agreement",
+    ErrorMask.TOO_MANY_TOTAL: "the maximum number of attempts was reached",
+    ErrorMask.CANCELLED: "the workunit was cancelled",
+    ErrorMask.NO_CANONICAL: "the hosts' results do not agree",
 }
 # Errors that the interpreter itself reports of a function, and what they are to a master.
 _KINDS: dict[str, type[TaskError]] = {
@@ -81,11 +81,13 @@ def ending(workunit: Workunit, results: Sequence[Result], output: Callable[[str]
         return _failed(workunit, results)
     canonical = next((result for result in results if result.id == workunit.canonical), None)
     if canonical is None:
-        return Ending(kind=WorkunitFailed, message="its canonical result is not known any more")
+        return Ending(
+            kind=WorkunitFailed, message="the workunit's canonical result no longer exists"
+        )
     try:
         document = read_output(output(canonical.name), _MOST_BYTES)
     except CodecError as error:
-        return Ending(kind=WorkunitFailed, message=f"its result cannot be read: {error}")
+        return Ending(kind=WorkunitFailed, message=f"the result cannot be read: {error}")
     return told(document, canonical.sent)
 
 
@@ -111,7 +113,7 @@ def _failed(workunit: Workunit, results: Sequence[Result]) -> Ending:
     said = max(failures, key=lambda result: (result.received, result.id), default=None)
     reasons = [text for mask, text in _MEANINGS.items() if mask & workunit.error_mask]
     if said is not None:
-        reasons.append(f"the last one ended with status {said.exit_status}")
+        reasons.append(f"the last attempt exited with status {said.exit_status}")
     if said is not None and said.exceeded_swap_limit:
         reasons.append("the task needs more swap space than that host's BOINC client allows")
     if last is not None and last.problem:
@@ -121,5 +123,5 @@ def _failed(workunit: Workunit, results: Sequence[Result]) -> Ending:
     return Ending(
         stderr=said.stderr if said is not None else "",
         kind=TaskTimeout if stopped else WorkunitFailed,
-        message=f"no host brought a result that counts: {'; '.join(reasons)}",
+        message=f"no host returned a valid result: {'; '.join(reasons)}",
     )

@@ -26,7 +26,7 @@ def shipped(call: Call, entries: Collection[str]) -> tuple[str, str]:
         return target, ""
     if kind == "script":
         raise BadExecutable(
-            f"{call.label}: a script cannot be sent to other machines; submit a function"
+            f"{call.label}: a script cannot be sent to other machines; submit a function instead"
         )
     if kind == "source" and call.shipment is not None and call.shipment.is_function:
         return call.shipment.goods.name, call.shipment.source()
@@ -45,12 +45,13 @@ def _function(call: Call) -> types.FunctionType:
             found = find_function(found)
         except (ImportError, AttributeError) as error:
             raise BadExecutable(
-                f"{call.label} is neither in the workers' program nor here: {error}"
+                f"{call.label} is not built into the workers and cannot be imported on this"
+                f" machine: {error}"
             ) from error
     if isinstance(found, types.MethodType):
         raise BadExecutable(
-            f"{call.label}: a method cannot be sent to other machines, for its object would have to"
-            " be pickled; submit a function and pass it plain values"
+            f"{call.label}: a method cannot be sent to other machines, because its object would"
+            " have to be pickled; submit a function and pass it plain values"
         )
     if not isinstance(found, types.FunctionType):
         raise BadExecutable(

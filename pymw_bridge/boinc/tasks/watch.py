@@ -104,7 +104,7 @@ class Watch:
             return new
 
         for result in self._store.atomically(write):
-            _log.info("%s is for the server, too: %s", result.name, stalled[result.workunit])
+            _log.info("the server will also compute %s: %s", result.name, stalled[result.workunit])
 
     def stalled(self, task: Task, patience: float) -> str:
         """See `interfaces.base`; as of the last look at the task."""
@@ -112,14 +112,14 @@ class Watch:
         if seen is None:
             return ""
         if seen.missed >= _MOST_MISSED:
-            return f"its hosts missed {seen.missed} deadlines"
+            return f"hosts missed the deadline {seen.missed} times"
         waiting = seen.waiting
         if waiting is None:
             return ""
         if seen.at - max(waiting.created, self._contact[waiting.reach], self._began) >= patience:
-            return f"no host that may compute it has asked for work for {patience:g} seconds"
+            return f"no eligible host has requested work for {patience:g} seconds"
         if seen.at - self._heads.get(waiting.id, seen.at) >= patience:
-            return "it comes next, and no host takes it: they may not, or have enough to do"
+            return "the task is first in the queue, but all hosts are busy or ineligible"
         return ""
 
     def _look_at(self, number: int, task: Task, results: Sequence[Result], now: float) -> None:

@@ -36,7 +36,9 @@ def compress(path: Path) -> None:
         ):
             shutil.copyfileobj(original, packed, 1 << 20)
     except OSError as error:
-        _log.warning("%s travels uncompressed: %s", path.name, error.strerror)
+        _log.warning(
+            "could not compress %s, so it will be sent uncompressed: %s", path.name, error.strerror
+        )
 
 
 def compressed(path: Path) -> Path | None:

@@ -118,19 +118,21 @@ class Uploads:
         except ProtocolError as error:
             reply = UploadReply(UploadStatus.PERMANENT, message=str(error))
         except StoreUnavailable:
-            reply = UploadReply(UploadStatus.TRANSIENT, message="the project is down for a moment")
+            reply = UploadReply(
+                UploadStatus.TRANSIENT, message="the project is temporarily unavailable"
+            )
         except OSError as error:
-            text = f"the file could not be stored now: {error.strerror}"
+            text = f"the server could not store the file: {error.strerror}"
             reply = UploadReply(UploadStatus.TRANSIENT, message=text)
         body.drain()
         return write_upload_reply(reply)
 
     def _answer(self, result_name: str, token: str, body: _Body) -> UploadReply:
         if not same(token, upload_token(self._settings.secret, result_name)):
-            raise _Refusal("this address is not for any upload", UploadStatus.PERMANENT)
+            raise _Refusal("invalid upload URL", UploadStatus.PERMANENT)
         request = body.header()
         if request.name != output_name(result_name):
-            raise _Refusal("this address is for another file", UploadStatus.PERMANENT)
+            raise _Refusal("this upload URL belongs to a different file", UploadStatus.PERMANENT)
         path = self.path(result_name)
         if isinstance(request, SizeQuery):
             return UploadReply(UploadStatus.OK, file_size=_arrived(path))
@@ -138,7 +140,7 @@ class Uploads:
             return UploadReply(UploadStatus.OK)
         _check_wanted(self._store.results_named([result_name]).get(result_name), request)
         if body.length is not None and body.left != request.expected:
-            raise _Refusal("the request is not as long as it says")
+            raise _Refusal("the request's length does not match its header")
         with _locked(path) as file:
             if file is not None:
                 _write(file, path, request, body)
@@ -169,7 +171,7 @@ class _Body:
         while reader.request is None:
             piece = self._next(_PIECE)
             if not piece:
-                raise _Refusal("the request ends within its header")
+                raise _Refusal("the request ended before its header was complete")
             reader.feed(piece)
         self._rest = reader.rest
         return reader.request
@@ -198,18 +200,20 @@ class _Body:
             most = min(most, self.length - self._taken)
         allowed = _GRACE + self._taken / _SLOWEST
         if self._clock() - self._started > allowed:
-            raise _Refusal("the upload was too slow; it goes on where it stopped")
+            raise _Refusal("the upload was too slow; it will resume where it stopped")
         try:
             piece = self._read(most) if most > 0 else b""
         except OSError as error:
-            raise _Refusal("the connection broke; the upload goes on where it stopped") from error
+            raise _Refusal(
+                "the connection was lost; the upload will resume where it stopped"
+            ) from error
         self._taken += len(piece)
         return piece
 
 
 def _check_wanted(assignment: Assignment | None, upload: Upload) -> None:
     if assignment is None:
-        raise _Refusal("there is no such result", UploadStatus.PERMANENT)
+        raise _Refusal("the server has no record of this result", UploadStatus.PERMANENT)
     result, workunit = assignment.result, assignment.workunit
     late = (
         result.server_state is ServerState.OVER
@@ -217,7 +221,7 @@ def _check_wanted(assignment: Assignment | None, upload: Upload) -> None:
         and result.file_delete_state is FileDeleteState.INIT
     )
     if not late and result.server_state is not ServerState.IN_PROGRESS:
-        raise _Refusal("this result is over", UploadStatus.PERMANENT)
+        raise _Refusal("this result is no longer needed", UploadStatus.PERMANENT)
     if upload.nbytes > workunit.max_output:
         text = f"the output is larger than {workunit.max_output} bytes"
         raise _Refusal(text, UploadStatus.PERMANENT)
@@ -245,7 +249,7 @@ def _locked(path: Path) -> Iterator[BufferedRandom | None]:
         try:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            raise _Refusal("another request is writing this file") from None
+            raise _Refusal("this file is already being uploaded by another request") from None
         # It may have become the complete file between being opened and being locked, or this is
         # a new one because it had become that just before.
         if path.exists():
@@ -259,19 +263,21 @@ def _write(file: BufferedRandom, path: Path, upload: Upload, body: _Body) -> Non
     """Take the bytes of an upload into the temporary file; the last byte makes it the output."""
     size = file.seek(0, os.SEEK_END)
     if upload.offset > size:
-        raise _Refusal(f"only {size} bytes have arrived so far")
+        raise _Refusal(f"cannot resume at this offset: the server has received only {size} bytes")
     file.seek(file.truncate(upload.offset))
     for piece in body.pieces(upload.expected):
         file.write(piece)
     if file.tell() < upload.nbytes:
-        raise _Refusal("the upload ended early; it goes on where it stopped")
+        raise _Refusal("the upload ended early; it will resume where it stopped")
     if not same(_md5_of(file), upload.md5):
         file.truncate(0)
-        raise _Refusal("the MD5 of what arrived is another one; send it again")
+        raise _Refusal("the file's MD5 checksum does not match; it must be uploaded again")
     file.flush()
     os.fsync(file.fileno())
     if not os.path.samestat(os.fstat(file.fileno()), _temporary(path).stat()):
-        raise _Refusal("what had arrived was forgotten; send it again")  # and another one came
+        raise _Refusal(
+            "the partial upload was discarded; the file must be uploaded again"
+        )  # and another one came
     _temporary(path).rename(path)
 
 

@@ -38,12 +38,12 @@ class BOINCInterface:
         if custom_args:
             tell_once("custom_args", WITHOUT_MEANING["app_args"][1])
         if os.fspath(task_path) != _TASK_PATH:
-            tell_once("task_path", "the project keeps the files of tasks")
+            tell_once("task_path", "task files are stored in the project folder")
         project = options.pop("project", project_home) or None
         if isinstance(project, str | os.PathLike) and Path(project, "config.xml").is_file():
             raise InterfaceException(
-                f"{os.fspath(project)} holds an official BOINC project",
-                "give its web address instead of its folder",
+                f"{os.fspath(project)} contains an official BOINC project",
+                "pass the project's URL instead of its folder",
             )
         self._interface = get_interface("boinc", project=project, **options)
 
@@ -55,7 +55,7 @@ class BOINCInterface:
     ) -> None:
         """How many hosts compute each task from now on, and how many of them must agree."""
         if max_nbytes is not None:
-            tell_once("max_nbytes", "any result may have up to 32 MB")
+            tell_once("max_nbytes", "every result can be up to 32 MB")
         if target_nresults is None and min_quorum is None:
             return
         quorum = min_quorum or 1
@@ -63,8 +63,8 @@ class BOINCInterface:
             self._interface.set_quorum(quorum, max(quorum, target_nresults or 0))
         elif max(quorum, target_nresults or 0) > 1:
             tell_once(
-                "a number of hosts for each task",
-                "whom our own project believes stands in its project.json",
+                "setting the number of hosts per task",
+                "a standalone project takes its validation settings from project.json",
             )
 
     def __getattr__(self, name: str) -> Any:

@@ -73,8 +73,8 @@ class GridSimulatorInterface(SimulatorInterface):
     def read_workers_from_fta_tab_files(self, files: Any) -> None:
         """Not there."""
         raise InterfaceException(
-            "traces of the Failure Trace Archive cannot be read",
-            "give workers with add_worker or generate_workers",
+            "Failure Trace Archive files are not supported",
+            "add workers with add_worker() or generate_workers() instead",
         )
 
     def get_available_workers(self) -> list[Any]:
@@ -146,7 +146,10 @@ def _trace(available: Any) -> Any:
     if len(seconds) == len(fractions) == 2 and (seconds[1] <= 1 or fractions[0] > 1):
         return available
     if len(seconds) != len(fractions):
-        raise InterfaceException(f"a trace has {len(seconds)} times and {len(fractions)} fractions")
+        raise InterfaceException(
+            f"a trace needs one fraction per duration, but has {len(seconds)} durations and"
+            f" {len(fractions)} fractions"
+        )
     return list(zip(seconds, fractions, strict=True)) or _trace(1.0)
 
 
@@ -166,7 +169,7 @@ def _cost(task: Task, worker: VirtualHost) -> float:
         function = find_function(function)
     seconds = function(worker, *_own_arguments(task))
     if not isinstance(seconds, int | float) or not 0 <= seconds < math.inf:
-        raise TypeError(f"a task of a simulation returns CPU seconds, not {seconds!r}")
+        raise TypeError(f"a simulated task must return its CPU time in seconds, not {seconds!r}")
     return seconds
 
 

@@ -12,10 +12,10 @@ LAYERS = ("namespaces", "limits", "user", "landlock", "seccomp")
 # Above what distributions and container managers hand out, below 2**31: whom jailed processes of
 # root become, each a user that nobody else is.
 FIRST_USER, USERS = 1_900_000_000, 4_000_000
-_USERS = "users that a process can become (in this container root has only a few)"
-_LANDLOCK = "Landlock (in the kernel since 5.13, if switched on)"
-_SECCOMP = "seccomp with filters, on x86_64 or aarch64"
-_CLOCK = "the kernel's count of processor time (/proc/PID/schedstat)"
+_USERS = "spare user IDs for sandboxed processes (this container maps only a few)"
+_LANDLOCK = "Landlock (Linux 5.13 or later, with Landlock enabled)"
+_SECCOMP = "seccomp filter support on x86_64 or aarch64"
+_CLOCK = "per-process CPU time statistics (/proc/PID/schedstat)"
 
 
 def missing_layers() -> dict[str, str]:
@@ -43,9 +43,13 @@ def layers_here() -> tuple[str, ...]:
 
 def _missing_namespaces() -> str | None:
     if bubblewrap.find() is None:
-        return "bubblewrap (0.7 or later; Debian's package is called bubblewrap)"
+        return "bubblewrap 0.7 or later (Debian package: bubblewrap)"
     refusal = bubblewrap.refusal()
-    return None if refusal is None else f"namespaces for bubblewrap, which says: {refusal}"
+    return (
+        None
+        if refusal is None
+        else f"permission to create namespaces (bubblewrap reported: {refusal})"
+    )
 
 
 def _has_users() -> bool:

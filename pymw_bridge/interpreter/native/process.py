@@ -177,18 +177,20 @@ class JailedProcess:
             open_walls = [*_shared_namespaces(self.number), *self._open_walls()]
             self._mounted = os.open(f"/proc/{self.number}/root{bubblewrap.HOME}", os.O_PATH)
         except OSError as error:
-            raise NotIsolated(f"its walls cannot be seen: {error.strerror}") from error
+            raise NotIsolated(
+                f"the isolation of the process cannot be verified: {error.strerror}"
+            ) from error
         if open_walls:
             raise NotIsolated(", ".join(open_walls))
 
     def _open_walls(self) -> Iterator[str]:
         status = _status(self.number)
         if int(status["CapEff"], 16) or int(status["CapPrm"], 16) or status["NoNewPrivs"] != "1":
-            yield "it has privileges or can get some"
+            yield "the process has privileges or can gain them"
         if int(status["Uid"].split()[0]) == 0:
-            yield "it is root"
+            yield "the process is running as root"
         if status["Seccomp"] != "2" and "seccomp" in self._layers:
-            yield "it has no system call filter (seccomp)"
+            yield "the process has no system call filter (seccomp)"
 
     def watch(self) -> None:
         """Raise TooFull if there is more in its folder than its limits allow."""
@@ -201,8 +203,8 @@ class JailedProcess:
             return
         if full:
             raise TooFull(
-                f"It made more than {self._limits.folder_entries} files or folders, or wrote more "
-                f"than {self._limits.folder_bytes // MEGABYTE} MB."
+                f"The code created more than {self._limits.folder_entries} files or folders, or"
+                f" wrote more than {self._limits.folder_bytes // MEGABYTE} MB."
             )
 
     def signal(self, number: signal.Signals) -> None:
@@ -243,7 +245,7 @@ def _shared_namespaces(process: int) -> Iterator[str]:
     for name in (*_APART, *(["user"] if os.geteuid() != 0 else [])):
         ours, its = (os.readlink(f"/proc/{it}/ns/{name}") for it in (os.getpid(), process))
         if ours == its:
-            yield f"it shares the namespace {name} with its parent"
+            yield f"the process shares the {name} namespace with its parent"
 
 
 def _status(process: int) -> dict[str, str]:

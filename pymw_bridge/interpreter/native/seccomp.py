@@ -57,4 +57,4 @@ def restrict(code: bytes) -> None:
     libc = ctypes.CDLL(None, use_errno=True)
     filters = _Program(len(code) // 8, code)
     if libc.prctl(PR_SET_SECCOMP, _FILTER, ctypes.byref(filters), 0, 0):
-        raise OSError(ctypes.get_errno(), "the system call filter was refused")
+        raise OSError(ctypes.get_errno(), "the kernel rejected the system call filter")

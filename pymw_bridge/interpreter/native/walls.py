@@ -47,7 +47,7 @@ class Walls:
 def enter(walls: Walls) -> None:
     """Shut the process in; raises JailError."""
     if "namespaces" in walls.layers and os.getpid() != 1:
-        raise JailError("it is in no process namespace of its own")
+        raise JailError("the process is not in its own PID namespace")
     try:
         _enter(walls)
     except OSError as error:
@@ -65,7 +65,7 @@ def _enter(walls: Walls) -> None:
     if sys.platform == "linux":
         _settle(walls.parent)
     if "user" in walls.layers and os.geteuid() == 0:
-        raise JailError("it is still root")
+        raise JailError("the process is still running as root")
     if ruleset is not None:
         landlock.restrict(ruleset)
     if "seccomp" in walls.layers:
@@ -74,7 +74,7 @@ def _enter(walls: Walls) -> None:
 
 def _ruleset(walls: Walls) -> int:
     if landlock.version() == 0:
-        raise JailError("the kernel has no Landlock")
+        raise JailError("the kernel does not support Landlock")
     return landlock.build(_allowed(walls))
 
 
@@ -103,7 +103,7 @@ def _limit(limits: ProcessLimits) -> None:
             wanted = value if hard == resource.RLIM_INFINITY else min(value, hard)
             resource.setrlimit(what, (wanted, wanted))
         except (AttributeError, ValueError, OSError) as error:
-            raise JailError(f"this system cannot limit it by {name}") from error
+            raise JailError(f"this system cannot apply the resource limit {name}") from error
 
 
 def _keep_open(folders: Iterator[str]) -> None:
@@ -144,4 +144,4 @@ def _settle(parent: int) -> None:
         if prctl(option, value, 0, 0, 0):
             raise OSError(ctypes.get_errno(), f"prctl {option} failed")
     if os.getppid() != parent:
-        raise JailError("the process that started it is gone")
+        raise JailError("the parent process has exited")

@@ -45,12 +45,13 @@ def own_headers() -> Path:
     ours = f"Python {sys.version_info[0]}.{sys.version_info[1]}"
     if not OLDEST <= sys.version_info[1] <= NEWEST:
         raise ImageError(
-            f"numpy for the sandbox is built with Python 3.{OLDEST} to 3.{NEWEST}, not {ours}."
+            f"Building numpy for the sandbox requires Python 3.{OLDEST} to 3.{NEWEST}, but this is"
+            f" {ours}."
         )
     if not (folder / "Python.h").is_file():
         raise ImageError(
-            f"Building numpy for the sandbox needs the headers of {ours}: install them, in Debian "
-            "the package python3-dev."
+            f"Building numpy for the sandbox requires the C headers for {ours}. Install them first"
+            " (Debian package: python3-dev)."
         )
     return folder
 
@@ -75,7 +76,10 @@ def _edit(path: Path, pattern: str, new: str) -> str:
     text = path.read_text("utf-8")
     found = re.search(pattern, text)
     if found is None:
-        raise ImageError(f"The headers of this Python are of another make: {path.name} lacks {new}")
+        raise ImageError(
+            f"This Python's C headers are not supported: cannot apply the edit {new!r} to"
+            f" {path.name}."
+        )
     path.write_text(re.sub(pattern, new, text), "utf-8")
     return found[found.lastindex or 0]
 

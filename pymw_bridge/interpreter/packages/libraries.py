@@ -49,7 +49,9 @@ def unpack(folder: Path) -> dict[str, Any]:
         elif settings is None and _SETTINGS.encode() in piece:
             settings = _read_settings(piece)
     if missing or settings is None:
-        raise ImageError(f"{BUILDER} {BUILDER_VERSION} is of another make: it lacks {[*missing]}.")
+        raise ImageError(
+            f"This build of {BUILDER} {BUILDER_VERSION} is not supported: it lacks {[*missing]}."
+        )
     return settings
 
 
@@ -58,7 +60,7 @@ def _builder() -> Path:
     folders = spec.submodule_search_locations if spec else None
     found = [path for folder in folders or () for path in Path(folder).glob("*.so")]
     if not found:
-        raise ImageError(f"Building an image needs {BUILDER} {BUILDER_VERSION}.")
+        raise ImageError(f"Building a runtime image requires {BUILDER} {BUILDER_VERSION}.")
     return found[0]
 
 

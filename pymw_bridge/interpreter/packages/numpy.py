@@ -76,13 +76,14 @@ def _forget_others(store: Path, work: Path) -> None:
 def _require_machine(store: Path) -> None:
     if sys.platform != "linux":
         raise ImageError(
-            "numpy for the sandbox is built on Linux only: give the image of a site with --image."
+            "numpy for the sandbox can only be built on Linux. Download the runtime image from"
+            " your course's site and pass it with --image."
         )
     free = shutil.disk_usage(store).free
     if free < NEEDED_ROOM:
         raise ImageError(
-            f"Building numpy for the sandbox needs {NEEDED_ROOM / 1e9:.0f} GB of disk for some "
-            f"minutes; {store} has {free / 1e9:.1f} GB."
+            f"Building numpy for the sandbox temporarily needs {NEEDED_ROOM / 1e9:.0f} GB of disk"
+            f" space, but {store} has only {free / 1e9:.1f} GB free."
         )
 
 
@@ -103,7 +104,7 @@ class _Build:
         self._tell = tell
         self._headers = headers.own_headers()
         self._kit, self._source, self._build = work / "kit", work / "source", work / "build"
-        tell("Downloading the tools that compile numpy (about 100 MB)")
+        tell("Downloading the build tools for numpy (about 100 MB)")
         self._tools = Tools(work / "tools")
 
     def into(self, made: Path) -> None:
@@ -128,25 +129,25 @@ class _Build:
         with making(self._kit) as new:
             if new is None:
                 return
-            self._tell("Taking the interpreter's libraries out of the builder of images")
+            self._tell("Extracting the Python libraries from the image builder")
             (new / "lib").mkdir()
             sys.path.append(str(self._tools.folder))
             settings = libraries.unpack(new / "lib")
             headers.make(self._headers, settings, new / "include")
             here = [sys.executable, "-I", "-S", compiler.__file__, str(self._tools.zig), str(new)]
-            self._run([*here, "cc", "-c", HERE / "c" / "sizes.c", "-o", new / "sizes.o"], "fitted")
+            self._run([*here, "cc", "-c", HERE / "c" / "sizes.c", "-o", new / "sizes.o"], "linked")
             throw = new / "lib" / "throw.o"
-            self._run([*here, "cc", "-O2", "-c", HERE / "c" / "throw.c", "-o", throw], "fitted")
+            self._run([*here, "cc", "-O2", "-c", HERE / "c" / "throw.c", "-o", throw], "linked")
             runtime = self._tools.zig.parent / "lib" / "compiler_rt.zig"
             target = ["-target", "wasm32-wasi", "-fPIC", "-O", "ReleaseSmall"]
             library = f"-femit-bin={new / 'lib' / 'librt.a'}"
-            self._run([self._tools.zig, "build-lib", *target, library, runtime], "fitted")
+            self._run([self._tools.zig, "build-lib", *target, library, runtime], "linked")
 
     def _download(self) -> None:
         with making(self._source) as new:
             if new is None:
                 return
-            self._tell("Downloading the source of numpy")
+            self._tell("Downloading the numpy source code")
             download_source(HERE / "numpy.txt", new)
             (archive,) = new.glob("*.tar.gz")
             with tarfile.open(archive) as content:

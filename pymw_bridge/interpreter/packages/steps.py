@@ -56,7 +56,7 @@ def run(
             last = (last + text)[-_TOLD:]
             line(text.rstrip())
     if process.returncode != 0:
-        raise ImageError(f"{failure}: {' '.join(last.split()) or 'it does not say why'}")
+        raise ImageError(f"{failure}: {' '.join(last.split()) or 'no reason given'}")
 
 
 def _ends_with_us() -> Callable[[], None] | None:

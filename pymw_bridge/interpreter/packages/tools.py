@@ -26,7 +26,7 @@ class Tools:
                 run(
                     [*_PIP, "install", *options, "--target", new, "-r", HERE / "tools.txt"],
                     _ONLY_OURS,
-                    "The tools that compile numpy could not be installed from PyPI",
+                    "The build tools for numpy could not be installed from PyPI",
                 )
 
     @property
@@ -62,5 +62,5 @@ def download_source(requirements: Path, folder: Path) -> None:
     run(
         [*_PIP, "download", *options, "-d", folder, "-r", requirements],
         {**_ONLY_OURS, "PYTHONPATH": str(HERE / "backend")},
-        f"The source of {requirements.stem} could not be downloaded from PyPI",
+        f"The {requirements.stem} source code could not be downloaded from PyPI",
     )

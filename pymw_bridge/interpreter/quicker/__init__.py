@@ -36,4 +36,4 @@ def quickened(image: bytes) -> bytes:
             replace_functions(module, (_HERE / "comparisons.wat").read_text("utf-8"))
             parts[place] = _MODULE, bytes(module)
             return joined(image, parts)
-    raise ImageError("There is no interpreter in this image that could be made quicker.")
+    raise ImageError("This runtime image contains no Python interpreter to optimise.")

@@ -30,7 +30,9 @@ def replace_functions(module: Module, text: str) -> None:
 
     def use(found: re.Match[str]) -> str:
         if found[2] not in indices:
-            raise ImageError(f"The interpreter is of another make: it has no {found[2]}.")
+            raise ImageError(
+                f"This build of the interpreter is not supported: it has no {found[2]}."
+            )
         return f"{found[1]} {indices[found[2]]}"
 
     written = Module(bytes(wat2wasm(_USED.sub(use, text)))).functions()
@@ -38,7 +40,10 @@ def replace_functions(module: Module, text: str) -> None:
         if name in exported:
             place = exported[name] - first
             if function.signature != functions[place].signature:
-                raise ImageError(f"The interpreter is of another make: {name} takes other things.")
+                raise ImageError(
+                    f"This build of the interpreter is not supported: {name} has an unexpected"
+                    " signature."
+                )
             functions[place], function = function, functions[place]
         functions.append(function)
     module.replace_functions(functions)

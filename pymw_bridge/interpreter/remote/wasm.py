@@ -53,7 +53,7 @@ class Guest:
         told = wit_world.guest_open(image.sha256, seed.decode("latin-1"), terms)
         word, _, rest = told.partition(" ")
         if word != "ok":
-            raise InterpreterError(f"this machine could not make a guest: {rest}")
+            raise InterpreterError(f"this machine could not start the sandbox: {rest}")
         self._number = int(rest)
         self._living = True
 
