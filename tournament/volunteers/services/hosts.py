@@ -124,10 +124,10 @@ def _jobs(task_keys: set[str]) -> list[Job]:
 
 
 def _play_again(job: Job, host: Host, actor: Actor) -> bool:
+    # privacy.deletion finds the host's name in stored events by the words "had computed" after it.
+    why = f"{host} had computed this pairing and is now distrusted."
     try:
-        play_afresh(
-            job=job, actor=actor, why=f"The host that computed it, {host}, is now distrusted."
-        )
+        play_afresh(job=job, actor=actor, why=why)
     except IllegalTransition:  # its tournament was cancelled: nothing is played any more
         return False
     return True
