@@ -22,7 +22,7 @@ function element(name, properties, ...children) {
 // The words are there at once, the film as soon as it has come.
 function fill(cell) {
   const words = element("p", { textContent: cell.getAttribute("aria-label") });
-  const link = element("a", { href: cell.href, textContent: "Open the job", tabIndex: -1 });
+  const link = element("a", { href: cell.href, textContent: "View pairing", tabIndex: -1 });
   const film = element("div", { className: "cell-film-place" });
   box.replaceChildren(film, words, element("p", {}, link));
   fetchFilm(cell, film);

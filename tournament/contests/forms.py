@@ -13,14 +13,14 @@ from .models import MAX_TEXT
 class ContestForm(forms.Form):
     reason = ReasonField(
         label="What do you think went wrong?",
-        help_text="Both teams and the staff read it.",
+        help_text="Visible to both teams and the staff.",
         max_length=MAX_TEXT,
         required=False,
     )
 
 
 class RulingForm(forms.Form):
-    reason = ReasonField(help_text="Both teams are told, and it stands with the match.")
+    reason = ReasonField(help_text="The reason is sent to both teams and shown with the match.")
 
     def __init__(self, data: Any = None, *, match: Match) -> None:
         super().__init__(data, auto_id="ruling-%s")

@@ -27,4 +27,4 @@ class Contest(Work):
         ordering = ["pk"]
 
     def __str__(self) -> str:
-        return f"contest of {self.job}"
+        return f"dispute about {self.job}"

@@ -20,6 +20,7 @@ from tournament.notices.services import News, tell_teams
 from tournament.tournaments.models import Match
 from tournament.tournaments.playing import holding
 from tournament.tournaments.playing.dispatch import Played, Pymw, submit
+from tournament.tournaments.words import counted
 
 from .models import MAX_TEXT, Contest
 
@@ -63,7 +64,11 @@ class Replayer:
             return False
         job = contest.job
         match = job.matches.filter(evidence_digest=contest.evidence_digest).first()
-        why = holding.obstacle(job.spec) if match else "Its job was put back meanwhile."
+        why = (
+            holding.obstacle(job.spec)
+            if match
+            else "Its pairing has been requeued since the request."
+        )
         if match and not why:
             # Hosts get only what has the name of a job.
             spec = {**job.spec, "job": f"contest {contest.pk}"}
@@ -72,7 +77,7 @@ class Replayer:
                 task = submit(self._pymw, spec, f"{spec['job']}#{secrets.token_hex(4)}")
                 self._flight = _Flight(contest, match, told, task)
                 return True
-        work.fail(contest, why or "A file of it is missing from the site.", for_good=True)
+        work.fail(contest, why or "One of its files is missing from the server.", for_good=True)
         return True
 
 
@@ -87,19 +92,19 @@ def _answer(flight: _Flight) -> None:
         played = flight.task.result()["matches"][match.number - 1]["replay"]
         difference = first_difference(flight.told, played)
     except Exception as error:
-        log.warning("%s was not played", contest, exc_info=error)
-        work.fail(contest, "The machine failed.")
+        log.warning("Could not re-run the match for the %s", contest, exc_info=error)
+        work.fail(contest, "A server error occurred.")
         return
     end = "error" if flight.told["faults"] else "score"
-    answer = f"Played again with both agents: same {match.moves} moves, same {end}."
+    answer = f"The re-run was identical: same {counted(match.moves, 'move')}, same {end}."
     if difference:
-        answer = f"Played again with both agents, it came out differently. {difference}"
+        answer = f"The re-run differed from the original match. {difference}"
         if job.spec["backend"] != METERED_BACKEND:
-            answer += " Outside the sandbox that can happen."
+            answer += " This can happen when agents run outside the sandbox."
     with transaction.atomic():
         work.finish(contest, answer=answer[:MAX_TEXT], is_same=not difference)
         if contest.team_id:
             news = News(f"contest-{contest.pk}", job.tournament.name, answer,
-                        f"matches/{match.pk}/", "See the match", job.tournament_id,
+                        f"matches/{match.pk}/", "View match", job.tournament_id,
                         job.finished_at)  # fmt: skip
             tell_teams(job.tournament.course_id, {contest.team_id: news})

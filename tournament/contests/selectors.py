@@ -27,7 +27,7 @@ def needs(course: Course) -> list[Need]:
     found = undecided().filter(team__course=course).select_related("team")
     return [
         Need(
-            f"{one.team} contests a match. {one.answer}",
+            f"{one.team} has disputed a match. {one.answer}",
             reverse("replays:match", args=[vars(one)["match"]]),
         )
         for one in found

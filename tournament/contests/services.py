@@ -43,10 +43,10 @@ def contest(*, match: Match, team: Team | None, reason: str, actor: controls.Act
     if known := contests_of(match).filter(team=team).first():
         if work.retry(known):
             return
-        raise Refusal("That was asked for already; the answer stands below the match.")
+        raise Refusal("A re-run has already been requested. Its result is shown below the match.")
     if team is not None:
         _check_quota(team)
-    who = f"{team} contests" if team else "Asked to play again"
+    who = f"{team} disputed" if team else "Requested a re-run of"
     sentence = f"{who} match {match.number} of {job.key}. {reason}".strip()
     record(tournament=job.tournament, actor=actor, action="contest", sentence=sentence, job=job)
     Contest.objects.create(
@@ -83,8 +83,8 @@ def rule(*, match: Match, ruling: str, reason: str, actor: controls.Actor) -> No
         Gif.objects.filter(match__job=job).exclude(match__number=job.representative or 0).delete()
         Match.objects.filter(pk=match.pk).update(ruling=ruling, reason=reason)
         contests_of(match).update(is_open=False)
-        words = f"{match.ruling_words(ruling)}: {reason}"
-        sentence = f"Match {match.number} of {job.key}. {words}"
+        words = f"{match.ruling_words(ruling)}. Reason: {reason}"
+        sentence = f"Ruling on match {match.number} of {job.key}: {words}"
         record(tournament=row, actor=actor, action="rule", sentence=sentence, job=job)
         tell_of_job(job, words, match)
 
@@ -92,7 +92,8 @@ def rule(*, match: Match, ruling: str, reason: str, actor: controls.Actor) -> No
 def _check_quota(team: Team) -> None:
     if undecided().filter(team=team).count() >= MOST_OPEN:
         raise Refusal(
-            f"Your team has {MOST_OPEN} open contests. Accept an answer, or wait for a ruling."
+            f"Your team already has {MOST_OPEN} open disputes. Accept the result of one, or wait"
+            " for a ruling."
         )
 
 
@@ -100,9 +101,9 @@ def _job_of(match: Match) -> Job:
     """Locked; its tournament is already."""
     job = Job.objects.select_for_update().get(pk=match.job_id)
     if job.tournament.state == TournamentState.CANCELLED:
-        raise Refusal("The tournament is cancelled: none of its matches count.")
+        raise Refusal("This tournament was cancelled, so none of its matches count.")
     if not job.matches.filter(pk=match.pk).exists():
-        raise Refusal("The job was put back just now. Look at it again, please.")
+        raise Refusal("This pairing has just been requeued, so the match no longer exists.")
     return job
 
 

@@ -66,7 +66,7 @@ def ruling(request: SignedInRequest, pk: int) -> HttpResponse:
     """Shows what it would change; with `publish` it is made."""
     match = match_for(request, pk)
     publishes = "publish" in request.POST
-    with told(request, "Published. Both teams are told." if publishes else ""):
+    with told(request, "Ruling published. Both teams will be notified." if publishes else ""):
         data = cleaned(RulingForm(request.POST, match=match))
         if not publishes:
             preview = services.preview(match, data["ruling"])

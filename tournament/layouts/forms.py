@@ -33,22 +33,23 @@ class LayoutForm(forms.Form):
     use_required_attribute = False  # a file has a name already
 
     file = forms.FileField(
-        label="A .lay file",
+        label="Layout file (.lay)",
         required=False,
         allow_empty_file=True,
         max_length=1000,
         widget=forms.FileInput(attrs={"accept": ".lay,.txt,text/plain"}),
     )
     text = forms.CharField(
-        label="The layout",
+        label="Layout text",
         required=False,
         strip=False,
         widget=forms.Textarea(attrs=_DRAWN),
     )
     name = forms.CharField(
         max_length=200,
-        error_messages={"required": "Give the layout a name."},
-        help_text=f"At most {MAX_NAME} characters. Results name it, so it cannot change.",
+        error_messages={"required": "Enter a name for the layout."},
+        help_text=f"Up to {MAX_NAME} characters. The name appears in results and cannot be changed"
+        " later.",
     )
 
     def __init__(

@@ -25,12 +25,17 @@ def clean_name(text: str, course: AnyCourse = FIRST) -> str:
     name = clean_title(text, longest=MAX_NAME)
     odd = next((here for here in name if here in _NO_FILE_HAS), "")
     if odd:
-        raise ValidationError(f"Leave out {odd} because the layout is also a file of this name.")
+        raise ValidationError(
+            f"The name cannot contain “{odd}”, because it is also used as a file name."
+        )
     if name.upper().startswith(RANDOM_PREFIX):
-        raise ValidationError(f"Names with {RANDOM_PREFIX} are those of mazes. Choose another one.")
+        raise ValidationError(
+            f"Names that start with {RANDOM_PREFIX} are reserved for random mazes. Choose another"
+            " name."
+        )
     key = same_name_key(name)
     if key in layout_names() or CourseLayout.objects.filter(course=course, name_key=key).exists():
-        raise ValidationError("There is a layout of this name. Choose another one.")
+        raise ValidationError("A layout with this name already exists.")
     return name
 
 
@@ -44,7 +49,7 @@ def refuse_twin(layout: Layout, course: AnyCourse = FIRST) -> None:
         None,
     )
     if twin is not None:
-        raise ValidationError(f"This layout is here already: it is called {twin}.")
+        raise ValidationError(f"This layout already exists under the name {twin}.")
 
 
 def add_layout(
@@ -61,7 +66,7 @@ def add_layout(
                 added_by=actor,
             )
     except IntegrityError as error:
-        raise ValidationError("There is a layout of this name. Choose another one.") from error
+        raise ValidationError("A layout with this name already exists.") from error
 
 
 def retire(layout: CourseLayout, *, retired: bool = True) -> None:
@@ -72,5 +77,5 @@ def retire(layout: CourseLayout, *, retired: bool = True) -> None:
 def remove(layout: CourseLayout) -> None:
     """Deletes a layout that no tournament has; raises InUse."""
     if tournaments_on([layout.name], course=layout.course_id)[layout.name]:
-        raise InUse(f"A tournament has {layout}, so it stays. Retire it instead.")
+        raise InUse(f"{layout} cannot be deleted, because a tournament uses it. Retire it instead.")
     CourseLayout.objects.filter(pk=layout.pk).delete()

@@ -80,7 +80,7 @@ def _added(request: SignedInRequest, form: LayoutForm) -> bool:
     except ValidationError as error:
         form.add_error("name", error)
         return False
-    messages.success(request, f"{name} is there. Tournaments can choose it now.")
+    messages.success(request, f"Layout {name} added. You can now use it in tournaments.")
     for remark in form.remarks:
         messages.warning(request, remark)
     return True
@@ -100,7 +100,7 @@ def look(request: HttpRequest) -> HttpResponse:
 def _looked_at(form: LayoutForm) -> dict[str, Any]:
     form.is_valid()
     text = form["text"].value() or ""
-    said = [*form.errors.get("text", ()), *form.remarks, "Both sides have the same chances."]
+    said = [*form.errors.get("text", ()), *form.remarks, "This layout is fair to both sides."]
     return {"form": form, "drawing": Drawing(text) if text.strip() else None, "say": said[0]}
 
 
@@ -115,13 +115,13 @@ def control(request: HttpRequest, pk: int, action: str) -> HttpResponse:
         except services.InUse as error:
             messages.error(request, str(error))
         else:
-            messages.success(request, f"{layout} is removed.")
+            messages.success(request, f"Layout {layout} deleted.")
     elif action == "retire":
         services.retire(layout)
-        messages.success(request, f"New tournaments cannot choose {layout} any more.")
+        messages.success(request, f"Layout {layout} retired. New tournaments cannot use it.")
     else:
         services.retire(layout, retired=False)
-        messages.success(request, f"Tournaments can choose {layout} again.")
+        messages.success(request, f"Layout {layout} restored. New tournaments can use it again.")
     return redirect("layouts:list")
 
 

@@ -144,8 +144,8 @@ def _in_one_order(dates: list[_Typed]) -> list[_Typed]:
     ambiguous = next((one for one in dates if one.is_ambiguous), None)
     if ambiguous and len(orders) != 1:
         raise ValidationError(
-            f"“{ambiguous.text}” is not clear: either number could be the month. Write the"
-            " month's name, or a date like 2027-02-12."
+            f"“{ambiguous.text}” is ambiguous: either number could be the month. Use the month's"
+            " name, or the format 2027-02-12."
         )
     return [
         replace(one, day=one.month, month=one.day)
@@ -225,9 +225,11 @@ def _candidates(typed: _Typed, years: Iterable[int]) -> list[date]:
         with suppress(ValueError):
             days.append(date(year, typed.month or 0, typed.day))
     if not days:
-        raise ValidationError(f"“{typed.text}” is not a date in the calendar.")
+        raise ValidationError(f"“{typed.text}” is not a valid date.")
     return days
 
 
 def _unclear(text: str) -> ValidationError:
-    return ValidationError(f"“{text.strip()[:40]}” is not clear. Write a date like 2027-02-12.")
+    return ValidationError(
+        f"“{text.strip()[:40]}” was not recognised as a date. Use the format 2027-02-12."
+    )

@@ -14,7 +14,7 @@ from .date_parser import parse_ranges
 from .models import Series
 
 MOST_DAYS = 366
-TOO_LONG = f"A series spans at most {MOST_DAYS} days."
+TOO_LONG = f"A series can span at most {MOST_DAYS} days."
 TOO_MANY = f"Enter at most {MOST_DAYS} days in total."
 
 
@@ -42,11 +42,11 @@ def write_dates(days: list[str]) -> str:
 
 
 def rule_words(series: Series) -> str:
-    """Such as "Every night at 02:00 until 12 February 2027"."""
+    """Such as "Every day at 02:00 until 12 February 2027"."""
     at = f"at {series.at:%H:%M} ({series.course.zone})"
     if series.last_day is None or not series.weekdays:
-        return f"On single dates {at}"
+        return f"On selected dates {at}"
     days = get_text_list([day_name[day] for day in series.weekdays], "and")
-    which = "night" if len(series.weekdays) == len(day_name) else days
+    which = "day" if len(series.weekdays) == len(day_name) else days
     but = ", with exceptions" if series.also or series.without else ""
     return f"Every {which} {at} until {series.last_day:%-d %B %Y}{but}"

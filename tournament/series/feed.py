@@ -65,7 +65,7 @@ def calendar_of(course: Course, team: int | None) -> bytes:
     for deadline in sorted(_deadlines(course, team), key=lambda one: one.at):
         event = Event()
         event.add("uid", f"{deadline.uid}@{host}")
-        event.add("summary", f"Submissions close: {deadline.name}")
+        event.add("summary", f"Submission deadline: {deadline.name}")
         event.add("dtstart", minute_of(deadline.at))
         event.add("dtstamp", now)
         event.add("sequence", deadline.sequence)

@@ -32,14 +32,18 @@ def _is_far(day: date) -> bool:
 class SeriesForm(TournamentForm):
     """That of a tournament, with dates in the place of its deadline."""
 
-    name = forms.CharField(max_length=MAX_NAME, help_text="Each night has its date after it.")
-    at = forms.TimeField(
-        initial=time(2), widget=forms.TimeInput(attrs={"type": "time"}, format="%H:%M")
+    name = forms.CharField(
+        max_length=MAX_NAME, help_text="Each run is named after the series, followed by its date."
     )
-    first_day = _day("From", "Empty: from now on.")
-    last_day = _day("Until", "Empty: single dates only.")
+    at = forms.TimeField(
+        label="Time",
+        initial=time(2),
+        widget=forms.TimeInput(attrs={"type": "time"}, format="%H:%M"),
+    )
+    first_day = _day("First day", "Leave blank to start today.")
+    last_day = _day("Last day", "Leave blank to run only on the extra dates.")
     weekdays = forms.TypedMultipleChoiceField(
-        label="On these days",
+        label="Days of the week",
         choices=list(enumerate(day_name)),
         coerce=int,
         initial=list(range(len(day_name))),
@@ -47,14 +51,14 @@ class SeriesForm(TournamentForm):
         widget=PlainCheckboxes,
     )
     also = forms.CharField(
-        label="Single dates",
-        help_text="Such as 2027-01-15, 12 Feb 2027.",
+        label="Extra dates",
+        help_text="For example: 2027-01-15, 12 Feb 2027",
         required=False,
         max_length=5000,
     )
     without = forms.CharField(
-        label="Not on",
-        help_text="Such as 2026-12-24 to 2027-01-06, or Dec 24 - Jan 6.",
+        label="Skip dates",
+        help_text="For example: 2026-12-24 to 2027-01-06, or Dec 24 - Jan 6",
         required=False,
         max_length=5000,
     )
@@ -67,13 +71,13 @@ class SeriesForm(TournamentForm):
             kwargs["initial"] = _initial(series)
         super().__init__(*args, course=course, **kwargs)
         del self.fields["submissions_close_at"], self.fields["starts_itself"]
-        self.fields["at"].help_text = f"By the clock of {course.zone}."
+        self.fields["at"].help_text = f"The deadline of each run. Time zone: {course.zone}."
 
     def clean_name(self) -> str:
         name = clean_title(self.cleaned_data["name"], longest=MAX_NAME)
         others = (one for one in self.of_course.series.all() if one != self.series)
         if same_name_key(name) in {same_name_key(one.name) for one in others}:
-            raise forms.ValidationError("There is a series of this name. Choose another one.")
+            raise forms.ValidationError("A series with this name already exists.")
         return name
 
     def clean_also(self) -> list[str]:
@@ -86,7 +90,7 @@ class SeriesForm(TournamentForm):
     def _dates(self, field: str, since: date) -> list[str]:
         days = read_dates(self.cleaned_data[field], since)
         if far := [day for day in days if _is_far(date.fromisoformat(day))]:
-            raise forms.ValidationError(f"Check the year of {far[0]}.")
+            raise forms.ValidationError(f"Check the year of {far[0]}. It is too far from today.")
         return days
 
     def warnings_about_dates(self) -> list[str]:
@@ -118,16 +122,16 @@ class SeriesForm(TournamentForm):
     def _problem(self, series: Series) -> str:
         first, last = series.first_day, series.last_day
         if first and not last:
-            return "Say until when, or leave out the first day too."
+            return "Enter a last day, or leave the first day blank as well."
         if first and last and not 0 <= (last - first).days < MOST_DAYS:
-            return "This is before the first day." if last < first else TOO_LONG
+            return "The last day is before the first day." if last < first else TOO_LONG
         days = series.days
         if far := [day for day in days if _is_far(day)]:
-            return f"Check the year of {far[0]}."
+            return f"Check the year of {far[0]}. It is too far from today."
         if days and (days[-1] - days[0]).days >= MOST_DAYS:
             return TOO_LONG
         if self.series is None and not series.days_from(timezone.now()):
-            return "No night is to come. Give a last day, or single dates."
+            return "This series has no future dates. Enter a last day or some extra dates."
         return ""
 
     def _when(self) -> dict[str, Any]:

@@ -33,7 +33,7 @@ def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
         context = {"form": form, "series": series, "kept": _before_saving(series) if series else ""}
         return render(request, "series/form.html", context, status=400 if form.errors else 200)
     about_dates = form.warnings_about_dates()
-    with told(request, "Saved. Its nights start by themselves."):
+    with told(request, "Series saved. Its tournaments will start automatically."):
         if series is None:
             series = services.create_series(course=course, **form.values())
         else:
@@ -55,8 +55,9 @@ def _kept(series: Series) -> str:
     if not runs:
         return ""
     return (
-        f"Kept even if the series ends or skips the date: {'; '.join(runs)}. A run is kept if it"
-        " has its own deadline, an extension or a grading scheme. You can cancel it on its page."
+        f"These runs are kept even if the series ends or skips their date: {'; '.join(runs)}."
+        " A run is kept if it has its own deadline, an extension or a grading scheme. You can"
+        " cancel a run on its own page."
     )
 
 
@@ -74,7 +75,7 @@ def _before_saving(series: Series) -> str:
 
 def _own(series: Series) -> str:
     names = get_text_list([f"“{one}”" for one in services.own_settings(series)], "and")
-    return f"The settings that were changed individually for {names} were kept." if names else ""
+    return f"Your individual changes to {names} were kept." if names else ""
 
 
 @require_safe
@@ -98,7 +99,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
 @requires(Resource.MANAGE)
 def end(request: HttpRequest, pk: int) -> HttpResponse:
     series = get_object_or_404(Series, pk=pk)
-    with told(request, "No more nights come."):
+    with told(request, "Series ended. No more tournaments will be scheduled."):
         services.end(series=series)
         messages.warning(request, _kept(series))
     return redirect(series)

@@ -44,6 +44,7 @@ from tournament.tournaments.states import (
     TournamentState,
 )
 from tournament.tournaments.transitions import IllegalTransition, move, move_all
+from tournament.tournaments.words import counted
 
 Actor = User | None
 
@@ -66,7 +67,7 @@ FRESH: dict[str, Any] = {
     "first_logs": "",
     "second_logs": "",
 }
-NO_REASON = "an instructor decided so."
+NO_REASON = "no reason was given."
 STOPPED = {"owner": "", "lease_until": None, "progress": 0.0}
 
 
@@ -81,7 +82,7 @@ def pause(*, tournament: Tournament, actor: Actor) -> None:
     """No new job starts; those that are being played are finished and count."""
     with changing(tournament) as row:
         move(row, TournamentState.PAUSED)
-        record(tournament=row, actor=actor, action="pause", sentence="Paused.")
+        record(tournament=row, actor=actor, action="pause", sentence="Paused the tournament.")
 
 
 def resume(*, tournament: Tournament, actor: Actor) -> None:
@@ -89,7 +90,7 @@ def resume(*, tournament: Tournament, actor: Actor) -> None:
         if row.state != TournamentState.PAUSED:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.RUNNING)
         move(row, TournamentState.RUNNING)
-        record(tournament=row, actor=actor, action="resume", sentence="Resumed.")
+        record(tournament=row, actor=actor, action="resume", sentence="Resumed the tournament.")
 
 
 def cancel(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
@@ -97,7 +98,8 @@ def cancel(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
     with changing(tournament) as row:
         move(row, TournamentState.CANCELLED, finished_at=timezone.now())
         dropped = _drop(row.jobs.all(), OPEN_JOB_STATES)
-        sentence = f"Cancelled. {why}" if why else f"Cancelled; {dropped} jobs were not played."
+        detail = why or f"This left {counted(dropped, 'pairing')} unplayed."
+        sentence = f"Cancelled the tournament. {detail}"
         record(tournament=row, actor=actor, action="cancel", sentence=sentence)
 
 
@@ -116,7 +118,9 @@ def show(
         words = f"frozen from {clock(shown_until)}" if shown_until else "public"
         words = "hidden" if shown_until == HIDDEN else words
         until = f" until {clock(row.public_at)}" if row.public_at else ""
-        record(tournament=row, actor=actor, action="show", sentence=f"Results are {words}{until}.")
+        record(
+            tournament=row, actor=actor, action="show", sentence=f"Results are now {words}{until}."
+        )
 
 
 def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> None:
@@ -129,7 +133,7 @@ def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> 
             refuse_during_extension(Tournament.objects.filter(pk=row.pk))
         agents = list(row.entries.filter(team__is_baseline=False).values_list("agent", flat=True))
         publishing.publish(agents=agents, published=published)
-        sentence = "Published the sources." if published else "Made the sources private again."
+        sentence = "Published the source code." if published else "Made the source code private."
         record(tournament=row, actor=actor, action="publish", sentence=sentence)
 
 
@@ -170,7 +174,7 @@ def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -
         move(locked, JobState.WAITING, **FRESH, **changes)
         reopen(row)
         seeds = " with new seeds" if new_seeds else ""
-        sentence = f"Put {locked.key} back into the queue{seeds} (it was: {was}). {why}".rstrip()
+        sentence = f"Requeued pairing {locked.key}{seeds} (previous status: {was}). {why}".rstrip()
         record(tournament=row, actor=actor, action="requeue", sentence=sentence, job=locked)
 
 
@@ -217,7 +221,7 @@ def play_afresh(*, job: Job, actor: Actor, why: str) -> None:
             return requeue(job=locked, actor=actor, why=why)
         locked.generation += 1
         locked.save(update_fields=["generation"])
-        sentence = f"{locked.key} begins again. {why}"
+        sentence = f"Restarted pairing {locked.key}. {why}"
         record(tournament=row, actor=actor, action="requeue", sentence=sentence, job=locked)
 
 
@@ -237,9 +241,9 @@ def drop(*, job: Job, actor: Actor, reason: str = "") -> None:
             refuse_after_cancel(row)
             locked.annulled = reason
             locked.save(update_fields=["annulled"])
-        sentence = f"Decided that {locked.key} counts for nobody: {reason}"
+        sentence = f"Annulled pairing {locked.key}: {reason}"
         record(tournament=row, actor=actor, action="drop", sentence=sentence, job=locked)
-        tell_of_job(locked, f"The job counts for nobody: {reason}")
+        tell_of_job(locked, f"The pairing was annulled and does not count: {reason}")
 
 
 def count_again(*, job: Job, actor: Actor) -> None:
@@ -248,12 +252,12 @@ def count_again(*, job: Job, actor: Actor) -> None:
         refuse_after_cancel(row)
         locked = Job.objects.select_for_update().get(pk=job.pk)
         if locked.state != JobState.DONE or not locked.annulled:
-            raise IllegalTransition(what=str(locked), old=locked.state, new="counted again")
+            raise IllegalTransition(what=str(locked), old=locked.state, new="restored")
         locked.annulled = ""
         locked.save(update_fields=["annulled"])
-        sentence = f"Decided that {locked.key} counts again."
+        sentence = f"Restored pairing {locked.key}."
         record(tournament=row, actor=actor, action="count", sentence=sentence, job=locked)
-        tell_of_job(locked, "The job counts again.")
+        tell_of_job(locked, "The pairing was restored and counts again.")
 
 
 def take_out(*, entry: Entry, state: EntryState, reason: str, actor: Actor) -> None:
@@ -278,7 +282,7 @@ def reinstate(*, entry: Entry, actor: Actor) -> None:
         missed_rounds = row.system == System.SWISS
         if queued or missed_rounds:
             reopen(row, pair=missed_rounds)
-        sentence = f"{locked.team.name} was taken back in; {queued} jobs were queued."
+        sentence = f"{locked.team.name} was reinstated, with {counted(queued, 'pairing')} to play."
         record(tournament=row, actor=actor, action="reinstate", sentence=sentence)
 
 
@@ -289,7 +293,8 @@ def finish_if_complete(*, tournament: Tournament) -> bool:
             return False
         move(row, TournamentState.FINISHED, finished_at=timezone.now())
         left = row.jobs.filter(state=JobState.UNDECIDED).count()
-        sentence = f"Finished; {left} jobs need a decision." if left else "Finished."
+        undecided = f", with {counted(left, 'pairing')} awaiting a decision" if left else ""
+        sentence = f"The tournament finished{undecided}."
         record(tournament=row, action="finish", sentence=sentence)
         draw_all(tournament=row)
     return True

@@ -43,16 +43,14 @@ class MomentField(forms.DateTimeField):
     def __init__(self, label: str, words: str) -> None:
         super().__init__(
             label=label,
-            help_text=lazy(
-                lambda: f"By the clock of {get_current_timezone_name()}. {words}", str
-            )(),
+            help_text=lazy(lambda: f"{words} Time zone: {get_current_timezone_name()}.", str)(),
             required=False,
             widget=forms.DateTimeInput(attrs={"type": "datetime-local"}, format="%Y-%m-%dT%H:%M"),
         )
 
     def validate(self, value: Any) -> None:
         if value and not HIDDEN.year < value.year <= timezone.now().year + MAX_YEARS:
-            raise ValidationError(f"Check the year: {value.year} is too far away.")
+            raise ValidationError(f"Check the year: {value.year} is too far from today.")
 
 
 class ReasonField(forms.CharField):

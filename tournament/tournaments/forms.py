@@ -48,11 +48,11 @@ SOME_FORMS_LACK = ("submissions_close_at", "starts_itself", "computed_by")
 DEFAULTS = TimeLimits()
 LIMITS = ("startup", "move", "warning", "warnings", "total")
 BACKENDS = {
-    Backend.WASM: "Sandbox: nothing gets out of it, and time is counted in instructions, so that "
-    "every machine gives the same result",
-    Backend.NATIVE: "Native: only for agents that need what the sandbox lacks, such as torch; "
-    "numpy is in both. Played again, a match may end differently",
-    Backend.PROCESS: "Light isolation: plain processes with limits, for people whom you trust",
+    Backend.WASM: "Sandbox: fully isolated, and gives the same result on every computer",
+    Backend.NATIVE: "Native: only for agents that need packages such as torch (numpy also works"
+    " in the sandbox). A re-run may give a different result",
+    Backend.PROCESS: "Light isolation: ordinary processes with resource limits. Use only for code"
+    " that you trust",
 }
 
 
@@ -71,49 +71,52 @@ class TournamentForm(ResultsForm):
 
     name = forms.CharField(max_length=MAX_NAME)
     field = forms.ChoiceField(
-        label="Who takes part",
+        label="Participants",
         choices={
-            ALL: "Every team with a ready agent, and all baselines",
-            WITH_BASELINES: "Those teams, and the baselines chosen below",
-            CHOSEN: "Only the teams chosen below",
+            ALL: "All teams with an active submission, and all baselines",
+            WITH_BASELINES: "All teams with an active submission, and selected baselines",
+            CHOSEN: "Selected teams only",
         },
         initial=ALL,
         widget=forms.RadioSelect,
     )
     teams = forms.ModelMultipleChoiceField(
-        label="Chosen teams",
+        label="Selected teams",
         queryset=Team.objects.none(),
         required=False,
         widget=PlainCheckboxes,
     )
     baselines = forms.TypedMultipleChoiceField(
-        label="Chosen baselines", coerce=int, required=False, widget=PlainCheckboxes
+        label="Selected baselines", coerce=int, required=False, widget=PlainCheckboxes
     )
     submissions_close_at = MomentField(
-        "Submissions close at",
-        "Later versions do not take part. Empty: whatever is uploaded before you start.",
+        "Submission deadline",
+        "Leave blank to accept submissions until you start the tournament.",
     )
-    starts_itself = forms.BooleanField(label="Start by itself then", required=False)
+    starts_itself = forms.BooleanField(label="Start automatically at the deadline", required=False)
     system = forms.ChoiceField(
+        label="Format",
         choices={
-            System.ROUND_ROBIN: f"Round robin: each meets all others. At most {most_teams()} teams",
-            System.SWISS: "Swiss: in each round one opponent with about as many points. At most"
-            f" {MAX_TEAMS} teams",
-            System.GROUPS: f"Groups, then a final of their best. At most {MAX_TEAMS} teams",
+            System.ROUND_ROBIN: "Round robin: every team plays every other team (up to"
+            f" {most_teams()} teams)",
+            System.SWISS: f"Swiss: each round pairs teams with similar points (up to {MAX_TEAMS}"
+            " teams)",
+            System.GROUPS: f"Groups: the best teams of each group play a final (up to {MAX_TEAMS}"
+            " teams)",
         },
         initial=System.ROUND_ROBIN,
         required=False,
         widget=forms.RadioSelect,
     )
     group_size = number_fields.IntegerField(
-        label="Teams in a group",
+        label="Teams per group",
         min_value=3,
         max_value=100,
         initial=Schedule.group_size,
         required=False,
     )
     finalists = number_fields.IntegerField(
-        label="Finalists of each",
+        label="Finalists per group",
         min_value=1,
         max_value=10,
         initial=Schedule.finalists,
@@ -121,33 +124,34 @@ class TournamentForm(ResultsForm):
     )
     rules = forms.ChoiceField(
         choices=[
-            (RulesName.MODERN, "Modern: the rules of today's courses"),
-            (RulesName.CLASSIC, "Classic: the rules of the first contests"),
+            (RulesName.MODERN, "Modern: the current Berkeley contest rules"),
+            (RulesName.CLASSIC, "Classic: the rules of earlier Berkeley contests"),
         ],
         initial=RulesName.MODERN,
         widget=forms.RadioSelect,
     )
     layouts = forms.MultipleChoiceField(
         label="Layouts",
-        help_text="Each job draws two boards by lot: two matches on one, one match on the other.",
+        help_text="Each pairing uses two of these layouts, picked at random.",
         required=False,
         widget=PlainCheckboxes,
     )
     mazes = forms.CharField(
         label="Random mazes",
-        help_text="Seeds, separated by commas; each makes one more layout. For example: 7, 42",
+        help_text="Each seed generates one extra layout. Separate seeds with commas: 7, 42",
         required=False,
         max_length=300,
     )
     length = number_fields.IntegerField(
-        label="Moves in a match",
-        help_text="Of all four agents together.",
+        label="Moves per match",
+        help_text="The total for all four agents.",
         min_value=MIN_LENGTH,
         max_value=MAX_LENGTH,
         initial=1200,
     )
     rounds = number_fields.IntegerField(
-        help_text="How often teams meet each other. Swiss: how many opponents each has.",
+        help_text="How often each pair of teams meets. For Swiss, the number of opponents per"
+        " team.",
         min_value=1,
         max_value=MAX_ROUNDS,
         initial=1,
@@ -156,29 +160,35 @@ class TournamentForm(ResultsForm):
         label="Where agents run",
         choices=[],
         widget=forms.RadioSelect,
-        error_messages={"invalid_choice": "This server cannot run agents in that way."},
+        error_messages={"invalid_choice": "This option is not available on this server."},
     )
     computed_by = forms.ChoiceField(
-        label="Who may compute",
-        help_text="Agents in the sandbox only; all others are played by this server.",
+        label="Who may compute matches",
+        help_text="Applies to the sandbox only. Other tournaments always run on this server.",
         choices=[],
         initial=ComputedBy.DEADLINE,
         widget=forms.RadioSelect,
     )
-    startup = _seconds("startup", "Seconds to start", "For loading and each agent's start-up.", 120)
-    move = _seconds("move", "Seconds for one move", "More than that loses the match.", 60)
-    warning = _seconds("warning", "Seconds to a warning", "A slower move earns a warning.", 60)
+    startup = _seconds(
+        "startup", "Start-up limit (seconds)", "For loading and initialising an agent.", 120
+    )
+    move = _seconds("move", "Move limit (seconds)", "A slower move forfeits the match.", 60)
+    warning = _seconds(
+        "warning", "Warning threshold (seconds)", "A slower move gets a warning.", 60
+    )
     warnings = number_fields.IntegerField(
-        label="Lost at warning",
+        label="Warning limit",
         min_value=1,
         max_value=100,
         initial=DEFAULTS.warnings,
-        help_text="So many of an agent lose the match.",
+        help_text="An agent with this many warnings forfeits the match.",
     )
-    total = _seconds("total", "Seconds in all", "For all moves of one agent in one match.", 3600)
+    total = _seconds(
+        "total", "Total limit (seconds)", "For all of an agent's moves in a match.", 3600
+    )
     counts = forms.BooleanField(
-        label="Counts for the leaderboard",
-        help_text="Leave it unchecked for a trial run.",
+        label="Count towards the leaderboard",
+        help_text="Untick this for an unrated tournament.",
         required=False,
         initial=True,
     )
@@ -283,7 +293,7 @@ class TournamentForm(ResultsForm):
     def _check_start(self, data: dict[str, Any]) -> None:
         """What starts by itself has nobody to read its plan."""
         if data.get("starts_itself") and data.get("submissions_close_at", True) is None:
-            self.add_error("submissions_close_at", "Say when it shall start by itself.")
+            self.add_error("submissions_close_at", "An automatic start needs a deadline.")
         closes: datetime | None = data.get("submissions_close_at")
         if data.get("starts_itself") and closes and closes < timezone.now() - LONG_AGO:
             self.add_error(
@@ -313,29 +323,29 @@ class TournamentForm(ResultsForm):
         if self.tournament is not None:
             same = same.exclude(pk=self.tournament.pk)
         if same.exists():
-            raise ValidationError("There is a tournament of this name. Choose another one.")
+            raise ValidationError("A tournament with this name already exists.")
         return name
 
     def clean_mazes(self) -> list[str]:
         words = [word for word in self.cleaned_data["mazes"].replace(",", " ").split() if word]
         if len(words) > MAX_MAZES:
-            raise ValidationError(f"Give at most {MAX_MAZES} seeds.")
+            raise ValidationError(f"Enter at most {MAX_MAZES} seeds.")
         for word in words:
             if not (word.isascii() and word.isdigit() and int(word) < MAX_SEED):
-                raise ValidationError("Seeds are whole numbers below 1 000 000 000, such as 7, 42.")
+                raise ValidationError("Enter whole numbers below 1,000,000,000, such as 7, 42.")
         return [f"RANDOM{int(word)}" for word in dict.fromkeys(words)]
 
     def clean(self) -> dict[str, Any]:
         data = super().clean() or {}
         if data.get("field") == CHOSEN and len(data.get("teams") or ()) < 2:
-            self.add_error("teams", "Choose at least two teams.")
+            self.add_error("teams", "Select at least two teams.")
         elif data.get("field") == CHOSEN:
             self._check_extensions(data["teams"])
         layouts = [*data.get("layouts", ()), *data.get("mazes", ())]
         if len(layouts) < 2 and "layouts" in data and "mazes" in data:
-            self.add_error("layouts", "Choose at least two layouts or mazes.")
+            self.add_error("layouts", "Select at least two layouts or random mazes.")
         if data.get("warning", 0) > data.get("move", 0):
-            self.add_error("warning", "The warning must come before the move is lost.")
+            self.add_error("warning", "The warning threshold cannot be higher than the move limit.")
         schedule = self._schedule()
         if schedule.system == System.GROUPS and schedule.finalists >= schedule.group_size:
             self.add_error("finalists", "A group must have more teams than finalists.")
@@ -407,13 +417,13 @@ class TakeOutForm(forms.Form):
 
 
 class ExtensionForm(forms.Form):
-    until = MomentField("Until", "Empty: until now, so what it has handed in counts.")
-    reason = ReasonField(help_text="The team and the staff read it.")
+    until = MomentField("New deadline", "Leave blank to use the team's current submission.")
+    reason = ReasonField(help_text="Visible to the team and the staff.")
 
     def __init__(self, *args: Any, tournament: Tournament) -> None:
         super().__init__(*args)
         teams = Team.objects.filter(course=tournament.course_id).only("name")
-        self.fields["team"] = forms.ModelChoiceField(teams, empty_label="Choose")
+        self.fields["team"] = forms.ModelChoiceField(teams, empty_label="Select a team")
         if tournament.extensions.filter(outcome="").exists():
             self.fields["team"].help_text = "A new extension replaces the team's current one."
         self.order_fields(["team"])

@@ -31,11 +31,11 @@ def compared(job: Job) -> str:
         return ""
     now = former(job) or {}
     if now["evidence"] == before["evidence"]:
-        return f"{job.key} was played again: everything is as it was."
+        return f"Pairing {job.key} was re-run with identical matches."
     if (now["outcome"], now["wins"], now["score"]) == _outcome(before):
-        return f"{job.key} was played again: other moves, the same outcome."
+        return f"Pairing {job.key} was re-run with different moves but the same result."
     old, new = (_words(each) for each in (before, now))
-    return f"{job.key} was played again and corrected: it was {old}, it is {new}."
+    return f"Pairing {job.key} was re-run and its result changed. Before: {old}. Now: {new}."
 
 
 def _outcome(before: dict[str, Any]) -> tuple[Any, Any, Any]:
@@ -45,4 +45,4 @@ def _outcome(before: dict[str, Any]) -> tuple[Any, Any, Any]:
 def _words(document: dict[str, Any]) -> str:
     first, second = document["wins"]
     word = JobWinner(document["outcome"]).label.lower()
-    return f"{word} ({first}:{second}, {document['score']:+} points)"
+    return f"{word} ({first}\N{EN DASH}{second}, score {document['score']:+})"

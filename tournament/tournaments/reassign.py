@@ -27,12 +27,14 @@ def reassign(*, tournament: Tournament, actor: Actor, computed_by: ComputedBy) -
     """
     row = Tournament.objects.select_for_update().get(pk=tournament.pk)
     if computed_by not in alternatives(row):
-        raise CannotReassign(f"“{computed_by.label}” is already set or not available here.")
+        raise CannotReassign(
+            f"“{computed_by.label}” is already selected or is not available on this site."
+        )
     row.computed_by = computed_by
     row.save(update_fields=["computed_by"])
     jobs = row.jobs.filter(state__in=OPEN_JOB_STATES)
     hold(jobs)
     move_all(jobs, [JobState.RUNNING], JobState.WAITING, **STOPPED)
     jobs.update(generation=F("generation") + 1)
-    sentence = f"Changed who may compute to “{computed_by.label}”."
+    sentence = f"Changed who may compute matches to “{computed_by.label}”."
     record(tournament=row, actor=actor, action=REASSIGNED, sentence=sentence)

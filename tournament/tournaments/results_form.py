@@ -17,16 +17,16 @@ class ResultsForm(forms.Form):
 
     results = forms.ChoiceField(
         choices={
-            "public": "Public: everybody sees each result at once",
-            "frozen": "Frozen: what ends after a moment is for the staff alone",
-            "hidden": "Hidden: only the staff sees results",
+            "public": "Public: everyone sees results as they come in",
+            "frozen": "Frozen: only staff see results that come in after a set time",
+            "hidden": "Hidden: only staff see results",
         },
         initial="public",
         required=False,
         widget=forms.RadioSelect,
     )
-    frozen_at = MomentField("Frozen from", "Empty: from now on.")
-    public_at = MomentField("Public from", "Empty: when you make them public.")
+    frozen_at = MomentField("Freeze at", "Leave blank to freeze the results now.")
+    public_at = MomentField("Publish at", "Leave blank to publish the results manually.")
 
     def clean(self) -> dict[str, Any]:
         data, now = self.cleaned_data, timezone.now()
@@ -36,7 +36,7 @@ class ResultsForm(forms.Form):
         until = {"frozen": frozen_at, "hidden": HIDDEN}.get(data.get("results", ""))
         data["shown"] = {"shown_until": until, "public_at": until and data.get("public_at")}
         if until and data.get("public_at") and data["public_at"] <= max(until, now):
-            self.add_error("public_at", "Choose a time that is to come, and after the freeze.")
+            self.add_error("public_at", "Choose a time in the future and after any freeze.")
         return data
 
 

@@ -106,7 +106,11 @@ def _start_needs(tournament: Tournament) -> list[Need]:
     if tournament.state != TournamentState.STARTING:
         return []
     return [
-        Need(f"The check of {agent} broke. Have it made again, or start without it", url)
+        Need(
+            f"The check of {agent} failed because of a server error. Run the check again, or start"
+            " without waiting.",
+            url,
+        )
         for agent in awaited(tournament)
         if is_broken(agent)
         for url in [agent.get_absolute_url()]
@@ -116,9 +120,9 @@ def _start_needs(tournament: Tournament) -> list[Need]:
 def _undecided(tournament: Tournament, jobs: int) -> list[Need]:
     if not jobs:
         return []
-    words = "1 job needs" if jobs == 1 else f"{jobs} jobs need"
+    words = "1 pairing needs" if jobs == 1 else f"{jobs} pairings need"
     url = f"{tournament.get_absolute_url()}jobs/?state={JobState.UNDECIDED}"
-    return [Need(f"{words} your decision", url)]
+    return [Need(f"{words} your decision.", url)]
 
 
 def _held(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, str]]:

@@ -12,7 +12,7 @@ from django.db import models
 
 class TournamentState(models.TextChoices):
     DRAFT = "draft", "Draft"
-    STARTING = "starting", "Waits for checks"
+    STARTING = "starting", "Waiting for checks"
     RUNNING = "running", "Running"
     PAUSED = "paused", "Paused"
     FINISHED = "finished", "Finished"

@@ -118,10 +118,10 @@ class TimePlot:
     def words(self) -> str:
         """The plot in one sentence, for those who do not see it."""
         told = [
-            f"agent {one.agent}: {one.total} in all, at most {one.largest}, median {one.median}"
+            f"agent {one.agent}: {one.total} in total, slowest {one.largest}, median {one.median}"
             for one in self.agents
         ]
-        return f"Seconds for each move. {'; '.join(told)}."
+        return f"Time per move for {'; '.join(told)}."
 
 
 @dataclass(frozen=True)
@@ -194,7 +194,7 @@ def _thinned(moves: Sequence[Move]) -> list[Move]:
 
 def _lines(limits: Mapping[str, float], scale: Scale) -> list[Line]:
     grid = [Line(scale.y(seconds), short(seconds), "grid") for seconds in scale.decades()]
-    named = [("warning", "warning above"), ("move", "lost above")]
+    named = [("warning", "warning above"), ("move", "forfeit above")]
     marks = [
         Line(scale.y(limits[kind]), f"{word} {short(limits[kind])}", kind) for kind, word in named
     ]
@@ -214,7 +214,7 @@ def short(seconds: float) -> str:
 
 
 def percent(share: float) -> str:
-    """A share as words: 12 %, 0.3 %, < 0.1 %."""
+    """A share as words: 12%, 0.3%, < 0.1%."""
     if 0 < share < 0.001:
-        return "< 0.1 %"
-    return f"{share:.0%}".replace("%", " %") if share >= 0.1 else f"{share * 100:.1f} %"
+        return "< 0.1%"
+    return f"{share:.0%}" if share >= 0.1 else f"{share * 100:.1f}%"

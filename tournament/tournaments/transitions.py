@@ -7,6 +7,9 @@ from typing import Any, Protocol
 
 from django.db.models import QuerySet
 
+# States that pages show under a different name.
+_STATUS_LABELS = {"starting": "waiting for checks", "undecided": "needs decision"}
+
 
 class Stateful(Protocol):
     state: Any
@@ -21,7 +24,10 @@ class IllegalTransition(Exception):
     """A change of state that the table does not allow. `str()` is a sentence for a person."""
 
     def __init__(self, *, what: str, old: str, new: str) -> None:
-        super().__init__(f"{what} is {old} and cannot become {new}.")
+        status = _STATUS_LABELS.get(old, old)
+        super().__init__(
+            f"This action is not available, because the status of {what} is “{status}”."
+        )
         self.old, self.new = old, new
 
 

@@ -16,21 +16,22 @@ STILL_PRIVATE = Q(series__next_at__isnull=False) | Q(extensions__outcome="") | ~
 REASSIGNED = "reassign"
 """The action in the activity log when an instructor changes who may compute."""
 CHOICES = {
-    ComputedBy.DEADLINE: "Trusted hosts, and all volunteers once submissions have closed: before "
-    "that, and where no such time is set, only machines that an instructor trusts see the agents",
-    ComputedBy.TRUSTED: "Trusted hosts: this server and machines that an instructor trusts",
-    ComputedBy.VOLUNTEERS: "All volunteers: most machines; whoever owns one could read the agents "
-    "that it plays, but never gets a match of their own team",
-    ComputedBy.PROJECT: "Hosts of another BOINC project: whoever takes part there can read all "
-    "agents, from the first match on and for good, and may play matches of their own team",
-    ComputedBy.SERVER: "This server only: agents never leave it",
+    ComputedBy.DEADLINE: "Trusted hosts until the deadline, then all volunteers. Without a"
+    " deadline, only trusted hosts are used",
+    ComputedBy.TRUSTED: "Trusted hosts: this server and volunteers' computers that an instructor"
+    " has marked as trusted",
+    ComputedBy.VOLUNTEERS: "All volunteers: the most computing power. Volunteers can read the"
+    " code that their computers run, but never get their own team's matches",
+    ComputedBy.PROJECT: "Hosts of another BOINC project: its members can read and keep all"
+    " submitted code from the first match on, and may compute their own team's matches",
+    ComputedBy.SERVER: "This server only: submitted code never leaves this server",
 }
 LEADS = {
-    ComputedBy.DEADLINE: "played by trusted hosts, after the deadline by volunteers",
-    ComputedBy.TRUSTED: "played by trusted hosts",
-    ComputedBy.VOLUNTEERS: "played by volunteers",
-    ComputedBy.PROJECT: "played by hosts of a BOINC project",
-    ComputedBy.SERVER: "played by this server",
+    ComputedBy.DEADLINE: "computed by trusted hosts until the deadline, then by all volunteers",
+    ComputedBy.TRUSTED: "computed by trusted hosts",
+    ComputedBy.VOLUNTEERS: "computed by volunteers",
+    ComputedBy.PROJECT: "computed by hosts of a BOINC project",
+    ComputedBy.SERVER: "computed by this server",
 }
 
 

@@ -5,24 +5,24 @@ from __future__ import annotations
 from tournament.tournaments.planning.estimate import Estimate
 
 ENDS = {
-    "returned": "all the dots were brought home",
-    "length": "at the move limit",
-    "fault": "by a fault",
-    "void": "void: neither agent could play",
+    "returned": "enough food was brought home",
+    "length": "move limit reached",
+    "fault": "decided by forfeit",
+    "void": "void (neither team could be loaded)",
 }
 FAULTS = {
     "load": "could not be loaded",
-    "create_team": "failed in createTeam",
-    "start": "failed in registerInitialState",
+    "create_team": "failed in createTeam()",
+    "start": "failed in registerInitialState()",
     "crash": "crashed",
     "illegal": "chose an illegal action",
-    "move_time": "took too long for one move",
-    "warnings": "was slow too often",
-    "total_time": "used up its time",
+    "move_time": "timed out on a move",
+    "warnings": "got too many time warnings",
+    "total_time": "exceeded the total time limit",
     "memory": "used too much memory",
-    "exit": "ended its process",
-    "reply": "sent a reply that cannot be read",
-    "final": "failed in final",
+    "exit": "exited unexpectedly",
+    "reply": "sent an unreadable reply",
+    "final": "failed in final()",
 }
 
 
@@ -33,6 +33,11 @@ def fault_words(kind: str) -> str:
 
 def end_words(end: str) -> str:
     return ENDS.get(end, end)
+
+
+def counted(number: int, noun: str) -> str:
+    """Return the number with its noun, such as "1 pairing" or "3 pairings"."""
+    return f"{number} {noun}{'' if number == 1 else 's'}"
 
 
 def duration(seconds: float) -> str:

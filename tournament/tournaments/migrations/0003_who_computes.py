@@ -22,7 +22,7 @@ class Migration(migrations.Migration):
                     ("server", "This server only"),
                     ("trusted", "Trusted hosts"),
                     ("volunteers", "All volunteers"),
-                    ("deadline", "Trusted hosts; all volunteers once submissions have closed"),
+                    ("deadline", "Trusted hosts until the deadline, then all volunteers"),
                 ],
                 default="deadline",
                 max_length=10,

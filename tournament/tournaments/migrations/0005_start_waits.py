@@ -31,7 +31,7 @@ class Migration(migrations.Migration):
             field=models.CharField(
                 choices=[
                     ("draft", "Draft"),
-                    ("starting", "Waits for checks"),
+                    ("starting", "Waiting for checks"),
                     ("running", "Running"),
                     ("paused", "Paused"),
                     ("finished", "Finished"),

@@ -17,7 +17,7 @@ class Migration(migrations.Migration):
                     ("server", "This server only"),
                     ("trusted", "Trusted hosts"),
                     ("volunteers", "All volunteers"),
-                    ("deadline", "Trusted hosts; all volunteers once submissions have closed"),
+                    ("deadline", "Trusted hosts until the deadline, then all volunteers"),
                     ("project", "Hosts of an official BOINC project"),
                 ],
                 default="deadline",

@@ -78,11 +78,11 @@ class Migration(migrations.Migration):
             field=models.CharField(
                 blank=True,
                 choices=[
-                    ("", "It counts as it was played"),
-                    ("annulled", "It is annulled"),
-                    ("red", "It counts as won by {red}"),
-                    ("blue", "It counts as won by {blue}"),
-                    ("draw", "It counts as a draw"),
+                    ("", "The result stands"),
+                    ("annulled", "The match is annulled"),
+                    ("red", "The match is awarded to {red}"),
+                    ("blue", "The match is awarded to {blue}"),
+                    ("draw", "The match counts as a draw"),
                 ],
                 default="",
                 max_length=8,

@@ -26,11 +26,11 @@ class Winner(models.TextChoices):
 class Ruling(models.TextChoices):
     """As what an instructor lets a match count."""
 
-    STANDS = "", "It counts as it was played"
-    ANNULLED = "annulled", "It is annulled"
-    RED = "red", "It counts as won by {red}"
-    BLUE = "blue", "It counts as won by {blue}"
-    DRAW = "draw", "It counts as a draw"
+    STANDS = "", "The result stands"
+    ANNULLED = "annulled", "The match is annulled"
+    RED = "red", "The match is awarded to {red}"
+    BLUE = "blue", "The match is awarded to {blue}"
+    DRAW = "draw", "The match counts as a draw"
 
 
 class Match(models.Model):

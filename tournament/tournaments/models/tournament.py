@@ -49,7 +49,7 @@ class ComputedBy(models.TextChoices):
     SERVER = "server", "This server only"
     TRUSTED = "trusted", "Trusted hosts"
     VOLUNTEERS = "volunteers", "All volunteers"
-    DEADLINE = "deadline", "Trusted hosts; all volunteers once submissions have closed"
+    DEADLINE = "deadline", "Trusted hosts until the deadline, then all volunteers"
     PROJECT = "project", "Hosts of an official BOINC project"
 
 

@@ -65,13 +65,13 @@ def update_draft(
     with transaction.atomic():
         draft = Tournament.objects.select_for_update().get(pk=tournament.pk)
         if draft.state != TournamentState.DRAFT:
-            raise NotADraft("Only a draft can be edited; this tournament has started.")
+            raise NotADraft("This tournament is no longer a draft, so it cannot be edited.")
         for field, value in _changes(name, teams, fields).items():
             setattr(draft, field, value)
         draft.full_clean()
         draft.save()
         draft.teams.set(teams)
-        record(tournament=draft, actor=actor, action="edit", sentence="Changed the draft.")
+        record(tournament=draft, actor=actor, action="edit", sentence="Edited the draft.")
     return draft
 
 

@@ -51,7 +51,8 @@ def extend(
         ends = deadlines.format_moment(until, row.course.zone)
         if longer:
             ends += f" instead of {deadlines.format_moment(longer.until, row.course.zone)}"
-        sentence = f"{team} has an extension until {ends}. The reason: {reason}"
+        # `privacy.deletion` finds these entries by their first words.
+        sentence = f"{team} has an extension until {ends}. Reason: {reason}"
         _announce(extension, "extend", sentence, actor)
     return (settle(extension) if row.started_at and until <= now else "") or sentence
 
@@ -62,8 +63,8 @@ def withdraw(*, extension: Extension, actor: Actor) -> None:
     # The team's deadline is the common one again, so a reminder may be due.
     Tournament.objects.filter(pk=extension.tournament_id).update(reminded_of=None)
     if not Extension.objects.filter(pk=extension.pk, outcome="").delete()[0]:
-        raise Refusal("This extension has ended.")
-    _announce(extension, "extend", f"The extension of {extension.team} was taken back.", actor)
+        raise Refusal("This extension has already ended, so it cannot be revoked.")
+    _announce(extension, "extend", f"The extension for {extension.team} was revoked.", actor)
 
 
 def ended() -> QuerySet[Extension]:
@@ -114,14 +115,17 @@ def settle(extension: Extension) -> str:
 def _check(tournament: Tournament, team: Team, until: datetime) -> None:
     closes = deadlines.common_deadline(tournament)
     if tournament.state == TournamentState.CANCELLED:
-        raise Refusal(f"{tournament} is cancelled.")
+        raise Refusal(f"{tournament} has been cancelled.")
     if closes is None:
-        raise Refusal("This draft has no deadline: every team can hand in until you start it.")
+        raise Refusal(
+            "This draft has no deadline to extend. Every team can submit until you start the"
+            " tournament."
+        )
     if until < closes:
         deadline = deadlines.format_moment(closes, tournament.course.zone)
-        raise Refusal(f"Choose a time after the deadline, {deadline}.")
+        raise Refusal(f"Choose a time after the tournament's deadline ({deadline}).")
     if not tournament.started_at and not places_of(tournament, team):
-        raise Refusal(f"{team} does not take part. Edit the draft first.")
+        raise Refusal(f"{team} is not in this tournament. Edit the draft to add the team first.")
 
 
 def _announce(extension: Extension, action: str, sentence: str, actor: Actor) -> str:
@@ -149,9 +153,11 @@ def _enter(tournament: Tournament, agent: Agent, image: str, *, on_time: bool) -
     entries = {one.pk: one for one in tournament.entries.select_related("team", "agent")}
     known = next((one for one in entries.values() if one.team_id == agent.team_id), None)
     if known and known.agent == agent:
-        return f"{agent.team} stays in with v{agent.version}."
+        return (
+            f"{agent.team} keeps v{agent.version} in this tournament, so its results are unchanged."
+        )
     if known and not known.is_active:
-        raise Refusal("it was taken out of the tournament.")
+        raise Refusal("the team was removed from the tournament.")
     entry = known or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
     entry.agent, entry.secret, entry.image = agent, secrets.token_hex(32), image
     layouts = layouts_of(tournament)
@@ -169,10 +175,13 @@ def _enter(tournament: Tournament, agent: Agent, image: str, *, on_time: bool) -
         )
     if known:
         entry.save(update_fields=["agent", "secret", "image", "byes"])
-        return f"{agent.team} plays its jobs again, with v{agent.version}."
+        return f"{agent.team} entered v{agent.version}. The team's pairings will be played again."
     if not agent.team.is_baseline:
         sizes = Counter(one.group for one in entries.values() if one.group)
         entry.group = min(sizes, key=sizes.__getitem__, default=0)
     entry.save()
     note_participants([entry])
-    return f"{agent.team} enters with v{agent.version}; only its jobs are played."
+    return (
+        f"{agent.team} joined the tournament with v{agent.version}. Only its own pairings will be"
+        " played."
+    )

@@ -30,12 +30,12 @@ class Reason(StrEnum):
     """Why a version does not play, to follow its number."""
 
     WAITS = "is being checked"
-    BROKEN = "could not be checked: the check broke through a fault of the site"
+    BROKEN = "could not be checked because of a server error"
     REJECTED = "did not pass its check"
-    NATIVE = "plays only in native tournaments"
-    LATE = "was uploaded too late"
-    NOT_CHOSEN = "was not chosen by the team"
-    NOTHING = "nothing was uploaded"
+    NATIVE = "can play only in native tournaments"
+    LATE = "was submitted after the deadline"
+    NOT_CHOSEN = "is not the team's active submission"
+    NOTHING = "no code has been submitted"
 
 
 AWAITED = (Reason.WAITS, Reason.BROKEN)
@@ -74,12 +74,12 @@ class Place:
 
     @property
     def words(self) -> str:
-        """What its members read: "v3 plays: v4 was uploaded too late"."""
-        plays = f"v{self.agent.version} plays" if self.agent else "your team does not take part"
+        """What its members read: "v3 will play (v4 was submitted after the deadline)"."""
+        plays = f"v{self.agent.version} will play" if self.agent else "your team will not take part"
         if self.other and self.is_awaited:
-            return f"v{self.other.version} plays if it passes its check, else {plays}"
+            return f"v{self.other.version} will play if it passes its check (otherwise {plays})"
         own_choice = self.reason == Reason.NOT_CHOSEN
-        return f"{plays}: {self.why}" if self.why and not own_choice else plays
+        return f"{plays} ({self.why})" if self.why and not own_choice else plays
 
 
 def places_of(tournament: Tournament, team: Team | None = None) -> list[Place]:

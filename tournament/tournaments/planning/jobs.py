@@ -33,10 +33,10 @@ def add_due_jobs() -> None:
         try:
             add_jobs(tournament)
         except OperationalError:
-            log.warning("%s could not be paired; trying again", tournament, exc_info=True)
+            log.warning("Could not create pairings for %s; retrying", tournament, exc_info=True)
         except Exception as error:
-            log.exception("%s could not be paired", tournament)
-            pause(tournament.pk, f"Its next jobs could not be made: {error}")
+            log.exception("Could not create pairings for %s", tournament)
+            pause(tournament.pk, f"The next pairings could not be created: {error}")
 
 
 def add_jobs(tournament: Tournament) -> None:

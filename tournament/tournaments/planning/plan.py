@@ -113,4 +113,4 @@ def _lacks_numpy(tournament: Tournament, places: list[Place]) -> str:
     if not team:
         return ""
     await_numpy()
-    return f"{team} plays with numpy. {missing_numpy()}"
+    return f"The submission of {team} needs numpy. {missing_numpy()}"

@@ -23,21 +23,21 @@ class CannotStart(Refusal):
     """The tournament cannot start as it is."""
 
 
-TOO_FEW = "A tournament needs at least two teams with a ready agent."
+TOO_FEW = "A tournament needs at least two teams with an active submission."
 
 
 class ChangedMeanwhile(CannotStart):
     """Somebody else was quicker; nothing is wrong with the tournament."""
 
     def __init__(self) -> None:
-        super().__init__("Somebody changed the tournament just now. Look at it again, please.")
+        super().__init__("The tournament has just been changed. Review it and try again.")
 
 
 def not_here(backend: Standing) -> str:
     """For instructors, who can only pass on what the machine lacks."""
     return (
-        f"{Backend(backend.name).label}: not possible on this site yet. Tell whoever runs it: "
-        f"{backend.missing}"
+        f"The “{Backend(backend.name).label}” option is not available on this site yet. Send this"
+        f" message to the site's operator: {backend.missing}"
     )
 
 
@@ -51,7 +51,9 @@ def wrong_size(schedule: Schedule, teams: int, baselines: int) -> str:
     if teams <= most:
         return ""
     way = "fewer teams" if teams > MAX_TEAMS else "fewer rounds, baselines or finalists"
-    return f"These are {teams} teams, and so {most} can play at most. Edit the draft: choose {way}."
+    return (
+        f"This tournament has {teams} teams, but these settings allow at most {most}. Choose {way}."
+    )
 
 
 def too_many(teams: int, rounds: int) -> str:
@@ -60,9 +62,9 @@ def too_many(teams: int, rounds: int) -> str:
         return ""
     if teams > most_teams():
         return (
-            f"These are {teams} teams, and a round robin can have {most_teams()} at most. Edit the "
-            f"draft and choose Swiss rounds or groups, which take up to {MAX_TEAMS}."
+            f"This tournament has {teams} teams, but a round robin allows at most {most_teams()}."
+            f" Choose Swiss or groups, which allow up to {MAX_TEAMS} teams."
         )
     most = MAX_JOBS // job_count(teams, 1)
     rounds_words = "1 round" if most == 1 else f"{most} rounds"
-    return f"{teams} teams can play {rounds_words} at most, not {rounds}. Edit the draft."
+    return f"{teams} teams can play at most {rounds_words}, not {rounds}. Choose fewer rounds."

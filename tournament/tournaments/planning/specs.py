@@ -18,7 +18,9 @@ def layouts_of(tournament: Tournament) -> list[Layout]:
     try:
         return layouts_named(tournament.layouts, tournament.course_id)
     except LayoutError as error:
-        raise CannotStart(f"Edit the layouts of the draft: {error}") from error
+        raise CannotStart(
+            f"A layout could not be loaded. Edit the draft and select other layouts. {error}"
+        ) from error
 
 
 def spec_of(

@@ -34,6 +34,7 @@ from tournament.tournaments.planning.refusals import TOO_FEW, CannotStart, Chang
 from tournament.tournaments.planning.specs import layouts_of
 from tournament.tournaments.states import TournamentState
 from tournament.tournaments.transitions import IllegalTransition, move, refuse_move
+from tournament.tournaments.words import counted
 
 log = logging.getLogger(__name__)
 
@@ -45,7 +46,7 @@ DECISIVE = ("state", "all_ready", "rules", "limits", "backend", "layouts", "leng
             "finalists", "baselines")  # fmt: skip
 MAX_ATTEMPTS = 5
 """How often a start is planned if submissions keep being stored meanwhile."""
-SUPERSEDED = "Not needed: the deadline for all teams was later."
+SUPERSEDED = "This extension had no effect, because the tournament's deadline was later."
 PATIENCE = timedelta(hours=1)
 """What starts by itself waits so long for checks, or for a sandbox that is being built."""
 
@@ -106,7 +107,7 @@ def start_due(tournament: Tournament) -> None:
     """Tells one of them to start; `begin_decided` does the rest."""
     for draft in due().select_for_update().filter(pk=tournament.pk):
         move(draft, TournamentState.STARTING, start_asked_at=timezone.now())
-        record(tournament=draft, action="wait", sentence="Submissions have closed.")
+        record(tournament=draft, action="wait", sentence="The submission deadline passed.")
 
 
 def recall(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
@@ -116,7 +117,7 @@ def recall(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
         if row.state != TournamentState.STARTING:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.DRAFT)
         move(row, TournamentState.DRAFT, start_asked_at=None, starts_itself=False)
-        sentence = f"It could not start: {why}" if why else "Waits no longer; it is a draft again."
+        sentence = f"The tournament could not start. {why}" if why else "Reverted to draft."
         action = GIVEN_UP if why else "recall"
         record(tournament=row, actor=actor, action=action, sentence=sentence)
 
@@ -148,19 +149,20 @@ def begin_decided() -> None:
         try:
             _start(tournament, None, partial(_waits, tournament))
         except (ChangedMeanwhile, IllegalTransition):
-            log.info("%s was changed just now; looking again", tournament)
+            log.info("%s changed while it was starting; retrying", tournament)
         except CannotStart as problem:
             if not (
                 _is_patient(tournament) and str(problem) == plan_of(tournament).backend_problem
             ):
                 _give_up(tournament, str(problem))
         except OperationalError:
-            log.warning("%s could not begin; trying again", tournament, exc_info=True)
+            log.warning("Could not start %s; retrying", tournament, exc_info=True)
         except Exception as error:
-            log.exception("%s could not begin", tournament)
+            log.exception("Could not start %s", tournament)
             _give_up(
                 tournament,
-                f"{type(error).__name__}. The master's log says more to whoever runs the site.",
+                f"A server error occurred ({type(error).__name__}). The site's operator can find"
+                " the details in the master's log.",
             )
 
 
@@ -192,7 +194,7 @@ def _wait(tournament: Tournament, plan: Plan, actor: Actor) -> Tournament:
         draft = _unchanged(tournament)
         move(draft, TournamentState.STARTING, start_asked_at=arrived())
         names = ", ".join(str(place.other) for place in plan.awaited)
-        sentence = f"Told to start; waits for the checks of {names}."
+        sentence = f"Requested the start. Waiting for the checks of {names}."
         record(tournament=draft, actor=actor, action="wait", sentence=sentence)
     return draft
 
@@ -212,7 +214,7 @@ def _begin(
         for place in plan.places:
             if place.other is not None:
                 record(tournament=draft, action="field", sentence=_passed_over(place))
-        sentence = f"Started with {len(plan.agents)} teams and {plan.jobs} jobs."
+        sentence = f"Started with {len(plan.agents)} teams and {counted(plan.jobs, 'pairing')}."
         record(tournament=draft, actor=actor, action="start", sentence=sentence)
         note_participants(entries)
     return draft
@@ -233,7 +235,7 @@ def _unchanged(tournament: Tournament) -> Tournament:
 
 
 def _passed_over(place: Place) -> str:
-    plays = f"plays with v{place.agent.version}" if place.agent else "is left out"
+    plays = f"entered with v{place.agent.version}" if place.agent else "was left out"
     return f"{place.team} {plays}: {place.why}."
 
 

@@ -115,7 +115,7 @@ def give_back(*, claim: Claim, reason: str, for_good: bool = False, host: str = 
         move(
             job, JobState.UNDECIDED, failures=failures, reason=reason, finished_at=ended, **UNOWNED
         )
-        sentence = f"{job.key} needs a decision: {reason}"
+        sentence = f"Pairing {job.key} needs a decision. {reason}"
         record(tournament=job.tournament, action="undecided", sentence=sentence, job=job)
     return True
 

@@ -34,6 +34,7 @@ from tournament.tournaments.playing import claims, holding
 from tournament.tournaments.playing.assimilate import Claim, assimilate, give_back
 from tournament.tournaments.playing.beginner import Beginner
 from tournament.tournaments.selectors import completed_tournaments
+from tournament.tournaments.words import counted
 
 log = logging.getLogger(__name__)
 
@@ -54,8 +55,8 @@ SPARE_SECONDS = 60.0
 WALL_PER_SECOND = {"wasm": float(WALL_FACTOR)}
 
 AGENT_MISSING = (
-    "An agent is missing from the site's files. Ask whoever runs the site to copy it back from a "
-    "backup, then resume. The doctor says what is missing."
+    "A submission is missing from the server's file store. Ask the site's operator to restore it"
+    " from a backup, then resume the tournament. The doctor command lists the missing files."
 )
 
 
@@ -191,7 +192,7 @@ class Dispatcher:
         try:
             claims.give_up(owner=self._owner)
         except OperationalError:
-            log.warning("the jobs could not be given back; the next master finds them")
+            log.warning("Could not requeue the running jobs; the next master will recover them")
 
     def _step_safely(self) -> None:
         close_old_connections()
@@ -199,10 +200,10 @@ class Dispatcher:
             self.step()
         except OperationalError:
             # The database was busy or away. Everything is still in flight: try again.
-            log.warning("the database did not answer; trying again", exc_info=True)
+            log.warning("The database did not respond; retrying", exc_info=True)
             connection.close()
         except OSError:
-            log.warning("the disk did not do its part (is it full?); trying again", exc_info=True)
+            log.warning("A disk operation failed (is the disk full?); retrying", exc_info=True)
 
     def _forget_lost(self) -> None:
         """Jobs that were cancelled, or queued again by a person, are not played to the end."""
@@ -244,8 +245,8 @@ class Dispatcher:
         if surroundings:
             self._rest(flight, surroundings)
             return
-        log.warning("%s was not played: %s: %s", flight.spec["job"], kind, message)
-        self._return(flight, f"The machine failed: {kind}: {message}")
+        log.warning("Job %s failed: %s: %s", flight.spec["job"], kind, message)
+        self._return(flight, f"The worker failed with {kind}: {message}")
 
     def _hold(self, flight: Flight, message: str) -> None:
         """Every job like it would fail in the same way: use up the attempts of none."""
@@ -256,7 +257,7 @@ class Dispatcher:
 
     def _rest(self, flight: Flight, reason: str) -> None:
         """Every job would fail now: this one keeps its attempts, and none begins for a while."""
-        log.warning("%s waits: %s", flight.spec["job"], reason)
+        log.warning("Job %s was postponed: %s", flight.spec["job"], reason)
         self._rests_until = time.monotonic() + PAUSE
         claims.release(job=flight.claim.job_id, owner=flight.claim.owner, reason=reason)
         del self._flights[flight.claim.job_id]
@@ -267,11 +268,11 @@ class Dispatcher:
         try:
             problems = check.result()
         except (TimeoutError, BrokenProcessPool, CancelledError) as error:
-            self._return(flight, f"The result could not be checked: {type(error).__name__}.")
+            self._return(flight, f"The result could not be validated: {type(error).__name__}.")
             return
         if problems:
-            log.warning("the result of %s was refused: %s", flight.spec["job"], problems[0])
-            self._return(flight, f"The result was refused: {problems[0]}")
+            log.warning("Rejected the result of job %s: %s", flight.spec["job"], problems[0])
+            self._return(flight, f"The result failed validation: {problems[0]}")
         else:
             self._write_down(flight)
 
@@ -283,7 +284,7 @@ class Dispatcher:
             )
         except (IntegrityError, DataError) as error:
             # One result that the database does not take must not end the master, again and again.
-            log.exception("the result of %s could not be stored", flight.spec["job"])
+            log.exception("Could not store the result of job %s", flight.spec["job"])
             self._return(flight, f"The result could not be stored: {error}")
         else:
             del self._flights[flight.claim.job_id]
@@ -318,11 +319,11 @@ class Dispatcher:
 
     def _keep_house(self) -> None:
         if not seat.hold(self._owner):
-            raise Stopped("Another master has taken over. This one stops.")
+            raise Stopped("Another master has taken over, so this master is stopping.")
         claims.keep(owner=self._owner, jobs=self._flights)
         lost = claims.recover(owner=self._owner)
         if lost:
-            log.warning("%s jobs of a master that is gone were queued again", lost)
+            log.warning("Requeued %s left by a master that has stopped", counted(lost, "job"))
 
     def _show_progress(self) -> None:
         changed = {

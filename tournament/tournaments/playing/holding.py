@@ -41,7 +41,9 @@ def _other_version(spec: Mapping[str, Any]) -> str:
         known = what == "engine_version" and is_played(spec[what], spec["backend"])
         if spec.get(what) != ours and not known:
             name = what.replace("_", " ")
-            return f"It is pinned to {name} {spec.get(what)}; this server has {ours}."
+            return (
+                f"The tournament started with {name} {spec.get(what)}, but this server has {ours}."
+            )
     return ""
 
 
@@ -50,8 +52,8 @@ def _no_runtime(spec: Mapping[str, Any]) -> str:
         image_for(spec["backend"], spec["engine_version"], spec["runtime"])
     except ImageMissing:
         return (
-            f"There is no image {spec['runtime']['image']} here, in which it began. "
-            f"Tell whoever runs the site: {BRING_IMAGE}"
+            f"The tournament's runtime image {spec['runtime']['image']} is missing. Tell the"
+            f" site's operator: {BRING_IMAGE}"
         )
     except RuntimeMissing as error:
         return str(error)
@@ -72,7 +74,7 @@ def pause(tournament: int, reason: str) -> None:
     row = Tournament.objects.select_for_update().get(pk=tournament)
     if row.state == TournamentState.RUNNING:
         move(row, TournamentState.PAUSED)
-        record(tournament=row, action=HELD, sentence=f"Paused by the site: {reason}")
+        record(tournament=row, action=HELD, sentence=f"Paused automatically. {reason}")
 
 
 def others_go_on(*, claim: Claim) -> bool:

@@ -35,7 +35,7 @@ def with_results(request: HttpRequest, slug: str) -> Tournament:
 def job_for(request: HttpRequest, pk: int) -> Job:
     job = job_with_matches(pk)
     if job is None:
-        raise Http404("There is no such job.")
+        raise Http404("There is no such pairing.")
     _require_shown(request, job)
     return job
 

@@ -45,6 +45,6 @@ def index(request: SignedInRequest, slug: str) -> HttpResponse:
 @requires(Resource.MANAGE)
 def withdraw(request: SignedInRequest, slug: str, number: int) -> HttpResponse:
     extension = get_object_or_404(find(request, slug).extensions, pk=number)
-    with told(request, "The extension is taken back."):
+    with told(request, "Extension revoked."):
         extensions.withdraw(extension=extension, actor=request.user)
     return redirect("tournaments:extensions", slug)

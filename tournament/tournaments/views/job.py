@@ -71,7 +71,7 @@ def film(request: HttpRequest, pk: int) -> HttpResponse:
     found = job_for(request, pk)
     gif = Gif.objects.filter(match__job=found).exclude(sha256="").first()
     if gif is None:
-        raise Http404("There is no film of this job.")
+        raise Http404("This pairing has no GIF.")
     context = {**_film(found, gif), "caption": "", "eager": True}
     return render(request, "pieces/film.html", context)
 
@@ -87,10 +87,10 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
     return {
         "job": job,
         "tournament": job.tournament,
-        "title": f"{first} and {second}",
+        "title": f"{first} vs {second}",
         "verdict": verdict_of(job),
-        "matches_won": f"{job.first_wins}:{job.second_wins}",
-        "score_words": f"score of {first}",
+        "matches_won": f"{job.first_wins}\N{EN DASH}{job.second_wins}",
+        "score_words": f"total score for {first}",
         "played_in": duration(job.seconds or 0.0),
         "cards": [_card(job, match) for match in job.matches.all()],
         "gif": gif,
@@ -118,12 +118,12 @@ def _before(job: Job, viewer: Visitor) -> Before | None:
 
 def _film(job: Job, gif: Gif) -> dict[str, str]:
     number = job.representative
-    pair = f"{job.first.team.name} and {job.second.team.name}"
+    pair = f"{job.first.team.name} vs {job.second.team.name}"
     return {
         "gif_url": reverse("replays:gif", args=[gif.sha256]),
         "still_url": reverse("replays:still", args=[gif.still_sha256]),
-        "alt": f"Match {number} between {pair}, move by move",
-        "caption": f"Match {number}: its result agrees best with the outcome of the job.",
+        "alt": f"Animation of match {number}, {pair}",
+        "caption": f"Match {number}, which best reflects the result of the pairing.",
     }
 
 
@@ -148,14 +148,14 @@ def _verdict(job: Job, outcome: str, wins: Sequence[int], score: int) -> str:
     """An outcome of the job in one sentence, seen from its first team; empty if there is none."""
     first, second = job.first.team.name, job.second.team.name
     if outcome == JobWinner.DRAW:
-        return f"{first} and {second} drew, {wins[0]}:{wins[1]} matches."
+        return f"{first} and {second} drew {wins[0]}\N{EN DASH}{wins[1]}."
     if outcome == JobWinner.VOID:
-        return "Void: neither agent could play, so nobody gets a point."
+        return "Neither team's code could be loaded, so the pairing is void and earns no points."
     if not outcome:
         return ""
     if outcome == JobWinner.FIRST:
-        return f"{first} beat {second} with {wins[0]}:{wins[1]} matches, {score:+} in score."
-    return f"{second} beat {first} with {wins[1]}:{wins[0]} matches, {-score:+} in score."
+        return f"{first} beat {second} {wins[0]}\N{EN DASH}{wins[1]} (total score {score:+})."
+    return f"{second} beat {first} {wins[1]}\N{EN DASH}{wins[0]} (total score {-score:+})."
 
 
 def _logs(request: HttpRequest, job: Job) -> list[TeamLogs]:

@@ -38,7 +38,7 @@ from tournament.tournaments.who_computes import (
     volunteers_help,
     who_computes,
 )
-from tournament.tournaments.words import duration
+from tournament.tournaments.words import counted, duration
 
 PER_PAGE = 50
 OF_A_PLAN = 25
@@ -225,7 +225,7 @@ def _lead(tournament: Tournament, teams: int) -> str:
         "" if tournament.system == System.ROUND_ROBIN else tournament.get_system_display(),
         f"{tournament.rounds} rounds" if tournament.rounds > 1 else "1 round",
         f"{tournament.rules} rules",
-        f"{tournament.length} moves a match",
+        f"{tournament.length} moves per match",
         LEADS[who_computes(tournament)] if choices_here() else "",
     ]
     return " · ".join(part for part in parts if part)
@@ -235,7 +235,7 @@ def _plan(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
     plan = plan_of(tournament)
     entering = Paginator(plan.entering, OF_A_PLAN).get_page(request.GET.get("page"))
     close = tournament.submissions_close_at
-    words = f"{len(plan.entering)} teams, {plan.jobs} jobs of three matches each"
+    words = f"{counted(len(plan.entering), 'team')} will play {counted(plan.jobs, 'pairing')}"
     return {
         "plan": plan,
         "no_host": hosts.no_host(tournament),
@@ -245,8 +245,8 @@ def _plan(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
         "awaited": plan.awaited,
         "takes": duration(plan.estimate.seconds) if plan.jobs else "",
         "takes_words": _takes_words(tournament, duration(plan.estimate.spread)),
-        "start_words": f"{words}. This fixes the versions of the agents and everything about the "
-        "matches; afterwards the tournament can only be paused or cancelled.",
+        "start_words": f"{words} of three matches. Starting locks in the teams' submissions and"
+        " all match settings. After that, you can pause or cancel the tournament but not edit it.",
         "urls": {
             action.replace("-", "_"): reverse("tournaments:control", args=[tournament.slug, action])
             for action in ("start", "start-now", "recall")
@@ -258,7 +258,7 @@ def _plan(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
 def _takes_words(tournament: Tournament, spread: str) -> str:
     """What the estimate is of: how many hosts will help, and when, nobody knows."""
     here = who_computes(tournament) == ComputedBy.SERVER
-    return f"estimated time{'' if here else ' if only this server plays'}, ± {spread}"
+    return f"estimated time{'' if here else ' on this server alone'} (± {spread})"
 
 
 def _tabs(request: HttpRequest, tournament: Tournament, current: str) -> list[dict[str, Any]]:
@@ -266,15 +266,15 @@ def _tabs(request: HttpRequest, tournament: Tournament, current: str) -> list[di
     tabs = [
         ("standings", "Standings", ""),
         ("crosstable", "Cross-table", "cross-table/"),
-        ("jobs", "Jobs", "jobs/"),
+        ("jobs", "Pairings", "jobs/"),
         ("numbers", "Statistics", "statistics/"),
     ]
     if tournament.started_at is None:
-        tabs = [("draft", "Plan", "")]
+        tabs = [("draft", "Preview", "")]
     elif may(request, Resource.STAFF):
-        tabs.append(("similar", "Similar sources", "similar/"))
+        tabs.append(("similar", "Code similarity", "similar/"))
     if may(request, Resource.STAFF):
-        tabs.append(("audit", "Audit", "audit/"))
+        tabs.append(("audit", "Activity log", "audit/"))
     if may(request, Resource.MANAGE):
         tabs.append(("extensions", "Extensions", "extensions/"))
         tabs.append(("settings", "Settings", "settings/"))
