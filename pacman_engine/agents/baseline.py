@@ -1,8 +1,8 @@
-"""The stock team of the contest: one reflex agent eats, the other guards.
+"""The standard baseline team of the Berkeley contest: one reflex agent attacks, one defends.
 
-The attacker always walks to the nearest dot and turns home only when two dots or fewer are left;
-the defender stays on its own half and chases every invader it can see. Both live in the module
-`baselineTeam`, so that your agents can derive from them.
+The attacker always walks to the nearest food and returns home only when at most two pieces are
+left. The defender stays on its own half and chases any invader it can see. Both classes are in the
+`baselineTeam` module, so your own agents can subclass them.
 """
 
 from baselineTeam import DefensiveReflexAgent, OffensiveReflexAgent

@@ -1,8 +1,8 @@
-"""One agent lives for the capsules, the other for what they make possible.
+"""A team built around capsules: one agent eats them, and both raid while the ghosts are scared.
 
-The hunter runs to the nearest capsule. While the ghosts are scared both agents raid as far as the
-timer allows; when it runs out they bring their dots home. On boards without capsules, or when all
-are eaten, the hunter guards the middle and the raider takes dots near the border.
+The hunter runs to the nearest capsule. Both agents then collect food for as long as the scared
+timer allows, and bring it home when time runs out. If there are no capsules left, the hunter guards
+the middle of the border while the raider keeps collecting the nearest food.
 """
 
 from captureAgents import CaptureAgent
@@ -41,7 +41,7 @@ class CapsuleAgent(CaptureAgent):
         return min(self.doors, key=lambda door: self.getMazeDistance(here, door))
 
     def calmTime(self, gameState):
-        """Moves for which every enemy stays scared."""
+        """Return the number of moves for which both enemies will stay scared."""
         enemies = [gameState.getAgentState(i) for i in self.getOpponents(gameState)]
         return min(enemy.scaredTimer for enemy in enemies)
 
@@ -54,7 +54,7 @@ class CapsuleAgent(CaptureAgent):
         ]
 
     def raid(self, gameState, here):
-        """The nearest dot that can be taken, or the way home when the bag or the time is full."""
+        """Return the nearest food, or the nearest border cell if it is time to go home."""
         dots = self.getFood(gameState).asList()
         home = self.home(here)
         calm = self.calmTime(gameState)

@@ -1,7 +1,7 @@
-"""A bad team, for tests and demos: it plays for a while and then raises an exception.
+"""A deliberately broken team for tests and demos: it plays for a while, then raises an exception.
 
-The first agent divides by zero at its twentieth move; `createTeam(..., after="5")` makes it sooner.
-The match is forfeit, and the report shows the line below.
+The first agent divides by zero on its 20th move. Use `createTeam(..., after="5")` to crash sooner.
+The team forfeits the match, and the report points to the line that raised the exception.
 """
 
 import random

@@ -1,8 +1,8 @@
-"""Two eaters with one rule each: walk to the nearest dot.
+"""Two attackers that follow one rule: walk to the nearest food.
 
-The first prefers the upper half of the board, the second the lower one, so they do not follow each
-other. They look at no ghost and go home only when the bag is heavy or the board is nearly empty.
-They eat a lot and lose most of it again.
+One prefers the upper half of the layout and the other the lower half, so they do not follow each
+other. They ignore ghosts and go home only when they are carrying a lot or the food is nearly gone.
+They eat plenty of food, but lose most of it when they are caught.
 """
 
 from captureAgents import CaptureAgent

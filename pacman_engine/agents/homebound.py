@@ -1,7 +1,7 @@
-"""Two careful collectors: a few dots, then straight home.
+"""Two cautious attackers that collect a little food and take it straight home.
 
-Each carries at most three dots, and brings home whatever it has as soon as a ghost that is not
-scared comes near. The score grows slowly and rarely falls.
+Each carries at most three pieces of food, and heads home as soon as a ghost that is not scared
+comes near. The team scores slowly but rarely loses the food it is carrying.
 """
 
 from captureAgents import CaptureAgent
@@ -35,7 +35,7 @@ class Collector(CaptureAgent):
         return self.stepTo(gameState, target, ghosts)
 
     def cost(self, gameState, here, dot):
-        """The distance, and more if my mate is nearer to this dot."""
+        """Return the distance to this food, plus a penalty if the other agent is closer to it."""
         mate = next(i for i in self.getTeam(gameState) if i != self.index)
         distance = self.getMazeDistance(here, dot)
         nearer = self.getMazeDistance(gameState.getAgentPosition(mate), dot) < distance

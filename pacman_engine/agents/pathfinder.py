@@ -1,9 +1,9 @@
-"""A* with danger: every step near a ghost costs extra, and the cheapest path decides.
+"""Two attackers that use A* search to find the cheapest path, where steps near ghosts cost extra.
 
-Both agents search the board with A* (Manhattan distance as the estimate). Cells around ghosts in
-sight are dear, so the agents walk around them, and a dot behind a ghost is left for later. Bags are
-brought home when the way to the next dot is longer than the way home. Written in the snake_case
-style of the package `contest`.
+The heuristic is the Manhattan distance. Cells around visible ghosts are expensive, so the agents
+walk around them. An agent heads home when it is carrying enough food to make the trip worthwhile,
+unless more food is within two steps. This team is written in the snake_case naming style of the
+`contest` package.
 """
 
 import contest.util as util
@@ -50,14 +50,14 @@ class Pathfinder(CaptureAgent):
         if len(dots) <= 2 or game_state.data.timeleft / 4 < way_home + 4:
             return home
         dots.sort(key=lambda dot: self.get_maze_distance(here, dot))
-        # the second agent leaves the nearest dots to the first
+        # The second agent leaves the nearest food for the first agent.
         dot = dots[min(self.rank * 3, len(dots) - 1)]
         if me.num_carrying * 2 > way_home and self.get_maze_distance(here, dot) > 2:
             return home
         return dot
 
     def danger_map(self, game_state):
-        """Extra costs by cell, around ghosts that could catch this agent."""
+        """Return the extra cost of each cell that is near a ghost able to catch this agent."""
         costs = util.Counter()
         for index in self.get_opponents(game_state):
             enemy = game_state.get_agent_state(index)
@@ -72,7 +72,7 @@ class Pathfinder(CaptureAgent):
         return costs
 
     def first_step(self, start, goal, danger):
-        """The first cell of a cheapest path; the start itself if that is the goal."""
+        """Return the first cell on the cheapest path to `goal`, or `start` if already there."""
         frontier = util.PriorityQueue()
         frontier.push((start, start), 0)
         paid, done = {start: 0}, set()

@@ -1,7 +1,7 @@
-"""A bad team, for tests and demos: it walks through walls.
+"""A deliberately broken team for tests and demos: it tries to walk through a wall.
 
-At its fifteenth move the first agent returns an action that is not legal; `createTeam(...,
-after="3")` makes it sooner. Always choose from `gameState.getLegalActions(self.index)`.
+On its 15th move, the first agent returns an illegal action. Use `createTeam(..., after="3")` to
+make that happen sooner. Your own agents should choose from `gameState.getLegalActions(self.index)`.
 """
 
 import random

@@ -1,7 +1,7 @@
-"""A bad team, for tests and demos: it thinks too long.
+"""A deliberately broken team for tests and demos: it takes too long to move.
 
-From its tenth move on the first agent takes 1.3 seconds a move; each is a warning, and the third
-warning loses the match. `createTeam(..., after="1", seconds="4")` breaks the hard limit at once.
+From its 10th move, the first agent takes 1.3 s per move. Each slow move gets a warning, and the
+third forfeits the match. Use `createTeam(..., after="1", seconds="4")` to time out on move one.
 """
 
 import random

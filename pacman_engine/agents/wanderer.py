@@ -1,7 +1,7 @@
-"""Two random walkers.
+"""Two agents that walk at random.
 
-They walk on until the corridor branches, choose a way by chance, and turn back only in dead ends.
-Whoever loses to them should look at the own code.
+They follow a corridor until it branches, pick a direction at random and turn back only at dead
+ends. If your team loses to this one, your code probably has a bug.
 """
 
 import random

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import hashlib
+from itertools import chain
 from pathlib import Path
 
 from pacman_engine.agents import team_names
 from pacman_engine.cli.errors import UsageError
+from pacman_engine.earlier_teams import earlier_teams
 from pacman_engine.teams.archive import ArchiveError, TeamArchive, find_team, read_archive
 
 MAX_FILES = 10_000
@@ -30,8 +32,8 @@ def archive_of(
     found = found or _own(sha256)
     if found is None:
         raise UsageError(
-            f"The archive {sha256} of {side} is not here: give it by --{side}, or its folder by "
-            "--archives."
+            f"Cannot find the {side} team's archive (SHA-256 {sha256}). Pass the team with "
+            f"--{side}, or a folder that contains the archive with --archives."
         )
     return found
 
@@ -40,8 +42,8 @@ def _checked(side: str, sha256: str, given: str, main: str) -> TeamArchive:
     team = find_team(given, main)
     if team.sha256 != sha256:
         raise OtherArchive(
-            f"The match was played by another {side} team: {given} has the SHA-256 {team.sha256}, "
-            f"the replay says {sha256}."
+            f"The match was played by a different {side} team: {given} has the SHA-256 "
+            f"{team.sha256}, but the replay records {sha256}."
         )
     return team
 
@@ -49,10 +51,12 @@ def _checked(side: str, sha256: str, given: str, main: str) -> TeamArchive:
 def _in_folder(sha256: str, folder: Path) -> TeamArchive | None:
     """The archive in a folder, whatever its name is there; only zips are looked at."""
     if not folder.is_dir():
-        raise UsageError(f"There is no folder {folder}: give the one with the archives.")
+        raise UsageError(
+            f"The folder {folder} does not exist. Pass --archives a folder of team archives."
+        )
     paths = sorted(path for path in folder.glob("*.zip") if path.is_file())
     if len(paths) > MAX_FILES:
-        raise UsageError(f"The folder {folder} holds more than {MAX_FILES} archives.")
+        raise UsageError(f"The folder {folder} contains more than {MAX_FILES} archives.")
     # The likely name first: with it, no other file has to be read.
     for path in sorted(paths, key=lambda path: path.stem != sha256):
         team = _team_in(path, sha256)
@@ -75,5 +79,5 @@ def _team_in(path: Path, sha256: str) -> TeamArchive | None:
 
 
 def _own(sha256: str) -> TeamArchive | None:
-    teams = (find_team(name) for name in team_names())
+    teams = chain(map(find_team, team_names()), earlier_teams())
     return next((team for team in teams if team.sha256 == sha256), None)

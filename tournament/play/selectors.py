@@ -7,6 +7,7 @@ from functools import cache
 from django.urls import reverse
 
 from pacman_engine.agents import team_names
+from pacman_engine.earlier_teams import earlier_teams
 from pacman_engine.teams.archive import TeamArchive, our_team
 from tournament.agents.models import Agent
 from tournament.background.backends import current_image_or_none
@@ -27,8 +28,9 @@ def baselines() -> dict[str, TeamArchive]:
 
 
 def baseline_of(sha256: str) -> TeamArchive | None:
-    """The one of them with this content."""
-    return next((team for team in baselines().values() if team.sha256 == sha256), None)
+    """Return the built-in team with this SHA-256, from this release or an earlier one."""
+    teams = (*baselines().values(), *earlier_teams())
+    return next((team for team in teams if team.sha256 == sha256), None)
 
 
 def is_public(sha256: str) -> bool:

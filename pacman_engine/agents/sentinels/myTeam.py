@@ -1,8 +1,8 @@
-"""Two guards that never leave their half.
+"""Two defenders that never leave their own half, so they cannot win on points.
 
-They share the doors of the border between them and go where dots have just vanished. When an
-invader is in sight the nearer guard chases it and the other one closes its nearest way home. While
-scared they keep away. They can only draw or lose; watch them walk along the border, then run.
+Each patrols half of the border and investigates any food that disappears. When an invader is
+visible, the closer defender chases it while the other blocks its shortest route home. While they
+are scared, they keep their distance from invaders.
 """
 
 from captureAgents import CaptureAgent
@@ -59,7 +59,7 @@ class Guard(CaptureAgent):
         return self.goal
 
     def huntOrBlock(self, gameState, here, invaders):
-        """The nearest invader, or the door it would leave by if my mate is nearer to it."""
+        """Return the nearest invader's cell, or its exit if the other defender is closer to it."""
         invader = min(invaders, key=lambda cell: self.getMazeDistance(here, cell))
         mate = next(i for i in self.getTeam(gameState) if i != self.index)
         other = gameState.getAgentPosition(mate)

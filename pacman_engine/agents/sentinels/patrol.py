@@ -1,15 +1,15 @@
-"""What the sentinels know about their half."""
+"""Helper functions that the sentinels use to patrol their half."""
 
 
 def bordersOf(gameState, red):
-    """The open cells of the own half's last column, from the bottom up."""
+    """Return the open cells on the team's side of the border, from bottom to top."""
     layout = gameState.data.layout
     x = layout.width // 2 - 1 if red else layout.width // 2
     return [(x, y) for y in range(layout.height) if not gameState.hasWall(x, y)]
 
 
 def vanishedDots(agent, gameState):
-    """The cells of dots that were there at the agent's previous move."""
+    """Return the cells where the team's food has been eaten since the agent's previous move."""
     before = agent.getPreviousObservation()
     if before is None:
         return []

@@ -1,10 +1,10 @@
-"""What the tactician works out about the board before the first move."""
+"""Layout analysis that the tactician team runs before the first move."""
 
 from game import Actions
 
 
 class Board:
-    """The doors of the own half, the gate to wait at, and how deep every dead end is."""
+    """The team's border cells (`doors`), the middle one (`gate`) and the depth of each dead end."""
 
     def __init__(self, gameState, red):
         layout = gameState.data.layout
@@ -19,20 +19,20 @@ class Board:
         return (cell[0] < self.middle) == self.red
 
     def depth(self, cell):
-        """Steps out of the dead end that a cell lies in, 0 if it is in none."""
+        """Return the number of steps needed to leave a dead end, or 0 if the cell is not in one."""
         return self.depths.get(cell, 0)
 
     def vanished(self, dots):
-        """Which dots are gone since the last call."""
+        """Return the cells whose food has been eaten since the previous call."""
         before, self.dots = self.dots, set(dots)
         return [] if before is None else [cell for cell in sorted(before) if cell not in self.dots]
 
 
 def deadEnds(walls):
-    """{cell: steps to the way out} for all cells of dead ends.
+    """Return {cell: steps to the exit} for every cell in a dead end.
 
-    Cells with one open neighbour are filled again and again, as one solves a maze on paper; what
-    was filled last is nearest to the way out.
+    Repeatedly fill in cells that have only one open neighbour, as you would when solving a maze on
+    paper. The cells that are filled in last are the closest to the exit.
     """
     ways = {
         cell: {n for n in Actions.getLegalNeighbors(cell, walls) if n != cell}

@@ -1,9 +1,8 @@
-"""A team that plans: one agent raids, one guards, and both know the board.
+"""A team that plans ahead, with one raider and one guard. See `board.py` for its layout analysis.
 
-The raider looks for the dot with the best surroundings, flees to the nearest safety when a ghost is
-near, uses capsules as an escape and avoids dead ends that a ghost could close. The guard hurries to
-vanished dots and chases invaders; when nobody invades it raids too, with a small bag, and prefers
-dots far from the raider's. Several files: see `board.py` for what it knows of the maze.
+The raider picks food that is close and safe. When a ghost approaches, it flees to the border or to
+a capsule, and it avoids dead ends where it could be trapped. The guard chases invaders and checks
+on food that disappears. The rest of the time it makes short raids, away from the raider.
 """
 
 from board import Board
@@ -29,7 +28,7 @@ class Tactician(CaptureAgent):
         return self.walk(gameState, here, goal, ghosts)
 
     def walk(self, gameState, here, goal, ghosts):
-        """The step that leads to the goal without being caught on the way."""
+        """Return the action that moves towards the goal while avoiding ghosts."""
 
         def price(action):
             cell = Actions.getSuccessor(here, action)
@@ -43,7 +42,7 @@ class Tactician(CaptureAgent):
         return min(gameState.getLegalActions(self.index), key=price)
 
     def danger(self, cell, ghosts):
-        """How bad it is to stand on a cell of the enemy's half."""
+        """Return the penalty for standing on this cell in the opponent's half."""
         cost = 0
         for ghost in ghosts:
             distance = self.getMazeDistance(cell, ghost)
@@ -59,14 +58,14 @@ class Tactician(CaptureAgent):
         return [(e, e.getPosition()) for e in states if e.getPosition()]
 
     def ghosts(self, gameState):
-        """Where dangerous ghosts are seen."""
+        """Return the positions of visible ghosts that could catch this agent."""
         return [p for e, p in self.enemies(gameState) if not e.isPacman and e.scaredTimer <= 1]
 
     def invaders(self, gameState):
         return [p for e, p in self.enemies(gameState) if e.isPacman]
 
     def isCalm(self, gameState, moves):
-        """Whether all enemies stay scared for some moves."""
+        """Return True if both enemies will stay scared for more than `moves` moves."""
         states = [gameState.getAgentState(i) for i in self.getOpponents(gameState)]
         return all(e.scaredTimer > moves for e in states)
 
@@ -74,7 +73,7 @@ class Tactician(CaptureAgent):
         return min(cells, key=lambda cell: self.getMazeDistance(here, cell))
 
     def harvest(self, gameState, here, ghosts):
-        """The dot with the best surroundings for its distance, dead ends only when it is safe."""
+        """Return the best food to go for, weighing distance against ghosts and dead ends."""
         dots = self.getFood(gameState).asList()
         calm = self.isCalm(gameState, 6)
 
@@ -116,7 +115,7 @@ class Raider(Tactician):
         return self.harvest(gameState, here, ghosts)
 
     def escape(self, gameState, here, ghosts, door):
-        """The nearest safety that this agent reaches before every ghost."""
+        """Return the nearest border cell or capsule that this agent can reach before any ghost."""
         exits = [*self.board.doors, *self.getCapsules(gameState)]
         safe = [
             cell

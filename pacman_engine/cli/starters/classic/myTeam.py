@@ -1,31 +1,31 @@
-"""A team to start from: one agent eats dots, the other guards yours.
+"""Starter team: one agent collects the opponent's food while the other defends yours.
 
-Both decide in the same way: `chooseTarget` says where to go, and `chooseAction` takes the legal
-step that leads there by the shortest way. Change where they go, and you have a team of your own.
+Both agents work the same way: `chooseTarget` picks a cell to go to, and `chooseAction` takes
+one step along the shortest path to it. To try your own strategy, start by editing `chooseTarget`.
 """
 
 from captureAgents import CaptureAgent
 from game import Actions
 
-FULL_BAG = 4  # the attacker turns home with so many dots
-DANGER = 2  # so many steps from a ghost a cell is not safe
+FULL_BAG = 4  # the attacker heads home once it is carrying this much food
+DANGER = 2  # a cell is unsafe if a ghost is fewer than this many steps away
 
 
 def createTeam(firstIndex, secondIndex, isRed):
-    """Called once: returns your two agents (0 and 2 if you are red, 1 and 3 if you are blue)."""
+    """Return your two agents. Their indices are 0 and 2 if you are red, or 1 and 3 if blue."""
     return [Attacker(firstIndex), Defender(secondIndex)]
 
 
 class Walker(CaptureAgent):
-    """What both agents share: they walk to a target and step around danger."""
+    """Base class for both agents: walks towards a target while avoiding ghosts."""
 
     def registerInitialState(self, gameState):
-        """Called once before the first move. Prepare here what takes long."""
-        CaptureAgent.registerInitialState(self, gameState)  # prepares getMazeDistance
+        """Called once before the first move. Do any slow set-up here (the limit is 15 seconds)."""
+        CaptureAgent.registerInitialState(self, gameState)  # sets up getMazeDistance
         self.border = self.findBorder(gameState)
 
     def chooseAction(self, gameState):
-        """Called for every move: returns one of the legal actions, within a second."""
+        """Called on every turn. Return one of the legal actions within 1 second."""
         here = gameState.getAgentPosition(self.index)
         target = self.chooseTarget(gameState, here)
 
@@ -36,15 +36,15 @@ class Walker(CaptureAgent):
         return min(gameState.getLegalActions(self.index), key=cost)
 
     def chooseTarget(self, gameState, here):
-        """Where to go: a floor cell."""
+        """Return the (x, y) cell to move towards. It must not be a wall."""
         raise NotImplementedError
 
     def isDangerous(self, gameState, cell):
-        """Whether a ghost that we see could catch us in the cell."""
+        """Return True if a visible ghost could catch us in this cell."""
         if gameState.isRed(cell) == self.red:
-            return False  # at home nobody can catch us
+            return False  # ghosts cannot catch us on our own half
         for enemy in self.getOpponents(gameState):
-            position = gameState.getAgentPosition(enemy)  # None if it is out of sight
+            position = gameState.getAgentPosition(enemy)  # None if the enemy is out of sight
             state = gameState.getAgentState(enemy)
             if position is None or state.isPacman or state.scaredTimer > 1:
                 continue
@@ -53,24 +53,24 @@ class Walker(CaptureAgent):
         return False
 
     def findBorder(self, gameState):
-        """The floor cells of our half's last column, where dots count as brought home."""
+        """Return the open cells on our side of the border. Food scores when we carry it there."""
         middle = gameState.data.layout.width // 2
         x = middle - 1 if self.red else middle
         return [cell for cell in gameState.getWalls().asList(False) if cell[0] == x]
 
     def nearest(self, here, cells):
-        """The one of the cells that is the fewest steps away."""
+        """Return the cell in `cells` that is the fewest steps away from `here`."""
         return min(cells, key=lambda cell: self.getMazeDistance(here, cell))
 
 
 class Attacker(Walker):
-    """Eats the nearest dot, and brings a full bag home."""
+    """Eats the nearest food, and returns home to score once it is carrying enough."""
 
     def chooseTarget(self, gameState, here):
         dots = self.getFood(gameState).asList()
         home = self.nearest(here, self.border)
         carried = gameState.getAgentState(self.index).numCarrying
-        ownMovesLeft = gameState.data.timeleft // 4  # all four agents move in turn
+        ownMovesLeft = gameState.data.timeleft // 4  # the four agents take turns
         late = ownMovesLeft < self.getMazeDistance(here, home) + 5
         if carried >= FULL_BAG or len(dots) <= 2 or (carried and late):
             return home
@@ -78,7 +78,7 @@ class Attacker(Walker):
 
 
 class Defender(Walker):
-    """Chases the invaders that we can see; otherwise waits in the middle of the border."""
+    """Chases visible invaders. Otherwise, waits at the middle of the border."""
 
     def chooseTarget(self, gameState, here):
         invaders = [

@@ -1,31 +1,31 @@
-"""A team to start from: one agent eats dots, the other guards yours.
+"""Starter team: one agent collects the opponent's food while the other defends yours.
 
-Both decide in the same way: `choose_target` says where to go, and `choose_action` takes the legal
-step that leads there by the shortest way. Change where they go, and you have a team of your own.
+Both agents work the same way: `choose_target` picks a cell to go to, and `choose_action` takes
+one step along the shortest path to it. To try your own strategy, start by editing `choose_target`.
 """
 
 from contest.capture_agents import CaptureAgent
 from contest.game import Actions
 
-FULL_BAG = 4  # the attacker turns home with so many dots
-DANGER = 2  # so many steps from a ghost a cell is not safe
+FULL_BAG = 4  # the attacker heads home once it is carrying this much food
+DANGER = 2  # a cell is unsafe if a ghost is fewer than this many steps away
 
 
 def create_team(first_index, second_index, is_red):
-    """Called once: returns your two agents (0 and 2 if you are red, 1 and 3 if you are blue)."""
+    """Return your two agents. Their indices are 0 and 2 if you are red, or 1 and 3 if blue."""
     return [Attacker(first_index), Defender(second_index)]
 
 
 class Walker(CaptureAgent):
-    """What both agents share: they walk to a target and step around danger."""
+    """Base class for both agents: walks towards a target while avoiding ghosts."""
 
     def register_initial_state(self, game_state):
-        """Called once before the first move. Prepare here what takes long."""
-        CaptureAgent.register_initial_state(self, game_state)  # prepares get_maze_distance
+        """Called once before the first move. Do any slow set-up here (the limit is 15 seconds)."""
+        CaptureAgent.register_initial_state(self, game_state)  # sets up get_maze_distance
         self.border = self.find_border(game_state)
 
     def choose_action(self, game_state):
-        """Called for every move: returns one of the legal actions, within a second."""
+        """Called on every turn. Return one of the legal actions within 1 second."""
         here = game_state.get_agent_position(self.index)
         target = self.choose_target(game_state, here)
 
@@ -36,15 +36,15 @@ class Walker(CaptureAgent):
         return min(game_state.get_legal_actions(self.index), key=cost)
 
     def choose_target(self, game_state, here):
-        """Where to go: a floor cell."""
+        """Return the (x, y) cell to move towards. It must not be a wall."""
         raise NotImplementedError
 
     def is_dangerous(self, game_state, cell):
-        """Whether a ghost that we see could catch us in the cell."""
+        """Return True if a visible ghost could catch us in this cell."""
         if game_state.is_red(cell) == self.red:
-            return False  # at home nobody can catch us
+            return False  # ghosts cannot catch us on our own half
         for enemy in self.get_opponents(game_state):
-            position = game_state.get_agent_position(enemy)  # None if it is out of sight
+            position = game_state.get_agent_position(enemy)  # None if the enemy is out of sight
             state = game_state.get_agent_state(enemy)
             if position is None or state.is_pacman or state.scared_timer > 1:
                 continue
@@ -53,24 +53,24 @@ class Walker(CaptureAgent):
         return False
 
     def find_border(self, game_state):
-        """The floor cells of our half's last column, where dots count as brought home."""
+        """Return the open cells on our side of the border. Food scores when we carry it there."""
         middle = game_state.data.layout.width // 2
         x = middle - 1 if self.red else middle
         return [cell for cell in game_state.get_walls().as_list(False) if cell[0] == x]
 
     def nearest(self, here, cells):
-        """The one of the cells that is the fewest steps away."""
+        """Return the cell in `cells` that is the fewest steps away from `here`."""
         return min(cells, key=lambda cell: self.get_maze_distance(here, cell))
 
 
 class Attacker(Walker):
-    """Eats the nearest dot, and brings a full bag home."""
+    """Eats the nearest food, and returns home to score once it is carrying enough."""
 
     def choose_target(self, game_state, here):
         dots = self.get_food(game_state).as_list()
         home = self.nearest(here, self.border)
         carried = game_state.get_agent_state(self.index).num_carrying
-        own_moves_left = game_state.data.timeleft // 4  # all four agents move in turn
+        own_moves_left = game_state.data.timeleft // 4  # the four agents take turns
         late = own_moves_left < self.get_maze_distance(here, home) + 5
         if carried >= FULL_BAG or len(dots) <= 2 or (carried and late):
             return home
@@ -78,7 +78,7 @@ class Attacker(Walker):
 
 
 class Defender(Walker):
-    """Chases the invaders that we can see; otherwise waits in the middle of the border."""
+    """Chases visible invaders. Otherwise, waits at the middle of the border."""
 
     def choose_target(self, game_state, here):
         invaders = [
