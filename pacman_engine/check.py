@@ -57,7 +57,7 @@ SIGN_OF_LIFE = 30.0
 BOARDS_SECONDS = 20.0
 """After so much of the team's own time on boards where it fails, no other is tried."""
 LENGTH = 1200
-NOT_IN_TIME = "not decided in time"
+NOT_IN_TIME = "the check ran out of time"
 Document = dict[str, Any]
 OnStep = Callable[[Report], None]
 Seats = tuple[Contestant, Contestant]
@@ -162,12 +162,13 @@ class _Watch:
     def _cut_short(self) -> None:
         if self._reporter["verdict"] != "ready":
             raise HostFault(
-                f"The team's first moves were not decided in {UNDECIDED_SECONDS:.0f} s: this "
-                "machine is too busy or too slow. Check it again."
+                "The check could not finish the team's first moves within "
+                f"{UNDECIDED_SECONDS:.0f} s because this computer is too busy or too slow. Run "
+                "the check again."
             )
         self._check.warn_of_times()
         self._reporter.skip_the_rest(NOT_IN_TIME)
-        self._reporter.warn("Not everything was decided in time; the check was cut short.")
+        self._reporter.warn("The check ran out of time, so some steps were skipped.")
         self._check.ready()
 
 
@@ -391,5 +392,5 @@ class _Cut:
 
 def _played(replay: Replay) -> str:
     if replay["end"] == "returned":
-        return f"won by returning after {len(replay['moves'])} moves"
+        return f"won by bringing the food home after {len(replay['moves'])} moves"
     return f"{len(replay['moves'])} moves"

@@ -9,6 +9,7 @@ from typing import Any
 from pacman_engine.state import AGENTS
 from pacman_engine.teams.bystanders import Account
 from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.trial_words import ordinal
 
 NEAR = 0.5
 """From this share of a limit on there is a warning."""
@@ -55,18 +56,19 @@ def warnings(found: dict[str, Any] | None, limits: TimeLimits) -> Iterator[str]:
     slowest_start = max(found["startup"].values(), default=0.0)
     if slowest_start > NEAR * limits.startup:
         yield (
-            f"An agent needed {slowest_start:.1f} s to start; {limits.startup:g} s are allowed. "
-            "Prepare less, or the match is lost before it begins."
+            f"An agent took {slowest_start:.1f} s to start, and the limit is {limits.startup:g} "
+            "s. Do less work at start-up, because exceeding the limit forfeits the match."
         )
     if found["largest"] > NEAR * limits.warning:
         yield (
-            f"Its slowest move took {found['largest']:.2f} s: above {limits.warning:g} s is a "
-            f"warning, above {limits.move:g} s the match is lost."
+            f"The slowest move took {found['largest']:.2f} s. A move that takes longer than "
+            f"{limits.warning:g} s gets a warning, and one that takes longer than {limits.move:g} "
+            "s forfeits the match."
         )
     if found["projected"] > NEAR * limits.total:
         yield (
-            f"At this pace an agent's moves take {found['projected']:.0f} s in a whole match; "
-            f"{limits.total:g} s are allowed."
+            f"At this pace, one agent's moves would take {found['projected']:.0f} s over a full "
+            f"match. The limit is {limits.total:g} s."
         )
 
 
@@ -74,8 +76,9 @@ def slow_moves(moves: list[int], step: str, limits: TimeLimits) -> str:
     """A sentence on the (one or more) moves of a step that were slow enough for a warning."""
     first = ", ".join(str(move) for move in moves[:_NAMED]) + (", …" if moves[_NAMED:] else "")
     count = "1 move" if len(moves) == 1 else f"{len(moves)} moves"
-    numbers = f"number {first}" if len(moves) == 1 else f"numbers {first}"
+    numbers = f"move {first}" if len(moves) == 1 else f"moves {first}"
     return (
-        f"{count} {_WHERE[step]} took more than {limits.warning:g} s ({numbers}). "
-        f"Each is a warning, and warning {limits.warnings} of one agent loses the match."
+        f"{count} {_WHERE[step]} took longer than {limits.warning:g} s ({numbers}). Each slow "
+        f"move gets a warning, and an agent forfeits the match on its {ordinal(limits.warnings)} "
+        "warning."
     )

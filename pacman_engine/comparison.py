@@ -133,41 +133,46 @@ class Comparison:
             "margin": margin,
             "new": self.new,
             "headline": self._headline(),
-            "estimate": f"{100 * mean:.0f} % ± {100 * margin:.0f}",
+            "estimate": f"{100 * mean:.0f}% ± {100 * margin:.0f}%",
             "lines": [*self._records(), *self._doubts()] if self.pairs else [],
             "plot": self._plot(),
         }
 
     def _headline(self) -> str:
         if self.verdict is Verdict.EQUAL:
-            return f"No difference that matters between {self.new} and {self.old} on these layouts."
+            return (
+                f"There is no meaningful difference between {self.new} and {self.old} on these "
+                "layouts."
+            )
         if self.verdict:
             return f"{self.new} is {self.verdict} than {self.old} on these layouts."
         if self._is_exhausted:
-            return "Undecided: these agents play the same matches again. Take more boards."
+            return (
+                "Undecided, because these teams keep repeating the same matches. Use more layouts."
+            )
         if self.is_over:
-            return f"Undecided after {2 * len(self.pairs)} matches, which is the limit."
+            return f"Still undecided at the limit of {2 * len(self.pairs)} matches."
         return f"Is {self.new} better than {self.old}? Not decided yet."
 
     def _records(self) -> Iterator[str]:
         for name, place in ((self.new, 1), (self.old, 0)):
             ends = Counter(pair[place].half_points for pair in self.pairs)
             errors = sum(pair[place].forfeited for pair in self.pairs)
-            lost = f"{ends[0]} lost" + (f", {errors} by its own errors" if errors else "")
+            lost = f"{ends[0]} lost" + (f" ({errors} by forfeit)" if errors else "")
             yield f"{name}: {ends[2]} won, {ends[1]} drawn, {lost}."
 
     def _doubts(self) -> Iterator[str]:
         if repeats := len(self.pairs) - sum(self.counts):
-            yield f"{2 * repeats} matches repeated earlier ones move by move, and do not count."
+            yield f"{2 * repeats} matches were exact repeats of earlier ones and are not counted."
         if self.verdict is Verdict.EQUAL:
             ends = Counter(result.half_points for pair in self.pairs for result in pair)
             for end, did, wanted in ((2, "won", "stronger"), (0, "lost", "weaker")):
                 if ends[end] >= _LOPSIDED * ends.total():
-                    yield f"Both {did} nearly all matches: {wanted} opponents would tell more."
+                    yield f"Both {did} nearly every match. Try {wanted} opponents."
             if all(old == new for old, new in self.pairs):
-                yield "Both made the very same moves in all matches."
+                yield "Both made exactly the same moves in every match."
             low, high = (round(50 + 100 * way) for way in (-MATTERS, MATTERS))
-            yield f"What counts as no difference: a score between {low} and {high} %."
+            yield f"A score between {low}% and {high}% counts as no meaningful difference."
 
     def _plot(self) -> dict[str, Any]:
         """The points of an SVG polygon and polyline in a field of 100 by 100, 100 % at the top."""

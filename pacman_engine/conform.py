@@ -50,7 +50,7 @@ class Report:
     def compare(self, where: str, name: str, ours: object, theirs: object) -> None:
         """Count a mismatch unless both are equal and print alike (1 and 1.0 differ)."""
         if ours != theirs or repr(ours) != repr(theirs):
-            text = f"{where}: {name} is {_short(ours)}, recorded {_short(theirs)}"
+            text = f"{where}: {name} is {_short(ours)}, but the recording has {_short(theirs)}"
             self.mismatches.append(text)
 
 
@@ -72,7 +72,7 @@ def conform(path: Path) -> Report:
             except (KeyError, IndexError, TypeError, LayoutError) as error:
                 raise ConformError(f"{path}: the recording is damaged ({error!r}).") from error
             return report
-    raise ConformError(f"{path} is no recording of games, scenarios, observations or distances.")
+    raise ConformError(f"{path} is not a recording of games, scenarios, observations or distances.")
 
 
 def _read(path: Path) -> Iterator[Document]:
@@ -88,7 +88,7 @@ def _read(path: Path) -> Iterator[Document]:
     except OSError as error:
         raise ConformError(f"{path} cannot be read: {error.strerror}.") from error
     except (ValueError, gzip.BadGzipFile, zlib.error, RecursionError) as error:
-        raise ConformError(f"{path} is neither JSON lines nor gzip of them.") from error
+        raise ConformError(f"{path} is not a JSON Lines file, either plain or gzipped.") from error
 
 
 def _layout(document: Document) -> Layout:

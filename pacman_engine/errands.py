@@ -22,7 +22,7 @@ def play(spec: dict[str, Any], *, progress: Callable[[float], None]) -> dict[str
     from pacman_engine.job import JobError, play_job
 
     if spec.get("backend") != METERED_BACKEND:
-        raise JobError(f"For others this machine plays only in {METERED_BACKEND}.")
+        raise JobError(f"This machine runs remote jobs only with the {METERED_BACKEND} backend.")
     return play_job(spec, progress=progress)
 
 
@@ -68,7 +68,7 @@ def check(
 
     found = store().get(image)
     if found is None:
-        raise ImageError("The runtime image did not come with the task.")
+        raise ImageError("The runtime image was not sent with the task.")
     archive = read_archive(Path(Path(file).name))
     layouts = [Layout.stored(text, name) for name, text in boards]
     return check_agent(

@@ -65,16 +65,16 @@ def malformed(evidence: object) -> Iterator[str]:
     if found or not isinstance(evidence, dict):
         return
     if list(problems(evidence["runtime"]["image"], Hex(64))) and evidence["runtime"]["image"]:
-        yield "The evidence names an image that can be none."
+        yield "The evidence contains an invalid runtime image hash."
     if not all(are_options(options) for options in evidence["options"]):
-        yield "The evidence has options that no team can be given."
+        yield "The evidence contains invalid team options."
     if set(evidence["limits"]) != set(TimeLimits().document()):
-        yield "The evidence does not have each limit once."
+        yield "The evidence has missing or unknown time limits."
         return
     try:
         TimeLimits.parse(evidence["limits"])
     except ValueError as error:
-        yield f"The evidence has limits that cannot be: {error}"
+        yield f"The evidence contains invalid time limits: {error}"
 
 
 def are_options(options: Mapping[Any, Any]) -> bool:
@@ -91,15 +91,17 @@ def untrue(evidence: Evidence, replay: Mapping[str, Any]) -> Iterator[str]:
     runtime, fuel = evidence["runtime"], evidence["fuel"]
     backend, starter = runtime["backend"], replay["starter"]
     if runtime["engine_version"] != replay["engine_version"]:
-        yield "The evidence names another engine version than the replay."
+        yield "The evidence and the replay record different engine versions."
     if (backend == METERED_BACKEND) != bool(runtime["image"] and runtime["wasmtime"]):
-        yield "The evidence has a runtime that does not fit its backend."
+        yield "The runtime in the evidence does not match its backend."
     told = list(inconsistencies(fuel, backend=backend, moves=len(replay["moves"]), starter=starter))
     if not told and fuel is not None:
         limits = TimeLimits.parse(evidence["limits"])
         told = list(beyond_limits(fuel, starter=starter, limits=limits))
-    yield from (f"The evidence does not hold: {problem}" for problem in told)
+    yield from (f"The evidence is inconsistent: {problem}" for problem in told)
     moves = fuel["moves"] if fuel is not None else []
     expected = evidence_digest(replay, runtime=runtime, archives=evidence["archives"], fuel=moves)
     if expected != evidence["evidence_digest"]:
-        yield f"The evidence digest is {expected}, not what the replay says."
+        yield (
+            f"The computed evidence digest is {expected}, but the replay records a different one."
+        )

@@ -102,12 +102,15 @@ def inconsistencies(
 ) -> Iterator[str]:
     """What in a fuel record (of the shape `FUEL`, or None) does not fit the match it is of."""
     if (fuel is not None) != (backend == METERED_BACKEND):
-        yield f"a match in {backend} has a fuel record exactly if that is {METERED_BACKEND}."
+        yield (
+            f"the backend is {backend}, but a match must have a fuel record if and only if the "
+            f"backend is {METERED_BACKEND}."
+        )
     elif fuel is not None:
         if len(fuel["moves"]) != moves:
-            yield f"its fuel is that of {len(fuel['moves'])} moves, but it has {moves}."
+            yield f"the fuel record covers {len(fuel['moves'])} moves, but the match has {moves}."
         if fuel != fuel_document(fuel["startup"], fuel["moves"], starter):
-            yield "its fuel per team is not what its start-ups and moves come to."
+            yield "the fuel totals per team do not equal the sum of their start-ups and moves."
 
 
 def beyond_limits(fuel: Mapping[str, Any], *, starter: int, limits: TimeLimits) -> Iterator[str]:

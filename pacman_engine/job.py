@@ -77,7 +77,7 @@ def job_spec(
     if not 1 <= length <= MAX_LENGTH:
         raise ValueError(f"The length must be 1 to {MAX_LENGTH} moves.")
     if backend not in BACKENDS:
-        raise ValueError(f"There is no backend {backend!r}.")
+        raise ValueError(f"Unknown backend {backend!r}.")
     lots = Lots(secret, tournament, job)
     runtime = runtime_of(backend, image)
     parsed = limits if isinstance(limits, TimeLimits) else TimeLimits.parse(limits or {})
@@ -167,7 +167,7 @@ def _check_spec(spec: Mapping[str, Any]) -> None:
         ("rules_version", RULES_VERSION, spec["rules_version"] == RULES_VERSION),
     ):
         if not fits:
-            raise JobError(f"The job needs {field} {spec[field]!r}; here is {ours!r}.")
+            raise JobError(f"The job needs {field} {spec[field]!r}, but this engine has {ours!r}.")
     require_backend(spec["backend"])
     try:
         TimeLimits.parse(spec["limits"])
@@ -177,18 +177,18 @@ def _check_spec(spec: Mapping[str, Any]) -> None:
     except ValueError as error:
         raise JobError(f"The job cannot be played: {error}") from error
     if not 1 <= spec["length"] <= MAX_LENGTH:
-        raise JobError(f"The length of the job must be 1 to {MAX_LENGTH} moves.")
+        raise JobError(f"The job's match length must be 1 to {MAX_LENGTH} moves.")
     _check_seats(spec)
 
 
 def _check_seats(spec: Mapping[str, Any]) -> None:
     for number, match in enumerate(spec["matches"], start=1):
         if not (match["number"] == number and {match["red"], match["starter"]} <= {0, 1}):
-            raise JobError(f"Match {number} of the job has no such number, side or starter.")
+            raise JobError(f"Match {number} of the job has an invalid number, side or starter.")
         if not (match["seed"] and match["seed"].isprintable()):
-            raise JobError(f"The seed of match {number} is no text.")
+            raise JobError(f"The seed of match {number} must be printable text.")
     if not all(_are_options(team["options"]) for team in spec["teams"]):
-        raise JobError("A team's options must be texts by names.")
+        raise JobError("A team's options must map names to strings.")
 
 
 def _are_options(options: Mapping[Any, Any]) -> bool:
@@ -207,13 +207,16 @@ def _openers(spec: Mapping[str, Any]) -> list[Opener]:
 def _archive(team: Mapping[str, Any]) -> TeamArchive:
     name = team["file"]
     if Path(name).name != name:
-        raise JobError(f"The file name {name!r} is no plain name.")
+        raise JobError(f"The file name {name!r} must not contain a path.")
     try:
         data = Path(name).read_bytes()
     except OSError as error:
         raise JobError(f"The archive {name} of {team['name']} cannot be read.") from error
     if hashlib.sha256(data).hexdigest() != team["sha256"]:
-        raise JobError(f"The archive {name} of {team['name']} has another SHA-256 than its job.")
+        raise JobError(
+            f"The archive {name} of {team['name']} does not have the SHA-256 that the job "
+            "specifies."
+        )
     return read_archive(Path(name))
 
 

@@ -183,12 +183,15 @@ def _starts(rows: list[str]) -> Starts:
 
 
 _CHARACTERS = frozenset("% .o1234")
-_DRAW = "Draw it with % for walls, . for dots, o for capsules, 1 to 4 for the starts, and spaces."
+_DRAW = (
+    "Use % for walls, . for food, o for capsules, 1 to 4 for the start positions and spaces for "
+    "empty cells."
+)
 _MEANT = {
-    "\t": "Write a space for each cell of floor.",
-    "#": "Write % for a wall.",
-    "0": "Write the letter o for a capsule.",
-    **dict.fromkeys("PG", "For two teams write 1 to 4 where the agents start."),
+    "\t": "Use one space for each empty cell.",
+    "#": "Use % for walls.",
+    "0": "Use the letter o for capsules.",
+    **dict.fromkeys("PG", "Use the digits 1 to 4 for the agents' start positions."),
 }
 """What to do about characters that people use for something."""
 
@@ -199,25 +202,26 @@ def _check_characters(rows: list[str]) -> None:
             if here not in _CHARACTERS:
                 what = "a tab" if here == "\t" else f"the character {here!r}"
                 raise LayoutError(
-                    f"Line {number}, column {column} of the layout has {what}. "
+                    f"Line {number}, column {column} of the layout contains {what}. "
                     f"{_MEANT.get(here, _DRAW)}"
                 )
 
 
 def _check_shape(rows: list[str]) -> None:
     if not rows:
-        raise LayoutError("The layout is empty. Draw the board with % for walls.")
+        raise LayoutError("The layout is empty. Draw one, using % for walls.")
     lengths = [len(row) for row in rows]
     width, height = Counter(lengths).most_common(1)[0][0], len(rows)
     for number, length in enumerate(lengths, start=1):
         if length != width:
             raise LayoutError(
-                f"Line {number} of the layout has {length} characters, line "
-                f"{lengths.index(width) + 1} has {width}. Make all lines equally long."
+                f"Line {number} of the layout has {length} characters, but line "
+                f"{lengths.index(width) + 1} has {width}. Make all lines the same length."
             )
     if not (MIN_SIDE <= width <= MAX_SIDE and MIN_SIDE <= height <= MAX_SIDE):
         raise LayoutError(
-            f"The layout is {width}x{height}. Each side must have {MIN_SIDE} to {MAX_SIDE} cells."
+            f"The layout is {width}x{height}. Its width and height must each be between "
+            f"{MIN_SIDE} and {MAX_SIDE} cells."
         )
 
 
@@ -227,8 +231,8 @@ def _check_border(rows: list[str]) -> None:
         gap = next((column for column, here in enumerate(border, start=1) if here != "%"), None)
         if gap is not None:
             raise LayoutError(
-                f"The border of the layout has a gap at line {number}, column {gap}. "
-                "Close it with % on all four sides."
+                f"The layout's outer wall has a gap at line {number}, column {gap}. Enclose the "
+                "layout with % on all four sides."
             )
 
 
@@ -237,14 +241,14 @@ def _check_starts(rows: list[str]) -> None:
     for digit in "1234":
         if text.count(digit) != 1:
             raise LayoutError(
-                f"Start cell {digit} stands {text.count(digit)} times in the layout. "
-                "Put each of 1, 2, 3 and 4 in exactly one cell."
+                f"Start position {digit} appears {text.count(digit)} times in the layout. Each of "
+                "1, 2, 3 and 4 must appear exactly once."
             )
     half = len(rows[0]) / 2
     for index, (x, y) in enumerate(_starts(rows)):
         if (x < half) != (index % 2 == 0):
             raise LayoutError(
-                f"Start cell {index + 1} is in the wrong half, at line {len(rows) - y}, column "
+                f"Start position {index + 1} is in the wrong half, at line {len(rows) - y}, column "
                 f"{x + 1}. Put 1 and 3 in the left half, 2 and 4 in the right."
             )
 
@@ -266,8 +270,8 @@ def load_layout(name: str) -> Layout:
         return Layout.parse(generate_maze(_maze_seed(name)), name)
     if name not in layout_names():
         raise LayoutError(
-            f"There is no layout {name!r}. Take one of {', '.join(layout_names())}, "
-            f"or {RANDOM_PREFIX} with a number for a maze."
+            f"There is no layout named {name!r}. Choose one of {', '.join(layout_names())}, or "
+            f"{RANDOM_PREFIX} followed by a number for a generated maze."
         )
     file = _shipped() / f"{name}.lay"
     return Layout.parse(file.read_text(encoding="ascii"), name)
@@ -287,7 +291,7 @@ def _maze_seed(name: str) -> int:
     digits = name[len(RANDOM_PREFIX) :]
     if not (digits.isascii() and digits.isdigit()) or int(digits[:20]) > MAX_MAZE_SEED:
         raise LayoutError(
-            f"{name!r} names no maze. Write {RANDOM_PREFIX} and a number up to 18 digits, "
-            f"such as {RANDOM_PREFIX}7."
+            f"{name!r} is not a valid maze name. Use {RANDOM_PREFIX} followed by a number of up "
+            f"to 18 digits, such as {RANDOM_PREFIX}7."
         )
     return int(digits)

@@ -35,14 +35,14 @@ def layout_text(data: bytes | str) -> str:
     """
     if len(data) > MAX_BYTES:
         raise LayoutError(
-            f"This is too large for a layout, which has at most {MAX_SIDE} lines of {MAX_SIDE} "
-            "characters."
+            f"This is too large to be a layout. A layout can have at most {MAX_SIDE} lines of "
+            f"{MAX_SIDE} characters."
         )
     text = data if isinstance(data, str) else _decoded(data)
     # The compatible form of a no-break space is a space, that of an ellipsis three dots.
     text = unicodedata.normalize("NFKC", text.removeprefix("\ufeff"))
     if "\0" in text or text.startswith("PK\3\4"):
-        raise LayoutError("This is no layout: it must be plain text. Save it as .txt or .lay.")
+        raise LayoutError("A layout must be plain text. Save it as a .txt or .lay file.")
     return text
 
 

@@ -10,11 +10,11 @@ from pacman_engine.layout import Cell, Layout
 _HALVES = ("left", "right")
 _WORDS = {
     "%": "a wall",
-    ".": "a dot",
+    ".": "food",
     "o": "a capsule",
-    " ": "floor",
-    "1": "a start",
-    "2": "a start",
+    " ": "empty",
+    "1": "a start position",
+    "2": "a start position",
 }
 _SIDES = str.maketrans("34", "12")
 _SWAPPED = str.maketrans("1234", "2121")
@@ -40,7 +40,9 @@ def flaws(layout: Layout) -> Flaws:
 def _without_dots(layout: Layout) -> Iterator[str]:
     for half, dots in zip(_HALVES, _dots(layout), strict=True):
         if not dots:
-            yield f"There is no dot in the {half} half. Put as many there as in the other."
+            yield (
+                f"There is no food in the {half} half. Put the same amount of food in both halves."
+            )
 
 
 def _shut_in(layout: Layout) -> Iterator[str]:
@@ -51,8 +53,8 @@ def _shut_in(layout: Layout) -> Iterator[str]:
         if dots and shut:
             cells = " and ".join(f"{i + 1} ({_place(layout, layout.starts[i])})" for i in shut)
             yield (
-                f"No way leads from start cell {cells} to a dot of the {_HALVES[1 - side]} half. "
-                "Open the walls between them."
+                f"There is no path from start position {cells} to any food in the "
+                f"{_HALVES[1 - side]} half. Remove walls to open a path."
             )
 
 
@@ -61,17 +63,18 @@ def _out_of_reach(layout: Layout) -> Iterator[str]:
     left, right = _dots(layout)
     lost = layout.cells(left & ~(reached[1] | reached[3]) | right & ~(reached[0] | reached[2]))
     if lost and len(lost) < layout.total_food:
-        many = f"{len(lost)} dots" if len(lost) > 1 else "One dot"
+        many = f"{len(lost)} pieces of food" if len(lost) > 1 else "One piece of food"
         yield (
-            f"{many} cannot be reached by the other side: see {_place(layout, lost[0])}. "
-            "Open a way there, or take the dot out."
+            f"{many} cannot be reached by the attacking team (see {_place(layout, lost[0])}). "
+            "Open a path or remove the food."
         )
 
 
 def _odd(layout: Layout) -> Iterator[str]:
     if layout.width % 2:
         yield (
-            f"The layout has {layout.width} columns, so one half is wider. Make their number even."
+            f"The layout has {layout.width} columns, so one half is wider than the other. Use an "
+            "even number of columns."
         )
 
 
@@ -88,10 +91,11 @@ def _unequal(layout: Layout) -> Iterator[str]:
     other_line = line if is_mirrored else layout.height - 1 - line
     other_column = layout.width - 1 - column
     here, there = rows[line][column], rows[other_line][other_column]
-    more = f" In all, {len(found) // 2} such pairs differ." if len(found) > 3 else ""
+    more = f" In total, {len(found) // 2} pairs of cells differ." if len(found) > 3 else ""
     yield (
-        f"The halves are not equal: line {line + 1}, column {column + 1} is {_WORDS[here]}, its "
-        f"counterpart at line {other_line + 1}, column {other_column + 1} is {_WORDS[there]}.{more}"
+        f"The two halves are not symmetric: line {line + 1}, column {column + 1} is "
+        f"{_WORDS[here]}, but its counterpart at line {other_line + 1}, column {other_column + 1} "
+        f"is {_WORDS[there]}.{more}"
     )
 
 

@@ -100,7 +100,7 @@ def build(progress: Progress | None = None) -> Image:
             packages = _packages(tell)
             image = ensure(numpy_recipe(), store(), tell, packages)
         if not wasm.is_compiled(image):
-            tell("Compiling the image with numpy for this machine")
+            tell("Compiling the runtime image with numpy for this computer")
             wasm.prepare(image)
     return image
 

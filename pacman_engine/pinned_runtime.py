@@ -35,13 +35,13 @@ def runtime_of(backend: str, image: str) -> dict[str, str]:
     """
     if backend != METERED_BACKEND:
         if image:
-            raise ValueError(f"A match in {backend} has no runtime image.")
+            raise ValueError(f"The {backend} backend does not use a runtime image.")
         return dict(NO_RUNTIME)
     from pacman_engine.runtime import WASMTIME_VERSION, current_image
 
     image = image or current_image().sha256
     if not is_sha256(image):
-        raise ValueError("The runtime image must be given by its whole SHA-256.")
+        raise ValueError("The runtime image must be specified by its full SHA-256.")
     return {"image": image, "wasmtime": WASMTIME_VERSION}
 
 
@@ -70,24 +70,30 @@ def image_for(
     """
     if backend != METERED_BACKEND:
         if any(runtime.values()):
-            raise RuntimeMissing(f"A runtime is named, but {backend} has none.")
+            raise RuntimeMissing(
+                f"A runtime is specified, but the {backend} backend does not use one."
+            )
         return None
     from pacman_engine.runtime import WASMTIME_VERSION
 
     wanted, ours = runtime["wasmtime"], WASMTIME_VERSION
     if not wanted or wanted != ours:
-        raise RuntimeMissing(f"It needs fuel table {wanted[:20]!r}; this version has {ours!r}.")
+        raise RuntimeMissing(
+            f"The match needs the fuel table of wasmtime {wanted[:20]!r}, but this engine uses "
+            f"{ours!r}."
+        )
     if not is_sha256(runtime["image"]):  # what came from outside must name no file of ours
-        raise RuntimeMissing("It names no runtime image by its SHA-256.")
+        raise RuntimeMissing("The match does not specify a runtime image by its SHA-256.")
     image = given or named_image(runtime["image"])
     if image.sha256 != runtime["image"]:
         raise RuntimeMissing(
-            f"It needs the runtime image {runtime['image']}; {image.path} is {image.sha256}."
+            f"The match needs the runtime image {runtime['image']}, but {image.path} is "
+            f"{image.sha256}."
         )
     if version_of(image) != version:
         raise RuntimeMissing(
-            f"It needs engine version {version[:20]!r}; the runtime image {image.sha256} is of "
-            f"{version_of(image)!r}."
+            f"The match needs engine version {version[:20]!r}, but the runtime image "
+            f"{image.sha256} contains version {version_of(image)!r}."
         )
     return image
 

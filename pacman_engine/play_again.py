@@ -30,10 +30,12 @@ def foreign_version(replay: Replay) -> str | None:
     """What this engine lacks to play the match again, as a sentence; None if it can."""
     rules, runtime = replay["rules_version"], replay["evidence"]["runtime"]
     if rules != RULES_VERSION:
-        return f"It needs rules version {rules!r}; here is {RULES_VERSION!r}."
+        return f"The match needs rules version {rules!r}, but this engine has {RULES_VERSION!r}."
     version = runtime["engine_version"]
     if not is_played(version, runtime["backend"]):
-        return f"It needs engine version {version!r}; here is {ENGINE_VERSION!r}."
+        return (
+            f"The match needs engine version {version!r}, but this is version {ENGINE_VERSION!r}."
+        )
     return None
 
 
@@ -109,27 +111,30 @@ def _differences(told: Replay, played: Replay) -> Iterator[str]:
     for agent in range(AGENTS if one and other else 0):
         if one["startup"][agent] != other["startup"][agent]:
             yield (
-                f"Agent {agent} used {other['startup'][agent]} fuel for its start-up, "
-                f"the replay says {one['startup'][agent]}."
+                f"Agent {agent} used {other['startup'][agent]} fuel for its start-up, but the "
+                f"replay records {one['startup'][agent]}."
             )
     for number, (was, now) in enumerate(zip(told["moves"], played["moves"], strict=False)):
         agent = (told["starter"] + number) % AGENTS
         if was != now:
-            yield f"Move {number} of agent {agent} is {now}, the replay says {was}."
+            yield f"Move {number} (agent {agent}) is {now}, but the replay records {was}."
         if one and other and one["moves"][number] != other["moves"][number]:
             yield (
-                f"Move {number} of agent {agent} used {other['moves'][number]} fuel, "
-                f"the replay says {one['moves'][number]}."
+                f"Move {number} (agent {agent}) used {other['moves'][number]} fuel, but the "
+                f"replay records {one['moves'][number]}."
             )
     yield from _different_ends(told, played)
 
 
 def _different_ends(told: Replay, played: Replay) -> Iterator[str]:
     if len(told["moves"]) != len(played["moves"]):
-        yield f"It ends after {len(played['moves'])} moves, the replay after {len(told['moves'])}."
+        yield (
+            f"The re-run ended after {len(played['moves'])} moves, but the replay has "
+            f"{len(told['moves'])}."
+        )
     for what in ("end", "faults", "score", "digest"):
         if told[what] != played[what]:
-            yield f"Its {what} is {played[what]!r}, the replay says {told[what]!r}."
+            yield f"The re-run has {what} {played[what]!r}, but the replay records {told[what]!r}."
     one, other = (replay["evidence"]["evidence_digest"] for replay in (told, played))
     if one != other:
-        yield f"Its evidence digest is {other}, the replay says {one}."
+        yield f"The re-run has the evidence digest {other}, but the replay records {one}."

@@ -161,13 +161,13 @@ def parse_replay(data: bytes | str | Mapping[str, Any]) -> Replay:
     if set(document) - {_EVIDENCE} != set(_FIELDS):
         odd = sorted((set(document) - {_EVIDENCE}) ^ set(_FIELDS), key=str)[:5]
         raise ReplayError(
-            f"This is no replay: fields missing or unknown: {', '.join(map(str, odd))}."
+            f"This is not a valid replay. Missing or unknown fields: {', '.join(map(str, odd))}."
         )
     for field, kind in _FIELDS.items():
         if type(document[field]) is not kind:
-            raise ReplayError(f"The replay's field {field!r} must be {kind.__name__}.")
+            raise ReplayError(f"The replay's field {field!r} must be of type {kind.__name__}.")
         if kind is str and not is_whole(document[field]):
-            raise ReplayError(f"The replay's field {field!r} is no text.")
+            raise ReplayError(f"The replay's field {field!r} is not valid Unicode text.")
     _check_limits(document)
     for fault in document["faults"]:
         _parse_fault(fault)
@@ -183,9 +183,9 @@ def _decode(data: bytes | str) -> dict[str, Any]:
     try:
         document = json.loads(data)
     except (ValueError, RecursionError) as error:
-        raise ReplayError("This is no replay: it is not JSON.") from error
+        raise ReplayError("This is not a replay: the file is not valid JSON.") from error
     if not isinstance(document, dict):
-        raise ReplayError("This is no replay: it is not a JSON object.")
+        raise ReplayError("This is not a replay: the file does not contain a JSON object.")
     return document
 
 
@@ -195,10 +195,10 @@ def _check_format(found: object) -> None:
         return
     if str(found).startswith("pacman-replay/"):
         raise ReplayError(
-            f"This replay has the format {str(found)[:40]}, and this version reads {FORMAT}. "
-            "Use the release that wrote it, or a later one."
+            f"This replay has the format {str(found)[:40]}, but this version reads {FORMAT}. Use "
+            "the release that wrote the replay, or a later one."
         )
-    raise ReplayError(f"This is no replay: its format is not {FORMAT}.")
+    raise ReplayError(f"This is not a replay: its format is not {FORMAT}.")
 
 
 def _check_limits(replay: Replay) -> None:
@@ -207,9 +207,12 @@ def _check_limits(replay: Replay) -> None:
     if replay["starter"] not in (0, 1):
         raise ReplayError("The replay's starter must be 0 or 1.")
     if len(replay["moves"]) > replay["length"] or set(replay["moves"]) - set(ACTIONS):
-        raise ReplayError("The replay's moves must be letters of NSEW-, at most `length` of them.")
+        raise ReplayError(
+            "The replay's moves must consist of the characters NSEW- and must not exceed its "
+            "length."
+        )
     if len(replay["faults"]) > 2 or replay["end"] not in set(End):
-        raise ReplayError("The replay's end or faults are not known.")
+        raise ReplayError("The replay has an unknown end or too many faults.")
     if any(len(replay[field]) > MAX_NAME for field in ("red", "blue", "layout_name", "seed")):
         raise ReplayError(f"A name in the replay is longer than {MAX_NAME} characters.")
     if abs(replay["score"]) > MAX_LENGTH:
@@ -226,7 +229,7 @@ def _parse_fault(document: object) -> Fault:
             Side(document["team"]), document["agent"], document["move"], FaultKind(document["kind"])
         )
     except ValueError as error:
-        raise ReplayError("A fault in the replay is not well formed.") from error
+        raise ReplayError("A fault in the replay is malformed.") from error
     if not 0 <= fault.agent < AGENTS or Side.of(fault.agent) is not fault.team or fault.move < 0:
         raise ReplayError("A fault in the replay names the wrong agent.")
     return fault
@@ -242,8 +245,9 @@ def foreign_rules(replay: Mapping[str, Any]) -> str | None:
     if replay["rules_version"] == RULES_VERSION:
         return None
     return (
-        f"The replay was played under rules version {replay['rules_version']!r}; this engine "
-        f"has {RULES_VERSION!r}. Use the engine version {replay['engine_version']!r}."
+        f"The match was played under rules version {replay['rules_version']!r}, but this engine "
+        f"has {RULES_VERSION!r}. To verify the match, use engine version "
+        f"{replay['engine_version']!r}."
     )
 
 
@@ -272,9 +276,7 @@ def play_through(replay: Mapping[str, Any]) -> Iterator[State]:
             state = state if state.over else successor(state, agent, ACTIONS[letter])
         except IllegalAction as error:
             if ours:
-                raise ReplayError(
-                    f"Move {number} of agent {agent} is illegal: {letter}."
-                ) from error
+                raise ReplayError(f"Move {number} (agent {agent}) is illegal: {letter}.") from error
         yield state
 
 
@@ -322,7 +324,7 @@ def _check_fault(fault: Fault, state: State, moves: int, replay: Mapping[str, An
     else:
         fits = not ended and fault.agent == (replay["starter"] + moves) % AGENTS
     if fault.move != moves or not fits:
-        raise ReplayError(f"A {str(fault.kind)!r} fault cannot stand after move {moves}.")
+        raise ReplayError(f"A {str(fault.kind)!r} fault cannot occur after move {moves}.")
 
 
 def verify(replay: Mapping[str, Any]) -> list[str]:
@@ -339,9 +341,13 @@ def misfits(document: Mapping[str, Any], outcome: MatchOutcome) -> list[str]:
     """The same for a document of `parse_replay` and the outcome that `resimulate` gave for it."""
     problems = []
     if outcome.score != document["score"]:
-        problems.append(f"The score is {outcome.score}, the replay says {document['score']}.")
+        problems.append(
+            f"The computed score is {outcome.score}, but the replay records {document['score']}."
+        )
     if digest(document) != document["digest"]:
-        problems.append(f"The digest is {digest(document)}, not what the replay says.")
+        problems.append(
+            f"The computed digest is {digest(document)}, but the replay records a different one."
+        )
     if _EVIDENCE in document:
         problems += untrue(document[_EVIDENCE], document)
     return problems

@@ -62,18 +62,18 @@ def _in_job(spec: Doc, result: Doc) -> Iterator[str]:
         yield f"The result's format must be {wanted}."
     for field in _FROM_SPEC:
         if result[field] != spec[field]:
-            yield f"The result's {field} is not that of its job."
+            yield f"The result's {field} does not match the job."
     outcome = job_outcome(result["matches"])
     if result["outcome"] != outcome:
         yield "The outcome does not follow from the matches."
     if result["representative"] != representative(result["matches"], outcome):
-        yield "The representative match is not the one that follows from the matches."
+        yield "The representative match does not follow from the match results."
 
 
 def _in_match(spec: Doc, match_spec: Doc, match: Doc) -> Iterator[str]:
     for field in ("number", "red"):
         if match[field] != match_spec[field]:
-            yield f"its {field} is not that of the job."
+            yield f"the field {field} does not match the job."
     try:
         replay = parse_replay(match["replay"])
     except ReplayError as error:
@@ -104,7 +104,7 @@ def _not_from_spec(spec: Doc, match_spec: Doc, replay: Doc) -> Iterator[str]:
     }
     for field, value in expected.items():
         if replay[field] != value:
-            yield f"the replay's {field} is not that of the job."
+            yield f"the replay's {field} does not match the job."
 
 
 def _fuel_that_cannot_be(spec: Doc, match: Doc, replay: Doc) -> Iterator[str]:
@@ -122,7 +122,7 @@ def _not_derived(
 ) -> Iterator[str]:
     evidence = evidence_of(spec, match_spec, replay, match["fuel"])
     if canonical_json(replay.get("evidence")) != canonical_json(evidence):
-        yield "the replay's evidence is not what job, moves and fuel come to."
+        yield "the replay's evidence does not match the job, the moves and the fuel."
     derived = {
         "score": outcome.score,
         "end": str(outcome.end),
@@ -134,7 +134,7 @@ def _not_derived(
     }
     for field, value in derived.items():
         if match[field] != value:
-            yield f"its {field} is not what the moves come to."
+            yield f"the field {field} does not match the re-simulated moves."
 
 
 def _logs_that_disagree(match: Doc) -> Iterator[str]:
@@ -142,7 +142,7 @@ def _logs_that_disagree(match: Doc) -> Iterator[str]:
     for side, log in match["logs"].items():
         told, noted = log["fault"], faults.get(side)
         if _what(told) != _what(noted):
-            yield f"the log of {side} and the faults of the match disagree."
+            yield f"the {side} team's log does not agree with the match's faults."
 
 
 def _what(fault: Doc | None) -> list[Any]:

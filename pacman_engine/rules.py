@@ -61,7 +61,7 @@ class Rules:
         for rules in (CLASSIC, MODERN):
             if rules.name == name:
                 return rules
-        raise UnknownRules(f"There are no rules {name!r}. Choose classic or modern.")
+        raise UnknownRules(f"There is no rule set named {name!r}. Choose classic or modern.")
 
 
 CLASSIC = Rules("classic", True, True, False, False)

@@ -63,17 +63,17 @@ def problems(document: object, shape: Shape, where: str = "the document") -> Ite
     elif isinstance(shape, Each):
         yield from _in_list(document, shape, where)
     elif not _fits(document, shape):
-        yield f"{where} is not what it should be."
+        yield f"{where} has an invalid value."
 
 
 def _in_object(document: object, shape: Mapping[str, Shape], where: str) -> Iterator[str]:
     if not isinstance(document, dict):
-        yield f"{where} is no object."
+        yield f"{where} is not an object."
         return
     odd = set(document) ^ set(shape)
     if odd:
         names = ", ".join(sorted(ascii(name)[:40] for name in list(odd)[:5]))
-        yield f"{where} has fields missing or unknown: {names}."
+        yield f"{where} has missing or unknown fields: {names}."
         return
     for name, inner in shape.items():
         yield from problems(document[name], inner, f"{where}.{name}")
@@ -81,7 +81,7 @@ def _in_object(document: object, shape: Mapping[str, Shape], where: str) -> Iter
 
 def _in_list(document: object, shape: Each, where: str) -> Iterator[str]:
     if not isinstance(document, list) or not shape.least <= len(document) <= shape.limit:
-        yield f"{where} is no list of {shape.least} to {shape.limit} items."
+        yield f"{where} is not a list of {shape.least} to {shape.limit} items."
         return
     for number, item in enumerate(document):
         yield from problems(item, shape.shape, f"{where}[{number}]")

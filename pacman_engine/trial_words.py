@@ -17,38 +17,40 @@ STOPPED, GIVEN_UP = "stopped", "given up"
 _SHOWN = 200  # characters of a message
 _STOPS = re.compile(re.escape(LETTERS["Stop"]) + "+")
 _DOES = {
-    FaultKind.LOAD: "Cannot be loaded",
-    FaultKind.CREATE_TEAM: "Fails in createTeam",
-    FaultKind.START: "Fails in registerInitialState",
-    FaultKind.CRASH: "Crashes",
-    FaultKind.ILLEGAL: "Chooses an illegal action",
-    FaultKind.MOVE_TIME: "Takes too long",
-    FaultKind.WARNINGS: "Has one slow move too many",
-    FaultKind.TOTAL_TIME: "Has used up its total time",
-    FaultKind.MEMORY: "Takes too much memory",
-    FaultKind.EXIT: "Ends its process",
-    FaultKind.REPLY: "Gives an answer that cannot be read",
-    FaultKind.FINAL: "Fails in final, after the last move",
+    FaultKind.LOAD: "Your code could not be loaded",
+    FaultKind.CREATE_TEAM: "Your code failed in createTeam",
+    FaultKind.START: "An agent failed in registerInitialState",
+    FaultKind.CRASH: "An agent crashed",
+    FaultKind.ILLEGAL: "An agent chose an illegal action",
+    FaultKind.MOVE_TIME: "An agent timed out",
+    FaultKind.WARNINGS: "An agent made too many slow moves",
+    FaultKind.TOTAL_TIME: "An agent ran out of total time",
+    FaultKind.MEMORY: "An agent ran out of memory",
+    FaultKind.EXIT: "An agent exited unexpectedly",
+    FaultKind.REPLY: "An agent sent an unreadable reply",
+    FaultKind.FINAL: "An agent failed in final() after the last move",
 }
 
 
 def title(match: Mapping[str, Any]) -> str:
-    """Where and against whom: "citadel, against the baseline"."""
+    """Where and against whom: "Against the baseline on citadel"."""
     opponent = "itself" if match["opponent"] == "self" else f"the {match['opponent']}"
-    return f"{match['board']}, against {opponent}"
+    return f"Against {opponent} on {match['board']}"
 
 
 def outcome(match: Mapping[str, Any]) -> str:
     """How a match ended, in the view of the team."""
-    moves = f"after {match['moves']} moves"
+    moves = f"after {counted(match['moves'], 'move')}"
     if match["end"] == GIVEN_UP:
-        return "not finished: this machine was too busy"
+        return "not finished because the computer was too busy"
     if match["fault"]:
         return f"forfeited {moves}"
     if match["end"] == STOPPED:
-        return f"stopped {moves}, because the team had thought for {match['seconds']:.0f} s"
+        return (
+            f"stopped {moves} because the team had used {match['seconds']:.0f} s of thinking time"
+        )
     if not match["score"]:
-        return f"a draw {moves}"
+        return f"drew {moves}"
     if match["opponent"] == "self":
         return f"{'red' if match['score'] > 0 else 'blue'} won by {abs(match['score'])} {moves}"
     return f"{'won' if match['score'] > 0 else 'lost'} by {abs(match['score'])} {moves}"
@@ -58,12 +60,12 @@ def told(fault: Mapping[str, Any]) -> str:
     """A fault in one sentence: what, at which move of its own, in which line, and why."""
     what = _DOES[FaultKind(fault["kind"])]
     if fault["own_move"]:
-        what += f" at its own {ordinal(fault['own_move'])} move"
+        what += f" on its {ordinal(fault['own_move'])} move"
     own = [frame for frame in fault["traceback"] if frame["own"]]
     if own:
-        what += f", {own[-1]['file']} line {own[-1]['line']}"
+        what += f" ({own[-1]['file']}, line {own[-1]['line']})"
     message = " ".join(fault["message"].split())
-    return f"{what}: {message[:_SHOWN]}" if message else f"{what}."
+    return f"{what}. {message[:_SHOWN]}" if message else f"{what}."
 
 
 def traceback_entries(frames: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
@@ -89,15 +91,18 @@ def own_move(fault: Mapping[str, Any], calls: Container[str]) -> int | None:
 
 def loses_on(boards: Sequence[str], fault: Mapping[str, Any]) -> str:
     """What a team is told that plays, but not on these boards; ``fault`` is that on the first."""
-    return f"It would lose on {_listed(boards)}, though not on every board. {told(fault)}"
+    return (
+        f"Your team would forfeit on {_listed(boards)}, although it passed on another layout. "
+        f"{told(fault)}"
+    )
 
 
 def fails_everywhere(layouts: Sequence[str]) -> str:
     """Return the warning for a team that failed on these layouts and passed on the open field."""
     return (
-        f"This agent failed on every real layout that was tried: {_listed(layouts)}. It passed "
-        "only on an open field without inner walls, which no tournament uses. Unless it was "
-        "written for one particular layout, it will forfeit every match."
+        f"Your team failed on every real layout that was tried: {_listed(layouts)}. It passed "
+        "only on an open field without inner walls, which no tournament uses. Unless your code "
+        "was written for one particular layout, it will forfeit every match."
     )
 
 
@@ -126,6 +131,11 @@ def standing(replay: Replay, side: Side) -> Iterator[str]:
     if long:
         who = "Both agents" if len(long) > 1 else f"Agent {min(long)}"
         yield f"{who} stood still for {min(long.values())} moves in a row."
+
+
+def counted(number: int, noun: str, plural: str = "") -> str:
+    """Return a number with its noun: "1 move", "2 moves". Pass ``plural`` if it is irregular."""
+    return f"1 {noun}" if number == 1 else f"{number} {plural or noun + 's'}"
 
 
 def ordinal(number: int) -> str:

@@ -23,7 +23,7 @@ __all__ = ["main"]
 
 BAD_INPUT = 2
 _INTERRUPTED = 130
-_SAY_IT = " Say which by --main FILE; for one of two teams, by --red-main or --blue-main."
+_SAY_IT = " Choose the main file with --main FILE, or in a match with --red-main or --blue-main."
 _EXPECTED = (
     *(UsageError, ArchiveError, LayoutError, ReplayError, UnknownRules),
     *(BackendUnavailable, HostFault),

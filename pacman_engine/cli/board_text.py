@@ -43,7 +43,7 @@ class BoardText:
         moves = self._length - state.timeleft
         mover, winner = state.agent_moved, Winner.by_score(state.score)
         last = f"   agent {mover} ({Side.of(mover)}) moved" if mover is not None else ""
-        leader = {Winner.DRAW: "level"}.get(winner, f"{winner} leads")
+        leader = {Winner.DRAW: "tied"}.get(winner, f"{winner} leads")
         text = f"Score {state.score:+d} ({leader})   Move {moves} of {self._length}{last}"
         return text[: self._columns]
 
@@ -105,7 +105,7 @@ def _sign(agent: AgentState) -> str:
 def _condition(agent: AgentState) -> str:
     words = "Pacman" if agent.is_pacman else "ghost"
     if agent.carrying:
-        words += f" carries {agent.carrying}"
+        words += f" carrying {agent.carrying}"
     if agent.scared:
         words += f" scared {agent.scared}"
     return words

@@ -15,16 +15,16 @@ from pacman_engine.cli.trial import play_trial
 from pacman_engine.teams.archive import find_team
 
 _TITLES = {
-    "load": "The file loads",
-    "create_team": "createTeam makes two agents",
-    "moves": "First moves",
-    "self": "Match against itself",
-    "baseline": "Match against the baseline",
+    "load": "Load the main file",
+    "create_team": "Create the two agents",
+    "moves": "Play the first moves",
+    "self": "Play against itself",
+    "baseline": "Play against the baseline",
 }
 _NEEDS_NUMPY = (
-    "That is for this runtime image, which has no numpy. Check it again in one that has: make it "
-    "with `pacman-engine image build --numpy`, or download that of your site and name it with "
-    "--image."
+    "The team needs numpy, but this runtime image does not include it. Build an image that does "
+    "with `pacman-engine image build --numpy`, or download your site's image and pass it with "
+    "--image. Then run the check again."
 )
 
 
@@ -55,7 +55,11 @@ def run(options: argparse.Namespace) -> int:
     if report["verdict"] == "ready" and not options.quick:
         report["trial"] = play_trial(archive, options, image, layouts, told=told)
     if told:
-        but = ", but it failed on every real layout tried" if report["layout_fault"] else ""
+        but = (
+            ", but the team failed on every real layout that was tried"
+            if report["layout_fault"]
+            else ""
+        )
         print(f"\nVerdict: {report['verdict']}{but}")
         if report["lacks"] == ["numpy"]:
             print(_NEEDS_NUMPY)
@@ -65,8 +69,8 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _print_report(report: dict[str, Any]) -> None:
-    print(shown(f"Plays: {report['main']}"))
-    print(shown(f"Board: {report['board']}"))
+    print(shown(f"Main file: {report['main']}"))
+    print(shown(f"Layout: {report['board']}"))
     for step in report["steps"]:
         score = f", score {step['score']:+d}" if step["score"] is not None else ""
         detail = f" ({shown(step['detail'])}{score})" if step["detail"] else ""
@@ -77,4 +81,4 @@ def _print_report(report: dict[str, Any]) -> None:
         print_fault("The team", report["fault"])
     if report["layout_fault"]:
         print_fault("On the first real layout, the team", report["layout_fault"])
-    print_output("Its", report)
+    print_output("The team's", report)

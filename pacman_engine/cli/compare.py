@@ -43,9 +43,9 @@ def run(options: argparse.Namespace) -> int:
     comparison = Comparison(plan, _names(versions), most=options.matches // 2)
     if options.json != "-":
         print(
-            f"{comparison.new} and {comparison.old} play the same matches against "
-            f"{', '.join(against)}; seed {plan.seed}.\nA version that scores 60 % is recognised "
-            f"after about {USUAL_MATCHES} matches, a larger difference sooner.",
+            f"{comparison.new} and {comparison.old} will play the same matches against "
+            f"{', '.join(against)} (seed {plan.seed}).\nIt takes about {USUAL_MATCHES} matches to "
+            "detect a score of 60%. Larger differences take fewer.",
             flush=True,
         )
     stopped = _play(comparison, teams, layouts, options)
@@ -74,7 +74,10 @@ def _listed(texts: Sequence[str]) -> list[str]:
     )
     found = list(dict.fromkeys(filter(None, map(str.strip, parts))))
     if not found:
-        raise UsageError("--against and --layout need names, such as baseline,tactician.")
+        raise UsageError(
+            "--against and --layout each need at least one name, for example --against "
+            "baseline,tactician."
+        )
     return found
 
 
@@ -124,8 +127,8 @@ def _play(
 def _print(comparison: Comparison, found: dict[str, Any]) -> None:
     print(f"\n{found['headline']}")
     if found["matches"]:
-        score = f"{comparison.new} scores {found['estimate']} in {found['matches']} matches"
-        print(f"{score}; an equal version would score 50 %.", *found["lines"], sep="\n")
+        score = f"{comparison.new} scored {found['estimate']} in {found['matches']} matches"
+        print(f"{score}. Equally strong teams would score 50%.", *found["lines"], sep="\n")
 
 
 def _to_watch(
@@ -154,4 +157,4 @@ def _to_watch(
         "image": options.image,
     }
     words = [word for name, value in given.items() if value for word in (f"--{name}", str(value))]
-    yield f"See where {comparison.new} did worst: {command()} play {shlex.join(words)} --view"
+    yield f"Watch the worst match of {comparison.new}: {command()} play {shlex.join(words)} --view"

@@ -18,9 +18,11 @@ def check_writable(*names: str | None) -> None:
             continue
         path = Path(name)
         if path.is_dir():
-            raise UsageError(f"{name} is a folder: give the name of a file.")
+            raise UsageError(f"{name} is a folder. Enter a file name instead.")
         if not path.absolute().parent.is_dir():
-            raise UsageError(f"The folder of {name} does not exist: make it first.")
+            raise UsageError(
+                f"Cannot write {name} because its folder does not exist. Create the folder first."
+            )
 
 
 def write_json(name: str, document: Any) -> None:
@@ -38,7 +40,8 @@ def read_replay(name: str) -> Replay:
         data = file.read(MAX_BYTES + 1)
     if b'"actions_md5"' in data:  # play --json and play --replay are easily mixed up
         raise ReplayError(
-            f"{name} is the result of a match, without its moves: give the file of play --replay."
+            f"{name} is a match result, not a replay, so it contains no moves. Use a file written "
+            "by play --replay."
         )
     try:
         return parse_replay(data)

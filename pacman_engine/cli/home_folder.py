@@ -41,8 +41,8 @@ class HomeFolder:
             self.keep(files_written(team, self.archive))
         elif names := names_written(team, self.archive):
             print(
-                f"{self._name} wrote {listed(names)}: gone with the match, unless you add "
-                "--keep-files.",
+                f"{self._name} wrote {listed(names)}. Files written during a match are discarded "
+                "unless you add --keep-files.",
                 file=sys.stderr,
             )
 
@@ -56,14 +56,15 @@ class HomeFolder:
                 path.write_bytes(data)
                 kept.append(name)
         if kept:
-            print(f"Kept in {self.folder}: {listed(kept)}", file=sys.stderr)
+            print(f"Saved in {self.folder}: {listed(kept)}", file=sys.stderr)
 
 
 def check_keeps(*teams: HomeFolder) -> None:
     """UsageError if there is no folder to which files could come back."""
     if all(team.folder is None for team in teams):
         raise UsageError(
-            "--keep-files needs a team that is a folder or a .py file: unpack the zip."
+            "--keep-files needs a team that is a folder or a .py file. If your team is a zip "
+            "file, unpack it first."
         )
 
 

@@ -28,7 +28,7 @@ def build(options: argparse.Namespace) -> int:
 def _plain() -> Image:
     image = current_image(_tell)
     if not wasm.is_compiled(image):
-        _tell("Compiling it for this machine (once, about ten seconds)")
+        _tell("Compiling the runtime image for this computer (first time only, about 10 s)")
         wasm.prepare(image)
     return image
 
@@ -43,7 +43,10 @@ def show(options: argparse.Namespace) -> int:
         notes += ["compiled"] * wasm.is_compiled(image)
         print(f"{image.sha256}  {image.size / 1e6:5.1f} MB  {', '.join(notes)}")
     if current is None:
-        _tell(f"The image of this engine is not built: run `{command()} image build`.")
+        _tell(
+            f"The runtime image for this engine has not been built yet. Run `{command()} image "
+            "build`."
+        )
     return 0
 
 

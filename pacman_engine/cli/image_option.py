@@ -22,7 +22,7 @@ def chosen_image(sandbox: str, text: str | None) -> Image | None:
     `BackendUnavailable` where that cannot be used.
     """
     if text is not None and sandbox != METERED_BACKEND:
-        raise UsageError("--image is only of use with --sandbox wasm.")
+        raise UsageError("--image can only be used with --sandbox wasm.")
     require_backend(sandbox)
     if sandbox != METERED_BACKEND:
         return None
@@ -56,7 +56,7 @@ def make_ready(image: Image) -> None:
 
     if wasm.is_compiled(image):
         return
-    _tell("Compiling the runtime image for this machine (once, about ten seconds)")
+    _tell("Compiling the runtime image for this computer (first time only, about 10 s)")
     try:
         wasm.prepare(image)
     except ImageError as error:

@@ -9,6 +9,7 @@ from pacman_engine.agents import BAD_TEAMS, team_names
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
 from pacman_engine.layout_file import layout_file
 from pacman_engine.layout_flaws import flaws
+from pacman_engine.trial_words import counted
 
 LIST = "list"
 
@@ -38,8 +39,8 @@ def _is_good(file: Path) -> bool:
 
 
 def _print_layout(layout: Layout) -> None:
-    size, capsules = f"{layout.width}x{layout.height}", len(layout.capsules)
-    print(f"{layout.name:15} {size}, {layout.total_food} dots, {capsules} capsules")
+    size, capsules = f"{layout.width}x{layout.height}", counted(len(layout.capsules), "capsule")
+    print(f"{layout.name:15} {size}, {layout.total_food} food, {capsules}")
 
 
 def teams(options: argparse.Namespace) -> int:

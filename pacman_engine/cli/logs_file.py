@@ -46,9 +46,15 @@ def read_logs(name: str, replay: Replay) -> Logs:
     except (ValueError, RecursionError):
         document = None
     if any(problems(document, _SHAPE)) or document["format"] != LOGS_FORMAT:
-        print(f"{path} has no logs that can be read: only the board is shown.", file=sys.stderr)
+        print(
+            f"Cannot read the logs in {path}. Showing the match without the agents' output.",
+            file=sys.stderr,
+        )
     elif document["digest"] != replay["digest"]:
-        print(f"{path} is of another match: only the board is shown.", file=sys.stderr)
+        print(
+            f"{path} belongs to a different match. Showing this match without the agents' output.",
+            file=sys.stderr,
+        )
     else:
         return {side: document["logs"][str(side)] for side in Side}
     return {}

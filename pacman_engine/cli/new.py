@@ -13,16 +13,16 @@ STYLES = ("classic", "contest")
 _STARTERS = Path(__file__).parent / "starters"
 _FILE = "myTeam.py"
 _NEXT = """\
-{file} is a team that plays: one agent eats, one guards.
-Change it, and try:
+Created {file}, a working team with one attacker and one defender.
+Edit the file, then try these commands:
 
   {command} check {team}
   {command} play --red {team} --blue baseline --watch
   {command} play --red {team} --blue baseline --gif match.gif
 
-Teams run in the sandbox, as on the server. With --sandbox none they run in the
-command's own process, where a debugger reaches them and no limits hold.
-Pack what is in the folder as a zip, and upload it on the page of your team.
+Teams run in the same sandbox as on the server. To use a debugger, add
+--sandbox none, which runs them directly, without the sandbox.
+To submit your code, drop the folder on the "My team" page of your course's site.
 """
 
 
@@ -45,9 +45,13 @@ def starter(style: str) -> str:
 def _new_folder(name: str) -> Path:
     folder = Path(name)
     if not name.strip() or folder.suffix in (".py", ".zip") or name.startswith("-"):
-        raise UsageError(f"{name!r} is no name for a folder: give one such as myteam.")
+        raise UsageError(
+            f"{name!r} cannot be used as the folder name. Choose a name such as myteam."
+        )
     if folder.exists() or folder.is_symlink():
-        raise UsageError(f"{name} exists already and is left as it is: give another name.")
+        raise UsageError(
+            f"{name} already exists and has not been changed. Choose a different name."
+        )
     if not folder.absolute().parent.is_dir():
-        raise UsageError(f"The folder around {name} does not exist: make it first.")
+        raise UsageError(f"The parent folder of {name} does not exist. Create it first.")
     return folder

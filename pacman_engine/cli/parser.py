@@ -16,18 +16,22 @@ from pacman_engine.layout import DEFAULT_LAYOUT
 from pacman_engine.replay import MAX_LENGTH
 from pacman_engine.teams.backends import BACKENDS, DEFAULT, PERMISSION
 
-_TEAM = "a folder, a .zip, a .py file or the name of one of our teams"
+_TEAM = "a folder, a .zip file, a .py file or the name of a built-in team"
 _SANDBOX = (
-    f"where teams run (default {DEFAULT}: in the sandbox, whose clock counts instructions, so that "
-    "a match comes out the same on every machine); native: in a jail of this Linux, by its clock; "
-    f"process: isolates lightly and needs {PERMISSION}=1 in the environment; none: in this very "
-    "process, for your own code only"
+    f"where teams run (default: {DEFAULT}). wasm: in the sandbox, which measures time by counting "
+    "instructions, so a match has the same result on every computer. native: in a Linux jail, "
+    "timed by the system clock. process: in a lightly isolated process; needs the environment "
+    f"variable {PERMISSION}=1. none: directly in this process, without isolation; use this only "
+    "for your own code"
 )
-_IMAGE = "a file, or the SHA-256 (or its first 8 digits or more) of an image that is here"
-_REPLAY = "write the replay document, and what the teams printed and drew into a file beside it"
+_IMAGE = "an image file, or the SHA-256 (at least 8 digits) of an image on this computer"
+_REPLAY = (
+    "save the replay to FILE, and the teams' output and debug drawings to a .logs.json file next "
+    "to it"
+)
 _NUMPY = (
-    "the image with numpy, from PyPI's packages: takes minutes, at low priority; what is played "
-    "afterwards takes it by itself"
+    "build the image that includes numpy, from PyPI packages. This takes several minutes at low "
+    "priority. Later matches use this image automatically"
 )
 MIN_FPS, MAX_FPS = 0.1, 1000.0
 Commands: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
@@ -38,8 +42,9 @@ def build_parser() -> argparse.ArgumentParser:
     """The parser of all commands; ``run`` of what it returns carries one out."""
     parser = argparse.ArgumentParser(
         prog=command(),
-        description="Pacman capture the flag: play, check, replay and draw matches.",
-        epilog="Exit code 0: done. 1: rejected, or a mismatch. 2: bad input, or something missing.",
+        description="Play, check and replay matches of Pacman capture the flag.",
+        epilog="Exit codes: 0 success; 1 a team was rejected or verification failed; 2 invalid "
+        "input, or something required is missing.",
     )
     parser.add_argument("--version", action="version", version=f"engine {ENGINE_VERSION}")
     commands = parser.add_subparsers(metavar="command", required=True)
@@ -70,14 +75,14 @@ def _command(commands: Commands, name: str, text: str, run: Run) -> argparse.Arg
 
 
 def _add_new(commands: Commands) -> None:
-    parser = _command(commands, "new", "Make a team to start from, in a new folder.", new.run)
-    parser.add_argument("team", metavar="TEAM", help="the folder to make; it must not exist yet")
+    parser = _command(commands, "new", "Create a starter team in a new folder.", new.run)
+    parser.add_argument("team", metavar="TEAM", help="the folder to create; it must not exist yet")
     parser.add_argument(
         "--style",
         choices=new.STYLES,
         default=new.STYLES[0],
-        help="spelling: classic (createTeam, chooseAction) or contest (create_team, "
-        "choose_action); default classic",
+        help="naming style of the API: classic (createTeam, chooseAction) or contest (create_team, "
+        "choose_action) (default: classic)",
     )
 
 
@@ -88,41 +93,54 @@ def _add_play(commands: Commands) -> None:
             f"--{side}", required=True, metavar="T", help=f"the {side} team: {_TEAM}"
         )
         _add_main(parser, f"--{side}-main")
-        parser.add_argument(f"--{side}-name", metavar="NAME", help="its name in replay and film")
         parser.add_argument(
-            f"--{side}-opts", default="", metavar="A=B,C", help="options for its createTeam"
+            f"--{side}-name", metavar="NAME", help=f"the {side} team's name in the replay and GIF"
+        )
+        parser.add_argument(
+            f"--{side}-opts",
+            default="",
+            metavar="A=B,C",
+            help=f"arguments for the {side} team's createTeam",
         )
     parser.add_argument(
         "--layout",
         default=DEFAULT_LAYOUT,
         metavar="NAME",
-        help="a layout's name, a file with one, or RANDOM (RANDOM7: maze number 7); "
-        f"default {DEFAULT_LAYOUT}",
+        help="a layout name, a layout file, RANDOM for a random maze, or RANDOM with a number "
+        f"(such as RANDOM7) for a repeatable maze (default: {DEFAULT_LAYOUT})",
     )
-    parser.add_argument("--seed", metavar="S", help="decides starter, noise and the agents' random")
+    parser.add_argument(
+        "--seed",
+        metavar="S",
+        help="random seed; determines who moves first, the noise in distance readings and the "
+        "agents' random numbers",
+    )
     _add_rules(parser)
     _add_sandbox(parser)
     parser.add_argument(
         "--rng",
         choices=("own", "shared"),
         default="own",
-        help="shared: draw in the order of the original (only with --sandbox none)",
+        help="own (default): each team has its own random number generator. shared: use a single "
+        "generator in the same order as the original Berkeley engine; needs --sandbox none",
     )
     parser.add_argument(
         "--keep-files",
         action="store_true",
-        help="what the teams write, such as what they have learnt, comes back into their folders "
-        "(with --sandbox none it always does)",
+        help="save files that the teams write, such as learned weights, in their folders (always "
+        "on with --sandbox none)",
     )
     parser.add_argument("--watch", action="store_true", help="show the match in the terminal")
     _add_fps(parser)
     parser.add_argument("--view", action="store_true", help="show the match in the browser")
     parser.add_argument(
-        "--logs", action="store_true", help="say what the teams printed and how long they took"
+        "--logs", action="store_true", help="show the teams' output and how long their moves took"
     )
-    parser.add_argument("--gif", metavar="FILE", help="write a film of the match")
+    parser.add_argument("--gif", metavar="FILE", help="save the match as an animated GIF")
     parser.add_argument("--replay", metavar="FILE", help=_REPLAY)
-    parser.add_argument("--json", metavar="FILE|-", help="write the result as JSON (-: to stdout)")
+    parser.add_argument(
+        "--json", metavar="FILE|-", help="write the result as JSON (use - for stdout)"
+    )
 
 
 def _add_rules(parser: argparse.ArgumentParser) -> None:
@@ -131,14 +149,22 @@ def _add_rules(parser: argparse.ArgumentParser) -> None:
         type=_length,
         default=1200,
         metavar="N",
-        help="moves, all agents together (default 1200)",
+        help="total number of moves for all four agents (default: 1200)",
     )
-    parser.add_argument("--rules", choices=("classic", "modern"), default="modern")
+    parser.add_argument(
+        "--rules",
+        choices=("classic", "modern"),
+        default="modern",
+        help="rule set (default: modern)",
+    )
 
 
 def _add_main(parser: argparse.ArgumentParser, option: str) -> None:
     parser.add_argument(
-        option, default="", metavar="FILE", help="the file of the team that plays, if several could"
+        option,
+        default="",
+        metavar="FILE",
+        help="the team's main file, if several files define createTeam",
     )
 
 
@@ -151,8 +177,8 @@ def _add_image_option(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--image",
         metavar="FILE|SHA",
-        help=f"the sandbox's runtime image, such as that of a site: {_IMAGE}; default: our own, "
-        "with numpy if that was built",
+        help=f"the runtime image to use, such as one downloaded from your site: {_IMAGE} (default: "
+        "this engine's image, with numpy if that image has been built)",
     )
 
 
@@ -161,12 +187,15 @@ def _add_fps(parser: argparse.ArgumentParser) -> None:
         "--fps",
         type=_fps,
         metavar="N",
-        help=f"moves shown a second, in a terminal (default {DEFAULT_FPS:g})",
+        help=f"playback speed in the terminal, in moves per second (default: {DEFAULT_FPS:g})",
     )
 
 
 def _add_check(commands: Commands) -> None:
-    text = "Check a team as an upload is checked; exit code 1 if it is rejected."
+    text = (
+        "Run the same check that the site runs on a submission. Exits with 1 if the team is "
+        "rejected."
+    )
     parser = _command(commands, "check", text, _later("check"))
     parser.add_argument("team", metavar="T", help=_TEAM)
     _add_main(parser, "--main")
@@ -175,54 +204,68 @@ def _add_check(commands: Commands) -> None:
         action="append",
         default=[],
         metavar="NAME",
-        help="a layout that matters to the team, by its name or as a file; may be given several "
-        "times. Without it the team is checked on our own",
+        help="a layout to check the team on, as a name or a file; can be repeated (default: "
+        "built-in layouts)",
     )
     _add_sandbox(parser)
     parser.add_argument(
-        "--quick", action="store_true", help="only the verdict: play no whole matches after it"
+        "--quick", action="store_true", help="skip the trial matches that follow the check"
     )
-    parser.add_argument("--json", metavar="FILE|-", help="write the report as JSON (-: to stdout)")
+    parser.add_argument(
+        "--json", metavar="FILE|-", help="write the report as JSON (use - for stdout)"
+    )
 
 
 def _add_compare(commands: Commands) -> None:
-    text = "Find out whether a new version is better than an old one: plays until it is decided."
+    text = "Compare two versions of your team by playing matches until the result is clear."
     parser = _command(commands, "compare", text, _later("compare"))
-    parser.add_argument("old", metavar="OLD", help=_TEAM)
-    parser.add_argument("new", metavar="NEW", help="the same")
+    parser.add_argument("old", metavar="OLD", help=f"the old version: {_TEAM}")
+    parser.add_argument("new", metavar="NEW", help=f"the new version: {_TEAM}")
     _add_main(parser, "--main")
     parser.add_argument(
         "--against",
         action="append",
         metavar="T,T",
-        help=f"the opponents of both (default {','.join(OPPONENTS)})",
+        help=f"the opponents that both versions play (default: {','.join(OPPONENTS)})",
     )
     parser.add_argument(
-        "--layout", action="append", metavar="NAME,NAME", help="names or files (default: all ours)"
+        "--layout",
+        action="append",
+        metavar="NAME,NAME",
+        help="layout names or files (default: all built-in layouts)",
     )
-    parser.add_argument("--seed", metavar="S", help="the same seed plays the same matches")
+    parser.add_argument(
+        "--seed", metavar="S", help="random seed; the same seed gives the same matches"
+    )
     _add_rules(parser)
     parser.add_argument(
         "--matches",
         type=_at_least(2),
         default=2 * MOST_PAIRS,
         metavar="N",
-        help=f"give up after so many (default {2 * MOST_PAIRS})",
+        help=f"stop after this many matches (default: {2 * MOST_PAIRS})",
     )
     parser.add_argument(
-        "--cores", type=_at_least(1), metavar="N", help="matches at a time (default: all cores)"
+        "--cores",
+        type=_at_least(1),
+        metavar="N",
+        help="number of matches to play in parallel (default: one per CPU core)",
     )
     _add_image_option(parser)
-    parser.add_argument("--json", metavar="FILE|-", help="write the result as JSON (-: to stdout)")
+    parser.add_argument(
+        "--json", metavar="FILE|-", help="write the result as JSON (use - for stdout)"
+    )
 
 
 def _add_replays(commands: Commands) -> None:
     _add_verify(commands)
-    parser = _command(commands, "gif", "Draw the film of a replay.", _later("replays", "gif"))
-    parser.add_argument("replay", metavar="REPLAY")
-    parser.add_argument("out", metavar="OUT")
+    parser = _command(
+        commands, "gif", "Save a replay as an animated GIF.", _later("replays", "gif")
+    )
+    parser.add_argument("replay", metavar="REPLAY", help="the replay file")
+    parser.add_argument("out", metavar="OUT", help="the GIF file to write")
     parser = _command(commands, "watch", "Show a replay in the terminal.", _later("watch"))
-    parser.add_argument("replay", metavar="REPLAY")
+    parser.add_argument("replay", metavar="REPLAY", help="the replay file")
     _add_fps(parser)
     parser.add_argument(
         "--from",
@@ -230,44 +273,53 @@ def _add_replays(commands: Commands) -> None:
         type=_start,
         default=0,
         metavar="MOVE",
-        help="begin after so many moves (default 0)",
+        help="skip this many moves (default: 0)",
     )
     _add_view(commands)
-    text = "Hold the engine against recordings of the original engines; exit code 1 on a mismatch."
+    text = (
+        "Compare this engine with recordings of the original engines. Exits with 1 on a mismatch."
+    )
     parser = _command(commands, "conform", text, _later("replays", "conform"))
-    parser.add_argument("files", nargs="+", metavar="FILE")
+    parser.add_argument("files", nargs="+", metavar="FILE", help="a recording")
 
 
 def _add_view(commands: Commands) -> None:
-    text = "Show a replay in the browser, move by move, with what the teams printed and drew."
+    text = "Open a replay in your browser, with the teams' output and debug drawings."
     parser = _command(commands, "view", text, _later("view"))
-    parser.add_argument("replay", metavar="REPLAY")
+    parser.add_argument("replay", metavar="REPLAY", help="the replay file")
     parser.add_argument(
-        "other", nargs="?", metavar="OTHER", help="a second replay, shown beside it move by move"
+        "other", nargs="?", metavar="OTHER", help="a second replay to show side by side"
     )
     parser.add_argument(
-        "--output", metavar="FILE", help="write one HTML file that shows it, and serve nothing"
+        "--output",
+        metavar="FILE",
+        help="write a self-contained HTML file instead of starting a web server",
     )
     parser.add_argument(
-        "--port", type=_port, default=0, metavar="N", help="serve it here (default: any free port)"
+        "--port",
+        type=_port,
+        default=0,
+        metavar="N",
+        help="port for the local web server (default: any free port)",
     )
 
 
 def _add_verify(commands: Commands) -> None:
-    text = "Play the moves of replays again and compare; exit code 1 on any mismatch."
+    text = "Verify replays by re-simulating their moves. Exits with 1 on a mismatch."
     parser = _command(commands, "verify", text, _later("verify"))
-    parser.add_argument("replays", nargs="+", metavar="REPLAY")
+    parser.add_argument("replays", nargs="+", metavar="REPLAY", help="a replay file")
     parser.add_argument(
         "--replay-agents",
         action="store_true",
-        help="let the agents play the whole match again, and compare moves, fuel and end; needs "
-        "both teams, and the image and the version of wasmtime that the replay names",
+        help="also re-run the agents, and compare their moves, instruction counts (fuel) and the "
+        "result. This needs both teams, plus the runtime image and wasmtime version recorded "
+        "in the replay",
     )
     for side in ("red", "blue"):
         parser.add_argument(f"--{side}", metavar="T", help=f"the {side} team: {_TEAM}")
         _add_main(parser, f"--{side}-main")
     parser.add_argument(
-        "--archives", metavar="DIR", help="a folder with the teams' archives, found by SHA-256"
+        "--archives", metavar="DIR", help="a folder of team archives, which are matched by SHA-256"
     )
     parser.add_argument(
         "--image", metavar="FILE|SHA", help=f"the runtime image of the match: {_IMAGE}"
@@ -275,17 +327,18 @@ def _add_verify(commands: Commands) -> None:
     parser.add_argument(
         "--sandbox",
         choices=BACKENDS,
-        help="where the match was played; to be given only for none, which isolates nobody",
+        help="the sandbox that the match was played in. Only needed for none, to confirm that the "
+        "teams may run without isolation",
     )
 
 
 def _add_lists(commands: Commands) -> None:
     text = (
-        "List our own layouts, or say what files with layouts are; exit code 1 if one is no good."
+        "List the built-in layouts, or check layout files. Exits with 1 if a layout is unplayable."
     )
     parser = _command(commands, "layouts", text, _later("lists", "layouts"))
-    parser.add_argument("what", nargs="*", metavar="FILE", help="a layout of your own")
-    parser = _command(commands, "teams", "List our own teams.", _later("lists", "teams"))
+    parser.add_argument("what", nargs="*", metavar="FILE", help="a layout file to check")
+    parser = _command(commands, "teams", "List the built-in teams.", _later("lists", "teams"))
     parser.add_argument("what", nargs="?", choices=("list",), default="list")
 
 
@@ -298,7 +351,7 @@ def _length(text: str) -> int:
 def _at_least(least: int) -> Callable[[str], int]:
     def number(text: str) -> int:
         if not text.isascii() or not text.isdigit() or int(text[:9]) < least:
-            raise argparse.ArgumentTypeError(f"must be a number of {least} or more")
+            raise argparse.ArgumentTypeError(f"must be a whole number, at least {least}")
         return int(text[:9])
 
     return number
@@ -330,14 +383,14 @@ def _add_image(commands: Commands) -> None:
     parser = _command(
         commands,
         "image",
-        "Build, list or find the images of the sandbox.",
+        "Build, list or locate the sandbox's runtime images.",
         _later("image", "build"),
     )
     actions = parser.add_subparsers(dest="action", required=True, metavar="ACTION")
     for name, run, what in (
-        ("build", _later("image", "build"), "Make this engine's image, unless it is there."),
-        ("list", _later("image", "show"), "List the images of this machine."),
-        ("path", _later("image", "path"), "Print where this engine's image lies."),
+        ("build", _later("image", "build"), "Build this engine's runtime image if it is missing."),
+        ("list", _later("image", "show"), "List the runtime images on this computer."),
+        ("path", _later("image", "path"), "Print the path of this engine's runtime image."),
     ):
         parser = actions.add_parser(name, help=what, description=what)
         parser.set_defaults(run=run)

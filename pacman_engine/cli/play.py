@@ -93,27 +93,30 @@ def _play_own(
 
 def _check_options(options: argparse.Namespace) -> None:
     if options.rng == "shared" and options.sandbox != "none":
-        raise UsageError("--rng shared plays in this process: add --sandbox none.")
+        raise UsageError("--rng shared can only be used with --sandbox none.")
     if options.watch and options.json == "-":
-        raise UsageError("--watch and --json - both write to stdout: give --json a file.")
+        raise UsageError("--watch and --json - both write to stdout. Pass a file name to --json.")
     if options.view and options.json == "-":
-        raise UsageError("--view and --json - both write to stdout: give --json a file.")
+        raise UsageError("--view and --json - both write to stdout. Pass a file name to --json.")
     if options.fps is not None and not options.watch:
-        raise UsageError("--fps is only of use with --watch.")
+        raise UsageError("--fps can only be used with --watch.")
     check_seed(options.seed)
     for side in ("red", "blue"):
         name = getattr(options, f"{side}_name")
         if name is not None and not _is_text(name):
-            raise UsageError(f"A name must be text of 1 to {MAX_NAME} characters.")
+            raise UsageError(f"A team name must have 1 to {MAX_NAME} printable characters.")
         if not are_options(options_for(getattr(options, f"{side}_opts"))):
-            raise UsageError(f"A team's options may have {MAX_OPTIONS} characters, as JSON.")
+            raise UsageError(
+                f"A team's options are too long. The limit is {MAX_OPTIONS} characters when "
+                "written as JSON."
+            )
     check_writable(options.gif, options.replay, options.json)
 
 
 def check_seed(seed: str | None, longest: int = MAX_NAME) -> None:
     """UsageError unless a replay can hold it."""
     if seed is not None and not (_is_text(seed) and len(seed) <= longest):
-        raise UsageError(f"The seed must be text of 1 to {longest} characters.")
+        raise UsageError(f"The seed must have 1 to {longest} printable characters.")
 
 
 def _is_text(value: str) -> bool:
@@ -220,4 +223,4 @@ def _write(options: argparse.Namespace, replay: Replay, result: dict[str, Any]) 
 
         began = monotonic()
         Path(options.gif).write_bytes(render_gif(replay))
-        print(f"{options.gif} drawn in {monotonic() - began:.1f} s.", file=sys.stderr)
+        print(f"Saved {options.gif} in {monotonic() - began:.1f} s.", file=sys.stderr)

@@ -46,7 +46,9 @@ def results_of(
             yield ahead.popleft().result()
             ahead.extend(pool.submit(_play, order) for order in islice(orders, 1))
     except BrokenProcessPool as error:
-        raise HostFault("A process that played was ended. Try fewer --cores.") from error
+        raise HostFault(
+            "A process was killed while it was playing a match. Try a lower number for --cores."
+        ) from error
     finally:
         for process in set(multiprocessing.active_children()) - others:
             process.kill()

@@ -9,6 +9,7 @@ from pacman_engine import conform as recordings
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, read_replay
 from pacman_engine.cli.terminal import Progress
+from pacman_engine.trial_words import counted
 
 _SHOWN = 10
 
@@ -37,8 +38,12 @@ def conform(options: argparse.Namespace) -> int:
         progress.done()
         moves += report.moves
         mismatches += len(report.mismatches)
-        print(f"{name}: {report.kind}, {report.moves} moves, {len(report.mismatches)} mismatches")
+        print(f"{name}: {report.kind}, {_totals(report.moves, len(report.mismatches))}")
         for mismatch in report.mismatches[:_SHOWN]:
             print(f"  {mismatch}")
-    print(f"{len(options.files)} files, {moves} moves, {mismatches} mismatches")
+    print(f"{counted(len(options.files), 'file')}, {_totals(moves, mismatches)}")
     return 1 if mismatches else 0
+
+
+def _totals(moves: int, mismatches: int) -> str:
+    return f"{counted(moves, 'move')}, {counted(mismatches, 'mismatch', 'mismatches')}"

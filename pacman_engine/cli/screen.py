@@ -71,7 +71,7 @@ def _check_size(layout: Layout) -> None:
     columns, lines = layout.width, layout.height + LINES_AROUND + _BELOW
     if size.columns < columns or size.lines < lines:
         raise UsageError(
-            f"This board needs a terminal of {columns} columns and {lines} lines, and this one has "
-            f"{size.columns} and {size.lines}: enlarge it, choose a smaller layout, or send the "
-            "match to a file."
+            f"This layout needs a terminal with {columns} columns and {lines} lines, but yours "
+            f"has {size.columns} columns and {size.lines} lines. Enlarge the window, choose a "
+            "smaller layout or redirect the output to a file."
         )

@@ -17,7 +17,9 @@ def options_for(text: str) -> dict[str, str | int]:
     }
     for name in found:
         if not name.isidentifier():
-            raise UsageError(f"{name!r} is no name of an option: write name=value,name=value.")
+            raise UsageError(
+                f"{name!r} is not a valid option name. Write options as name=value,name=value."
+            )
     return found
 
 

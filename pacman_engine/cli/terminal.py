@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from time import monotonic
 
-STARTING = "(the teams get ready)"
+STARTING = "(starting the teams)"
 _PATIENCE = 0.7
 _EVERY = 0.1
 _BAR = 24  # characters

@@ -33,7 +33,7 @@ def play_trial(
     trial = new_trial(layouts)
     matches = trial["matches"]
     if told:
-        print(f"\nNow {len(matches)} whole matches (--quick leaves them out):", flush=True)
+        print(f"\nPlaying {len(matches)} trial matches (use --quick to skip them):", flush=True)
     progress = Progress("Playing", patience=0.0)
     for place, match in enumerate(matches):
 
@@ -48,7 +48,7 @@ def play_trial(
             _print_match(matches[place])
     for match in faults(trial) if told else ():
         print_fault("The team", match["fault"])
-        print(f"See it: {_command(match, options)}")
+        print(f"To watch this match, run: {_command(match, options)}")
     return trial
 
 

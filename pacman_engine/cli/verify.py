@@ -16,6 +16,7 @@ from pacman_engine.replay import Replay, Winner, foreign_rules
 from pacman_engine.replay import verify as verify_replay
 from pacman_engine.teams.archive import TeamArchive
 from pacman_engine.teams.backends import require_backend
+from pacman_engine.trial_words import counted
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image
@@ -30,18 +31,18 @@ def run(options: argparse.Namespace) -> int:
     for number, name in enumerate(options.replays):
         replay = read_replay(name)
         if foreign := foreign_rules(replay):
-            print(f"{name}: cannot be checked here\n  {foreign}")
+            print(f"{name}: cannot be verified here\n  {foreign}")
             unknown += 1
             continue
         problems = verify_replay(replay)
         progress(number / len(options.replays))
         progress.done()
-        verdict = "does not hold"
+        verdict = "verification failed"
         if not problems and options.replay_agents:
             try:
                 problems = _differences(options, name, replay)
             except _Lacking as lacking:
-                verdict, problems = "cannot be played again here", [str(lacking)]
+                verdict, problems = "the agents cannot be re-run here", [str(lacking)]
         _print(name, replay, verdict, problems, replayed=options.replay_agents)
         bad += bool(problems)
     return 1 if bad else 2 if unknown else 0
@@ -56,7 +57,7 @@ def _check_options(options: argparse.Namespace) -> None:
         return
     for name in ("red", "blue", "archives", "image", "sandbox"):
         if getattr(options, name) is not None:
-            raise UsageError(f"--{name} is only of use with --replay-agents.")
+            raise UsageError(f"--{name} can only be used with --replay-agents.")
 
 
 def _print(name: str, replay: Replay, verdict: str, problems: list[str], *, replayed: bool) -> None:
@@ -66,10 +67,10 @@ def _print(name: str, replay: Replay, verdict: str, problems: list[str], *, repl
             print(f"  {problem}")
         return
     winner = Winner.by_score(replay["score"])
-    again = ", played again by its agents" if replayed else ""
-    print(
-        f"{name}: holds{again}, {len(replay['moves'])} moves, {winner}, digest {replay['digest']}"
-    )
+    again = " by re-running the agents" if replayed else ""
+    moves = counted(len(replay["moves"]), "move")
+    result = "draw" if winner is Winner.DRAW else f"{winner} wins"
+    print(f"{name}: verified{again}, {moves}, {result}, digest {replay['digest']}")
     if "evidence" in replay:
         print(f"  evidence digest {replay['evidence']['evidence_digest']}")
 
@@ -77,7 +78,10 @@ def _print(name: str, replay: Replay, verdict: str, problems: list[str], *, repl
 def _differences(options: argparse.Namespace, name: str, replay: Replay) -> list[str]:
     """How the match that these agents play differs: one sentence, or none; or it is `_Lacking`."""
     if "evidence" not in replay:
-        raise UsageError(f"{name} has no evidence, so it does not say what to play it again with.")
+        raise UsageError(
+            f"{name} has no evidence (the record of its teams and runtime), so the agents cannot "
+            "be re-run."
+        )
     _check_sandbox(options, replay["evidence"]["runtime"]["backend"])
     lacking = foreign_version(replay)
     if lacking is not None:
@@ -95,10 +99,12 @@ def _differences(options: argparse.Namespace, name: str, replay: Replay) -> list
 def _check_sandbox(options: argparse.Namespace, backend: str) -> None:
     """A document from elsewhere must not talk this machine into running agents unprotected."""
     if options.sandbox not in (None, backend):
-        raise UsageError(f"It was played with --sandbox {backend}: leave the option out.")
+        raise UsageError(
+            f"The match was played with --sandbox {backend}. Remove your --sandbox option."
+        )
     if backend == _UNSAFE and options.sandbox != backend:
         raise UsageError(
-            "It was played without any sandbox: add --sandbox none if you trust both teams."
+            "The match was played without a sandbox. If you trust both teams, add --sandbox none."
         )
     require_backend(backend)
 
@@ -127,7 +133,7 @@ def _image(options: argparse.Namespace, replay: Replay) -> Image | None:
 
 
 def _played_again(replay: Replay, teams: list[TeamArchive], image: Image | None) -> list[str]:
-    progress = Progress("Playing again", patience=0.0)
+    progress = Progress("Re-running the agents", patience=0.0)
     progress(0.0, STARTING)
     try:
         played = play_again(replay, teams, image, progress=progress)

@@ -48,7 +48,7 @@ def serve(text: str, port: int = 0) -> None:
     """Serve a page to the browsers of this computer until Ctrl-C."""
     with server_of(text, port) as server:
         address = f"http://{_LOOPBACK}:{server.server_port}/"
-        print(f"The match is at {address} (Ctrl-C ends it).", flush=True)
+        print(f"Watch the match at {address} (press Ctrl+C to stop).", flush=True)
         if _has_windows():
             webbrowser.open(address)
         try:

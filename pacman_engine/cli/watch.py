@@ -16,16 +16,18 @@ def run(options: argparse.Namespace) -> int:
     """Show the replay from a move on; ReplayError if it cannot be played, 1 if it does not hold."""
     replay = read_replay(options.replay)
     if options.start > len(replay["moves"]):
-        raise UsageError(f"The match has only {len(replay['moves'])} moves: begin before its end.")
+        raise UsageError(
+            f"--from must be at most {len(replay['moves'])}, the number of moves in this match."
+        )
     show_replay(replay, options.fps, options.start)
     print_summary(replay)
     print_forfeits(replay)
     if foreign := foreign_rules(replay):
-        print(f"Shown by today's rules. {foreign}")
+        print(f"This match is shown using the current rules. {foreign}")
         return 0
     problems = verify(replay)
     for problem in problems:
-        print(f"This replay does not hold: {problem}")
+        print(f"This replay failed verification: {problem}")
     return 1 if problems else 0
 
 

@@ -16,16 +16,16 @@ Sentence = tuple[str, str]
 
 _FAILED: dict[FaultKind, str] = {
     FaultKind.LOAD: "could not be loaded",
-    FaultKind.CREATE_TEAM: "could not create its team",
-    FaultKind.START: "failed at the start",
+    FaultKind.CREATE_TEAM: "failed to create its agents",
+    FaultKind.START: "failed during start-up",
     FaultKind.CRASH: "crashed",
     FaultKind.ILLEGAL: "chose an illegal action",
-    FaultKind.MOVE_TIME: "took too long",
-    FaultKind.WARNINGS: "was slow too often",
-    FaultKind.TOTAL_TIME: "used up its time",
-    FaultKind.MEMORY: "used too much memory",
-    FaultKind.EXIT: "left the game",
-    FaultKind.REPLY: "sent no valid reply",
+    FaultKind.MOVE_TIME: "timed out",
+    FaultKind.WARNINGS: "made too many slow moves",
+    FaultKind.TOTAL_TIME: "ran out of total time",
+    FaultKind.MEMORY: "ran out of memory",
+    FaultKind.EXIT: "exited unexpectedly",
+    FaultKind.REPLY: "sent an unreadable reply",
     FaultKind.FINAL: "failed after the last move",
 }
 
@@ -48,7 +48,7 @@ def _headline(replay: Mapping[str, Any], winner: str) -> Sentence:
     if replay["end"] == End.VOID:
         return "", "No result"
     if not winner:
-        return "", "A draw"
+        return "", "Draw"
     by = "forfeit" if replay["end"] == End.FAULT else str(abs(replay["score"]))
     return winner, f" wins by {by}"
 
@@ -60,7 +60,7 @@ def _reason(replay: Mapping[str, Any]) -> Sentence:
     if faults:
         return what_failed(faults[0])
     if replay["end"] == End.RETURNED:
-        return "", f"Enough dots brought home after {moves} moves"
+        return "", f"Enough food brought home after {moves} moves"
     return "", f"Move limit of {moves} reached"
 
 

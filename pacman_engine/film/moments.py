@@ -49,16 +49,16 @@ def _who(agent: int) -> str:
 def _return(move: int, before: int, after: int, agent: int) -> Moment:
     dots, leader = abs(after - before), lead_of(after)
     turned = leader != lead_of(before)
-    text = f"{_who(agent)} brings {_dots(dots)} home: {_standing(after)}"
+    text = f"{_who(agent)} brings {_dots(dots)} home and {_standing(after)}"
     return Moment(move, "lead" if turned else "home", agent, text)
 
 
 def _dots(number: int) -> str:
-    return "1 dot" if number == 1 else f"{number} dots"
+    return f"{number} food"
 
 
 def _standing(score: int) -> str:
-    return f"{lead_of(score)} leads by {abs(score)}" if score else "nobody leads"
+    return f"{lead_of(score)} leads by {abs(score)}" if score else "the score is tied"
 
 
 def lead_of(score: int) -> str:
@@ -103,6 +103,6 @@ def what_decided(replay: Mapping[str, Any], states: Sequence[State]) -> tuple[in
     if dots <= 0:
         return None
     lead = sign * states[move].score
-    then = f"led by {lead}" if lead > 0 else f"was {-lead} behind" if lead else "drew level"
+    then = f"led by {lead}" if lead > 0 else f"trailed by {-lead}" if lead else "tied the score"
     winner = lead_of(replay["score"])
     return move, (winner, f" brought {_dots(dots)} home at move {move} and {then}")

@@ -36,7 +36,7 @@ def comparison(matches: Iterable[tuple[Film, Iterable[Notes]]]) -> str:
 
 
 def _title(film: Film) -> str:
-    return f"{film['red'] or 'Red'} against {film['blue'] or 'Blue'}"
+    return f"{film['red'] or 'Red'} vs {film['blue'] or 'Blue'}"
 
 
 def _match(prefix: str, film: Film, notes: Iterable[Notes]) -> tuple[str, dict[str, Any]]:

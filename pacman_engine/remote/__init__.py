@@ -16,9 +16,11 @@ IMPORTED_LATE = ("pacman_engine.runtime", "pacman_engine.teams.isolated")
 def refusal(args: list[Any], kwargs: dict[str, Any]) -> str:
     """A job is played in the sandbox or not at all: the code of its teams is anybody's."""
     if len(args) != 1 or kwargs or not isinstance(args[0], dict):
-        return "A job has one argument, its spec."
+        return "A job takes exactly one argument, its spec."
     backend = args[0].get("backend")
-    return "" if backend == "wasm" else f"Teams run here in wasm only, not in {backend!r:.40}."
+    return (
+        "" if backend == "wasm" else f"This host runs teams only in wasm, not in {backend!r:.40}."
+    )
 
 
 def is_of_machine(error: Exception) -> bool:

@@ -23,7 +23,7 @@ from pacman_engine.teams.stored import parse_archive
 
 Document = dict[str, Any]
 _AT_A_TIME = 10  # pairs; the page asks again, with fresh memory
-_NO_CODEC = "A source in it is in an encoding that this page cannot read: save it as UTF-8."
+_NO_CODEC = "A source file uses an encoding that this page cannot read. Save the file as UTF-8."
 
 
 @dataclass(frozen=True)
@@ -110,7 +110,7 @@ def _prove(question: Document, slot: Slot) -> Document:
         return {"difference": None}
     teams = [parse_archive(slot.read(side)) for side in ("red", "blue")]
     if [team.sha256 for team in teams] != replay["evidence"]["archives"]:
-        return {"difference": "The agents that the site gave are not those that the replay names."}
+        return {"difference": "The code that the site sent is not the code recorded in the replay."}
     image = find_image(replay["evidence"]["runtime"]["image"])
     played = play_again(replay, teams, image, progress=slot.progress)
     return {"difference": first_difference(replay, played)}

@@ -71,7 +71,7 @@ def _task() -> str:
     except CodecError as error:
         return f"refused\nThe task cannot be read: {error}."
     if document.function != FUNCTION:
-        return f"refused\nThis program knows no function {document.function}."
+        return f"refused\nThis program does not support the function {document.function}."
     refused = refusal(document.args, document.kwargs)
     if refused:
         return f"refused\n{refused}"

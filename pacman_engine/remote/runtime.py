@@ -24,7 +24,7 @@ class HostImage(Image):
 
 def current_image() -> Image:
     """There is none: a job names its image."""
-    raise ImageError("The image must be given by its SHA-256.")
+    raise ImageError("The runtime image must be specified by its SHA-256.")
 
 
 def find_image(sha256: str) -> Image:

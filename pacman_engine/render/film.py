@@ -42,7 +42,7 @@ def render_gif(replay: Mapping[str, Any], *, max_moves: int = MAX_LENGTH) -> byt
     """
     moves = len(replay["moves"])
     if moves > max_moves:
-        raise ReplayError(f"A film of {moves} moves is too long: at most {max_moves} are drawn.")
+        raise ReplayError(f"The match has {moves} moves, but a GIF can show at most {max_moves}.")
     film = film_of(replay)
     positions = frames(film)
     before = next(positions)
@@ -61,7 +61,7 @@ def render_still(replay: Mapping[str, Any], move: int | None = None) -> bytes:
     last = len(replay["moves"])
     wanted = last if move is None else move
     if not 0 <= wanted <= last:
-        raise ReplayError(f"The match has the moves 0 to {last}, so none is number {wanted}.")
+        raise ReplayError(f"There is no move {wanted}. The match has moves 0 to {last}.")
     film = film_of(replay)
     position = next(islice(frames(film), wanted, None))
     picture, header = _picture_of(position, film)

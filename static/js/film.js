@@ -33,7 +33,7 @@ function equip(figure, image) {
   function show() {
     rest(still);
     button.textContent = still ? "Play" : "Stop";
-    button.setAttribute("aria-label", `${button.textContent} the film`);
+    button.setAttribute("aria-label", `${button.textContent} the GIF`);
     button.className = still ? "button film-play" : "button button-small button-plain film-stop";
   }
   button.addEventListener("click", () => { still = !still; show(); });

@@ -34,7 +34,7 @@ def plan(replay: Replay, agents: Sequence[Agent], user: Person) -> dict[str, Any
     archives = [_address(sha256, agents, user) for sha256 in replay["evidence"]["archives"]]
     private = [replay[side] for side, at in zip(("red", "blue"), archives, strict=True) if not at]
     if private:
-        return {**alone, "reason": f"The code of {' and of '.join(private)} is not published."}
+        return {**alone, "reason": f"The code of {' and '.join(private)} is not published."}
     image = replay["evidence"]["runtime"]["image"]
     images = [image] if image in today.values() else [today["plain"], image]
     return {"replay": replay, "images": images, "archives": archives, "reason": ""}
@@ -42,12 +42,12 @@ def plan(replay: Replay, agents: Sequence[Agent], user: Person) -> dict[str, Any
 
 def _why_not_again(replay: Replay) -> str:
     if "evidence" not in replay:
-        return "Its replay does not say how it was played."
+        return "The replay does not record which code and runtime were used."
     runtime = replay["evidence"]["runtime"]
     if runtime["backend"] != METERED_BACKEND:
-        return "It was played outside the sandbox."
+        return "The match was played outside the sandbox."
     if runtime["wasmtime"] != WASMTIME or store().get(runtime["image"]) is None:
-        return "The site no longer has the sandbox that it was played in."
+        return "The site no longer has the runtime image that the match was played in."
     return foreign_version(replay) or ""
 
 

@@ -29,7 +29,7 @@ def match(request: HttpRequest, pk: int) -> HttpResponse:
         "match": found,
         "job": found.job,
         "tournament": found.job.tournament,
-        "title": f"{found.red.team.name} against {found.blue.team.name}",
+        "title": f"{found.red.team.name} vs {found.blue.team.name}",
         "end": end_words(found.end),
         "tabs": [
             {

@@ -1,7 +1,7 @@
 // Bytes as WebAssembly's binary format has them, and as the characters that cross a guest's border.
 const names = new TextDecoder();
 
-export const ofAnotherMake = (what) => new Error(`this image is of another make: ${what}`);
+export const ofAnotherMake = (what) => new Error(`unsupported runtime image: ${what}`);
 
 export function latin(bytes) {
   let text = "";

@@ -7,7 +7,7 @@ import { hasStacks } from "./rewrite/stacks.js";
 import { lacking } from "./traps.js";
 import { Trouble } from "./troubles.js";
 
-const MAKE = "4b59ddd8"; // a digest of rewrite/, which a test knows: what others made is not used
+const MAKE = "0e6cef01"; // a digest of rewrite/, which a test knows: what others made is not used
 const MOST_KEPT = 3;
 const SILENCE = 60000; // ms
 const TROUBLES = { 404: "replaced", 503: "crowded" };

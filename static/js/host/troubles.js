@@ -2,21 +2,21 @@
 import { hasStacks } from "./rewrite/stacks.js";
 
 const SENTENCES = {
-  old: "This browser cannot run the sandbox: it is too old, or WebAssembly is switched off. Chrome, Edge and Firefox from 114 on can, and Safari from 17.4.",
-  network: "The site cannot be reached just now. Check your network, then try again.",
-  crowded: "Too many are fetching the sandbox just now. Try again in a minute.",
-  replaced: "The site has another sandbox by now. Load this page again.",
-  damaged: "The sandbox did not arrive whole. Try again.",
-  memory: "This device gives the page too little memory, as older iPhones do; that is no fault of the code. Close other tabs and try again, or use a computer.",
-  stack: `The code nests calls more deeply than the stack of this browser allows; the server's is larger. ${hasStacks
-    ? "Look for a recursion without end, or run it on the server or at home."
-    : "Chrome and Edge from 137, Firefox from 153 and Safari from 27 have more."}`,
-  slow: "This device took far longer than the code may, so it was given up; that is no fault of the code. Try again when it has less to do.",
+  old: "This browser cannot run the sandbox because it is too old or WebAssembly is turned off. Use Chrome, Edge or Firefox 114 or later, or Safari 17.4 or later.",
+  network: "Cannot reach the site. Check your connection, then try again.",
+  crowded: "Too many people are downloading the sandbox right now. Try again in a minute.",
+  replaced: "The site's sandbox has been updated. Reload the page.",
+  damaged: "The sandbox download was incomplete or damaged. Try again.",
+  memory: "This device does not give the page enough memory, which is common on older iPhones. The team's code is not the cause. Close other tabs and try again, or use a computer.",
+  stack: `The code's calls are nested too deeply for this browser's stack, which is smaller than the server's. ${hasStacks
+    ? "Check for infinite recursion, or run the code on the server or with pacman-engine on your own computer."
+    : "For a larger stack, use Chrome or Edge 137, Firefox 153, Safari 27 or a later version."}`,
+  slow: "The match was stopped because this device was running too slowly. The team's code is not the cause. Try again when the device is less busy.",
 };
 
 export class Trouble extends Error {
   constructor(kind, words = "") {
-    super(SENTENCES[kind] ?? `The sandbox failed in this browser (${words}). Load this page again, or try another browser.`);
+    super(SENTENCES[kind] ?? `The sandbox failed in this browser (${words}). Reload the page or try another browser.`);
     this.kind = kind;
   }
 }

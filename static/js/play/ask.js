@@ -28,9 +28,9 @@ export async function fetched(address, signal) {
   const cutOff = () => { throw signal?.reason ?? new Trouble("network"); };
   const answer = await fetch(address, { signal, redirect: "manual" }).catch(cutOff);
   if (answer.status >= 500) cutOff();
-  if (!answer.ok) throw new Refusal("The site no longer gives you what this needs. Load this page again.");
+  if (!answer.ok) throw new Refusal("A file that this page needs is no longer available to you. Reload the page.");
   known.set(address, new Uint8Array(await answer.arrayBuffer().catch(cutOff)));
   return known.get(address);
 }
 
-export const loadingWords = (share) => (share < 1 ? "Fetching the sandbox, once for this browser…" : "Making the sandbox ready…");
+export const loadingWords = (share) => (share < 1 ? "Downloading the sandbox (first time only)…" : "Preparing the sandbox…");

@@ -4,7 +4,7 @@ import { fetched } from "./ask.js";
 import * as game from "./game.js";
 import { STARTER } from "./workspace.js";
 
-const nameOf = (version) => (version.key ? `Version ${version.number}` : version.note);
+const nameOf = (version) => (version.key ? `Draft ${version.number}` : version.note);
 
 export class Comparison {
   constructor(dialog, card) {
@@ -16,16 +16,16 @@ export class Comparison {
   ask({ all, current }, begin, upload) {
     const others = [STARTER, ...all].reverse().filter((one) => one !== current);
     const option = (one, place) => new Option(one.key ? `${nameOf(one)} · ${one.note}` : one.note, place);
-    this.form.old.replaceChildren(element("optgroup", { label: "In this browser" }, ...others.map(option)), ...this.uploaded);
+    this.form.old.replaceChildren(element("optgroup", { label: "Drafts in this browser" }, ...others.map(option)), ...this.uploaded);
     const options = [...this.form.old.options];
     (options.find(({ dataset, text }) => (upload ? dataset.key === upload : this.isOpen && text === this.last)) ?? options[0] ?? {}).selected = true;
     this.dialog.querySelector("[data-new]").textContent = nameOf(current);
     const trouble = this.dialog.querySelector("[data-trouble]");
-    trouble.textContent = options.length ? "" : "There is one version only. Change the code, and compare again.";
+    trouble.textContent = options.length ? "" : "There is nothing to compare with yet. Edit the code to create a new draft, then try again.";
     this.form.onsubmit = (event) => {
       event.preventDefault();
       const opponents = new FormData(this.form).getAll("opponent"), [{ value, text }] = this.form.old.selectedOptions;
-      if (!opponents.length) return void (trouble.textContent = "Tick an opponent.");
+      if (!opponents.length) return void (trouble.textContent = "Select at least one opponent.");
       this.dialog.close();
       this.last = text;
       begin({ old: others[value] ?? { source: value, note: text }, opponents });

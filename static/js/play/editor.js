@@ -67,7 +67,7 @@ export class Editor {
   // `content`: a text, or a Blob, which cannot be changed.
   show(path, content) {
     const isText = typeof content === "string";
-    const doc = isText ? content.replace(/^\ufeff/, "") : `${content.size.toLocaleString("en")} bytes of data. They play and are handed in as they are.`;
+    const doc = isText ? content.replace(/^\ufeff/, "") : `This data file (${content.size.toLocaleString("en")} bytes) cannot be edited here. It is included unchanged when you run or submit your code.`;
     const extensions = [
       isText && path.endsWith(".py") ? python : [], // first, so that its Enter key has priority
       this.always,

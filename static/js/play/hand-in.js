@@ -3,8 +3,8 @@
 import { send } from "../send.js";
 import { zipOf } from "./game.js";
 
-const AWAY = "The site cannot be reached just now. Your code is still here: try again.";
-const LOST = "The site did not take that. Close this, and press Hand in again.";
+const AWAY = "Cannot reach the site. Your code is still in this browser. Please try again.";
+const LOST = "The site did not accept the request. Close this dialog and press Submit again.";
 
 export class HandIn {
   constructor(dialog) {
@@ -33,7 +33,7 @@ export class HandIn {
     this.address = answer.url;
     this.lead.textContent = `${this.verdict} ${steps[0].dataset.step}`;
     page.querySelector("[data-drop]")?.remove();
-    page.querySelector("[data-upload] button")?.replaceChildren("Hand in");
+    page.querySelector("[data-upload] button")?.replaceChildren("Submit");
     this.steps.replaceChildren(...page.querySelectorAll(".toasts .toast"), ...steps);
     (this.steps.querySelector("[aria-invalid=true]") ?? this.steps.querySelector("input:not([type=hidden])"))?.focus();
   }
@@ -63,6 +63,6 @@ export class HandIn {
     bar.hidden = true;
     if (location) return this.sent(location);
     if (link) await this.visit(this.dialog.dataset.team);
-    this.trouble.textContent = link ? "Nothing was taken: your sign-in or your team has changed meanwhile." : words;
+    this.trouble.textContent = link ? "Your code was not submitted because your sign-in or your team has changed. Please try again." : words;
   }
 }

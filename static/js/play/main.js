@@ -30,7 +30,7 @@ function busy(stop) {
   running = stop;
   part("bar").hidden = !stop;
   part("start").classList.toggle("button-main", !stop);
-  part("start").lastChild.textContent = stop ? "Stop" : "Play";
+  part("start").lastChild.textContent = stop ? "Stop" : "Run";
   part("start").disabled = false;
   part("hand-in").disabled = part("compare").disabled = Boolean(stop);
 }
@@ -78,7 +78,7 @@ const play = () => doing("Playing…", async (work) => {
   const told = (soFar) => { screen.show(soFar, false); work.progress(soFar.film.moves / soFar.film.length); };
   screen.clear(match.side);
   const played = await game.play(team, address, match, { ...work, told }).catch((error) => { screen.cutOff(); throw error; });
-  const [outcome, tone] = outcomeOf(played, match.side), against = `against ${address ? opponent : "its twin"}`;
+  const [outcome, tone] = outcomeOf(played, match.side), against = `against ${address ? opponent : "itself"}`;
   forfeited = played.fault && team;
   report(team, played);
   screen.show(played, true);
@@ -96,26 +96,26 @@ const compare = (choice) => doing("Comparing…", async (work) => {
 const check = () => doing("Checking…", async (work) => {
   const team = versions.sealed(), { steps } = game.given;
   const sent = (address) => { versions.unsaved.delete(team); window.location.assign(address); };
-  const anyway = (verdict) => findings.append(element("p", {}, button("Hand it in all the same", () => handIn.open(team, verdict, sent))));
+  const anyway = (verdict) => findings.append(element("p", {}, button("Submit anyway", () => handIn.open(team, verdict, sent))));
   const told = (soFar) => {
     const place = soFar.steps.findIndex(({ state }) => state === "running");
     if (place < 0) return;
     say(`Checking: ${steps[soFar.steps[place].name].toLowerCase()}…`);
     part("bar").value = place / soFar.steps.length;
   };
-  const found = await game.check(team, part("board").value, { ...work, told }).catch((error) => { anyway("It was not checked here."); throw error; });
+  const found = await game.check(team, part("board").value, { ...work, told }).catch((error) => { anyway("Your code was not checked in this browser."); throw error; });
   report(team, lacksNumpy(found.fault) ? { ...found, warnings: [] } : found);
   if (found.verdict !== "ready") {
-    say("It failed the check, and was not handed in.", "bad");
-    return anyway("It failed the check here.");
+    say("Your code failed the check and was not submitted.", "bad");
+    return anyway("Your code failed the check in this browser.");
   }
   if (found.layout_fault) {
     report(team, { ...found, fault: found.layout_fault });
-    say("The agent failed on every real layout that was tried, and was not submitted.", "bad");
-    return anyway("The agent failed on every real layout that was tried.");
+    say("Your code failed on every real layout that was tried, and was not submitted.", "bad");
+    return anyway("Your code failed on every real layout that was tried.");
   }
-  say("It passed the check.", "good");
-  handIn.open(team, `It passed the check${team === forfeited ? ", but an error lost its last whole match" : ""}.`, sent);
+  say("Your code passed the check.", "good");
+  handIn.open(team, `Your code passed the check${team === forfeited ? ", but it forfeited its last match because of an error" : ""}.`, sent);
 });
 
 const open = (picked, main = "") => doing("Opening…", async (work) => {
@@ -127,7 +127,7 @@ const open = (picked, main = "") => doing("Opening…", async (work) => {
   });
   workspace.add(team, file.name);
   report(team, team);
-  say(`${file.name} is open. Press Play.`);
+  say(`Opened ${file.name}. Press Run to play a match.`);
 });
 
 const openUploaded = ({ source, name }) => doing(`Opening ${name}…`, async (work) => {
@@ -136,7 +136,7 @@ const openUploaded = ({ source, name }) => doing(`Opening ${name}…`, async (wo
   workspace.show({ ...team, note: name });
   workspace.hasUpload = true;
   workspace.mark({ file: asked.get("file"), line: parseInt(asked.get("line"), 10) || 1 }, "");
-  say(`${name} is open. What you change stays here until you hand it in.`);
+  say(`Opened ${name}. Your changes stay in this browser until you submit them.`);
   if (asked.has("old")) comparison.ask(versions, compare, asked.get("old"));
 });
 

@@ -8,14 +8,14 @@ const verdict = (tone, words) => element("p", { className: `tone-${tone}` }, ele
 
 async function prove(address, work) {
   const { replay, images, archives, reason } = JSON.parse(new TextDecoder().decode(await fetched(address, work.signal)));
-  if (!images[0]) throw new Refusal("This site has no sandbox yet, so nothing can be played here.");
+  if (!images[0]) throw new Refusal("This match cannot be verified yet because the site's sandbox has not been set up.");
   const [red, blue] = await Promise.all(archives.map((archive) => fetched(archive, work.signal)));
   const { difference } = await ask(images, { do: "prove", replay, agents: !reason }, reason ? {} : { red, blue }, work);
-  if (difference) return [verdict("bad", "It comes out differently here."), element("p", {}, `${difference} Please tell an instructor.`)];
+  if (difference) return [verdict("bad", "Verification failed: your browser got a different result."), element("p", {}, `${difference} Please tell an instructor.`)];
   const moves = `${replay.moves.length} move${replay.moves.length === 1 ? "" : "s"}`;
   const [headline, more, digest] = reason
-    ? [`${moves} by the rules, same digest.`, `${reason} So this shows that every move was legal and the score is right, not that these agents chose them.`, replay.digest]
-    : [`Same ${moves}, same digest.`, "Both agents played it again in this browser, with as many instructions for each move.", replay.evidence.evidence_digest];
+    ? [`Verified against the rules: ${moves}, same digest.`, `${reason} The agents were therefore not re-run. Every move was legal and the score is correct, but this does not prove that these agents chose the moves.`, replay.digest]
+    : [`Verified: same ${moves}, same digest.`, "Both teams were re-run in your browser. They made the same moves and used the same number of instructions for each move.", replay.evidence.evidence_digest];
   return [verdict("good", headline), element("p", {}, more), element("p", { className: "mono soft" }, digest)];
 }
 
@@ -30,7 +30,7 @@ export async function pressed(place) {
     bar.value = share;
   };
   [button.textContent, bar.hidden] = ["Stop", false];
-  const work = { signal, loading: (share) => tell(loadingWords(share), share), progress: (share) => tell("Playing it again…", share) };
+  const work = { signal, loading: (share) => tell(loadingWords(share), share), progress: (share) => tell("Verifying…", share) };
   status.replaceChildren(...await prove(place.dataset.proof, work).catch((error) => [signal.aborted ? "Stopped." : verdict("warn", error.message)]));
   [button.textContent, bar.hidden, running] = [label, true, null];
 }

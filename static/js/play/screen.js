@@ -20,7 +20,7 @@ export class Screen {
     const board = new Board(Film.empty(layout));
     board.fit(this.place.clientWidth, this.place.clientWidth);
     board.draw(0, 0, null);
-    board.canvas.setAttribute("aria-label", `The board ${name}`);
+    board.canvas.setAttribute("aria-label", `Preview of the layout ${name}`);
     this.place.replaceChildren(board.canvas);
   }
 
@@ -41,7 +41,7 @@ export class Screen {
   cutOff() {
     if (this.isNew) return;
     const { film } = this.part;
-    this.player.grow({ ...film, end: { ...film.end, headline: ["", "Stopped before its end"] } }, true);
+    this.player.grow({ ...film, end: { ...film.end, headline: ["", "Match stopped early"] } }, true);
   }
 
   begin() {

@@ -40,7 +40,7 @@ export class Versions {
 
   // `change(version)` gets one that may be changed.
   edit(change) {
-    if (!this.draft) this.add(this.current, "not played yet");
+    if (!this.draft) this.add(this.current, "not run yet");
     this.draft = this.current;
     change(this.draft);
     this.save(this.draft);

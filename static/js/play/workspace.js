@@ -39,7 +39,7 @@ export class Workspace {
   showFile(path) {
     const { files, main } = this.versions.current;
     this.editor.show(path, files.get(path));
-    const option = (name) => new Option(name === main && files.size > 1 ? `${name} (plays)` : name, name, false, name === path);
+    const option = (name) => new Option(name === main && files.size > 1 ? `${name} (main file)` : name, name, false, name === path);
     part("file").replaceChildren(...[...files.keys()].sort().map(option));
     part("menu").querySelector("[value=remove]").disabled = path === main;
     part("menu").querySelector("[value=main]").disabled = path === main || !path.endsWith(".py");
@@ -67,7 +67,7 @@ export class Workspace {
       main: () => this.rearrange((version) => { version.main = this.editor.path; }),
       remove: () => this.rearrange(({ files }) => files.delete(this.editor.path)),
       starter: () => this.show(STARTER),
-      prune: () => window.confirm("Forget all versions in this browser but the one that is open?") && this.versions.prune(),
+      prune: () => window.confirm("Delete all drafts in this browser except the one that is open?") && this.versions.prune(),
     };
     const close = () => { menu.open = false; menu.querySelector("summary").focus(); };
     menu.addEventListener("keydown", ({ key }) => key === "Escape" && close());
@@ -87,7 +87,7 @@ export class Workspace {
   addFile() {
     const typed = window.prompt("Name of the new file", "helpers.py")?.trim().normalize();
     if (!typed) return;
-    if (!NAME.test(typed)) return this.complain("A file's name has letters, digits, dots and underscores, and / between folders.");
+    if (!NAME.test(typed)) return this.complain("A file name can contain only letters, digits, spaces, dots, hyphens and underscores. Use / to separate folders.");
     const path = typed.includes(".") ? typed : `${typed}.py`;
     if (!this.versions.current.files.has(path)) this.versions.edit(({ files }) => files.set(path, ""));
     this.showFile(path);

@@ -17,9 +17,9 @@ export function parting([one, other]) {
 }
 
 function words(place, move, jump) {
-  if (move === null) return place.prepend(element("p", {}, "Both matches went the same way."));
-  if (move === 0) return place.prepend(element("p", {}, "The two matches are not on the same board, or began differently."));
-  const button = element("button", { type: "button", className: "viewer-decided" }, `from move ${move} on`);
+  if (move === null) return place.prepend(element("p", {}, "Both matches have exactly the same moves."));
+  if (move === 0) return place.prepend(element("p", {}, "The two matches have different layouts or start positions."));
+  const button = element("button", { type: "button", className: "viewer-decided" }, `from move ${move} onwards`);
   button.addEventListener("click", () => jump(move));
   return place.prepend(element("p", {}, "The matches differ ", button, "."));
 }
@@ -34,7 +34,7 @@ export function together(place, players) {
   const move = parting(players.map(({ film }) => film));
   for (const player of players) {
     player.clock = clock;
-    if (move) player.timeline.add([move, "parting", 0, "the matches differ from here on"]);
+    if (move) player.timeline.add([move, "parting", 0, "first difference between the matches"]);
   }
   place.classList.add("viewer-compare");
   words(place, move, (frame) => players[0].jump(frame));

@@ -10,10 +10,10 @@ function button(name, words, act, more = "") {
 }
 
 const HINTS = [
-  [["space"], "play"],
-  [["←", "→"], "a move"],
-  [["↑", "↓"], "what happened"],
-  [[",", "."], "my agent"],
+  [["space"], "play/pause"],
+  [["←", "→"], "step"],
+  [["↑", "↓"], "jump to event"],
+  [[",", "."], "my team's moves"],
   [["f"], "full screen"],
 ];
 
@@ -31,10 +31,10 @@ export class Controls {
     this.element = element(
       "div",
       { className: "viewer-controls" },
-      button("previous", "One move back (←)", () => clock().step(-1)),
+      button("previous", "Previous move (←)", () => clock().step(-1)),
       this.play,
-      button("next", "One move on (→)", () => clock().step(1)),
-      button("mine", "My agent's next move (.)", () => player.turn(1)),
+      button("next", "Next move (→)", () => clock().step(1)),
+      button("mine", "My team's next move (.)", () => player.turn(1)),
       this.move,
       element("span", { className: "viewer-gap" }),
       this.speed,
@@ -60,9 +60,9 @@ export class Controls {
     const link = this.player.link();
     try {
       await navigator.clipboard.writeText(link);
-      this.player.say("The link to this move is copied.");
+      this.player.say("Link to this move copied.");
     } catch {
-      this.player.say(`The link to this move is in the address line: ${link}`);
+      this.player.say(`Copy the link to this move from the address bar: ${link}`);
     }
   }
 }

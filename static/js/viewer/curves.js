@@ -32,7 +32,7 @@ export function carriedLane(film) {
   const sums = [[0, 2], [1, 3]].map(([one, other]) => film.agents[one].carrying.map((dots, at) => dots + film.agents[other].carrying[at]));
   const most = Math.max(3, ...sums.flat());
   const height = (dots) => HIGH - 4 - (dots / most) * (HIGH - 12);
-  return lane("carried", "Dots carried", film.moves, ["red", "blue"].map((side, at) => path(side, steps(sums[at], height))));
+  return lane("carried", "Food carried", film.moves, ["red", "blue"].map((side, at) => path(side, steps(sums[at], height))));
 }
 
 // The time of each move of the teams whose notes are there, as bars; null where hardly any is known.
@@ -44,7 +44,7 @@ export function timeLane(film, notes) {
     const bar = (turn, at) => (seconds[at] ? `M${turn + 0.5} ${HIGH}V${HIGH - Math.max(2, (seconds[at] / most) * (HIGH - 8))}` : "");
     return path(`bar viewer-agent-${number}`, turns.map(bar).join(""));
   });
-  return lane("time", `Time per move, up to ${told(most)}`, film.moves, bars);
+  return lane("time", `Time per move (max ${told(most)})`, film.moves, bars);
 }
 
 export function told(seconds) {

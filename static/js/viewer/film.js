@@ -9,7 +9,7 @@ export class Unreadable extends Error {}
 export function checked(document, format) {
   if (document?.format === format) return document;
   const found = String(document?.format ?? "").slice(0, 40);
-  throw new Unreadable(`This page reads ${format}, and was given ${found || "something else"}. Load the page again.`);
+  throw new Unreadable(`This page expects the format ${format} but received ${found || "an unknown format"}. Reload the page.`);
 }
 
 // The value of each frame, from runs: [value, frames, value, frames, …].

@@ -10,14 +10,14 @@ import { Player } from "./player.js";
 async function brought(address) {
   if (address.startsWith("#")) return JSON.parse(document.querySelector(address).textContent);
   const answer = await fetch(address);
-  if (!answer.ok) throw new Error(`The server answered ${answer.status}. Load the page again.`);
+  if (!answer.ok) throw new Error(`The server returned error ${answer.status}. Reload the page.`);
   return answer.json();
 }
 
 function words(error) {
   const line = document.createElement("p");
   line.className = "viewer-words";
-  line.textContent = `The match cannot be shown move by move. ${error.message}`;
+  line.textContent = `The replay could not be loaded. ${error.message}`;
   return line;
 }
 

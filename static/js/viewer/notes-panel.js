@@ -12,9 +12,9 @@ export class NotesPanel {
     this.element = element("aside", { className: "viewer-panel" });
     this.element.hidden = Object.keys(sources).length === 0;
     this.buttons = Object.keys(sources).map((side) => this.button(side));
-    const head = element("div", { className: "viewer-sides" }, element("h2", {}, "What the agents told"), ...this.buttons);
+    const head = element("div", { className: "viewer-sides" }, element("h2", {}, "Output"), ...this.buttons);
     this.element.append(head, this.body);
-    this.element.setAttribute("aria-label", "Notes of the agents");
+    this.element.setAttribute("aria-label", "Agent output");
   }
 
   button(side) {
@@ -36,13 +36,13 @@ export class NotesPanel {
   }
 
   async fetch(side) {
-    this.body.replaceChildren(element("p", { className: "viewer-soft" }, "Fetching the notes …"));
+    this.body.replaceChildren(element("p", { className: "viewer-soft" }, "Loading output…"));
     try {
       this.notes[side] = new Notes(await this.sources[side](), this.player.film);
       this.player.timeline.fill(Object.values(this.notes));
       this.player.summary.explain(this.notes[side]);
     } catch (error) {
-      this.failed = `The notes cannot be shown: ${error.message}`;
+      this.failed = `The output could not be loaded. ${error.message}`;
     }
   }
 
@@ -60,7 +60,7 @@ export class NotesPanel {
       box.addEventListener("change", () => { this[name] = box.checked; this.player.refresh(); });
       return element("label", {}, box, words);
     };
-    return element("div", { className: "viewer-options" }, option("eyes", "Only what they saw"), option("drawings", "What they drew"));
+    return element("div", { className: "viewer-options" }, option("eyes", "Agent's view"), option("drawings", "Debug drawings"));
   }
 
   // The agents whose turns are "mine".

@@ -24,8 +24,8 @@ export class Summary {
     if (film.fault) this.faultLine(decided);
     else if (isReason) ended.append(" ", decided);
     else if (reason[1]) ended.append(` ${spoken(film, reason)}.`);
-    if (decided && !isReason) this.element.append(element("p", {}, "What decided it: ", decided));
-    if (film.remark) this.element.append(element("p", { className: "viewer-soft" }, `Shown by today's rules. ${film.remark}`));
+    if (decided && !isReason) this.element.append(element("p", {}, "Deciding moment: ", decided));
+    if (film.remark) this.element.append(element("p", { className: "viewer-soft" }, `This match is shown using the current rules. ${film.remark}`));
   }
 
   decided(jump) {

@@ -14,7 +14,7 @@ export class Teller {
     boards += 1;
     this.description = element("p", { className: "unseen", id: `viewer-told-${boards}` });
     this.news = element("p", { className: "unseen", role: "status" });
-    canvas.setAttribute("aria-label", `The board ${film.layout_name}: ${film.team("red")} in red against ${film.team("blue")} in blue`);
+    canvas.setAttribute("aria-label", `${film.team("red")} (red) vs ${film.team("blue")} (blue) on the layout ${film.layout_name}`);
     canvas.setAttribute("aria-describedby", this.description.id);
   }
 
@@ -22,7 +22,7 @@ export class Teller {
     const { film, heard = frame } = this;
     const isNew = this.heard !== undefined && frame !== heard;
     const happened = film.moments.filter(([move]) => move <= frame);
-    const latest = happened.length ? ` Last, at move ${happened.at(-1)[0]}: ${happened.at(-1)[3]}.` : "";
+    const latest = happened.length ? ` Latest event, at move ${happened.at(-1)[0]}: ${happened.at(-1)[3]}.` : "";
     this.description.textContent = `Move ${frame} of ${film.moves}. ${this.standing(frame)}${latest}`;
     clearTimeout(this.waits);
     this.heard = heard;
@@ -47,6 +47,6 @@ export class Teller {
 
   standing(frame) {
     const score = this.film.score[frame];
-    return score ? `${this.film.team(score > 0 ? "red" : "blue")} leads by ${Math.abs(score)}.` : "Nobody leads.";
+    return score ? `${this.film.team(score > 0 ? "red" : "blue")} leads by ${Math.abs(score)}.` : "The score is tied.";
   }
 }
