@@ -45,16 +45,14 @@ class Clock:
         self._total[agent] += left
         if left < self.limits.move:
             return self._total_fault(agent, left)
-        message = f"Timed out: a move took longer than {self.limits.move:g} s."
+        message = f"The move was not done after {self.limits.move:g} s."
         return TeamFault(FaultKind.MOVE_TIME, message, seconds=left)
 
     def moved(self, agent: int, seconds: float) -> bool:
         """Charge a move that was answered; True if it earned a warning, Overtime if a forfeit."""
         self._total[agent] += seconds
         if seconds > self.limits.move:
-            message = (
-                f"Timed out: a move took {seconds:.2f} s, and the limit is {self.limits.move:g} s."
-            )
+            message = f"The move took {seconds:.2f} s; {self.limits.move:g} s are allowed."
             raise Overtime(TeamFault(FaultKind.MOVE_TIME, message, seconds=seconds))
         if self._total[agent] > self.limits.total:
             raise Overtime(self._total_fault(agent, seconds))
@@ -63,12 +61,14 @@ class Clock:
         self._warnings[agent] += 1
         if self._warnings[agent] >= self.limits.warnings:
             message = (
-                f"Too many slow moves: {self._warnings[agent]} of the agent's moves took longer "
-                f"than {self.limits.warning:g} s."
+                f"This was move number {self._warnings[agent]} that took more than "
+                f"{self.limits.warning:g} s."
             )
             raise Overtime(TeamFault(FaultKind.WARNINGS, message, seconds=seconds))
         return True
 
     def _total_fault(self, agent: int, seconds: float) -> TeamFault:
-        message = f"Agent {agent} used up its total time of {self.limits.total:g} s for the match."
+        message = (
+            f"Agent {agent} has used up its {self.limits.total:g} s for all moves of the match."
+        )
         return TeamFault(FaultKind.TOTAL_TIME, message, seconds=seconds)
