@@ -22,7 +22,7 @@ log = logging.getLogger(__name__)
 
 
 NAMES = ["first_name", "last_name"]
-FOR_GRADES = "Only the staff of your course sees your name: it stands on their lists for grades."
+FOR_GRADES = "Your full name is visible only to the course staff, who use it in grade lists."
 
 
 class SignUpForm(forms.ModelForm):
@@ -32,7 +32,7 @@ class SignUpForm(forms.ModelForm):
         widget=forms.PasswordInput(attrs={"autocomplete": "new-password"}),
         strip=False,
         max_length=200,
-        help_text="At least 8 characters, and nothing that is easy to guess.",
+        help_text="Use at least 8 characters, and avoid passwords that are easy to guess.",
     )
     invite_code = forms.CharField(
         max_length=100, help_text="The code that your instructor gave to the class."
@@ -41,10 +41,10 @@ class SignUpForm(forms.ModelForm):
     class Meta:
         model = User
         fields = ["username", "email", *NAMES]
-        labels = {"username": "User name", "email": "E-mail address"}
+        labels = {"username": "Username", "email": "Email address"}
         help_texts = {
             "username": f"1 to {MAX_USERNAME} letters, digits, dots, dashes or underscores."
-            " Other students see it.",
+            " Other students can see your username.",
             "last_name": FOR_GRADES,
         }
 
@@ -57,26 +57,26 @@ class SignUpForm(forms.ModelForm):
             del self.fields["invite_code"]
         if self.registration == "domain":
             domains = " or ".join(f"@{domain}" for domain in settings.REGISTRATION_DOMAINS)
-            self.fields["email"].help_text = f"An address that ends with {domains}."
+            self.fields["email"].help_text = f"Use an address that ends in {domains}."
 
     def clean_username(self) -> str:
         name = clean_username(self.cleaned_data["username"])
         if User.objects.filter(shown_key=name).exists():
-            raise ValidationError("This user name is taken. Choose another one.")
+            raise ValidationError("This username is taken. Choose another one.")
         return name
 
     def clean_email(self) -> str:
         email = clean_email(self.cleaned_data["email"])
         domain = email.rpartition("@")[2]
         if self.registration == "domain" and domain not in settings.REGISTRATION_DOMAINS:
-            raise ValidationError("Use your address at the course's institution.", code="domain")
+            raise ValidationError("Use your university email address.", code="domain")
         return email
 
     def clean_invite_code(self) -> str:
         code = self.cleaned_data["invite_code"].strip()
         if not hmac.compare_digest(code.encode(), settings.REGISTRATION_INVITE_CODE.encode()):
             raise ValidationError(
-                "This is not the code of this course. Ask your instructor for it."
+                "This invite code is not correct. Ask your instructor for the code."
             )
         return code
 
@@ -104,9 +104,9 @@ class NameForm(forms.ModelForm):
     class Meta:
         model = User
         fields = ["shown_name", *NAMES]
-        labels = {"shown_name": "Name that others see"}
+        labels = {"shown_name": "Display name"}
         help_texts = {
-            "shown_name": "In any script. Empty: your user name.",
+            "shown_name": "You can use any alphabet. Leave blank to show your username.",
             "last_name": FOR_GRADES,
         }
 
@@ -119,7 +119,7 @@ class NameForm(forms.ModelForm):
         )
         # Some databases take "zoë" for the user name "zoe".
         if any(key in names for names in others.values_list("shown_key", "username")):
-            raise ValidationError("Somebody else is called so here. Choose another name.")
+            raise ValidationError("Someone else already uses this name. Choose another one.")
         self.instance.shown_key = key or None
         return name
 
@@ -128,15 +128,14 @@ class SignInForm(AuthenticationForm):
     """User name or e-mail address, and password; slows down after too many failures."""
 
     error_messages = {
-        "invalid_login": "This name and password do not belong together. Check both,"
-        " or ask for a new password below.",
-        "inactive": "This account is closed. Ask your instructor.",
-        "slow": "Too many tries. Wait %(minutes)s min, or ask for a new password below.",
+        "invalid_login": "Incorrect username or password. Try again, or reset your password.",
+        "inactive": "This account has been deactivated. Contact your instructor.",
+        "slow": "Too many failed attempts. Try again in %(minutes)s min, or reset your password.",
     }
 
     def __init__(self, request: HttpRequest | None = None, *args: Any, **kwargs: Any) -> None:
         super().__init__(request, *args, **kwargs)
-        self.fields["username"].label = "User name or e-mail address"
+        self.fields["username"].label = "Username or email address"
         # Longer than a user name, because an address may stand here.
         self.fields["username"].max_length = 254
         self.fields["username"].widget.attrs.update(maxlength=254)
@@ -185,7 +184,9 @@ class ResetForm(PasswordResetForm):
         place = throttle.place(self.request) if self.request else ""
         tried = [(throttle.RESET_ADDRESS, email), (throttle.RESET_PLACE, place)]
         if throttle.wait(*tried) is not None:
-            raise ValidationError("Several messages were sent already. Wait a quarter of an hour.")
+            raise ValidationError(
+                "Too many reset emails have been requested. Try again in 15 minutes."
+            )
         _require_mail_server()
         throttle.count(*tried)
         return email
@@ -201,18 +202,18 @@ def _require_mail_server() -> None:
         with get_connection():
             return
     except OSError as error:
-        log.warning("no e-mail can be sent: %s", error)
+        log.warning("cannot connect to the mail server: %s", error)
         raise ValidationError(
-            "The site cannot send e-mail just now. Try again later, or ask your instructor."
+            "The site cannot send email right now. Try again later, or ask your instructor."
         ) from error
 
 
 class EmailForm(forms.Form):
     """A new address, confirmed by the password."""
 
-    email = forms.EmailField(label="New e-mail address", max_length=254)
+    email = forms.EmailField(label="New email address", max_length=254)
     password = forms.CharField(
-        label="Your password",
+        label="Current password",
         widget=forms.PasswordInput(attrs={"autocomplete": "current-password"}),
         strip=False,
     )
@@ -223,30 +224,32 @@ class EmailForm(forms.Form):
 
     def clean_password(self) -> str:
         if not self.user.check_password(self.cleaned_data["password"]):
-            raise ValidationError("This is not your password.")
+            raise ValidationError("Incorrect password.")
         return self.cleaned_data["password"]
 
     def clean_email(self) -> str:
         email = clean_email(self.cleaned_data["email"])
         if User.objects.filter(email=email).exclude(pk=self.user.pk).exists():
-            raise ValidationError("There is an account with this address already.")
+            raise ValidationError("An account with this email address already exists.")
         return email
 
 
 class DeleteForm(forms.Form):
     """Confirmed by the password; by the user name where the university has the password."""
 
-    proof = forms.CharField(label="Your password", widget=forms.PasswordInput, strip=False)
+    proof = forms.CharField(label="Current password", widget=forms.PasswordInput, strip=False)
 
     def __init__(self, user: User, *args: Any) -> None:
         super().__init__(*args)
         self.user = user
         if not user.has_usable_password():
-            self.fields["proof"] = forms.CharField(label=f"Type your user name, {user.username}")
+            self.fields["proof"] = forms.CharField(
+                label=f"Type your username ({user.username}) to confirm"
+            )
 
     def clean_proof(self) -> None:
         proof = self.cleaned_data["proof"]
         if self.user.has_usable_password() and not self.user.check_password(proof):
-            raise ValidationError("This is not your password.")
+            raise ValidationError("Incorrect password.")
         if not self.user.has_usable_password() and proof != self.user.username:
-            raise ValidationError("This is not your user name.")
+            raise ValidationError("This does not match your username.")

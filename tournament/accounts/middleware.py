@@ -31,7 +31,9 @@ class SignInMiddleware:
             return None
         if request.method in ("GET", "HEAD"):
             return redirect_to_login(request.get_full_path())
-        messages.warning(request, "You are signed out, so nothing was sent. Sign in and try again.")
+        messages.warning(
+            request, "You were signed out, so nothing was saved. Sign in and try again."
+        )
         return redirect_to_login(_page_before(request))
 
 

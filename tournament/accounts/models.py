@@ -41,12 +41,12 @@ class User(AbstractUser):
     username = models.CharField(
         max_length=MAX_USERNAME,
         unique=True,
-        error_messages={"unique": "This user name is taken. Choose another one."},
+        error_messages={"unique": "This username is taken. Choose another one."},
     )
     email = models.EmailField(
-        "e-mail address",
+        "email address",
         unique=True,
-        error_messages={"unique": "There is an account with this address already."},
+        error_messages={"unique": "An account with this email address already exists."},
     )
     role = models.CharField(max_length=10, choices=Role, default=Role.STUDENT)
     # Signed up with the code that instructors give out.

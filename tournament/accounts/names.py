@@ -20,8 +20,8 @@ def clean_username(text: str) -> str:
     name = unicodedata.normalize("NFKC", text).strip().lower()
     if not USERNAME.fullmatch(name):
         raise ValidationError(
-            "Use 1 to 30 letters (a to z), digits, dots, dashes or underscores,"
-            " beginning and ending with a letter or a digit.",
+            "Use 1 to 30 letters (a to z), digits, dots, dashes or underscores."
+            " Start and end with a letter or a digit.",
             code="username",
         )
     return name
@@ -41,7 +41,9 @@ def clean_title(text: str, *, longest: int) -> str:
     plain = without_stray_selectors(unicodedata.normalize("NFKC", text))
     name = " ".join(unicodedata.normalize("NFKC", plain).split())
     if not all_seen(name):
-        raise ValidationError("Leave out the invisible characters.", code="invisible")
+        raise ValidationError(
+            "This name contains invisible characters. Type it again without them.", code="invisible"
+        )
     if not any(c.isalnum() or is_picture(c) for c in name):
         raise ValidationError("Use at least one letter or digit.", code="empty")
     if len(name) > longest:

@@ -91,8 +91,8 @@ CHANGES = frozenset({Resource.UPLOAD, Resource.TEAMS, Resource.MANAGE})
 
 
 PURPOSES = {
-    Resource.ACCOUNT: "This page needs an account.",
-    Resource.STAFF: "This page is for instructors and assistants.",
+    Resource.ACCOUNT: "You need an account to see this page.",
+    Resource.STAFF: "This page is for instructors and teaching assistants.",
     Resource.MANAGE: "This page is for instructors.",
 }
 """What visitors read who are asked to sign in, unless a view says more."""
@@ -146,7 +146,7 @@ def require(user: Person, resource: Resource, where: Where = None) -> None:
         return
     if not user.is_authenticated:
         raise SignInNeeded
-    raise PermissionDenied(f"{resource} is not for {user}")
+    raise PermissionDenied(f"{user} does not have access to {resource}")
 
 
 View = Callable[..., HttpResponseBase]

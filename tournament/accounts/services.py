@@ -28,7 +28,9 @@ def find_person(name: str) -> User:
     field = "email" if "@" in wanted else "username"
     user = User.objects.filter(is_placeholder=False, **{field: wanted}).first()
     if user is None:
-        raise UnknownPerson(f"Nobody here is called {name.strip()}. Names are listed under People.")
+        raise UnknownPerson(
+            f"No account matches {name.strip()}. Look up the username on the People tab."
+        )
     return user
 
 

@@ -21,7 +21,7 @@ from .forms import EmailForm, NameForm, ResetForm, SignInForm, SignUpForm
 from .permissions import Resource, requires
 from .purposes import purpose_of
 
-OWN = "Your account is where you change your password and your e-mail address."
+OWN = "Sign in to change your name, email address or password."
 
 
 def _next(request: HttpRequest) -> str:
@@ -40,7 +40,7 @@ def sign_up(request: HttpRequest) -> HttpResponse:
     form = SignUpForm(request.POST or None)
     tried = (throttle.SIGN_UP_PLACE, throttle.place(request))
     if request.method == "POST" and throttle.wait(tried) is not None:
-        form.add_error(None, "Too many accounts were made from here. Try again in an hour.")
+        form.add_error(None, "Too many sign-ups have come from your network. Try again in an hour.")
     elif request.method == "POST" and form.is_valid():
         throttle.count(tried)
         login(request, form.save())
@@ -62,7 +62,7 @@ def change_email(request: SignedInRequest) -> HttpResponse:
     form = EmailForm(request.user, request.POST or None)
     if request.method == "POST" and form.is_valid():
         services.change_email(user=request.user, email=form.cleaned_data["email"])
-        messages.success(request, "Your e-mail address is changed.")
+        messages.success(request, "Your email address has been changed.")
         return redirect("accounts:account")
     return render(request, "accounts/change_email.html", {"form": form}, status=_status(form))
 
@@ -73,7 +73,7 @@ def change_name(request: SignedInRequest) -> HttpResponse:
     form = NameForm(request.POST or None, instance=request.user)
     if request.method == "POST" and form.is_valid():
         form.save()
-        messages.success(request, "Your name is changed.")
+        messages.success(request, "Your name has been changed.")
         return redirect("accounts:account")
     return render(request, "accounts/change_name.html", {"form": form}, status=_status(form))
 
@@ -82,12 +82,14 @@ def change_name(request: SignedInRequest) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 def change_password(request: SignedInRequest) -> HttpResponse:
     form = PasswordChangeForm(request.user, request.POST or None)
-    form.fields["old_password"].label = "Your password now"
-    form.fields["new_password1"].help_text = "At least 8 characters, not easy to guess."
-    form.fields["new_password2"].label = "The new password again"
+    form.fields["old_password"].label = "Current password"
+    form.fields[
+        "new_password1"
+    ].help_text = "Use at least 8 characters, and avoid passwords that are easy to guess."
+    form.fields["new_password2"].label = "Confirm new password"
     if request.method == "POST" and form.is_valid():
         update_session_auth_hash(request, form.save())
-        messages.success(request, "Your password is changed.")
+        messages.success(request, "Your password has been changed.")
         return redirect("accounts:account")
     return render(request, "accounts/change_password.html", {"form": form}, status=_status(form))
 
@@ -133,5 +135,5 @@ class ResetConfirm(auth.PasswordResetConfirmView):
     success_url = reverse_lazy("accounts:sign_in")
 
     def form_valid(self, form: Any) -> HttpResponse:
-        messages.success(self.request, "Your new password is set. Sign in with it.")
+        messages.success(self.request, "Your password has been reset. You can now sign in.")
         return super().form_valid(form)

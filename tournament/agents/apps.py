@@ -15,12 +15,12 @@ class AgentsConfig(AppConfig):
         from .models import Check, TeamInvitationMail, Trial
         from .services import checks, trials
 
-        work.register(checks.KIND, Check, checks.run_check, words="checks of agents")
+        work.register(checks.KIND, Check, checks.run_check, words="submission checks")
         work.register(
             trials.KIND,
             Trial,
             trials.run_trial,
-            words="whole matches of new versions",
+            words="trial matches",
             due=trials.due,
         )
         emails.register(mail.KIND, TeamInvitationMail, mail.compose, words="team invitation emails")

@@ -20,16 +20,16 @@ from .selectors import teams_matching
 from .services.teams import MAX_MEMBERS
 
 CONSENT = (
-    "I agree that this code runs on the machines of the course and, if a tournament says so,"
-    " on machines of volunteers."
+    "I agree that this code may run on the course's computers and, in tournaments that use"
+    " volunteers, on volunteers' computers."
 )
 
 
 class TeamForm(forms.Form):
     name = forms.CharField(
-        label="Name of the team",
+        label="Team name",
         max_length=200,
-        help_text=f"At most {MAX_TEAM_NAME} characters. Everybody sees it.",
+        help_text=f"Up to {MAX_TEAM_NAME} characters. The name is public.",
     )
 
     def clean_name(self) -> str:
@@ -41,7 +41,8 @@ class MergeForm(forms.Form):
         Team.objects.none(),
         label="Merge into",
         empty_label="Choose a team",
-        help_text="All members go there. Versions and results stay here, for staff to read.",
+        help_text="All members move to the selected team. Submissions and results stay with this"
+        " team, where the staff can still see them.",
     )
 
     def __init__(self, *args: Any, team: Team) -> None:
@@ -51,7 +52,7 @@ class MergeForm(forms.Form):
 
 class MemberForm(forms.Form):
     person = forms.ModelChoiceField(
-        None, label="Add a student without a team", empty_label="Choose somebody"
+        None, label="Add a student without a team", empty_label="Choose a student"
     )
 
     def __init__(self, *args: Any, team: Team) -> None:
@@ -60,8 +61,8 @@ class MemberForm(forms.Form):
 
 
 class LotForm(forms.Form):
-    size = IntegerField(label="People in a team", min_value=1, max_value=MAX_MEMBERS, initial=2)
-    roster_only = forms.BooleanField(label="Only people of the roster", required=False)
+    size = IntegerField(label="Team size", min_value=1, max_value=MAX_MEMBERS, initial=2)
+    roster_only = forms.BooleanField(label="Only students on the roster", required=False)
 
 
 class BaselineForm(TeamForm):
@@ -69,21 +70,21 @@ class BaselineForm(TeamForm):
 
     name = forms.CharField(
         max_length=200,
-        help_text="Under the name of a baseline that is there it becomes its next version.",
+        help_text="To update an existing baseline, enter its name.",
     )
     shipped = forms.ChoiceField(
-        label="A team that comes with the game",
+        label="Sample team",
         required=False,
         choices=lambda: [("", "None"), *((name, name) for name in good_team_names())],
     )
-    file = forms.FileField(label="Or a .py or .zip file", required=False, max_length=1000)
+    file = forms.FileField(label="Or upload a .py or .zip file", required=False, max_length=1000)
 
     def clean(self) -> dict[str, Any]:
         shipped, file = self.cleaned_data.pop("shipped", ""), self.cleaned_data.pop("file", None)
         limits = Limits(upload_bytes=settings.UPLOAD_MAX_BYTES)
         if bool(shipped) == bool(file):
             most = megabytes(limits.upload_bytes)
-            raise ValidationError(f"Choose either a team of the game or a file of at most {most}.")
+            raise ValidationError(f"Choose either a sample team or a file of up to {most}.")
         try:
             archive = read_upload(file.read(), file.name, limits) if file else our_team(shipped)
         except ArchiveError as error:
@@ -92,7 +93,7 @@ class BaselineForm(TeamForm):
 
 
 class InviteForm(forms.Form):
-    who = forms.CharField(label="User name or e-mail address", max_length=254)
+    who = forms.CharField(label="Username or email address", max_length=254)
 
 
 class UploadForm(forms.Form):
@@ -102,17 +103,15 @@ class UploadForm(forms.Form):
     """
 
     file = forms.FileField(
-        label="A .py file, or a .zip with all your files",
+        label="A .py file, or a .zip file with all your files",
         allow_empty_file=True,
         max_length=1000,
-        error_messages={"required": "Choose the file with your agent first."},
+        error_messages={"required": "Choose a file to submit."},
     )
-    main = forms.CharField(
-        label="The file that is to play", required=False, max_length=1000, widget=forms.Select
-    )
+    main = forms.CharField(label="Main file", required=False, max_length=1000, widget=forms.Select)
     consent = forms.BooleanField(
         label=CONSENT,
-        error_messages={"required": "Without this consent the site cannot run your agent."},
+        error_messages={"required": "Tick this box to allow the site to run your code."},
     )
 
     choices: list[str] = []
@@ -131,7 +130,7 @@ class UploadForm(forms.Form):
     def too_large(self) -> str:
         """What is said of a larger one, by the site or by the page before it sends anything."""
         limit = megabytes(self.most)
-        return f"The file is larger than {limit}. Leave out what your agent does not need."
+        return f"The file is larger than {limit}. Remove any files that your agent does not need."
 
     @property
     def for_people(self) -> str:
@@ -145,7 +144,7 @@ class UploadForm(forms.Form):
 
     def clean_file(self) -> Any:
         if len(self.files.getlist("file")) > 1:
-            raise ValidationError("Only one file can be sent: pack your files as one zip.")
+            raise ValidationError("You can upload only one file. Put your files in a .zip file.")
         return self.cleaned_data["file"]
 
     def refuse(self, sentence: str, choices: Sequence[str] = ()) -> None:
@@ -153,7 +152,7 @@ class UploadForm(forms.Form):
         self.add_error("file", ValidationError(sentence))
         if choices:
             self.choices = list(choices)
-            shown = [("", "Choose one"), *((name, name) for name in choices)]
+            shown = [("", "Choose a file"), *((name, name) for name in choices)]
             self.fields["main"].widget.choices = shown
 
     def first_error(self) -> str:

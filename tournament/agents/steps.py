@@ -10,17 +10,17 @@ from .models import Check
 
 TITLES = {
     "load": "Load your files",
-    "create_team": "Make the team",
+    "create_team": "Create the team",
     "moves": "Play eight moves",
-    "self": "A match against itself",
-    "baseline": "A match against the baseline",
+    "self": "Play against itself",
+    "baseline": "Play against the baseline",
 }
 SHORT = {
     "load": "load",
     "create_team": "team",
     "moves": "8 moves",
-    "self": "self",
-    "baseline": "baseline",
+    "self": "vs itself",
+    "baseline": "vs baseline",
 }
 
 

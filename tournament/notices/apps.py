@@ -12,4 +12,6 @@ class NoticesConfig(AppConfig):
         from .models import NoticeMail
 
         public = shown("notice__")  # an email about hidden results waits until they are public
-        emails.register(mail.KIND, NoticeMail, mail.compose, words="notices by mail", only=public)
+        emails.register(
+            mail.KIND, NoticeMail, mail.compose, words="notification emails", only=public
+        )

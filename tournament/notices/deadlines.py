@@ -80,5 +80,5 @@ def _subscribers() -> QuerySet[Membership]:
 
 
 def _reminder(tournament: Tournament, key: str, when: str, place: Place) -> News:
-    sentence = f"{when}. As it stands, {place.words}."
+    sentence = f"{when}. As things stand, {place.words}."
     return News(key, tournament.name, sentence, "my-team/", "My team")

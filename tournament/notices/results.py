@@ -36,7 +36,7 @@ class Error(NamedTuple):
 
     @property
     def what(self) -> str:
-        return self.fault.place or f"the agent {fault_words(self.fault.kind)}"
+        return self.fault.place or f"an agent {fault_words(self.fault.kind)}"
 
 
 def tell_errors(job: Job, faults: list[Fault]) -> None:
@@ -50,9 +50,9 @@ def tell_errors(job: Job, faults: list[Fault]) -> None:
         if matches - len(new) < OFTEN <= matches:
             error, agent = Error(matches, new[-1]), new[-1].entry.agent
             same = hashlib.sha256(f"{kind} {place}".encode()).hexdigest()
-            sentence = f"v{agent.version} keeps failing. {_why([error])}"
+            sentence = f"Submission v{agent.version} keeps forfeiting matches. {_why([error])}"
             news = News(f"error-{agent.pk}-{same}", tournament.name, sentence, error.path,
-                        "Watch it", tournament.pk, job.finished_at)  # fmt: skip
+                        "Watch replay", tournament.pk, job.finished_at)  # fmt: skip
             tell_teams(tournament.course_id, {agent.team_id: news})
 
 
@@ -79,33 +79,39 @@ def tell_of_job(job: Job, sentence: str, match: Match | None = None) -> None:
     """To both teams, after the event that says the same."""
     tournament, news = job.tournament, {}
     key = f"job-{job.pk}-{tournament.events.count()}"
-    which = f"Match {match.number} against" if match else "Against"
+    which = f"Match {match.number} vs" if match else "Pairing vs"
     for own, other in ((job.first, job.second), (job.second, job.first)):
         news[own.team_id] = News(key, tournament.name, f"{which} {other.team}. {sentence}",
-                                 f"jobs/{job.pk}/", "See the job", tournament.pk,
+                                 f"jobs/{job.pk}/", "View pairing", tournament.pk,
                                  job.finished_at)  # fmt: skip
     tell_teams(tournament.course_id, news)
 
 
 def _place(tournament: Tournament, totals: EntryTotals, errors: list[Error]) -> News:
     tally = totals.tally
-    news = News(f"place-{totals.pk}", tournament.name, "Your team was taken out.",
-                f"tournaments/{tournament.slug}/", "Standings", tournament.pk,
+    news = News(f"place-{totals.pk}", tournament.name, "Your team was removed from the tournament.",
+                f"tournaments/{tournament.slug}/", "View standings", tournament.pk,
                 tournament.finished_at)  # fmt: skip
     if totals.rank is None:
         return news
-    why = f"{tally.won} won, {tally.drawn} drawn, {tally.lost} lost."
+    why = f"Pairings: {tally.won} won, {tally.drawn} drawn, {tally.lost} lost."
     if errors:
-        why, news = _why(errors), replace(news, path=errors[0].path, link_words="Watch it")
-    return replace(news, sentence=f"{ordinal(totals.rank)} of {totals.teams}. {why}")
+        why, news = _why(errors), replace(news, path=errors[0].path, link_words="Watch replay")
+    rank = f"Your team finished {ordinal(totals.rank)} of {totals.teams}."
+    return replace(news, sentence=f"{rank} {why}")
 
 
 def _why(errors: list[Error]) -> str:
     matches = sum(error.matches for error in errors)
-    lost = "1 match was lost" if matches == 1 else f"{matches} matches were lost"
+    worst = errors[0]
+    if matches == 1:
+        return f"An error cost you 1 match ({worst.what})."
     if len(errors) == 1:
-        return f"{lost} by one error, {errors[0].what}."
-    return f"{lost} by {len(errors)} errors; {errors[0].matches} by this one: {errors[0].what}."
+        return f"The same error cost you {matches} matches ({worst.what})."
+    return (
+        f"{len(errors)} different errors cost you {matches} matches."
+        f" The most frequent one ({worst.what}) cost you {worst.matches}."
+    )
 
 
 def _errors(faults: QuerySet[Fault]) -> defaultdict[int, list[Error]]:

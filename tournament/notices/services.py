@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
@@ -17,6 +18,7 @@ from . import mail
 from .models import MAX_SENTENCE, Notice, NoticeMail
 
 BATCH = 200
+_OLD_RANK_WORDING = re.compile(r"\d+(st|nd|rd|th) of \d+\. |Your team was taken out\.")
 
 
 @dataclass(frozen=True)
@@ -58,9 +60,16 @@ def tell(course: int, news: Mapping[int, News], *, corrects: bool = False) -> No
         transaction.on_commit(lambda: work.wake_next(mail.KIND))
 
 
+def _reports_a_change(stored: str, new: str) -> bool:
+    """Compare by numbers if an earlier release worded the stored notification differently."""
+    if _OLD_RANK_WORDING.match(stored):
+        return sorted(re.findall(r"\d+", stored)) != sorted(re.findall(r"\d+", new))
+    return stored != new
+
+
 def _correct(notice: Notice, news: News) -> None:
     row = Notice.objects.filter(pk=notice.pk)
-    if notice.sentence != news.sentence:
+    if _reports_a_change(notice.sentence, news.sentence):
         row.update(**vars(news), is_read=False, told_at=timezone.now())
     elif notice.path != news.path:
         row.update(path=news.path)

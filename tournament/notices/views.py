@@ -26,7 +26,7 @@ def index(request: SignedInRequest) -> HttpResponse:
     user, course = request.user, course_of(request)
     if request.method == "POST":
         User.objects.filter(pk=user.pk).update(**cleaned(MailForm(request.POST)))
-        messages.success(request, "Saved.")
+        messages.success(request, "Email settings saved.")
         return redirect("notices:list")
     context = {
         "page": Paginator(notices_of(user.pk, course), PER_PAGE).get_page(request.GET.get("page")),

@@ -14,7 +14,7 @@ from tournament.tournaments.fields import PlainCheckboxes
 from .opponents import BASELINES, PARTNERS, Opponent
 
 Offered = Mapping[str, Sequence[Opponent]]
-GONE = {"invalid_choice": "That is not on offer any more. Choose again."}
+GONE = {"invalid_choice": "This option is no longer available. Choose another one."}
 
 
 def _version_field(label: str, versions: Sequence[Agent], initial: int = 0) -> forms.Field:
@@ -40,7 +40,7 @@ class PracticeForm(forms.Form):
     ) -> None:
         super().__init__(*args, **kwargs)
         by_name = {board.name: board for board in boards}
-        self.fields["agent"] = _version_field("Version", versions)
+        self.fields["agent"] = _version_field("Submission", versions)
         self.fields["opponent"] = forms.TypedChoiceField(
             choices=[(kind, [(one.key, one) for one in all_]) for kind, all_ in offered.items()],
             coerce={one.key: one for all_ in offered.values() for one in all_}.get,
@@ -50,12 +50,13 @@ class PracticeForm(forms.Form):
             choices=[(name, name) for name in by_name],
             coerce=by_name.get,
             initial=[*by_name][:2],
-            help_text="Two matches on each, one on either side.",
+            label="Layouts",
+            help_text="You play two matches on each layout, one as red and one as blue.",
             widget=PlainCheckboxes,
-            error_messages={**GONE, "required": "Tick a board."},
+            error_messages={**GONE, "required": "Select at least one layout."},
         )
         self.fields["publishes"] = forms.BooleanField(
-            label="Everybody may watch it, if the other team agrees", required=False
+            label="Make these matches public if the other team agrees", required=False
         )
 
 
@@ -66,39 +67,40 @@ class ComparisonForm(forms.Form):
         super().__init__(*args, **kwargs)
         # Nobody has allowed hundreds of matches against their team.
         by_key = {one.key: one for kind in offered if kind != PARTNERS for one in offered[kind]}
-        self.fields["new"] = _version_field("Is", versions)
-        self.fields["old"] = _version_field("better than", versions, 1)
+        self.fields["new"] = _version_field("New submission", versions)
+        self.fields["old"] = _version_field("Old submission", versions, 1)
         self.fields["opponents"] = forms.TypedMultipleChoiceField(
-            label="Opponents on the server",
+            label="Opponents (for a comparison on the server)",
             choices=by_key.items(),
             coerce=by_key.get,
             initial=[one.key for one in offered.get(BASELINES, ())] or OPPONENTS,
             widget=PlainCheckboxes,
-            error_messages={**GONE, "required": "Tick an opponent."},
+            error_messages={**GONE, "required": "Select at least one opponent."},
             required="browser" not in self.data,
         )
 
     def clean(self) -> None:
         old, new = (self.cleaned_data.get(name) for name in ("old", "new"))
         if old and old == new:
-            self.add_error("old", "Choose two different versions.")
+            self.add_error("old", "Choose two different submissions.")
 
 
 class LendingForm(forms.Form):
     """Fields of a course."""
 
     practice_matches = IntegerField(
-        label="Practice matches of a team in 24 hours", min_value=0, max_value=10_000
+        label="Practice matches per team in 24 hours", min_value=0, max_value=10_000
     )
     comparisons = IntegerField(
-        label="Comparisons of a team in 24 hours",
-        help_text="With 0 students compare their versions on their own computers only.",
+        label="Comparisons per team in 24 hours",
+        help_text="If this is 0, students can compare submissions only on their own computers.",
         min_value=0,
         max_value=100,
     )
     comparison_matches = IntegerField(
-        label="Matches of a comparison at most",
-        help_text=f"A small difference takes about {USUAL_MATCHES}, none up to twice that.",
+        label="Maximum matches per comparison",
+        help_text=f"Detecting a small difference takes about {USUAL_MATCHES} matches."
+        " Showing that two submissions are equal can take twice as many.",
         min_value=20,
         max_value=2 * MOST_PAIRS,
     )

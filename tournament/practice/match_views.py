@@ -42,7 +42,7 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
     )
     context = {
         "practice": practice,
-        "title": f"{agent} against {opponent}",
+        "title": f"{agent} vs {opponent}",
         "board": practice.boards[setup.board][0],
         "setup": setup,
         "viewer": viewer,
@@ -66,7 +66,7 @@ def notes(request: HttpRequest, pk: int, number: int, side: str) -> HttpResponse
         if one == side:
             require(request.user, Resource.LOGS, team)
             return send_notes(request, found.replay_sha256, one, logs, 0)
-    raise Http404("This side keeps no notes.")
+    raise Http404("This side has no debug log.")
 
 
 @gzip_page

@@ -18,10 +18,10 @@ from tournament.play.selectors import baselines
 from .models import Practice
 
 BASELINES, PARTNERS, PUBLISHED, OF_THE_GAME = (
-    "Baselines of the course",
-    "Teams that allow it",
-    "Published agents",
-    "Teams of the game",
+    "Course baselines",
+    "Teams that allow practice",
+    "Published submissions",
+    "Sample teams",
 )
 IN_THE_SANDBOX = Q(state=AgentState.READY, native_only=False)
 

@@ -90,7 +90,7 @@ class Practiser:
             del self._failures[key]
 
     def _failed(self, key: int, error: Exception) -> None:
-        log.warning("a match of practice %s was not played: %s", key, error)
+        log.warning("practice %s: could not play a match: %s", key, error)
         self._failures[key] += 1
         if self._failures[key] >= MAX_FAILURES:
             del self._failures[key]
@@ -105,7 +105,7 @@ class Practiser:
                 task = self._submit(practice, place)
                 self._flights.setdefault(practice.pk, deque()).append((place, task))
         except store.Missing:
-            _fail(practice, "An agent is missing from the site's files.")
+            _fail(practice, "A submission is missing from the site's storage.")
         return len(places)
 
     def _submit(self, practice: Practice, place: int) -> Played:
@@ -128,7 +128,7 @@ class Practiser:
 
 
 def _fail(practice: Practice, why: str) -> None:
-    why = f"{why} That is no fault of your agent."
+    why = f"{why} This was not caused by your code."
     services.end(practice=practice, state=PracticeState.FAILED, why=why)
 
 

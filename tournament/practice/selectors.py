@@ -52,23 +52,25 @@ class Quota:
     def against_practice(self, matches: int) -> str:
         """Why not, or an empty string."""
         if not self.course.practice_matches:
-            return "This course has no practice on the server."
+            return "Practice on the server is turned off for this course."
         if any(one.is_open and one.old_id is None for one in self.asked):
-            return "Your team's last practice is not over. Wait for it, or stop it."
+            return "Your team already has practice in progress. Stop it or wait until it finishes."
         if matches > self.matches_left:
             return (
-                f"That would be {matches} matches. Your team has {self.matches_left} left of the "
-                f"{self.course.practice_matches} that it may play in 24 hours."
+                f"You asked for {matches} matches, but your team has {self.matches_left} left. "
+                f"The limit is {self.course.practice_matches} in 24 hours."
             )
         return ""
 
     def against_comparison(self) -> str:
         if any(one.is_open and one.old_id for one in self.asked):
-            return "Your team's last comparison is not over. Wait for it, or stop it."
+            return "Your team already has a comparison running. Stop it or wait until it finishes."
+        if not self.course.comparisons:
+            return "Server comparisons are turned off for this course. Compare in your browser."
         if not self.comparisons_left:
             return (
-                f"The server plays {self.course.comparisons or 'no'} comparisons for a team in 24 "
-                "hours. In the browser there is no limit."
+                f"Your team has reached its limit of server comparisons ({self.course.comparisons} "
+                "in 24 hours). There is no limit on comparisons in your browser."
             )
         return ""
 
@@ -185,7 +187,7 @@ def with_titles(practices: Iterable[Practice]) -> list[tuple[Practice, str]]:
 def _title(practice: Practice, opponent: opponents.Opponent) -> str:
     if practice.old:
         return f"{practice.agent} compared with v{practice.old.version}"
-    return f"{practice.agent} against {opponent}"
+    return f"{practice.agent} vs {opponent}"
 
 
 def own_versions(team: int | None) -> list[Agent]:

@@ -33,7 +33,7 @@ def practise(
     partner = other.team if other and not (other.published or other.team.is_baseline) else None
     hold(Team.objects.filter(pk__in=[agent.team_id, *([partner.pk] if partner else [])]))
     if partner and not Team.objects.filter(pk=partner.pk, allows_practice=True).exists():
-        raise Refusal(f"{partner} does not allow practice against it.")
+        raise Refusal(f"{partner} does not allow other teams to practise against it.")
     if why := quota_of(agent.team).against_practice(planned):
         raise Refusal(why)
     fields = {"planned": planned, "partner": partner, "team_publishes": publishes}
@@ -57,7 +57,7 @@ def _ask(
     agent: Agent, opponents: Sequence[Opponent], boards: Sequence[Layout], **fields: Any
 ) -> Practice:
     if missing := standing(Backend.WASM).missing:
-        raise Refusal(f"Practice needs the sandbox. {missing}")
+        raise Refusal(f"Practice needs the sandbox, which is not available. {missing}")
     agents = [agent, fields.get("old"), *(one.agent for one in opponents)]
     return Practice.objects.create(
         team=agent.team,
@@ -81,7 +81,7 @@ def allow(*, team: Team, allowed: bool) -> None:
     """Taking it back also ends what waits."""
     Team.objects.filter(pk=team.pk).update(allows_practice=allowed)
     if not allowed:
-        why = "The other team allows no practice any more."
+        why = "Stopped because the other team no longer allows practice."
         move_all(Practice.objects.filter(partner=team), _OPEN, PracticeState.CANCELLED, outcome=why)
 
 

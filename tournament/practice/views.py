@@ -27,7 +27,7 @@ from . import opponents, selectors, services
 from .forms import ComparisonForm, LendingForm, PracticeForm
 from .models import Practice, PracticeState
 
-PRIVATE = "Practice is for the teams that play in it."
+PRIVATE = "Only the teams involved can see these practice matches."
 PER_PAGE = 24
 LATEST = 8
 
@@ -87,7 +87,8 @@ def allow(request: SignedInRequest) -> HttpResponse:
     team, wanted = team_of(request.user, course_of(request)), bool(request.POST.get("allowed"))
     if team is not None:
         require(request.user, Resource.UPLOAD, team)
-        with told(request, f"Other teams may {'now' if wanted else 'not'} practise against yours."):
+        when = "now" if wanted else "no longer"
+        with told(request, f"Other teams can {when} practise against your team."):
             services.allow(team=team, allowed=wanted)
     return redirect("practice:index")
 
@@ -95,7 +96,7 @@ def allow(request: SignedInRequest) -> HttpResponse:
 @requires(Resource.MANAGE)
 @require_POST
 def lend(request: HttpRequest) -> HttpResponse:
-    with told(request, "Saved."):
+    with told(request, "Practice limits saved."):
         change_course(course=course_of(request), **cleaned(LendingForm(request.POST)))
     return redirect("course:settings")
 
@@ -137,7 +138,7 @@ def stop(request: HttpRequest, pk: int) -> HttpResponse:
     practice = visible(request, pk)
     if not may(request, Resource.MANAGE):
         require(request.user, Resource.UPLOAD, practice.team)
-    services.end(practice=practice, state=PracticeState.CANCELLED, why="Stopped before its end.")
+    services.end(practice=practice, state=PracticeState.CANCELLED, why="Stopped early.")
     return redirect(practice)
 
 

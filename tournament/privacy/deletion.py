@@ -39,10 +39,11 @@ def delete_student(*, person: Enrolment) -> str:
     computes = Volunteer.objects.filter(user=user, courses__in=others).exists()
     if computes or user.enrolments.filter(course__in=others).exists():
         raise Refusal(
-            f"{person} is in another course too: they, or the site's operator, must do it."
+            f"{person} is also in another course, so you cannot delete this account."
+            " The account's owner or the site's operator can delete it."
         )
     if person.role != CourseRole.STUDENT:
-        raise Refusal(f"{person} is of the staff. Make them a student first.")
+        raise Refusal(f"{person} is a staff member. Change their role to student first.")
     return delete_person(user=user)
 
 
@@ -50,7 +51,7 @@ def _delete(pk: int) -> str:
     hold(Course.objects.all())
     user = User.objects.filter(pk=pk).first()
     if user is None:
-        raise Refusal("This person has just come or gone. Look again, please.")
+        raise Refusal("This account has just changed or been deleted. Reload the page.")
     for person in user.enrolments.filter(course__archived_at=None):
         check_change(person, CourseRole.STUDENT, None)
     _forget_computers(user)
@@ -69,10 +70,13 @@ def _delete(pk: int) -> str:
     user.notices.all().delete()
     for team, old in renamed.items():
         _reword(Notice.objects.filter(course=team.course_id), {old: team.name})
-    left = [f"Nobody else was in the team: its matches stay, as those of {one}." for one in renamed]
+    left = [
+        f"The team had no other members. Its matches are kept under the name {one}."
+        for one in renamed
+    ]
     if renamed:
         left.append("Existing replay files and GIFs still show the old team name.")
-    return " ".join(["The account is deleted.", *left])
+    return " ".join(["The account has been deleted.", *left])
 
 
 def _forget_computers(user: User) -> None:
@@ -82,7 +86,7 @@ def _forget_computers(user: User) -> None:
     Volunteer.objects.filter(user=user).update(admitted=False, shows_name=False)
     give_up_results(user=user)
     Result.objects.filter(user=user).update(stderr="")
-    ProjectEvent.objects.filter(user=user).update(sentence=f"Decided about {NOBODY}.")
+    ProjectEvent.objects.filter(user=user).update(sentence=f"A decision was made about {NOBODY}.")
     _reword(ProjectEvent.objects.filter(host__user=user), hosts)
     extended = list(Extension.objects.values_list("tournament", flat=True))
     hold(Tournament.objects.filter(pk__in=extended))  # for `_forget_reasons`, before any event
@@ -120,7 +124,7 @@ def _forget_teams(user: User) -> dict[Team, str]:
 def _forget_reasons(teams: list[Team]) -> None:
     """Why one person had an extension says something about them."""
     if extensions := Extension.objects.filter(team__in=teams):
-        extensions.update(reason="", outcome="It has ended.")
+        extensions.update(reason="", outcome="The extension has ended.")
     for team in teams:
         events = AuditEvent.objects.filter(tournament__course=team.course_id, action="extend")
         said = f"{team} has an extension"

@@ -21,9 +21,9 @@ from .models import TeamRating, TournamentRating, VersionRating
 from .places import matches_to_decide, range_words
 
 LATEST = 12
-NO_VERSION = "No version is ready"
-NOT_PLAYED = "Not in a finished, public tournament that counts"
-TAKEN_OUT = "Taken out of their tournaments"
+NO_VERSION = "No submission has passed its check"
+NOT_PLAYED = "No finished, rated tournament with public results yet"
+TAKEN_OUT = "Removed from their tournaments"
 
 
 @dataclass(frozen=True)

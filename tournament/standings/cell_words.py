@@ -9,10 +9,10 @@ from .selectors import Line
 
 RESULTS = {"win": "won", "draw": "drew", "loss": "lost", "void": "void"}
 STATES = {
-    "waiting": "waits to be played",
-    "running": "is being played",
+    "waiting": "waiting to be played",
+    "running": "in progress",
     "undecided": "needs a decision",
-    "cancelled": "counts for nobody",
+    "cancelled": "not counted",
 }
 
 
@@ -48,18 +48,18 @@ def _row(row: Row, columns: list[Line]) -> list[CellWords]:
 def _cell(cell: Cell | None, own: str, other: str) -> CellWords:
     if cell is None:
         return CellWords("self")
-    pair = f"{own} against {other}"
+    pair = f"{own} vs {other}"
     if cell.job is None:
-        return CellWords("", label=f"{pair}: no job to show")
+        return CellWords("", label=f"{pair}: no pairing to show")
     url = cell.job.get_absolute_url()
     if not cell.result:
         return CellWords(cell.state, url=url, label=f"{pair}: {STATES[cell.state]}")
     tally = cell.tally
-    score = f"{tally.matches_won}:{tally.matches_lost}"
-    label = f"{pair}: {RESULTS[cell.result]}, matches {score}, score {tally.score:+}"
+    score = f"{tally.matches_won}\N{EN DASH}{tally.matches_lost}"
+    label = f"{pair}: {RESULTS[cell.result]}, matches {score}, score difference {tally.score:+}"
     decided = _deciding_score(cell)
     if decided:
-        label += ", which decided"
+        label += ", which broke the tie"
     return CellWords(cell.result, score, decided, url, cell.film, label)
 
 

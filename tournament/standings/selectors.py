@@ -97,7 +97,7 @@ def tables(tournament: Tournament) -> dict[str, list[Line]]:
             for number, places in stages.items()
         }
     found["Baselines"] = [line for line in lines if line.rank == 0]
-    found["Taken out"] = [line for line in lines if line.rank is None]
+    found["Removed"] = [line for line in lines if line.rank is None]
     return {title: lines for title, lines in found.items() if lines}
 
 

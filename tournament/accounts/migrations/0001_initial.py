@@ -67,7 +67,7 @@ class Migration(migrations.Migration):
                 (
                     "username",
                     models.CharField(
-                        error_messages={"unique": "This user name is taken. Choose another one."},
+                        error_messages={"unique": "This username is taken. Choose another one."},
                         max_length=30,
                         unique=True,
                     ),
@@ -75,10 +75,12 @@ class Migration(migrations.Migration):
                 (
                     "email",
                     models.EmailField(
-                        error_messages={"unique": "There is an account with this address already."},
+                        error_messages={
+                            "unique": "An account with this email address already exists."
+                        },
                         max_length=254,
                         unique=True,
-                        verbose_name="e-mail address",
+                        verbose_name="email address",
                     ),
                 ),
                 (

@@ -122,7 +122,9 @@ def check_again(*, agent: Agent) -> None:
     with transaction.atomic():
         check = Check.objects.select_for_update().get(agent=agent)
         if not work.retry(check):
-            raise Refusal("This check did not break. Upload a new version to have it checked.")
+            raise Refusal(
+                "A check can be repeated only after a server error. Submit again for a new check."
+            )
         queue(check)
 
 
@@ -159,5 +161,5 @@ def _film(replay: dict[str, Any] | None, check: Check) -> str:
         if trouble(error):
             raise  # the check is made again as soon as there is room for its film
         # A film that cannot be drawn is a fault of ours and changes no verdict.
-        log.exception("the film of check %s could not be drawn", check.pk)
+        log.exception("could not render the GIF for check %s", check.pk)
         return ""

@@ -20,7 +20,9 @@ def choose(*, agent: Agent, user: User) -> None:
     Refusal.
     """
     if agent.state != AgentState.READY:
-        raise Refusal(f"v{agent.version} is not ready, so it cannot play. Choose a ready version.")
+        raise Refusal(
+            f"v{agent.version} cannot be made active because it has not passed its check."
+        )
     with submitting(agent.team) as arrival:
         team = teams.lock(agent.team_id)
         is_newest = latest_ready_agent(team) == agent

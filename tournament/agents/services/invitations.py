@@ -22,7 +22,7 @@ from . import teams
 
 MAX_OPEN = 10
 MAX_PER_DAY = 30
-CLOSED = "This invitation is answered, withdrawn or too old. Ask the team for a new one."
+CLOSED = "This invitation has expired, been revoked or been answered. Ask the team for a new one."
 
 
 @transaction.atomic
@@ -75,12 +75,12 @@ def from_token(token: str) -> Invitation | None:
 def words(invitation: Invitation) -> str:
     """Who invites, into what."""
     team = invitation.team
-    into = f"{team} of the course {team.course}" if Course.objects.count() > 1 else team
+    into = f"{team} in {team.course}" if Course.objects.count() > 1 else team
     if invitation.invited_by_id is None:
-        return f"You are invited into the team {into}."
+        return f"You have been invited to join {into}."
     if invitation.invited_by_id == invitation.invitee_id:
-        return f"You can come back into the team {into}."
-    return f"{invitation.invited_by} invites you into the team {into}."
+        return f"You can rejoin {into}."
+    return f"{invitation.invited_by} invited you to join {into}."
 
 
 def _check_room(team: Team) -> None:
@@ -88,23 +88,25 @@ def _check_room(team: Team) -> None:
         team=team, state=InvitationState.OPEN, expires_at__gt=timezone.now()
     ).count()
     if team.memberships.count() >= teams.MAX_MEMBERS:
-        raise Refusal(f"Your team is full: a team has at most {teams.MAX_MEMBERS} members.")
+        raise Refusal(f"Your team is full. A team can have up to {teams.MAX_MEMBERS} members.")
     if open_ones >= MAX_OPEN:
-        raise Refusal(f"{MAX_OPEN} invitations are open already. Withdraw one first.")
+        raise Refusal(f"Your team already has {MAX_OPEN} pending invitations. Revoke one first.")
     today = timezone.now() - timedelta(days=1)
     if Invitation.objects.filter(team=team, created_at__gt=today).count() >= MAX_PER_DAY:
-        raise Refusal("Your team sent many invitations today. Try again tomorrow.")
+        raise Refusal(
+            f"Your team can send up to {MAX_PER_DAY} invitations a day. Try again tomorrow."
+        )
 
 
 def _to_person(team: Team, name: str) -> Invitation:
     person = User.objects.filter(username=name, is_active=True).first()
     if person is None:
         raise Refusal(
-            f"Nobody here has the user name {name[:40]}."
-            " Check the spelling, or invite them by e-mail address."
+            f"There is no account with the username {name[:40]}."
+            " Check the spelling, or invite them by email address."
         )
     if Membership.objects.filter(team=team, user=person).exists():
-        raise Refusal(f"{person} is in your team already.")
+        raise Refusal(f"{person} is already in your team.")
     _refuse_second(team, invitee=person)
     return Invitation(team=team, invitee=person)
 
@@ -114,7 +116,7 @@ def _to_address(team: Team, address: str) -> Invitation:
     try:
         validate_email(address)
     except ValidationError as error:
-        raise Refusal("This is neither a user name nor an e-mail address.") from error
+        raise Refusal("Enter a valid username or email address.") from error
     # Bound to the link, not to an account: whether the address has one here stays unsaid.
     _refuse_second(team, email=address)
     return Invitation(team=team, email=address)
@@ -123,7 +125,7 @@ def _to_address(team: Team, address: str) -> Invitation:
 def _refuse_second(team: Team, **to: object) -> None:
     for earlier in Invitation.objects.filter(team=team, state=InvitationState.OPEN, **to):
         if earlier.is_open:
-            raise Refusal("They are invited already. The invitation is in the list below.")
+            raise Refusal("This person has already been invited to the team.")
 
 
 def _open(invitation: Invitation, user: User) -> Invitation:

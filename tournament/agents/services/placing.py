@@ -56,7 +56,7 @@ def move(*, course: Course, user: User, to: Team | str | None) -> None:
 
     def change() -> None:
         if not people(lock(course)).filter(user=user).exists():
-            raise Refusal("This person has left the course, or has just come. Look again, please.")
+            raise Refusal("This person has just registered or left the course. Reload the page.")
         place(course, {user: teams.new_teams(course, [to])[0] if isinstance(to, str) else to})
 
     atomically(change)
@@ -81,7 +81,7 @@ def draw(*, course: Course, size: int, roster_only: bool = False) -> list[Team]:
         users = [one.user for one in alone if one.on_roster or not roster_only]
         if not users:
             raise Refusal(
-                f"Every student{' of the roster' if roster_only else ''} is in a team already."
+                f"Every student{' on the roster' if roster_only else ''} is already in a team."
             )
         random.SystemRandom().shuffle(users)
         number = max(1, len(users) // 2) if size == 2 else -(-len(users) // size)
@@ -106,5 +106,5 @@ def _refuse_crowds(keys: Collection[int]) -> None:
     sizes = Team.objects.filter(pk__in=keys).annotate(size=Count("memberships"))
     if team := sizes.filter(size__gt=teams.MAX_MEMBERS).order_by("pk").first():
         raise Refusal(
-            f"{team} would have {team.size} members, and a team has at most {teams.MAX_MEMBERS}."
+            f"{team} would have {team.size} members, but the limit is {teams.MAX_MEMBERS}."
         )

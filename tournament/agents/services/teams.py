@@ -22,9 +22,9 @@ from ..refusals import Refusal
 MAX_MEMBERS = 5
 WAY_BACK = timedelta(days=365)
 """So long a team that nobody is in any more is kept for who left it last."""
-ALREADY = "You are in a team already. Leave it first, then you can go to another one."
-TAKEN = "There is a team of this name already. Choose another name."
-BY_STAFF = "In this course the staff makes the teams. Ask them."
+ALREADY = "You are already in a team. Leave your team before you create or join another one."
+TAKEN = "A team with this name already exists. Choose another name."
+BY_STAFF = "In this course, the staff assign the teams. Ask your instructor."
 
 
 @transaction.atomic
@@ -78,7 +78,7 @@ def join(*, team: Team, user: User) -> Membership:
     team = lock(team.pk)
     _let_in(user, course)
     if team.memberships.count() >= MAX_MEMBERS:
-        raise Refusal(f"{team} is full: a team has at most {MAX_MEMBERS} members.")
+        raise Refusal(f"{team} is full. A team can have up to {MAX_MEMBERS} members.")
     first = not team.memberships.exists()
     return Membership.objects.create(team=team, user=user, is_lead=first)
 
@@ -91,7 +91,7 @@ def leave(*, user: User, course: AnyCourse = FIRST) -> Team:
     """
     membership = Membership.objects.filter(user=user, course=lock_for_students(course)).first()
     if membership is None:
-        raise Refusal("You are in no team.")
+        raise Refusal("You are not in a team.")
     team = lock(membership.team_id)
     User.objects.select_for_update().get(pk=user.pk)
     _take_out(membership)
@@ -109,7 +109,7 @@ def remove(*, member: Membership, by: User) -> None:
     lock(member.team_id)
     leads = Membership.objects.filter(team_id=member.team_id, user=by, is_lead=True).exists()
     if not (leads or is_staff):
-        raise Refusal("Only the lead of the team can remove members. Ask them.")
+        raise Refusal("Only the team lead can remove members.")
     _take_out(member)
 
 

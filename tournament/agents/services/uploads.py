@@ -9,6 +9,7 @@ from datetime import timedelta
 from django.conf import settings
 from django.db import transaction
 from django.db.models import Max
+from django.template.defaultfilters import pluralize
 from django.utils import timezone
 
 from pacman_engine.teams.archive import Limits, TeamArchive, read_upload
@@ -26,7 +27,7 @@ from .checks import queue
 
 MOST_NOTES = 5
 WAIT_FOR_CHECK = (
-    "The check of your last version still runs. Wait until it ends, then upload the next one."
+    "Your previous submission is still being checked. Submit again when the check has finished."
 )
 
 
@@ -73,8 +74,8 @@ def check_quota(team: Team) -> None:
     oldest = recent.order_by("uploaded_at").values_list("uploaded_at", flat=True)[0]
     minutes = int((oldest - hour).total_seconds() // 60) + 1
     raise Refusal(
-        f"Your team has uploaded {settings.UPLOADS_PER_HOUR} versions in the last hour,"
-        f" which is the limit. The next one can go up in {minutes} min."
+        f"Your team has reached the limit of {settings.UPLOADS_PER_HOUR} submissions per hour."
+        f" You can submit again in {minutes} min."
     )
 
 
@@ -99,8 +100,8 @@ def _next_version(team: Team) -> int:
 def _first_report(archive: TeamArchive) -> dict[str, object]:
     notes = list(archive.notes)
     if len(notes) > MOST_NOTES:
-        more = (
-            f"{len(notes) - MOST_NOTES} more notes are left out here: pacman-engine check has all."
-        )
+        hidden = len(notes) - MOST_NOTES
+        more = f"{hidden} more note{pluralize(hidden)} not shown. To see all notes, run"
+        more += " pacman-engine check."
         notes[MOST_NOTES:] = [more]
     return {"main": archive.main, "warnings": notes}

@@ -10,6 +10,7 @@ from django.db.models import Count, Q
 from django.http import Http404, HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import redirect, render
+from django.template.defaultfilters import pluralize
 from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_POST, require_safe
 
@@ -53,7 +54,7 @@ def overview(request: HttpRequest) -> HttpResponse:
 
 def _fail(number: int) -> str:
     """How many of the ready agents are known to fail; empty if none is."""
-    return f"{number} fail{'s' if number == 1 else ''} in matches" if number else ""
+    return f"{number} crashing" if number else ""
 
 
 @requires(Resource.MANAGE)
@@ -62,9 +63,9 @@ def work_again(request: HttpRequest) -> HttpResponse:
     """Tries all failed pieces of one kind of background work again."""
     kind = request.POST.get("kind", "")
     if kind not in {known.name for known in work.kinds()}:
-        raise Http404("There is no such work.")
+        raise Http404("Unknown kind of background task.")
     count = work.retry_all(kind)
-    messages.success(request, f"{count} pieces of work are in the queue again.")
+    messages.success(request, f"{count} background task{pluralize(count)} requeued.")
     return redirect("agents:instructor")
 
 

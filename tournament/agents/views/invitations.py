@@ -56,13 +56,14 @@ def give(request: SignedInRequest, slug: str) -> HttpResponse:
 def _report(request: HttpRequest, invitation: Invitation) -> None:
     failed = TeamInvitationMail.objects.filter(invitation=invitation, state=WorkState.FAILED)
     if invitation.invitee:
-        messages.success(request, f"{invitation.invitee} is invited and finds it under My team.")
+        sent = f"Invitation sent. {invitation.invitee} can accept it on the My team page."
+        messages.success(request, sent)
     elif mail := failed.first():
         result = "may not have arrived" if mail.is_unconfirmed else "could not be sent"
         advice = f"Send them this link yourself: {invitation.link}"
         messages.warning(request, f"The email to {invitation.email} {result}. {advice}")
     else:
-        messages.success(request, f"A link is on its way to {invitation.email}.")
+        messages.success(request, f"An invitation is on its way to {invitation.email}.")
 
 
 def _told(token: str) -> str:
@@ -102,7 +103,7 @@ def _answer(request: SignedInRequest, invitation: Invitation) -> HttpResponse:
             messages.success(request, f"Welcome to {team}.")
         else:
             invitations.decline(invitation=invitation, user=request.user)
-            messages.success(request, "The invitation is declined.")
+            messages.success(request, "Invitation declined.")
     return redirect("agents:my_team")
 
 
@@ -113,5 +114,5 @@ def revoke(request: HttpRequest, pk: int) -> HttpResponse:
     require(request.user, Resource.UPLOAD, invitation.team)
     with told(request):
         invitations.revoke(invitation=invitation)
-        messages.success(request, "The invitation is withdrawn.")
+        messages.success(request, "Invitation revoked.")
     return redirect("agents:my_team")

@@ -21,7 +21,7 @@ from tournament.replays.watching import Viewer, send_film, send_notes, send_proo
 
 from ..models import Agent
 
-FOR_THE_TEAM = "The reports, matches and files of an agent are for its team."
+FOR_THE_TEAM = "Only team members can see a submission's check report, trial matches and code."
 _SAME = ("board", "opponent", "side", "seed")
 
 
@@ -59,7 +59,7 @@ def film(request: HttpRequest, pk: int, number: int) -> HttpResponseBase:
 def notes(request: HttpRequest, pk: int, number: int, side: str) -> HttpResponseBase:
     _, found = _found(request, pk, number)
     if side not in found["logs"]:
-        raise Http404("The baseline keeps no notes.")
+        raise Http404("The baseline has no debug log.")
     return send_notes(request, found["replay"], Side(side), found["logs"][side], 0)
 
 
@@ -75,7 +75,7 @@ def _found(request: HttpRequest, pk: int, number: int) -> tuple[Agent, dict[str,
     require(request.user, Resource.LOGS, agent.team)
     found = _match(agent, number)
     if found is None:
-        raise Http404("This match was not played, or not kept.")
+        raise Http404("This match has not been played, or its replay was not saved.")
     return agent, found
 
 

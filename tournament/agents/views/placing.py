@@ -21,7 +21,7 @@ from .outcomes import cleaned, told
 @requires(Resource.TEAMS)
 def add(request: HttpRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, slug=slug, is_baseline=False)
-    with told(request, "The team has one member more."):
+    with told(request, "Member added."):
         person = cleaned(MemberForm(request.POST, team=team))["person"]
         placing.move(course=team.course, user=person.user, to=team)
     return redirect(team)
@@ -31,7 +31,7 @@ def add(request: HttpRequest, slug: str) -> HttpResponse:
 @requires(Resource.TEAMS)
 def rename(request: HttpRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, slug=slug)
-    with told(request, "The team is renamed; its address stays."):
+    with told(request, "Team renamed. Its URL has not changed."):
         teams.rename(team=team, **cleaned(TeamForm(request.POST)))
     return redirect(team)
 
@@ -40,7 +40,7 @@ def rename(request: HttpRequest, slug: str) -> HttpResponse:
 @requires(Resource.TEAMS)
 def merge(request: HttpRequest, slug: str) -> HttpResponse:
     team = get_object_or_404(Team, slug=slug, is_baseline=False)
-    with told(request, f"The members of {team} are in this team now."):
+    with told(request, f"The members of {team} have been moved to this team."):
         into = cleaned(MergeForm(request.POST, team=team))["into"]
         placing.merge(team=team, into=into)
         team = into
@@ -51,7 +51,7 @@ def merge(request: HttpRequest, slug: str) -> HttpResponse:
 @requires(Resource.TEAMS)
 def make_lead(request: HttpRequest, pk: int) -> HttpResponse:
     member = get_object_or_404(Membership, pk=pk, user__is_placeholder=False)
-    with told(request, f"{member.user} leads the team now."):
+    with told(request, f"{member.user} is now the team lead."):
         placing.make_lead(member=member)
     return redirect(member.team)
 
@@ -61,5 +61,7 @@ def make_lead(request: HttpRequest, pk: int) -> HttpResponse:
 def draw(request: HttpRequest) -> HttpResponse:
     with told(request):
         made = len(placing.draw(course=course_of(request), **cleaned(LotForm(request.POST))))
-        messages.success(request, f"The lot made {made} team{pluralize(made)}.")
+        messages.success(
+            request, f"Students were randomly assigned to {made} new team{pluralize(made)}."
+        )
     return redirect("agents:teams")

@@ -43,10 +43,10 @@ from ..steps import steps_of
 from ..whole_matches import whole_matches
 from .outcomes import told
 
-MY_TEAM = "My team is where you found a team or join one, upload agents and see how they do."
+MY_TEAM = "You need an account to create or join a team, submit agents and see your results."
 UNTIL = (
-    "The next version that you upload takes its place as soon as it is ready."
-    " Tournaments that have begun, or whose submissions are closed, keep their versions."
+    "Your next submission will replace it as soon as it passes its check."
+    " Tournaments that have started or are past their deadline are not affected."
 )
 HELD = "invitation"
 SHOWN_VERSIONS = 10
@@ -221,7 +221,7 @@ def choose(request: SignedInRequest, pk: int) -> HttpResponse:
     require(request.user, Resource.UPLOAD, agent.team)
     with told(request):
         choosing.choose(agent=agent, user=request.user)
-        messages.success(request, f"v{agent.version} plays now. {UNTIL}")
+        messages.success(request, f"v{agent.version} is now your active submission. {UNTIL}")
     return redirect("agents:my_team")
 
 
@@ -245,7 +245,7 @@ def found(request: SignedInRequest) -> HttpResponse:
 def leave(request: SignedInRequest) -> HttpResponse:
     with told(request):
         team = teams.leave(user=request.user, course=course_of(request))
-        kept = "" if team.memberships.exists() else " It is kept for you: see below."
+        kept = "" if team.memberships.exists() else " You can rejoin it within a year."
         messages.success(request, f"You have left {team}.{kept}")
     return redirect("agents:my_team")
 
@@ -258,7 +258,7 @@ def remove(request: SignedInRequest, pk: int) -> HttpResponse:
         require(request.user, Resource.UPLOAD, member.team)
     with told(request):
         teams.remove(member=member, by=request.user)
-        messages.success(request, f"{member.user} is no longer in {member.team}.")
+        messages.success(request, f"{member.user} has been removed from {member.team}.")
     back = part_of(request).team == member.team_id
     return redirect("agents:my_team") if back else redirect(member.team)
 

@@ -40,10 +40,10 @@ from .team import sender_of, team_page
 
 _LARGE = Lock()  # one large file at a time is read into memory
 
-NO_TEAM = "Found a team or join one first; then you can upload."
+NO_TEAM = "Create or join a team before you submit."
 ELSEWHERE = (
-    "Nothing was taken: this page was opened by somebody else, or for another team. You are"
-    " signed in as {user}, in the team {team}. To hand in there, choose the file again."
+    "Nothing was submitted, because this page was opened for a different account or team. You are"
+    " now signed in as {user}, in the team {team}. To submit for this team, choose the file again."
 )
 
 

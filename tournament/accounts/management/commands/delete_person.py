@@ -11,10 +11,10 @@ from tournament.privacy.deletion import delete_person
 
 
 class Command(BaseCommand):
-    help = "Erase a person from all courses, for ever. Their matches stay."
+    help = "Permanently delete an account and its personal data in all courses. Matches are kept."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        parser.add_argument("name", help="a user name or an e-mail address")
+        parser.add_argument("name", help="username or email address")
 
     def handle(self, *args: Any, **options: Any) -> None:
         try:

@@ -11,16 +11,18 @@ from tournament.courses.models import Course
 
 
 class Command(BaseCommand):
-    help = "Make people who have signed up instructors."
+    help = "Give existing accounts the instructor role in a course."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
-        parser.add_argument("name", nargs="+", help="a user name or an e-mail address")
+        parser.add_argument("name", nargs="+", help="username or email address")
         parser.add_argument(
             "--course",
             metavar="SLUG",
-            help="as in its address; default: the oldest that is not archived",
+            help="the course, as named in its URL (default: the oldest unarchived course)",
         )
-        parser.add_argument("--owner", action="store_true", help="and owners of the course")
+        parser.add_argument(
+            "--owner", action="store_true", help="also make them owners of the course"
+        )
 
     def handle(self, *args: Any, **options: Any) -> None:
         courses = Course.objects.in_bulk(field_name="slug")
@@ -32,8 +34,8 @@ class Command(BaseCommand):
                 user = make_instructor(name=name, course=course, owner=options["owner"])
             except UnknownPerson as error:
                 raise CommandError(
-                    f"Nobody here is called {name}. They must sign up first.", returncode=2
+                    f"No account matches {name}. This person must sign up first.", returncode=2
                 ) from error
             except Refusal as error:
                 raise CommandError(str(error), returncode=2) from error
-            self.stdout.write(f"{user.username} is an instructor now.")
+            self.stdout.write(f"{user.username} is now an instructor.")
