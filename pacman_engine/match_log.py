@@ -6,6 +6,7 @@ from typing import Any
 
 from pacman_engine.teams.captured import OUTPUT_BYTES
 from pacman_engine.teams.driver import Output, TeamFault
+from pacman_engine.teams.fault_messages import readable_fault
 from pacman_engine.teams.hints import hint_for
 from pymw_bridge.interpreter.captured import Captured
 
@@ -21,7 +22,8 @@ def stored_log(log: LogDoc, *, by_call: bool) -> LogDoc:
 
 
 def opened_log(log: LogDoc) -> LogDoc:
-    """A log that was stored, with the output as a whole and, if it was kept so, by call."""
+    """Return a stored log for display, with its whole output and a readable fault message."""
+    log = {**log, "fault": readable_fault(log["fault"])}
     if "calls" not in log:
         return {**log, "calls": []}
     streams = {name: Captured(OUTPUT_BYTES) for name in ("stdout", "stderr")}

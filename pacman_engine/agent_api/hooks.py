@@ -85,7 +85,7 @@ def make_team(
         made = getattr(module, name)(first, second, is_red, **(options or {}))
     agents = list(made) if isinstance(made, (list, tuple)) else []
     if len(agents) != 2 or any(agent is None for agent in agents):
-        raise NoTeam(f"{name} must return a list of two agents; it returned {made!r:.200}")
+        raise NoTeam(f"{name} must return a list of two agents, but it returned {made!r:.200}")
     return [HookedAgent(agent, spelling) for agent in agents]
 
 
@@ -97,8 +97,8 @@ def team_spelling(module: Any) -> Spelling:
     present = [spelling for spelling, name in _FACTORIES.items() if hasattr(module, name)]
     if not present:
         raise NoTeam(
-            "The team file defines neither createTeam nor create_team. "
-            "Add: def createTeam(firstIndex, secondIndex, isRed): return [...two agents...]"
+            "The main file defines neither createTeam nor create_team. Add a function "
+            "createTeam(firstIndex, secondIndex, isRed) that returns a list of two agents."
         )
     name = getattr(module, "__name__", None)
     own = [s for s in present if getattr(module, _FACTORIES[s]).__module__ == name]

@@ -134,8 +134,8 @@ def randomLayout(seed: int | None = None) -> str:
 
 def _outside(name: str) -> NoReturn:
     raise NotImplementedError(
-        f"capture.{name} starts games from a command line, which agents have not. "
-        "Outside of matches use: python -m pacman_engine play"
+        f"capture.{name} starts games from the command line, so an agent cannot call it. To play "
+        "a match on your own computer, run: python -m pacman_engine play"
     )
 
 

@@ -7,20 +7,24 @@ from typing import Any
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.fuel import seconds_of
+from pacman_engine.teams.fault_messages import readable_message
 from pacman_engine.trial_words import traceback_entries
 
 _SHOWN_OUTPUT = 2_000
 _WORDS = {
-    FaultKind.ILLEGAL: "an illegal action",
-    FaultKind.MOVE_TIME: "too long a move",
-    FaultKind.WARNINGS: "one slow move too many",
-    FaultKind.TOTAL_TIME: "too much time in all",
-    FaultKind.MEMORY: "too much memory",
-    FaultKind.EXIT: "an end of the process",
-    FaultKind.REPLY: "an unreadable reply",
+    FaultKind.START: "failed in registerInitialState",
+    FaultKind.CRASH: "crashed at move {move}",
+    FaultKind.ILLEGAL: "chose an illegal action at move {move}",
+    FaultKind.MOVE_TIME: "timed out at move {move}",
+    FaultKind.WARNINGS: "got one time warning too many at move {move}",
+    FaultKind.TOTAL_TIME: "used up its total time at move {move}",
+    FaultKind.MEMORY: "ran out of memory at move {move}",
+    FaultKind.EXIT: "ended its process at move {move}",
+    FaultKind.REPLY: "sent an invalid reply at move {move}",
+    FaultKind.FINAL: "failed in final(), after the last move",
 }
 _BEFORE_PLAY = {
-    FaultKind.LOAD: "its file could not be loaded",
+    FaultKind.LOAD: "its code could not be loaded",
     FaultKind.CREATE_TEAM: "createTeam failed",
 }
 
@@ -37,7 +41,7 @@ def print_fault(team: str, fault: Mapping[str, Any]) -> None:
         print(shown(f"  {location}"))
         if code:
             print(shown(f"    {code}"))
-    print(shown(f"  {fault['message']}"))
+    print(shown(f"  {readable_message(fault['message'])}"))
     if fault["hint"]:
         print(f"Hint: {fault['hint']}")
 
@@ -46,7 +50,7 @@ def _what(fault: Mapping[str, Any]) -> str:
     kind = FaultKind(fault["kind"])
     if kind in _BEFORE_PLAY:
         return _BEFORE_PLAY[kind]
-    return f"{_WORDS.get(kind, kind.value)} of agent {fault['agent']} at move {fault['move']}"
+    return f"agent {fault['agent']} {_WORDS[kind].format(move=fault['move'])}"
 
 
 def print_output(team: str, log: Mapping[str, Any]) -> None:
@@ -64,14 +68,17 @@ def print_times(team: str, log: Mapping[str, Any], fuel: Mapping[str, int] | Non
     if fuel is None:
         taken = log["seconds"]
         print(
-            f"\n{shown(team)}: {taken['total']:.3g} s for its moves, "
-            f"the slowest {taken['slowest']:.3g} s (move {taken['slowest_move']})."
+            f"\n{shown(team)}: {taken['total']:.3g} s for all moves. "
+            f"The slowest was move {taken['slowest_move']}, which took {taken['slowest']:.3g} s."
         )
     else:
         total, largest = seconds_of(fuel["total"]), seconds_of(fuel["largest"])
         print(
-            f"\n{shown(team)}: {total:.3g} reference s, its start-up among them; "
-            f"the largest move took {largest:.2g} (move {fuel['largest_move']})."
+            f"\n{shown(team)}: {total:.3g} reference seconds in total, including start-up. "
+            f"The slowest move was move {fuel['largest_move']}, which took {largest:.2g} s."
         )
     for slow in log["warnings"]:
-        print(f"  Agent {slow['agent']} is warned: move {slow['move']}, {slow['seconds']:.2f} s.")
+        print(
+            f"  Time warning for agent {slow['agent']}: "
+            f"move {slow['move']} took {slow['seconds']:.2f} s."
+        )

@@ -22,6 +22,7 @@ from pacman_engine.match_log import LogDoc, opened_log
 from pacman_engine.observation import in_sight, match_noise, observe
 from pacman_engine.replay import faults_of, play_through
 from pacman_engine.state import AGENTS, State
+from pacman_engine.teams.hint_codes import parse_hint
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.trial_words import traceback_entries
 
@@ -122,7 +123,7 @@ def _cut(text: str) -> tuple[str, bool]:
         return text, False
     half = SHOWN_TEXT // 2
     left_out = len(text) - SHOWN_TEXT
-    return f"{text[:half]}\n… {left_out:,} characters left out …\n{text[-half:]}", True
+    return f"{text[:half]}\n… {left_out:,} characters omitted …\n{text[-half:]}", True
 
 
 def _drawing(text: str, layout: Layout) -> dict[str, Any]:
@@ -168,7 +169,7 @@ def _fault(fault: Mapping[str, Any] | None) -> dict[str, Any] | None:
         **{name: fault[name] for name in ("agent", "move")},
         "message": shown(fault["message"]),
         "where": [shown(line) for line in lines],
-        "hint": shown(fault["hint"]),
+        "hint": shown(parse_hint(fault["hint"]).text),
     }
 
 
@@ -188,5 +189,5 @@ def _slow_moves(log: LogDoc, agents: Mapping[str, Any], limits: TimeLimits) -> I
 
 
 def _slow(move: int, kind: str, agent: int, seconds: float) -> list[Any]:
-    words = "is warned for a move of" if kind == "warning" else "takes"
-    return [move, kind, agent, f"Agent {agent} {words} {seconds:.2f} s"]
+    warning = " and got a time warning" if kind == "warning" else ""
+    return [move, kind, agent, f"Agent {agent} took {seconds:.2f} s{warning}"]

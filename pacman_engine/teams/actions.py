@@ -7,9 +7,11 @@ import re
 from pacman_engine.faults import FaultKind
 from pacman_engine.state import DIRECTIONS
 from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.hint_codes import Hint, HintCode
 
 _LEGAL = (
-    "Return one of gameState.getLegalActions(self.index); legal actions change with every move."
+    "Return one of the actions in gameState.getLegalActions(self.index). The list changes with "
+    "every move."
 )
 _SYNONYMS = {
     "n": "North",
@@ -26,35 +28,68 @@ _SYNONYMS = {
 }
 # How what was returned begins, if it is no text.
 _OTHER_THINGS = (
-    (r"None \(", "The method returned None: let every branch of it end in a return of an action."),
-    (r"<(bound method|function|built-in)", "This is a function: write () after it to call it."),
+    (
+        r"None \(",
+        Hint(
+            HintCode.MISSING_RETURN,
+            "chooseAction returned None. Make sure that every branch ends by returning an action.",
+        ),
+    ),
+    (
+        r"<(bound method|function|built-in)",
+        Hint(
+            HintCode.FUNCTION_NOT_CALLED,
+            "chooseAction returned a function instead of its result. Add () after the function's "
+            "name.",
+        ),
+    ),
     (
         r"[\[({].*'(North|South|East|West|Stop)'",
-        "The action is in a list or a tuple: return it alone, such as actions[0].",
+        Hint(
+            HintCode.ACTION_IN_LIST,
+            "chooseAction returned a list, tuple or other collection. Return a single action, such "
+            "as actions[0].",
+        ),
     ),
     (
         r"\(-?[\d.]+, -?[\d.]+\)",
-        "This is a position or a step: return the name of the action that leads there.",
+        Hint(
+            HintCode.ACTION_IS_POSITION,
+            "chooseAction returned a position or a vector. Return the action that leads there, "
+            "such as 'North'.",
+        ),
     ),
-    (r"-?\d+ \(int", "This is a number: if it counts the legal actions, return actions[number]."),
+    (
+        r"-?\d+ \(int",
+        Hint(
+            HintCode.ACTION_IS_NUMBER,
+            "chooseAction returned a number. If the number is an index into your list of actions, "
+            "return actions[number].",
+        ),
+    ),
 )
 
 
-def action_hint(fault: TeamFault) -> str:
-    """What to return instead; empty if the fault is not about an action."""
+def action_hint(fault: TeamFault) -> Hint | None:
+    """Explain what to return instead, if the fault is an illegal action."""
     if fault.kind is not FaultKind.ILLEGAL:
-        return ""
+        return None
     given = fault.message.removeprefix("Illegal action ")
     for beginning, hint in _OTHER_THINGS:
         if re.match(beginning, given):
             return hint
     if given in DIRECTIONS:
-        return f"There is a wall to the {given} of the agent. {_LEGAL}"
+        wall = f"Your agent tried to move {given}, but a wall is in the way."
+        return Hint(HintCode.ACTION_BLOCKED, f"{wall} {_LEGAL}")
     meant = _meant(given)
     if not meant:
-        return _LEGAL
-    blank = ", without a blank" if given != given.strip() else ""
-    return f"Write this action '{meant}'{blank}, or take Directions.{meant.upper()} without quotes."
+        return Hint(HintCode.ILLEGAL_ACTION, _LEGAL)
+    spaces = ", with no spaces" if given != given.strip() else ""
+    return Hint(
+        HintCode.ACTION_MISSPELT,
+        f"Spell the action exactly as '{meant}'{spaces}, or use Directions.{meant.upper()} without "
+        "quotes.",
+    )
 
 
 def _meant(given: str) -> str:

@@ -37,8 +37,8 @@ _SOURCE = re.compile(r"\.pyw?(\.txt)?$", re.IGNORECASE)
 _STORED_IN_1980 = bytes((0, 0, 0, 0, 0x21, 0))  # how the first file of a canonical zip is packed
 _ZIP = (b"PK\x03\x04", b"PK\x05\x06")
 _NOTEBOOK = (
-    "is a notebook, and an agent is a Python file: export it (File, Save and Export Notebook As, "
-    "Executable Script), name the file myTeam.py, and upload that."
+    "is a Jupyter notebook, not a Python file. Export it with File > Save and Export Notebook As "
+    "> Executable Script, name the result myTeam.py, and submit that file."
 )
 _OTHER_PACKERS = {b"Rar!": "RAR", b"7z\xbc\xaf": "7z", b"\xfd7zX": "xz", b"BZh": "bzip2"}
 
@@ -52,12 +52,12 @@ def read_upload(
     """
     limits = limits or Limits()
     if not data:
-        raise ArchiveError("empty", "The file is empty: choose the file with your agent.")
+        raise ArchiveError("empty", "The file is empty. Choose the file that contains your code.")
     if len(data) > limits.upload_bytes:
         raise ArchiveError(
             "size",
-            f"The file is larger than {megabytes(limits.upload_bytes)}: leave out what the agent "
-            "does not need, such as a virtual environment or a film.",
+            f"The file is larger than the limit of {megabytes(limits.upload_bytes)}. Remove "
+            "anything that your agents do not need, such as a virtual environment or videos.",
         )
     if data.startswith(_ZIP):
         return _kept(data, limits, main) or _team(members(data, limits, spelled), limits, main)
@@ -75,19 +75,27 @@ def _wrong_kind(data: bytes, filename: str) -> ArchiveError:
     if packer:
         return ArchiveError(
             "kind",
-            f"This is packed as {packer}, which is not read here: unpack it, and pack the folder "
-            "as zip.",
+            f"{packer} archives are not supported. Extract the files, and compress the folder as "
+            "a zip file instead.",
         )
     if suffix == ".zip":
         return ArchiveError(
-            "not_a_zip", "This is no zip file, though its name says so: pack your files as zip."
+            "not_a_zip",
+            "This file's name ends in .zip, but it is not a zip file. Compress your files as "
+            "a zip file and try again.",
         )
     if suffix == ".ipynb":
-        return ArchiveError("notebook", f"This {_NOTEBOOK}")
+        return ArchiveError("notebook", f"This file {_NOTEBOOK}")
     if makes_team(data):
-        return ArchiveError("kind", "An agent is a .py file: rename it to myTeam.py.")
+        return ArchiveError(
+            "kind",
+            "This looks like Python code, but the file's name does not end in .py. Rename the "
+            "file to myTeam.py.",
+        )
     return ArchiveError(
-        "kind", "Only a .py or a .zip file can be an agent: pack your files as zip."
+        "kind",
+        "This type of file is not supported. Submit a .py file, or a .zip file that contains "
+        "your code.",
     )
 
 
@@ -151,10 +159,14 @@ def _no_python(found: list[Member]) -> ArchiveError:
             return ArchiveError("notebook", f"{shown(member.path)} {_NOTEBOOK}")
         if member.path.lower().endswith((".zip", ".tar.gz", ".tgz", ".rar", ".7z")):
             inner = shown(member.path)
-            return ArchiveError("nested", f"There is no .py file in it, but {inner}: unpack that.")
+            return ArchiveError(
+                "nested",
+                f"The upload contains no .py file, only another archive, {inner}. Extract that "
+                "archive and submit its contents.",
+            )
     if not found:
-        return ArchiveError("empty", "There are no files in it: add myTeam.py.")
-    return ArchiveError("no_python", "There is no .py file in it: add myTeam.py.")
+        return ArchiveError("empty", "The upload contains no files. Add your myTeam.py.")
+    return ArchiveError("no_python", "The upload contains no .py file. Add your myTeam.py.")
 
 
 def _readable(
@@ -188,7 +200,11 @@ def _members_of(folder: Path, limits: Limits) -> list[Member]:
         folders[:] = [name for name in folders if not is_junk_folder(name, names)]
         seen += len(folders) + len(names)
         if seen > MOST_LISTED * limits.files:
-            raise ArchiveError("unpacked", f"The folder {folder} holds more than an upload may.")
+            raise ArchiveError(
+                "unpacked",
+                f"The folder {folder} contains too many files for a submission. Choose the folder "
+                "that contains only your team's code.",
+            )
         for name in (*folders, *names):
             path = Path(here, name)
             if path.is_symlink() or path.is_file():
@@ -228,6 +244,6 @@ def find_team(text: str, main: str = "") -> TeamArchive:
         return read_upload(_read(path, Limits().upload_bytes), path.name, main=main)
     raise ArchiveError(
         "unknown_team",
-        f"There is no team {shown(text)}: give a folder, a .zip, a .py file or one of "
-        f"{', '.join(team_names())}.",
+        f"Cannot find the team {shown(text)}. Give the path of a folder, a .zip file or a .py "
+        f"file, or the name of a built-in team: {', '.join(team_names())}.",
     )

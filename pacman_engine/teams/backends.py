@@ -23,9 +23,7 @@ PERMISSION = "ALLOW_LIGHT_ISOLATION"
 def require_backend(name: str) -> None:
     """Raise `BackendUnavailable`, saying what is missing, unless teams can run in ``name`` here."""
     if name not in BACKENDS:
-        raise BackendUnavailable(
-            f"There is no backend {name!r}: choose one of {', '.join(BACKENDS)}."
-        )
+        raise BackendUnavailable(f"Unknown backend {name!r}. Choose one of: {', '.join(BACKENDS)}.")
     _REQUIRE.get(name, _require_nothing)()
 
 
@@ -38,15 +36,15 @@ def _require_wasm() -> None:
 
     missing = missing_part()
     if missing is not None:
-        raise BackendUnavailable(f"The backend wasm cannot be used: {missing}")
+        raise BackendUnavailable(f"The wasm backend is not available: {missing}")
 
 
 def _require_process() -> None:
-    _require_system("process", "a Unix", os.name == "posix")
+    _require_system("process", "a Unix-like system", os.name == "posix")
     if os.environ.get(PERMISSION) != "1":
         raise BackendUnavailable(
-            "The backend process isolates agents only lightly, so it must be allowed: set "
-            f"{PERMISSION}=1 in the environment if you trust the agents enough."
+            "The process backend gives only weak isolation, so it is disabled by default. If you "
+            f"trust the agents, set the environment variable {PERMISSION}=1."
         )
 
 
@@ -60,7 +58,8 @@ def _require_native() -> None:
 def _require_system(name: str, system: str, here: bool) -> None:
     if not here:
         raise BackendUnavailable(
-            f"The backend {name} needs {system}. Without --sandbox it is wasm."
+            f"The {name} backend needs {system}. Leave out --sandbox to use the default backend, "
+            "wasm."
         )
 
 
@@ -98,4 +97,4 @@ def _isolated(archive: TeamArchive, image: Image | None) -> Opener:
     try:
         return IsolatedOpener(image or current_image(), archive)
     except ImageError as error:
-        raise BackendUnavailable(f"The backend wasm cannot be used: {error}") from error
+        raise BackendUnavailable(f"The wasm backend is not available: {error}") from error

@@ -40,8 +40,8 @@ def playing_file(files: Mapping[str, bytes]) -> str:
     choices = (*meant, *(name for name in own if name not in meant))
     raise ArchiveError(
         "several_factories",
-        f"Several files make a team ({_listed(choices)}): choose the one that is to play, or call "
-        "only that one myTeam.py.",
+        f"Several files define a team ({_listed(choices)}). Choose one as the main file, or make "
+        "sure that only one of them is named myTeam.py.",
         choices[:_MOST_CHOICES],
     )
 
@@ -57,9 +57,10 @@ def _no_team(files: Mapping[str, bytes]) -> ArchiveError:
                 "such as line numbers, prompts, diff markers or HTML.",
             )
     as_text = next((name for name in sorted(files) if name.lower().endswith(".py.txt")), "")
-    what = f"rename {shown(as_text)} to end in .py, or add" if as_text else "add"
+    fix = f"Rename {shown(as_text)} so that its name ends in .py, or add" if as_text else "Add"
     return ArchiveError(
-        "no_factory", f"No file defines a team: {what} {_WHAT_TO_ADD} to myTeam.py."
+        "no_factory",
+        f"No Python file defines a team. {fix} the function {_WHAT_TO_ADD} to myTeam.py.",
     )
 
 
@@ -70,10 +71,10 @@ def named_file(files: Mapping[str, bytes], path: str) -> str:
     if found:
         return max(found, key=len)
     own = [name for name in sorted(files) if name.endswith(".py") and _makes_team(files[name])]
-    others = f"choose one of {_listed(own)}" if own else "leave the choice out"
+    others = f"Choose one of: {_listed(own)}" if own else "Try again without choosing a main file"
     raise ArchiveError(
         "no_such_main",
-        f"There is no file {shown(path)} in it: {others}.",
+        f"The upload has no file named {shown(path)}. {others}.",
         tuple(own[:_MOST_CHOICES]),
     )
 

@@ -158,12 +158,12 @@ def _check_room(members: Sequence[Member], limits: Limits) -> None:
     if len(members) > limits.files:
         folders = Counter(member.path.rpartition("/")[0] for member in members)
         ((folder, count),) = folders.most_common(1)
-        hint = f", {count} of them in {shown(folder)}" if folder else ""
+        hint = f" ({count} of them in {shown(folder)})" if folder else ""
         raise too_many(len(members), limits, hint)
     total = sum(member.size for member in members)
     if total > limits.unpacked_bytes:
         largest = max(members, key=lambda member: member.size)
-        hint = f" ({shown(largest.path)} has {megabytes(largest.size)})"
+        hint = f" (the largest, {shown(largest.path)}, is {megabytes(largest.size)})"
         raise too_large(total, limits, hint)
 
 
@@ -174,8 +174,8 @@ def _read(member: Member) -> bytes:
     if is_program(member.path, data[:_HEAD]):
         raise ArchiveError(
             "compiled",
-            f"{shown(member.path)} is a compiled program, and an agent may bring only Python "
-            "source and data: leave it out.",
+            f"{shown(member.path)} is a compiled program. A submission can contain only Python "
+            "code and data, so remove this file.",
         )
     return data
 
@@ -183,9 +183,14 @@ def _read(member: Member) -> bytes:
 def _notes(aside: list[Member], odd: list[Member]) -> list[str]:
     notes = []
     if aside:
-        notes.append(f"Left out, as no code asks for such files: {_listed(aside)}.")
+        notes.append(
+            f"Skipped because your code does not use files of this type: {_listed(aside)}."
+        )
     if odd:
-        notes.append(f"Left out, as not every system can have files named so: {_listed(odd)}.")
+        notes.append(
+            "Skipped because the name or path is not valid on every operating system: "
+            f"{_listed(odd)}."
+        )
     return notes
 
 

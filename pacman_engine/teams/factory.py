@@ -38,7 +38,7 @@ def main_file(files: Mapping[str, bytes]) -> str:
     own = without_framework(candidates)
     top = [name for name in own if "/" not in name] or own
     if len(top) != 1:
-        raise ArchiveError("no_main", "The archive does not say which of its files plays.")
+        raise ArchiveError("no_main", "The archive does not specify its main file.")
     return top[0]
 
 

@@ -128,7 +128,7 @@ def load_module(folder: str, main: str, link: places.Link = os.symlink) -> Modul
         name = f"team_{name}"
     spec = spec_from_file_location(name, path, loader=loader_of(name, path))
     if spec is None or spec.loader is None:
-        raise ImportError(f"{main} cannot be loaded")
+        raise ImportError(f"{main} could not be loaded")
     module = module_from_spec(spec)
     # Its folder may have the same name, and others may import from that.
     module.__path__ = [os.path.dirname(path)]

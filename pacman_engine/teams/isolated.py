@@ -43,7 +43,7 @@ class IsolatedTeam(CallingTeam):
         except ImageError as error:
             raise BackendUnavailable(str(error)) from error
         except InterpreterError as error:
-            raise HostFault(f"A guest could not be made: {error}") from error
+            raise HostFault(f"The sandbox could not be started: {error}") from error
 
     def _born(self, image: Image) -> Guest:
         """A guest as the image's version of the engine had it."""
@@ -85,7 +85,7 @@ class IsolatedTeam(CallingTeam):
         except Interrupted as error:
             raise self._fault(call, error, seconds) from error
         except InterpreterError as error:
-            raise HostFault(f"A guest could not be asked: {error}") from error
+            raise HostFault(f"The sandbox failed while running a team: {error}") from error
         taken = (self._guest.fuel - before) / FUEL_PER_SECOND
         if len(reply) > REPLY_CHARACTERS:
             message = f"It sent a reply of {len(reply)} characters; {REPLY_CHARACTERS} are allowed."
@@ -112,8 +112,8 @@ class IsolatedTeam(CallingTeam):
 
 def _foreign(image: Image) -> ImageError:
     return ImageError(
-        f"The image {image.sha256[:12]} belongs to another version of the engine: play with the "
-        "engine that its site had."
+        f"The runtime image {image.sha256[:12]} was built for a different version of the engine. "
+        "Install the engine from the site that the image came from."
     )
 
 

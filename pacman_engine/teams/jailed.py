@@ -77,7 +77,7 @@ class JailedTeam(CallingTeam):
     def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
         """Send a request and wait for its reply, for ``seconds`` at most."""
         if self._late:
-            raise HostFault("A team's process still owes an answer.")
+            raise HostFault("A team's process has not yet answered the previous request.")
         self.ready()
         try:
             return self.cell.ask(request, seconds)
@@ -86,8 +86,8 @@ class JailedTeam(CallingTeam):
             raise too_slow(request[0], seconds, self.cell.seconds) from error
         except Stalled as error:
             raise HostFault(
-                f"No result: this machine gave a team's process next to no time in "
-                f"{error.seconds:.0f} seconds. It is overloaded."
+                "The match has no result because this machine is overloaded: a team's process "
+                f"got almost no CPU time for {error.seconds:.0f} seconds."
             ) from error
         except (Closed, BadFrame, TooFull) as error:
             raise self._fault(request[0], error, self.cell.seconds) from error
@@ -97,13 +97,20 @@ class JailedTeam(CallingTeam):
         if isinstance(error, TooFull):
             return call_fault(call, FaultKind.MEMORY, str(error), taken)
         if isinstance(error, BadFrame):
-            return call_fault(call, FaultKind.REPLY, f"It sent {error}.", taken)
+            return call_fault(call, FaultKind.REPLY, f"The agent's process sent {error}.", taken)
         code = self.cell.process.exit_code()
         if code is None:
-            return call_fault(call, FaultKind.REPLY, "It closed the pipe to the referee.", taken)
+            return call_fault(
+                call,
+                FaultKind.REPLY,
+                "The agent's process closed its connection to the referee.",
+                taken,
+            )
         if code == -signal.SIGKILL and "seccomp" in self.cell.layers:
             # It could not have done that itself: the system or somebody killed it.
-            raise HostFault("A team's process was killed from outside (is memory short?).")
+            raise HostFault(
+                "A team's process was killed by another program. The machine may be out of memory."
+            )
         return call_fault(call, FaultKind.EXIT, _ending(code), taken)
 
     def close(self) -> None:
@@ -114,18 +121,18 @@ class JailedTeam(CallingTeam):
 def _not_isolated(error: NotIsolated) -> BackendUnavailable:
     """That a wall is missing, to those who chose the backend."""
     return BackendUnavailable(
-        f"A team's process could not be isolated: {error}. Use the backend wasm."
+        f"A team's process could not be isolated: {error}. Use the wasm backend instead."
     )
 
 
 def _ending(code: int) -> str:
     if code >= 0:
-        return f"The process ended itself with exit code {code}."
+        return f"The agent's process exited with code {code}."
     try:
         name = signal.Signals(-code).name
     except ValueError:
         name = str(-code)
-    return f"The process crashed with signal {name}."
+    return f"The agent's process crashed with signal {name}."
 
 
 def require_native() -> None:
@@ -134,8 +141,8 @@ def require_native() -> None:
     missing = "; and ".join(missing_layers().values())
     if missing:
         raise BackendUnavailable(
-            f"The backend native cannot be used: this system lacks {missing}. "
-            "Use the backend wasm, which needs nothing of the system."
+            f"The native backend is not available, because this system lacks {missing}. Use the "
+            "wasm backend, which has no system requirements."
         )
 
 
@@ -150,7 +157,7 @@ def packages_folder() -> Path | None:
     folder = Path(text).resolve()
     if not folder.is_dir():
         raise BackendUnavailable(
-            f"{PACKAGES} names {text!r}, which is no folder: make it with pip install --target, "
-            "or leave the variable empty."
+            f"{PACKAGES} is set to {text!r}, which is not a folder. Create the folder with `pip "
+            "install --target`, or unset the variable."
         )
     return folder

@@ -8,6 +8,7 @@ from typing import Any, cast
 
 from pacman_engine.teams.calls import CallingTeam
 from pacman_engine.teams.driver import HostFault, Team, TeamFault, TeamSetup
+from pacman_engine.teams.hint_codes import Hint, HintCode, format_hint
 from pacman_engine.teams.member_names import check_name
 from pacman_engine.teams.refusal import ArchiveError
 from pacman_engine.teams.stored import TeamArchive
@@ -99,10 +100,12 @@ def telling_of_files(open_team: Open, archive: TeamArchive, tell: Callable[[str]
     def visit(team: CallingTeam) -> None:
         names = names_written(team, archive)
         if names:
-            tell(
-                f"It writes {listed(names)}: kept only at home. After a match on the site what an "
-                "agent wrote is gone: train at home, and upload what it has learnt."
+            text = (
+                f"Your agent writes to {listed(names)}. On the site, everything that an agent "
+                "writes is deleted after the match. Train your agent on your own computer, and "
+                "include the saved files in your submission."
             )
+            tell(format_hint(Hint(HintCode.FILES_NOT_SAVED, text)))
 
     return Visiting(open_team, visit)
 

@@ -27,11 +27,13 @@ class TimeLimits:
     def __post_init__(self) -> None:
         for name, value in asdict(self).items():
             if isinstance(value, bool) or not isinstance(value, int | float):
-                raise ValueError(f"The limit {name} must be a number.")
+                raise ValueError(f"The {name!r} limit must be a number.")
             if not 0 < value <= MAX_SECONDS:
-                raise ValueError(f"The limit {name} must be above 0 and at most {MAX_SECONDS:.0f}.")
+                raise ValueError(
+                    f"The {name!r} limit must be greater than 0 and at most {MAX_SECONDS:.0f}."
+                )
         if not isinstance(self.warnings, int):
-            raise ValueError("The limit warnings must be a whole number.")
+            raise ValueError("The 'warnings' limit must be a whole number.")
 
     @property
     def team(self) -> float:
@@ -48,5 +50,5 @@ class TimeLimits:
         """The limits in ``document``; missing ones have their default, unknown ones are errors."""
         unknown = set(document) - {field.name for field in fields(cls)}
         if unknown:
-            raise ValueError(f"There is no limit {', '.join(sorted(map(str, unknown)))}.")
+            raise ValueError(f"Unknown limit: {', '.join(sorted(map(str, unknown)))}.")
         return cls(**document)  # type: ignore[arg-type]

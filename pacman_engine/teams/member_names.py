@@ -17,10 +17,14 @@ _MAX_PART = 255  # bytes of one name in it, for any file system
 def check_name(name: str, depth: int) -> None:
     """ArchiveError unless a path with forward slashes is safe everywhere."""
     if "\\" in name:
-        raise ArchiveError("backslash", f"The path {shown(name)} has a backslash: rename it.")
+        raise ArchiveError(
+            "backslash", f"The path {shown(name)} contains a backslash. Rename the file or folder."
+        )
     if name.startswith("/"):
         raise ArchiveError(
-            "absolute", f"The path {shown(name)} is absolute: pack the folder from inside it."
+            "absolute",
+            f"The archive contains an absolute path, {shown(name)}. Create the archive again "
+            "from inside your team's folder.",
         )
     _check_characters(name)
     parts = name.split("/")
@@ -29,8 +33,8 @@ def check_name(name: str, depth: int) -> None:
     if len(parts) > depth:
         raise ArchiveError(
             "depth",
-            f"The path {shown(name)} is {len(parts)} folders deep; the limit is {depth}: "
-            "move the files further up.",
+            f"The path {shown(name)} is {len(parts)} levels deep, and the limit is {depth} "
+            "levels. Move the file closer to the top folder.",
         )
 
 
@@ -47,14 +51,14 @@ def _check_characters(name: str) -> None:
     if not name.isprintable() or len(name) > MAX_NAME:
         raise ArchiveError(
             "name",
-            f"The name {shown(name)} is too long or has control characters: rename the file.",
+            f"The name {shown(name)} is too long or contains control characters. Rename the file.",
         )
     bad = _FORBIDDEN & set(name)
     if bad:
         raise ArchiveError(
             "name",
-            f"The name {shown(name)} contains {' '.join(sorted(bad))}, which not every system "
-            "allows: rename the file.",
+            f"The name {shown(name)} contains {' '.join(sorted(bad))}, which some operating "
+            "systems do not allow. Rename the file.",
         )
 
 
@@ -64,7 +68,9 @@ def _check_part(name: str, part: str) -> None:
     unusual = part in {"", "."} or part[-1] in " ." or part[0] == " "
     if unusual or part.split(".")[0].lower() in _DEVICES or len(part.encode()) > _MAX_PART:
         raise ArchiveError(
-            "name", f"The path {shown(name)} has a part that not every system allows: rename it."
+            "name",
+            f"The path {shown(name)} contains a name that some operating systems do not "
+            "allow. Rename the file or folder.",
         )
 
 
@@ -72,7 +78,8 @@ def leads_out(name: str) -> ArchiveError:
     """The refusal of a path that would end outside the team's folder."""
     return ArchiveError(
         "parent",
-        f"The path {shown(name)} leaves the archive by '..': pack the folder from inside it.",
+        f"The path {shown(name)} uses '..' to point outside the archive. Create the archive again "
+        "from inside your team's folder.",
     )
 
 
@@ -86,7 +93,7 @@ def check_clashes(names: Iterable[str]) -> None:
     for name in names:
         if name in files:
             raise ArchiveError(
-                "duplicate", f"{shown(name)} is in the archive twice: keep only one of the two."
+                "duplicate", f"{shown(name)} is in the archive twice. Remove one of the copies."
             )
         files.add(name)
         parts = name.split("/")
@@ -98,6 +105,6 @@ def check_clashes(names: Iterable[str]) -> None:
                 first, second = shown_apart([other, spelled])
                 raise ArchiveError(
                     "case",
-                    f"{first} and {second} are the same name on systems that "
-                    "ignore case: rename one of them.",
+                    f"{first} and {second} would have the same name on Windows and macOS, which "
+                    "ignore upper and lower case. Rename one of them.",
                 )

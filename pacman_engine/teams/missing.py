@@ -7,26 +7,30 @@ from collections.abc import Iterable
 
 from pacman_engine.agent_api.importing import FLAT_NAMES
 from pacman_engine.teams.driver import Missing, TeamFault
+from pacman_engine.teams.hint_codes import Hint, HintCode
 from pacman_engine.teams.packages import COMMON_PACKAGES
 from pacman_engine.teams.python2 import renamed
 
 _AVAILABLE = (
-    "Agents can import their own files, the modules of the contest, and most of Python's standard "
-    "library."
+    "Agents can import their own files, the game's modules and most of Python's standard library."
 )
-_OWN_FILE = "Put your own files next to your main file in the zip."
+_OWN_FILE = "If the module is your own code, put it next to your main file in the zip."
 _TABLES = (
-    "Save tables and the weights of networks as files that json or numpy can read, or ask whether "
-    "your course plays native tournaments. What no match needs, such as plots and training, can "
-    "import it inside its own function."
+    "Save trained weights and tables in files that json or numpy can read. If you need the "
+    "module only for training or plotting, import it inside the function that uses it. You can "
+    "also ask your instructor whether your course runs native tournaments, which can have more "
+    "packages."
 )
 _NUMPY = (
-    "Runtime images have numpy if they were built with it: on your computer "
-    "`pacman-engine image build --numpy` makes one."
+    "This runtime image was built without numpy. To add numpy on your own computer, run "
+    "`pacman-engine image build --numpy`."
 )
-_NO_SCREEN = "There is no screen: leave out everything that draws."
-_NO_NETWORK = "There is no network: leave out what needs one."
-_NO_COMPUTER = "This part of Python works only with a whole computer around it: leave it out."
+_NO_SCREEN = "Agents run without a screen, so remove the code that opens windows or draws graphics."
+_NO_NETWORK = "Agents have no network access, so remove the code that needs it."
+_NO_COMPUTER = (
+    "This part of Python needs a full operating system, which the sandbox does not have. Remove "
+    "the code that uses it."
+)
 _OF_SCREENS = frozenset({"tkinter", "Tkinter", "turtle", "idlelib", "curses", "pygame", "pyglet"})
 _OF_NETWORKS = frozenset(
     {"http", "httplib", "urllib", "urllib2", "ssl", "ftplib", "smtplib", "xmlrpc", "webbrowser"}
@@ -42,10 +46,10 @@ _REMOVED = {
 _OFTEN = ("random", "math", "time", "collections", "itertools", "functools", "heapq", "typing")
 
 
-def missing_hint(fault: TeamFault) -> str:
-    """Which modules are missing, who needs them, and what to do; "" if it is not about that."""
+def missing_hint(fault: TeamFault) -> Hint | None:
+    """Name the missing modules and give advice for each, if the fault is a failed import."""
     if fault.error != "ModuleNotFoundError" or not fault.module:
-        return ""
+        return None
     found = fault.missing or (_only(fault.module),)
     names = [f"{each['module']}{_where(each)}" for each in found]
     sentences = [f"{_listed(names)} {'is' if len(names) == 1 else 'are'} not available."]
@@ -53,8 +57,9 @@ def missing_hint(fault: TeamFault) -> str:
     for each in found:
         advice.setdefault(_advice(each["module"]), []).append(each["module"])
     for sentence, modules in advice.items():
-        sentences.append(sentence if len(advice) == 1 else f"{_listed(modules)}: {sentence}")
-    return " ".join([*sentences, _AVAILABLE])
+        sentences.append(sentence if len(advice) == 1 else f"For {_listed(modules)}: {sentence}")
+    code = HintCode.MISSING_NUMPY if _NUMPY in advice else HintCode.MISSING_MODULE
+    return Hint(code, " ".join([*sentences, _AVAILABLE]))
 
 
 def idle_imports(spared: Iterable[Missing]) -> str:
@@ -68,8 +73,8 @@ def idle_imports(spared: Iterable[Missing]) -> str:
     names = _listed([f"{module} ({'; '.join(places)})" for module, places in lines.items()])
     verb, them = ("is", "it") if len(lines) == 1 else ("are", "them")
     return (
-        f"{names} {verb} not available here. Nothing that runs in a match uses {them}, so the "
-        "agent plays: delete the imports that you need nowhere else."
+        f"{names} {verb} not available here. Your agent can still play, because no code that runs "
+        f"in a match uses {them}. You can delete any import that you do not need elsewhere."
     )
 
 
@@ -77,9 +82,13 @@ def lacks_in_sandbox(modules: list[str]) -> str:
     """Where a team can play that lacks only these modules, as a sentence."""
     if modules == ["numpy"]:
         return (
-            "It needs numpy, and this runtime image was built without: it can play where that is."
+            "This submission needs numpy, but this runtime image was built without numpy. The "
+            "submission can play only in a runtime image that includes numpy."
         )
-    return f"Plays only in native tournaments: the sandbox has no {_listed(modules)}."
+    return (
+        "This submission can play only in native tournaments, because the sandbox does not have "
+        f"{_listed(modules)}."
+    )
 
 
 def _only(module: str) -> Missing:
@@ -111,7 +120,7 @@ def _advice(module: str) -> str:
     if package in COMMON_PACKAGES:
         return _TABLES
     if package in _REMOVED:
-        return f"Python has it no more: see whether {_REMOVED[package]} does what you need."
+        return f"This module has been removed from Python. Try {_REMOVED[package]} instead."
     if renamed(package):
         return renamed(package)
     if package in sys.stdlib_module_names and module == package:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.hint_codes import Hint, HintCode
 from pacman_engine.teams.literals import source_text, without_literals
 
 SANDBOX_PYTHON = (3, 14)
@@ -20,7 +21,7 @@ class _Feature(NamedTuple):
 
 _F_STRING = _Feature(
     12,
-    "an f-string with its own quotes, a backslash or a line break between { and }",
+    "an f-string with matching quotes, a backslash or a line break inside its braces",
     "use the other kind of quotes inside the braces, or compute the value beforehand",
 )
 _ANNOTATION = _Feature(
@@ -31,12 +32,12 @@ _ANNOTATION = _Feature(
 _SYNTAX = {
     r"^type +\w+ *[=\[]": _Feature(12, "the type statement", "use a plain assignment"),
     r"^(?:async +)?(?:def|class) +\w+\[.*\] *[(:]": _Feature(
-        12, "type parameters in brackets", "use typing.TypeVar"
+        12, "a type parameter list in brackets", "use typing.TypeVar"
     ),
     r'\b(?i:t|rt|tr)""': _Feature(14, "a t-string", "use an f-string"),
     # A lowercase name after the comma is Python 2's `except Error, error`.
     r"^except +[\w.]+(?: *, *(?:[\w.]+\.\w+|[A-Z]\w+))+ *:": _Feature(
-        14, "several exception types without parentheses", "put the types in parentheses"
+        14, "a list of exception types without parentheses", "put the types in parentheses"
     ),
 }
 _LIBRARY = {
@@ -72,18 +73,19 @@ _NEARBY_LINES = 10
 _NEARBY_CHARACTERS = 4000
 
 
-def newer_python_hint(fault: TeamFault) -> str:
+def newer_python_hint(fault: TeamFault) -> Hint | None:
     """Name the Python version that the failing code needs, if the agent ran on an older one."""
     if fault.python is None or fault.python >= SANDBOX_PYTHON:
-        return ""
+        return None
     major, minor = fault.python
     feature = next((each for each in _features(fault) if each.minor > minor), None)
     if feature is None:
-        return ""
-    return (
-        f"This needs Python 3.{feature.minor} or newer ({feature.name}), but the agent ran on "
-        f"Python {major}.{minor}. The sandbox has Python 3.{SANDBOX_PYTHON[1]}, which supports it. "
-        f"Outside the sandbox, use a newer Python or {feature.workaround}."
+        return None
+    return Hint(
+        HintCode.NEEDS_NEWER_PYTHON,
+        f"This line uses {feature.name}, which needs Python 3.{feature.minor} or newer, but your "
+        f"agent ran on Python {major}.{minor}. The line works in the sandbox, which has Python "
+        f"3.{SANDBOX_PYTHON[1]}. Outside the sandbox, use a newer Python or {feature.workaround}.",
     )
 
 
@@ -102,7 +104,7 @@ def _features(fault: TeamFault) -> Iterator[_Feature]:
         name = ".".join(filter(None, parts))
         for minor, names in _LIBRARY.items():
             if name in names:
-                yield _Feature(minor, name, "do without it")
+                yield _Feature(minor, name, "rewrite the line")
     yield from (feature for words, feature in _MESSAGES.items() if words in fault.message)
 
 

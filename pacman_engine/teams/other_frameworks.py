@@ -6,22 +6,24 @@ from collections.abc import Iterator
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.hint_codes import Hint, HintCode
 from pacman_engine.teams.import_graph import OTHER_FRAMEWORKS, imported_files, imported_modules
 from pacman_engine.teams.literals import source_text
 
 _API_ERRORS = ("AttributeError", "TypeError", "ImportError")
 
 
-def other_framework_hint(fault: TeamFault) -> str:
+def other_framework_hint(fault: TeamFault) -> Hint | None:
     """Explain that the agent must be ported, if its fault comes from another framework's API."""
     name = next((name for name in _packages(fault) if name in OTHER_FRAMEWORKS), "")
     if not name:
-        return ""
-    return (
+        return None
+    return Hint(
+        HintCode.OTHER_FRAMEWORK,
         f"This agent was written for {name}, a different Pacman framework with its own API. "
-        f"Including {name} in the zip does not make it work here. Port the agent: derive it from "
-        "captureAgents.CaptureAgent, and replace the other imports and calls using the API "
-        "reference."
+        f"Adding {name} to your zip will not make the agent work here. Rewrite it as a subclass "
+        "of captureAgents.CaptureAgent, and use the API reference to replace the other imports "
+        "and calls.",
     )
 
 

@@ -8,6 +8,7 @@ import unicodedata
 from itertools import pairwise, takewhile
 
 from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.hint_codes import Hint, HintCode
 from pacman_engine.teams.literals import source_text, without_literals
 
 _FENCE = "is a Markdown code fence, not Python code. Delete the fences and any text outside them."
@@ -36,11 +37,11 @@ _HTML = (
 _LABEL = "is a label copied from a chat or a web page, not Python code. Delete it."
 _PROSE = (
     "is ordinary text, not Python code. Delete it if it was pasted with the code, for example from "
-    "a chat. To keep it, start it with # or put it inside a docstring."
+    "a chat. To keep it as a comment, start the line with #."
 )
 _INVISIBLE = (
     "contains an invisible character ({}), which is not Python code. It usually comes from a web "
-    "page or a PDF. Delete it, or replace it with an ordinary space."
+    "page or a PDF. Delete the character, or replace it with an ordinary space."
 )
 
 _STATEMENT = r"(?:(?:def|class|import|from|return|if|elif|else|for|while|try)\b|self\.|[\w.]+ = )"
@@ -75,8 +76,13 @@ _SENTENCE_ENDS = (".", "!", "?", "\u3002", "\uff01", "\uff1a")
 _LIKE_KEYWORDS = frozenset({*map(str.lower, keyword.kwlist), "print", "exec", "match", "case"})
 
 
-def pasted_hint(fault: TeamFault) -> str:
-    """Name the pasted text that caused a fault; return an empty string if there is none."""
+def pasted_hint(fault: TeamFault) -> Hint | None:
+    """Name the pasted text that caused a fault, if there is any."""
+    text = _describe(fault)
+    return Hint(HintCode.PASTED_TEXT, text) if text else None
+
+
+def _describe(fault: TeamFault) -> str:
     frame = next((frame for frame in reversed(fault.traceback) if frame["own"]), None)
     if frame is None:
         return ""

@@ -11,12 +11,13 @@ import re
 from collections.abc import Mapping
 
 from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.hint_codes import Hint, HintCode
 from pacman_engine.teams.import_graph import imported_files, is_framework_file
 from pacman_engine.teams.literals import source_text, without_literals
 
 _ADVICE = (
-    "The program 2to3 (part of Python up to 3.12) converts a file: 2to3 -w myTeam.py. Then look at "
-    "every /, which makes floats now."
+    "To convert the whole file, run `2to3 -w myTeam.py` (2to3 comes with Python 3.12 and older). "
+    "Then check every division, because / now always gives a float."
 )
 _KEYWORD = rf"(?:{'|'.join(keyword.kwlist)})\b"
 # `except X, e:` is not here: Python 3.14 compiles it, with another meaning.
@@ -27,22 +28,25 @@ _STATEMENT = re.compile(
     re.MULTILINE,
 )
 _EXCEPT = r"^except\s+(?:[\w.]+|\([^()]*\))\s*,\s*[a-z_]\w*\s*:"
-_EXCEPT_FORM = "except X, e is written except X as e"
+_EXCEPT_FORM = "write `except X as e` instead of `except X, e`"
 _MESSAGES = {
-    "call to 'print'": "print x is written print(x)",
-    "call to 'exec'": 'exec "code" is written exec("code")',
+    "call to 'print'": "write `print(x)` instead of `print x`",
+    "call to 'exec'": 'write `exec("code")` instead of `exec "code"`',
 }
 # Patterns for a line without its strings and comments, and the Python 3 form.
 _SYNTAX = (
     (_EXCEPT, _EXCEPT_FORM),
-    (r'\braise\s+(?:[\w.]+|"")\s*,', "raise X, text is written raise X(text)"),
-    (r"(?:[=+%(,\[]|\breturn|\bprint)\s*`[\w.]+(?:[(\[][^`]*)?`", "`x` is written repr(x)"),
-    (r'[\w)\]"]\s*<>\s*[\w(\["-]', "<> is written !="),
-    (r"(?<![\w.])(?:\d+|0x[\da-fA-F]+)L\b", "10L is written 10"),
-    (r'\b[uU][rR]"', "ur'text' is written r'text'"),
+    (r'\braise\s+(?:[\w.]+|"")\s*,', "write `raise X(text)` instead of `raise X, text`"),
+    (
+        r"(?:[=+%(,\[]|\breturn|\bprint)\s*`[\w.]+(?:[(\[][^`]*)?`",
+        "write repr(x) instead of putting x in backticks",
+    ),
+    (r'[\w)\]"]\s*<>\s*[\w(\["-]', "write != instead of <>"),
+    (r"(?<![\w.])(?:\d+|0x[\da-fA-F]+)L\b", "write 10 instead of 10L"),
+    (r'\b[uU][rR]"', "write r'text' instead of ur'text'"),
     (
         r"\blambda\s*\(\w+\s*,|\bdef\s+\w+\s*\((?:[\w\s,]*,)?\s*\(\w+\s*,",
-        "a parameter (x, y) must be unpacked inside the function",
+        "a tuple such as (x, y) cannot be a parameter, so unpack it inside the function",
     ),
 )
 _MODULES = {
@@ -75,7 +79,7 @@ _FUNCTIONS = {
     "cmp": "(a > b) - (a < b)",
 }
 _METHODS = {
-    "has_key": "key in dictionary",
+    "has_key": "`key in dictionary`",
     "iteritems": "items()",
     "iterkeys": "keys()",
     "itervalues": "values()",
@@ -96,19 +100,19 @@ _RUNNING = (
         r"|object of type '(map|filter|zip)' has no len"
         r"|'(dict_keys|dict_values|dict_items|range)' object (has no attribute '(sort|append)'"
         r"|does not support item assignment)",
-        "keys(), values(), items(), map, filter, zip and range do not return lists: write "
-        "list(...) around them",
+        "keys(), values(), items(), map, filter, zip and range do not return lists. Wrap the "
+        "result in list(...)",
     ),
-    (r"for >>: 'builtin_function_or_method'", "print >>f, x is written print(x, file=f)"),
+    (r"for >>: 'builtin_function_or_method'", "write `print(x, file=f)` instead of `print >>f, x`"),
     (
         r"sort\(\) takes no positional|sorted expected 1 argument"
         r"|'cmp' is an invalid keyword|unexpected keyword argument 'cmp'",
-        "sort and sorted take their options by name: write key=function, or "
-        "key=functools.cmp_to_key(compare) for a function that compares two items",
+        "sort and sorted take their options by name. Write key=function, or "
+        "key=functools.cmp_to_key(compare) if your function compares two items",
     ),
     (
         r"exceptions must derive from BaseException",
-        "only exceptions can be raised: write raise Exception(text)",
+        "you can raise only exceptions. Write `raise Exception(text)`",
     ),
 )
 
@@ -134,19 +138,21 @@ def _first_statement(text: str) -> int:
     return code.count("\n", 0, found.start()) + 1 if found else 0
 
 
-def python2_hint(fault: TeamFault) -> str:
-    """Give the Python 3 form of the code that failed; an empty string if there is none to give."""
+def python2_hint(fault: TeamFault) -> Hint | None:
+    """Give the Python 3 form of the code that failed, if there is one."""
     code = without_literals(fault.traceback[-1]["code"]) if fault.traceback else ""
     if fault.is_syntax_error:
-        form = _syntax(fault.message, code)
-        return f"This is Python 2, and agents run on Python 3: {form}. {_ADVICE}" if form else ""
-    return _in_python_3(_name(fault.message, code) or _running(fault.message))
+        form = _in_python_3(_syntax(fault.message, code))
+        text = f"This is Python 2 code, but agents run on Python 3. {form} {_ADVICE}"
+        return Hint(HintCode.PYTHON_2_SYNTAX, text) if form else None
+    form = _in_python_3(_name(fault.message, code) or _running(fault.message))
+    return Hint(HintCode.CHANGED_IN_PYTHON_3, form) if form else None
 
 
 def renamed(module: str) -> str:
     """Give the current name of a module that Python 3 renamed, or an empty string."""
     new = _MODULES.get(module)
-    return _in_python_3(f"the module {module} became {new}") if new else ""
+    return _in_python_3(f"use {new} instead of the {module} module") if new else ""
 
 
 def _in_python_3(form: str) -> str:
@@ -176,7 +182,7 @@ def _name(message: str, code: str) -> str:
     elif found := _NO_IMPORT.search(message):
         name = found[1]
         new = _IN_MODULES.get(f"{found[2]}.{name}")
-    return f"{name} is now {new}" if new else ""
+    return f"use {new} instead of {name}" if new else ""
 
 
 def _running(message: str) -> str:

@@ -68,5 +68,5 @@ def _guest(folder: str, layout: Layout, rules: Rules, red: bool) -> Guest:
 def _ask(guest: Guest, request: list[Any]) -> Any:
     reply = guest.reply(request)
     if "fault" in reply:
-        raise RuntimeError(f"The rehearsal failed: {reply['fault']}")
+        raise RuntimeError(f"The warm-up match failed: {reply['fault']}")
     return reply["ok"]

@@ -6,6 +6,7 @@ import collections.abc
 import re
 
 from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.hint_codes import Hint, HintCode
 
 _OF_MODULE = re.compile(
     r"module '(?P<module>[\w.]+)' has no attribute '(?P<name>\w+)'"
@@ -16,11 +17,11 @@ _NO_NAME = re.compile(r"^NameError: name '(\w+)' is not defined")
 _IN_MODULES = {
     "time.clock": "time.perf_counter() or time.time()",
     "string.maketrans": "str.maketrans()",
-    "string.join": 'a method of the text between: ", ".join(words)',
+    "string.join": 'the join method of the separator, as in ", ".join(words)',
     "fractions.gcd": "math.gcd()",
     "inspect.getargspec": "inspect.getfullargspec()",
     "os.getcwdu": "os.getcwd()",
-    "os.errno": "the module errno",
+    "os.errno": "the errno module",
     "itertools.izip_longest": "itertools.zip_longest()",
     "asyncio.coroutine": "async def",
     "base64.encodestring": "base64.encodebytes()",
@@ -34,7 +35,7 @@ _IN_MODULES = {
     "numpy.object": "object",
     **{f"collections.{name}": f"collections.abc.{name}" for name in collections.abc.__all__},
     **{
-        f"string.{name}": f"the method of a text: text.{name}()"
+        f"string.{name}": f"the string method text.{name}()"
         for name in ("upper", "lower", "split", "replace", "strip", "find", "count")
     },
 }
@@ -43,7 +44,7 @@ _IN_OBJECTS = {
     "isAlive": (r"Thread|Timer|_?\w*Thread", "is_alive()"),
     "tostring": (r"array\.array|numpy\.ndarray", "tobytes()"),
     "fromstring": (r"array\.array", "frombytes()"),
-    "next": (r"generator|\w*iterator|map|zip|filter|enumerate|itertools\.\w+", "next(it)"),
+    "next": (r"generator|\w*iterator|map|zip|filter|enumerate|itertools\.\w+", "next(iterator)"),
     "func_name": ("function|method", "__name__"),
     "func_code": ("function|method", "__code__"),
     "func_defaults": ("function|method", "__defaults__"),
@@ -60,14 +61,16 @@ _BUILT_IN = {
 _SHUFFLE = re.compile(r"shuffle\(\) takes 2 positional arguments but 3")
 
 
-def removed_hint(fault: TeamFault) -> str:
-    """What to use for a thing that Python has no more; empty if the fault is about none."""
+def removed_hint(fault: TeamFault) -> Hint | None:
+    """Name the replacement for a feature that has been removed from Python."""
     if _SHUFFLE.search(fault.message):
-        return "random.shuffle takes the list alone now: leave out the second argument."
+        text = "random.shuffle now takes only the list. Remove the second argument."
+        return Hint(HintCode.REMOVED_FROM_PYTHON, text)
     for name, instead in _found(fault.message):
         if instead:
-            return f"Python has no {name} any more: use {instead}."
-    return ""
+            text = f"{name} no longer exists. Instead, use {instead}."
+            return Hint(HintCode.REMOVED_FROM_PYTHON, text)
+    return None
 
 
 def _found(message: str) -> list[tuple[str, str]]:
@@ -78,7 +81,9 @@ def _found(message: str) -> list[tuple[str, str]]:
         found.append((name, _IN_MODULES.get(name, "")))
     if match := _OF_OBJECT.search(message):
         owner, instead = _IN_OBJECTS.get(match[2], ("", ""))
-        found.append((f".{match[2]}", instead if re.fullmatch(owner, match[1]) else ""))
+        found.append(
+            (f"The attribute .{match[2]}", instead if re.fullmatch(owner, match[1]) else "")
+        )
     if match := _NO_NAME.search(message):
         found.append((match[1], _BUILT_IN.get(match[1], "")))
     return found

@@ -37,11 +37,11 @@ _DECLARATION = re.compile(  # in one of the first two lines; the first one may h
 )
 # What is often saved under the name of a source instead of it, and what to do then.
 _MISTAKEN = {
-    b"<!doctype html": "a web page: download the file itself (on GitHub: Raw)",
-    b"<html": "a web page: download the file itself (on GitHub: Raw)",
-    b"{\\rtf": "a document with fonts: save it as plain text",
-    b"%pdf-": "a PDF document: copy the code into a text file",
-    b'{"cells"': "a notebook: export it as a Python file",
+    b"<!doctype html": "a web page. Download the file itself (on GitHub, use the Raw button)",
+    b"<html": "a web page. Download the file itself (on GitHub, use the Raw button)",
+    b"{\\rtf": "a rich text (RTF) document. Save it as plain text",
+    b"%pdf-": "a PDF document. Copy the code into a plain text file",
+    b'{"cells"': "a Jupyter notebook. Export it as a Python file",
 }
 _PLAIN = re.compile("[ -~]")  # there is no source without
 _HEAD = 4000  # bytes in which the first two lines are looked for
@@ -81,7 +81,7 @@ def _check_kind(name: str, data: bytes) -> None:
     start = b"".join(data[:_HEAD].removeprefix(codecs.BOM_UTF8).split()[:2]).lower()
     for head, what in _MISTAKEN.items():
         if start.startswith(head.replace(b" ", b"")):
-            raise ArchiveError("source_kind", f"{shown(name)} is no Python source, but {what}.")
+            raise ArchiveError("source_kind", f"{shown(name)} is not Python code but {what}.")
 
 
 def _wide(data: bytes) -> str | None:
@@ -124,8 +124,8 @@ def _codec(declared: str) -> tuple[str, bool]:
 def _strange(name: str, declared: str) -> ArchiveError:
     return ArchiveError(
         "source_encoding",
-        f"{shown(name)} says at its top that its encoding is {shown(declared)}, which is not read "
-        "here: save it as UTF-8, and write utf-8 there.",
+        f"{shown(name)} declares the encoding {shown(declared)}, which is not supported. Save the "
+        "file as UTF-8, and change the coding comment at the top to utf-8.",
     )
 
 
@@ -141,8 +141,8 @@ def _without_zeros(name: str, data: bytes) -> bytes:
         return data
     raise ArchiveError(
         "source_encoding",
-        f"{shown(name)}, line {_line(data, data.index(0))}, has zero bytes, so it is no source "
-        "text: open it in your editor, and save it as UTF-8.",
+        f"{shown(name)}, line {_line(data, data.index(0))}, contains null bytes, which Python "
+        "code cannot contain. Open the file in your editor and save it as UTF-8.",
     )
 
 
@@ -160,12 +160,13 @@ def _with_lost_comments(name: str, data: bytes) -> tuple[bytes, str]:
     except UnicodeDecodeError as error:
         raise ArchiveError(
             "source_encoding",
-            f"{shown(name)}, line {_line(mended, error.start)}, is not UTF-8 text, and the file "
-            "does not say in which encoding it is: save it as UTF-8 in your editor.",
+            f"{shown(name)}, line {_line(mended, error.start)}, is not valid UTF-8, and the file "
+            "does not declare another encoding. Open the file in your editor and save it as "
+            "UTF-8.",
         ) from error
     return _without_zeros(name, _as_utf8(text)), (
-        f"{shown(name)} is not saved as UTF-8. It can play, but some letters of its comments are "
-        "lost: save it as UTF-8 to keep them."
+        f"{shown(name)} is not saved as UTF-8. The code still works, but some characters in its "
+        "comments were lost. Save the file as UTF-8 to keep them."
     )
 
 

@@ -56,7 +56,8 @@ class TeamArchive:
     def notes(self) -> tuple[str, ...]:
         """Sentences about what is accepted, but not as it came or hardly going to work."""
         old = (
-            f"{name}, line {line}, looks like Python 2: convert it to Python 3 with 2to3."
+            f"{name}, line {line}, looks like Python 2 code. Convert the file to Python 3, for "
+            "example with the 2to3 tool."
             for name, line in python2_lines(self.files, self.main)
         )
         return (*self.remarks, *old)
@@ -101,4 +102,6 @@ def parse_archive(data: bytes) -> TeamArchive:
 
 
 def _not_canonical() -> ArchiveError:
-    return ArchiveError("not_canonical", "This zip is not in the form the store keeps.")
+    return ArchiveError(
+        "not_canonical", "This zip file is not in the format in which submissions are stored."
+    )

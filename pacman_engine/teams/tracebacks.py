@@ -22,7 +22,7 @@ _OUR_MODULE = re.compile(r"pacman_engine(?:\.\w+)+")
 _PLACE = re.compile(r" \((?:[^()]*[/\\][^()]*|unknown location)\)$")
 _MEANT = re.compile(r"\. Did you mean: '\w+'\?(?=\n)")
 _GROWING = re.compile(r"unsupported operand type\(s\) for \+=?: '(.*)' and 'str'$", re.DOTALL)
-_NO_MEMORY = "there is no memory left for this."
+_NO_MEMORY = "the agent ran out of memory."
 OUT_OF_MEMORY: dict[str, Any] = {
     "error": "MemoryError",
     "message": f"MemoryError: {_NO_MEMORY}",
@@ -42,7 +42,7 @@ def describe(error: BaseException, folder: str) -> dict[str, Any]:
     except MemoryError:
         return OUT_OF_MEMORY
     except BaseException:  # the exception's own methods may raise anything, SystemExit too
-        message = "An exception was raised that cannot be described."
+        message = "The agent raised an exception whose details could not be read."
         return {"error": "", "message": message, "module": "", "traceback": []}
 
 
@@ -78,7 +78,7 @@ def _text(error: BaseException) -> str:
     try:
         text = error.msg if isinstance(error, SyntaxError) else str(error)
     except Exception:
-        return "(its text could not be read)"
+        return "(the exception's message could not be read)"
     if (not text and isinstance(error, MemoryError)) or _hides_memory(error):
         return _NO_MEMORY
     if isinstance(error, (AttributeError, ImportError, NameError)):

@@ -58,7 +58,9 @@ def _fault(info: tarfile.TarInfo) -> ArchiveError | None:
     if info.islnk() or info.issym():
         return link(info.name)
     if not info.isreg():
-        return ArchiveError("special", f"{shown(info.name)} is not a plain file: leave it out.")
+        return ArchiveError(
+            "special", f"{shown(info.name)} is not a regular file. Remove it from the archive."
+        )
     return None
 
 
@@ -74,4 +76,6 @@ def _read(archive: tarfile.TarFile, info: tarfile.TarInfo) -> bytes:
 
 
 def _damaged() -> ArchiveError:
-    return ArchiveError("damaged", "The tar file is damaged: pack it again, best as a zip.")
+    return ArchiveError(
+        "damaged", "The tar file is damaged. Create the archive again, preferably as a zip file."
+    )

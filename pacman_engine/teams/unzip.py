@@ -78,8 +78,8 @@ def too_many(count: int, limits: Limits, hint: str = "") -> ArchiveError:
     """The refusal of more files than the limit."""
     return ArchiveError(
         "count",
-        f"There are {count} files in it{hint}; the limit is {limits.files}: leave out what the "
-        "agent does not need.",
+        f"The upload contains {count} files{hint}, and the limit is {limits.files} files. Remove "
+        "the files that your agents do not need.",
     )
 
 
@@ -87,8 +87,8 @@ def too_large(total: int, limits: Limits, hint: str = "") -> ArchiveError:
     """The refusal of files that are larger in sum than the limit."""
     return ArchiveError(
         "unpacked",
-        f"The files are {megabytes(total)} together{hint}; the limit is "
-        f"{megabytes(limits.unpacked_bytes)}: leave out what the agent does not need.",
+        f"The files add up to {megabytes(total)}{hint}, and the limit is "
+        f"{megabytes(limits.unpacked_bytes)}. Remove the files that your agents do not need.",
     )
 
 
@@ -96,27 +96,34 @@ def _fault(info: zipfile.ZipInfo, limits: Limits) -> ArchiveError | None:
     name = shown(info.filename)
     kind = stat.S_IFMT(info.external_attr >> 16)
     if info.flag_bits & 0x1:
-        return ArchiveError("encrypted", f"{name} is encrypted: pack the zip without a password.")
+        return ArchiveError(
+            "encrypted", f"{name} is encrypted. Create the zip file again without a password."
+        )
     if kind == stat.S_IFLNK:
         return link(info.filename)
     if kind not in (0, stat.S_IFREG, stat.S_IFDIR):
-        return ArchiveError("special", f"{name} is not a plain file: leave it out.")
+        return ArchiveError("special", f"{name} is not a regular file. Remove it from the archive.")
     if info.compress_type not in _KNOWN_METHODS:
         return ArchiveError(
-            "method", f"{name} is packed by an unusual method: use ordinary zip (deflate)."
+            "method",
+            f"{name} uses an unsupported compression method. Create the zip file again with "
+            "the standard method (Deflate).",
         )
     if info.file_size > RATIO_FLOOR and info.file_size > limits.ratio * info.compress_size:
         return ArchiveError(
             "ratio",
-            f"{name} unpacks to more than {limits.ratio} times its packed size: leave it out, or "
-            "make it in the agent's code.",
+            f"{name} expands to more than {limits.ratio} times its compressed size, which is not "
+            "allowed. Remove the file, or generate its contents in your code.",
         )
     return None
 
 
 def link(name: str) -> ArchiveError:
     """The refusal of a link, wherever it leads."""
-    return ArchiveError("link", f"{shown(name)} is a link: put the file itself in its place.")
+    return ArchiveError(
+        "link",
+        f"{shown(name)} is a link to another file. Replace the link with a copy of that file.",
+    )
 
 
 def _read(archive: zipfile.ZipFile, info: zipfile.ZipInfo) -> bytes:
@@ -128,10 +135,14 @@ def _read(archive: zipfile.ZipFile, info: zipfile.ZipInfo) -> bytes:
         raise _damaged() from error
     if len(data) != info.file_size:
         raise ArchiveError(
-            "damaged", f"{shown(info.filename)} has another size than the zip says: pack it again."
+            "damaged",
+            f"The zip file is damaged: {shown(info.filename)} has the wrong size. Create the "
+            "zip file again.",
         )
     return data
 
 
 def _damaged() -> ArchiveError:
-    return ArchiveError("damaged", "The zip file is damaged: pack it again and upload the new one.")
+    return ArchiveError(
+        "damaged", "The zip file is damaged. Create it again and upload the new file."
+    )

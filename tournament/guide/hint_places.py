@@ -1,15 +1,97 @@
-"""Where the guide says more than a hint. Reports keep hints as text, in the words of their time."""
+"""Links from hints to the sections of the guide that explain them."""
 
 from __future__ import annotations
 
 import re
 from functools import cache
+from typing import NamedTuple, TypedDict
 
+from pacman_engine.teams.hint_codes import HintCode, parse_hint
 from tournament.guide.links import address
 
 FAULTS = "students.md#common-faults-and-their-cures"
-# The page, and what a hint speaks of if more stands there. The first one counts.
 PLACES = {
+    HintCode.PYTHON_2_SYNTAX: FAULTS,
+    HintCode.CHANGED_IN_PYTHON_3: FAULTS,
+    HintCode.REMOVED_FROM_PYTHON: FAULTS,
+    HintCode.PASTED_TEXT: "students.md#pasted-code",
+    HintCode.MIXED_INDENTATION: "students.md#pasted-code",
+    HintCode.INVALID_CHARACTER: "students.md#pasted-code",
+    HintCode.NEEDS_NEWER_PYTHON: "students.md#python-versions",
+    HintCode.BREAKPOINT: "students.md#find-a-fault",
+    HintCode.FILES_NOT_SAVED: "students.md#train-at-home",
+    HintCode.OTHER_FRAMEWORK: "agents.md#other-frameworks",
+    HintCode.MISSING_NUMPY: "agents.md#numpy",
+    HintCode.MISSING_MODULE: "agents.md#imports-of-what-is-not-there",
+    HintCode.MISSING_NAME: "agents.md#imports-of-what-is-not-there",
+    HintCode.RELATIVE_IMPORT: "agents.md#modules",
+    HintCode.STANDARD_LIBRARY_NAME: "agents.md#modules",
+    HintCode.FLOAT_INDEX: "agents.md#rules",
+    HintCode.OUT_OF_MEMORY: "agents.md#limits",
+    HintCode.VALUE_TOO_LARGE: "agents.md#limits",
+    HintCode.NO_CONCURRENCY: "agents.md#timers-alarms-threads",
+    HintCode.UNHANDLED_ALARM: "agents.md#timers-alarms-threads",
+    HintCode.NO_SCREEN: "agents.md#files-chance-processes",
+    HintCode.NO_INPUT: "agents.md#files-chance-processes",
+    HintCode.PROCESS_EXITED: "agents.md#files-chance-processes",
+    HintCode.FILE_NOT_ALLOWED: "agents.md#files-chance-processes",
+    HintCode.MISSING_METHOD: "agents.md#spellings",
+    HintCode.FILE_NOT_FOUND: "recipes.md#data-from-home",
+    HintCode.WINDOWS_PATH: "recipes.md#data-from-home",
+    HintCode.GIT_LFS_POINTER: "recipes.md#data-from-home",
+    HintCode.DAMAGED_PICKLE: "recipes.md#data-from-home",
+    HintCode.PICKLE_NEEDS_CODE: "recipes.md#data-from-home",
+    HintCode.PYTHON_2_PICKLE: "recipes.md#data-from-home",
+    HintCode.NUMPY_ALLOW_PICKLE: "recipes.md#data-from-home",
+    HintCode.BINARY_FILE: "recipes.md#data-from-home",
+    HintCode.TEXT_ENCODING: "recipes.md#data-from-home",
+    HintCode.INVALID_JSON: "recipes.md#data-from-home",
+    HintCode.JSON_KEYS: "recipes.md#data-from-home",
+    HintCode.SOURCE_TOO_LARGE: "recipes.md#data-from-home",
+    HintCode.ENEMY_OUT_OF_SIGHT: "recipes.md#an-enemy-out-of-sight",
+    HintCode.NONE_VALUE: "recipes.md#an-enemy-out-of-sight",
+    HintCode.SLOW_LOAD: "recipes.md#keep-within-the-time",
+    HintCode.SLOW_START: "recipes.md#keep-within-the-time",
+    HintCode.MOVE_TIMEOUT: "recipes.md#keep-within-the-time",
+    HintCode.SLOW_MOVES: "recipes.md#keep-within-the-time",
+    HintCode.TOTAL_TIMEOUT: "recipes.md#keep-within-the-time",
+    HintCode.EMPTY_LIST: "recipes.md#nothing-left-to-choose-from",
+    HintCode.FUNCTION_NOT_CALLED: "recipes.md#traps-of-python",
+    HintCode.METHOD_RETURNS_NONE: "recipes.md#traps-of-python",
+    HintCode.MISSING_RETURN: "recipes.md#traps-of-python",
+    HintCode.SET_INDEX: "recipes.md#traps-of-python",
+    HintCode.CHANGED_DURING_LOOP: "recipes.md#traps-of-python",
+    HintCode.UNORDERED_VALUES: "recipes.md#traps-of-python",
+    HintCode.MISMATCHED_TYPES: "recipes.md#traps-of-python",
+    HintCode.RECURSION_TOO_DEEP: "recipes.md#traps-of-python",
+    HintCode.SYNTAX_ERROR: "recipes.md#traps-of-python",
+    HintCode.BAD_INDENTATION: "recipes.md#traps-of-python",
+    HintCode.LEADING_ZERO: "recipes.md#traps-of-python",
+    HintCode.EXCEPT_PARENTHESES: "recipes.md#traps-of-python",
+    HintCode.LATE_FUTURE_IMPORT: "recipes.md#traps-of-python",
+    HintCode.CREATE_TEAM_RESULT: "api.md#what-you-write",
+    HintCode.CREATE_TEAM_PARAMETERS: "api.md#what-you-write",
+    HintCode.DISTANCES_NOT_READY: "api.md#what-you-write",
+    HintCode.ERROR_IN_FINAL: "api.md#what-you-write",
+    HintCode.NO_PREVIOUS_OBSERVATION: "api.md#your-agent",
+    HintCode.POSITION_NOT_IN_MAZE: "api.md#your-agent",
+    HintCode.GRID_INDEX: "api.md#grids",
+    HintCode.WRONG_PRIORITY_QUEUE: "api.md#helpers-in-util",
+    HintCode.ILLEGAL_ACTION: "api.md#actions-and-steps",
+    HintCode.ACTION_BLOCKED: "api.md#actions-and-steps",
+    HintCode.ACTION_MISSPELT: "api.md#actions-and-steps",
+    HintCode.ACTION_IN_LIST: "api.md#actions-and-steps",
+    HintCode.ACTION_IS_POSITION: "api.md#actions-and-steps",
+    HintCode.ACTION_IS_NUMBER: "api.md#actions-and-steps",
+    HintCode.INVALID_REPLY: "api.md#actions-and-steps",
+    HintCode.SINGLE_PLAYER_API: "api.md#the-state-of-the-game",
+}
+
+# Stored reports and older runtime images have hints without a code. These patterns match the
+# wording of that time, so do not add any for new hints. The first match wins, and the patterns must
+# also work in JavaScript.
+_OLD_FILES_WARNING = "kept only at home"
+OLD_WORDING = {
     "students.md#pasted-code": r"not Python code|mixes tabs and spaces",
     "students.md#python-versions": r"use a newer Python",
     "agents.md#other-frameworks": r"different Pacman framework",
@@ -53,12 +135,39 @@ PLACES = {
 }
 
 
+class GuideLink(NamedTuple):
+    """A hint as pages show it. ``code`` is None for hints from before there were codes."""
+
+    text: str
+    url: str
+    code: HintCode | None
+
+
+class Places(TypedDict):
+    """The URLs for all hints, in the form that static/js/play/findings.js reads."""
+
+    byCode: dict[str, str]
+    byOldWording: list[tuple[str, str]]
+    fallback: str
+
+
 @cache
-def places() -> list[tuple[str, str]]:
-    """Patterns, which JavaScript reads alike, and addresses; the last one is for every hint."""
-    return [(words, address(place)) for place, words in (*PLACES.items(), (FAULTS, ""))]
+def places() -> Places:
+    """Return the guide's URL for each hint code and for each old wording."""
+    return {
+        "byCode": {code: address(place) for code, place in PLACES.items()},
+        "byOldWording": [(pattern, address(place)) for place, pattern in OLD_WORDING.items()],
+        "fallback": address(FAULTS),
+    }
 
 
-def place_of(hint: str) -> str:
-    """The address of what the guide says about a hint; that of all common faults if nothing."""
-    return next(place for words, place in places() if re.search(words, hint))
+def place_of(hint: str) -> GuideLink:
+    """Return the text of a stored hint or warning, and the URL of its section in the guide."""
+    code, text = parse_hint(hint)
+    if code is None and _OLD_FILES_WARNING in text:
+        code = HintCode.FILES_NOT_SAVED
+    urls = places()
+    if code is not None:
+        return GuideLink(text, urls["byCode"][code], code)
+    matches = (url for pattern, url in urls["byOldWording"] if re.search(pattern, text))
+    return GuideLink(text, next(matches, urls["fallback"]), None)

@@ -51,7 +51,7 @@ def version(request: HttpRequest, pk: int) -> HttpResponse:
 def team(request: HttpRequest, sha256: str) -> HttpResponse:
     """The archive of a baseline or of a published version."""
     if not selectors.is_public(sha256):
-        raise Http404("No such team is published.")
+        raise Http404("This team does not exist, or its code has not been published.")
     ours = selectors.baseline_of(sha256)
     content = ours.to_zip() if ours else store.get(sha256)
     return HttpResponse(content, content_type="application/zip")

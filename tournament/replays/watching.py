@@ -44,9 +44,10 @@ def send_notes(
     """The notes that a log comes to: the one at ``place`` of a list of logs in the store."""
 
     def make() -> bytes:
-        notes = notes_of(_replay(replay), side, json.loads(store.get(logs))[place])
+        log = json.loads(store.get(logs))[place]
+        notes = notes_of(_replay(replay), side, log)
         if notes["fault"] and notes["fault"]["hint"]:
-            notes["fault"]["more"] = place_of(notes["fault"]["hint"])  # which only a site has
+            notes["fault"]["more"] = place_of(log["fault"]["hint"]).url  # which only a site has
         return as_json(notes)
 
     response = _send(request, f"{replay}-{logs}-{place}-{side}-{NOTES_FORMAT}", make)
@@ -59,7 +60,7 @@ def send_proof(request: HttpRequest, replay: str, agents: Sequence[Agent]) -> Ht
     try:
         response = JsonResponse(plan(_replay(replay), agents, request.user))
     except ReplayError as error:
-        raise Http404(f"This match cannot be played here: {error}") from error
+        raise Http404(f"This replay cannot be loaded: {error}") from error
     patch_cache_control(response, private=True, no_cache=True)
     return response
 
@@ -76,7 +77,7 @@ def _send(request: HttpRequest, name: str, make: Callable[[], bytes]) -> HttpRes
         try:
             response = HttpResponse(make(), content_type="application/json")
         except ReplayError as error:
-            raise Http404(f"This match cannot be played here: {error}") from error
+            raise Http404(f"This replay cannot be loaded: {error}") from error
         response["ETag"] = etag
     patch_cache_control(response, no_cache=True)
     return response

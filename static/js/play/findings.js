@@ -4,7 +4,16 @@ import { given } from "./game.js";
 
 const MOST_FRAMES = 4;
 
-export const toast = (words, tone = "warn") => element("p", { className: `toast tone-${tone}` }, element("span", {}, words));
+// Splits a stored hint into its text and its link to the guide, as tournament/guide/hint_places.py does.
+function readHint(stored) {
+  const { byCode, byOldWording, fallback } = given.hintPlaces;
+  const [, text, code] = /^(.*) \[([a-z\d-]+)\]$/s.exec(stored) ?? [];
+  if (Object.hasOwn(byCode, code)) return { text, href: byCode[code] };
+  return { text: stored, href: byOldWording.find(([pattern]) => new RegExp(pattern).test(stored))?.[1] ?? fallback };
+}
+
+// A warning may end with a hint code, which is not shown.
+export const toast = (words, tone = "warn") => element("p", { className: `toast tone-${tone}` }, element("span", {}, readHint(words).text));
 
 export function button(words, act) {
   const made = element("button", { type: "button", className: "button button-small" }, words);
@@ -23,11 +32,11 @@ export const lacksNumpy = (fault) => !given.images.numpy && /No module named 'nu
 // `go(frame)` brings the visitor to a line.
 export function faultCard(fault, go) {
   const card = element("div", { className: "card fault" }, element("p", { className: "fault-message" }, fault.message));
-  const hint = lacksNumpy(fault) ? `This page has no numpy until the server has. ${given.withoutNumpy}` : fault.hint;
+  const { text, href } = readHint(fault.hint);
+  const hint = lacksNumpy(fault) ? `You can use numpy on this page only when the server has it. ${given.withoutNumpy}` : text;
   if (hint) {
-    const [, href] = given.hintPlaces.find(([words]) => new RegExp(words).test(fault.hint));
-    const more = element("a", { href, target: "_blank", className: "nowrap" }, "More in the guide");
-    card.append(element("p", { className: "hint" }, element("strong", {}, "What helps:"), ` ${hint} `, more));
+    const more = element("a", { href, target: "_blank", className: "nowrap" }, "Learn more");
+    card.append(element("p", { className: "hint" }, element("strong", {}, "Hint:"), ` ${hint} `, more));
   }
   const places = placesOf(fault).map((frame) => button(`${frame.file}, line ${frame.line}`, () => go(frame)));
   if (places.length) card.append(element("div", { className: "row" }, ...places));

@@ -3,7 +3,7 @@ import { told } from "./curves.js";
 import { element } from "./elements.js";
 import { isRed } from "./palette.js";
 
-const CALLS = { load: "While it was loaded", create: "When the team was made", start: "Before the first move", final: "After the last move", match: "In the whole match" };
+const CALLS = { load: "While loading", create: "In createTeam", start: "Before the first move", final: "After the last move", match: "Whole match" };
 const sum = (numbers) => numbers.reduce((total, number) => total + (number ?? 0), 0);
 
 export class Notebook {
@@ -25,7 +25,7 @@ export class Notebook {
       const turn = this.notes.turn(card.number, frame);
       const at = this.notes.agents[card.number].turns[turn];
       const passed = frame - at;
-      card.when.textContent = turn < 0 ? "has not moved yet" : passed ? `chose at move ${at}` : `chooses now, at move ${at}`;
+      card.when.textContent = turn < 0 ? "has not moved yet" : passed ? `last moved at move ${at}` : `choosing move ${at}`;
       card.place.classList.toggle("viewer-now", passed === 0);
       const key = `${turn} ${frame === this.notes.film.moves}`;
       if (card.key === key) continue;
@@ -41,24 +41,24 @@ export class Notebook {
     if (seconds === undefined || seconds === null) return void time.replaceChildren();
     const all = sum(agents[number].seconds.slice(0, turn + 1));
     const bar = element("meter", { min: 0, max: limits.move, high: limits.warning, optimum: 0, value: seconds });
-    bar.setAttribute("aria-label", "Time of this move");
-    time.replaceChildren(bar, element("span", {}, `${told(seconds)} of ${limits.move} s; ${told(all)} of ${limits.total} s in all`));
+    bar.setAttribute("aria-label", "Time used for this move");
+    time.replaceChildren(bar, element("span", {}, `This move: ${told(seconds)} of ${limits.move} s. Total: ${told(all)} of ${limits.total} s.`));
   }
 
   fault(number, frame) {
     const { fault } = this.notes;
     if (fault?.agent !== number || frame < fault.move) return [];
     const where = fault.where.length ? [element("pre", {}, fault.where.join("\n"))] : [];
-    const more = fault.more ? [" ", element("a", { href: fault.more }, "More in the guide")] : [];
-    const hint = fault.hint ? [element("p", {}, fault.hint, ...more)] : [];
+    const more = fault.more ? [" ", element("a", { href: fault.more }, "Learn more")] : [];
+    const hint = fault.hint ? [element("p", {}, "Hint: ", fault.hint, ...more)] : [];
     return [element("div", { className: "viewer-fault" }, element("strong", {}, fault.message), ...where, ...hint)];
   }
 
   output(number, frame, at) {
     const calls = this.notes.told(number, frame);
-    if (!calls.length) return [element("p", { className: "viewer-soft" }, "Has printed nothing so far.")];
+    if (!calls.length) return [element("p", { className: "viewer-soft" }, "No output so far.")];
     const isNow = calls[0].move === at;
-    const silent = isNow ? [] : [element("p", { className: "viewer-soft" }, "Printed nothing at this move.")];
+    const silent = isNow ? [] : [element("p", { className: "viewer-soft" }, "No output for this move.")];
     return [...silent, ...calls.map((call) => this.said(call, call.move === at))];
   }
 
@@ -66,7 +66,7 @@ export class Notebook {
     const label = element("button", { type: "button", className: "viewer-label" }, CALLS[call.call] ?? `Move ${call.move}`);
     label.addEventListener("click", () => this.jump(call.move));
     const texts = ["stdout", "stderr"].filter((name) => call[name]).map((name) => element("pre", { className: `viewer-${name}`, tabIndex: 0 }, call[name]));
-    const cut = call.cut ? [element("p", { className: "viewer-soft" }, "Not all of it was kept.")] : [];
+    const cut = call.cut ? [element("p", { className: "viewer-soft" }, "Some output was omitted because it was too long.")] : [];
     return element("div", { className: isNow ? "viewer-said" : "viewer-said viewer-past" }, label, ...texts, ...cut);
   }
 }

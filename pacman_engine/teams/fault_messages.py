@@ -1,0 +1,71 @@
+"""Readable versions of the fault messages that the referee records.
+
+A fault's message is part of the result that hosts must agree on, and those hosts may run different
+releases. The recorded wording therefore cannot change, and is translated here for display. Messages
+of the agent's own exceptions are shown as they are.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Any, overload
+
+_SECONDS = r"([\d.e+-]+?)(?:\.0)? s"
+_UNREADABLE = "The agent sent a reply that the referee could not read."
+_READABLE = {
+    rf"The move was not done after {_SECONDS}\.": r"Timed out: a move took longer than \1 s.",
+    rf"Loading the file was not done after {_SECONDS}\.": (
+        r"Timed out: loading the team's code took longer than \1 s."
+    ),
+    rf"(createTeam|registerInitialState|final) was not done after {_SECONDS}\.": (
+        r"Timed out: \1() took longer than \2 s."
+    ),
+    rf"The move took {_SECONDS}; {_SECONDS} are allowed\.": (
+        r"Timed out: a move took \1 s. The limit is \2 s."
+    ),
+    rf"This was move number (\d+) that took more than {_SECONDS}\.": (
+        r"Too many slow moves: each move that takes longer than \2 s earns a warning, and warning "
+        r"number \1 forfeits the match."
+    ),
+    rf"Agent (\d) has used up its {_SECONDS} for all moves of the match\.": (
+        r"Timed out: agent \1 used up its total time of \2 s for the match."
+    ),
+    r"It had used all of its native stack\. Is there a recursion without end\?": (
+        "Stack overflow: the agent's function calls were nested too deeply."
+    ),
+    r"Its interpreter broke down\. It had no memory left\.": (
+        "Out of memory: the agent used all of its memory, and Python crashed."
+    ),
+    r"Its interpreter broke down\.": "The agent's Python interpreter crashed.",
+    r"It ended its own process\.": "The agent ended its own process.",
+    r"It asked for what the sandbox does not have: (.*)\.": (
+        r"The agent tried to use something that the sandbox does not provide: \1."
+    ),
+    r"It reached for (.*), which the sandbox does not have\.": (
+        r"The agent tried to use something that the sandbox does not provide: \1."
+    ),
+    r"It sent a reply of (\d+) characters; (\d+) are allowed\.": (
+        r"The agent sent the referee a reply of \1 characters. The limit is \2 characters."
+    ),
+    r"It sent a reply that is no action\.": "The agent's reply to the referee was not an action.",
+    r"It sent a reply that the referee cannot read\.": _UNREADABLE,
+    r"It sent what is no reply\.": _UNREADABLE,
+}
+
+
+def readable_message(message: str) -> str:
+    """Return a fault's message as it should be shown. Applying this twice changes nothing."""
+    for recorded, readable in _READABLE.items():
+        if found := re.fullmatch(recorded, message):
+            return found.expand(readable)
+    return message
+
+
+@overload
+def readable_fault(fault: Mapping[str, Any]) -> dict[str, Any]: ...
+@overload
+def readable_fault(fault: None) -> None: ...
+def readable_fault(fault: Mapping[str, Any] | None) -> dict[str, Any] | None:
+    """Return a copy of a log's fault with a readable message. Do not use it for job results."""
+    return None if fault is None else {**fault, "message": readable_message(fault["message"])}
