@@ -29,7 +29,7 @@ class JobState(models.TextChoices):
     WAITING = "waiting", "Waiting"
     RUNNING = "running", "Running"
     DONE = "done", "Done"
-    UNDECIDED = "undecided", "Needs decision"
+    UNDECIDED = "undecided", "Needs a decision"
     CANCELLED = "cancelled", "Cancelled"
 
 

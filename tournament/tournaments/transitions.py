@@ -8,7 +8,7 @@ from typing import Any, Protocol
 from django.db.models import QuerySet
 
 # States that pages show under a different name.
-_STATUS_LABELS = {"starting": "waiting for checks", "undecided": "needs decision"}
+_STATUS_LABELS = {"starting": "waiting for checks", "undecided": "needs a decision"}
 
 
 class Stateful(Protocol):

@@ -78,7 +78,7 @@ class Migration(migrations.Migration):
                             ("waiting", "Waiting"),
                             ("running", "Running"),
                             ("done", "Done"),
-                            ("undecided", "Needs decision"),
+                            ("undecided", "Needs a decision"),
                             ("cancelled", "Cancelled"),
                         ],
                         default="waiting",
