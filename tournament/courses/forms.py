@@ -49,9 +49,7 @@ class CourseForm(forms.Form):
     def clean_time_zone(self) -> str:
         name = "_".join(self.cleaned_data["time_zone"].lower().split())
         if name and name not in _zones():
-            raise forms.ValidationError(
-                "Unknown time zone. Enter a name such as Europe/Berlin.", code="unknown_zone"
-            )
+            raise forms.ValidationError("Unknown time zone. Enter a name such as Europe/Berlin.")
         return _zones()[name] if name else ""
 
 

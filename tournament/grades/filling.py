@@ -149,6 +149,6 @@ class _Hindrances:
             return "This is Canvas's test student."
         states = {
             "EX": "This student is excused from the assignment.",
-            "N/A": "The assignment is not assigned to this student.",
+            "N/A": "This student was not given the assignment.",
         }
         return states.get(self.old(cells).upper(), "")

@@ -66,7 +66,7 @@ class GradingForm(forms.Form):
     )
     absent_get_zero = forms.BooleanField(
         label="Students who did not take part get 0",
-        help_text="If this is off, they get no grade. This also applies to withdrawn teams.",
+        help_text="If this is off, they get no grade. Withdrawn teams count as not taking part.",
         required=False,
     )
 

@@ -111,7 +111,9 @@ class ReviewForm(forms.Form):
 
     def clean(self) -> None:
         if twice := conflict(self.sheet.header, self.meanings):
-            raise ValidationError(f"Two columns are set to “{twice.label}”. Change one of them.")
+            raise ValidationError(
+                f"Two columns are set to “{twice.label}”. Change one of them.", code="conflict"
+            )
 
     @property
     def meanings(self) -> list[Meaning]:

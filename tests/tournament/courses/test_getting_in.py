@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
@@ -16,7 +17,7 @@ from tournament.accounts.models import User
 from tournament.agents.models import Team
 
 pytestmark = pytest.mark.database
-WORDS = "ada invites you into the course Pacman, and into the team Foxes."
+WORDS = "ada invited you to join the course Pacman. Your team is Foxes."
 NEW = {"username": "zoe", "email": "zoe@home.example", "password": PASSWORD}
 
 
@@ -49,13 +50,13 @@ def test_an_account_takes_one_place_and_keeps_its_team(client_of, bob, bobs_team
     client = client_of(bob)
     assert WORDS in text_of(client.get(place("zoe").link))
     client.post(place("zoe").link)
-    assert "on the roster already" in text_of(client.post(place("yan").link, follow=True))
+    assert "already on the roster" in text_of(client.post(place("yan").link, follow=True))
     assert teams() == {"Night Owls": {"Zoë"}, "Foxes": {"Yan"}, "Hares": {"Uma"}}
 
 
 def test_typing_an_address_of_the_roster_takes_nobodys_place(client, staff):
     page = client.post("/accounts/sign-up/", NEW | {"email": "zoe@uni.example"}, follow=True)
-    assert "Send me the link" in text_of(page)
+    assert 'action="/join/"' in text_of(page)
     imported(staff)
     assert place("zoe").user.is_placeholder
     staff.post(f"/people/{place('zoe').pk}/account/", {"account": "zoe"})
@@ -70,14 +71,17 @@ def test_one_click_reminds_those_who_have_not_come_once(staff, client, finish_wo
         for _ in range(2):
             staff.post("/instructor/people/remind/")
             finish_work()
-    assert [mail.subject for mail in mailoutbox[3:]] == ["Reminder: join Pacman"] * 2
+    assert [mail.subject for mail in mailoutbox[3:]] == ["Reminder: your invitation to Pacman"] * 2
 
 
 def test_mails_wait_for_a_server_that_is_away(staff, settings, finish_work):
     settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
     settings.EMAIL_HOST, settings.EMAIL_PORT = "127.0.0.1", free_port()
     finish_work()
-    assert "3 invitations by mail wait: The mail server" in text_of(staff.get("/instructor/"))
+    (need,) = staff.get("/instructor/").context["needs"]
+    assert re.search(r"\b3\b.*mail server", need.sentence)
+    assert "course invitation emails" in need.sentence.lower()
+    assert need.sentence in text_of(staff.get("/instructor/"))
 
 
 def test_grades_name_whoever_was_in_the_team_however_late_they_come_or_early_they_go(staff, client):

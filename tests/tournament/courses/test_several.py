@@ -23,7 +23,7 @@ from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit
 from tournament.agents.models import Agent, Team
 from tournament.courses.models import Course
 from tournament.courses.services.courses import archive
-from tournament.courses.services.enrolling import appoint
+from tournament.courses.services.enrolling import ARCHIVED, appoint
 from tournament.standings.selectors import leaderboard, standings
 from tournament.standings.statistics import statistics
 from tournament.tournaments.planning.field import field_of
@@ -100,12 +100,12 @@ def test_an_archived_course_is_read_and_not_changed(owner, bob, bobs_team, clien
     agent, running = ready_agent(bobs_team, bob), make_tournament("Late", state="running")
     season()
     ends = ("/instructor/course/archive/", {"archived": "1"})
-    assert "Late is not over" in text_of(owner.post(*ends, follow=True))
+    assert "Late is still in progress" in text_of(owner.post(*ends, follow=True))
     owner.post(f"{running.get_absolute_url()}cancel/")
     owner.post(*ends)
     student = client_of(bob)
     for client, path in ((student, "/my-team/upload/"), (owner, "/tournaments/new/")):
-        assert "is archived: it can be read" in text_of(client.post(path, form(), follow=True))
+        assert ARCHIVED.format("Pacman") in text_of(client.post(path, form(), follow=True))
     assert student.get(f"/agents/{agent.pk}/source/").status_code == 200
     assert owner.get("/tournaments/spring-cup/audit/").status_code == 200
     owner.post(ends[0])
@@ -152,7 +152,8 @@ def test_the_next_course_begins_with_the_best_published_agents(cup, owner, cours
     found = new.teams.filter(is_baseline=True).values_list("name", "agents__published")
     assert dict(found) == {"Boss": False, f"{best} (Pacman)": True}
     assert (new.layouts.get().name, leaderboard(course=new)) == ("Old yard", [])
-    assert "course of this name" in text_of(owner.post("/new-course/", {"name": "NEXT", "best": 0}))
+    duplicate = owner.post("/new-course/", {"name": "NEXT", "best": 0})
+    assert "already exists" in duplicate.context["form"].errors["name"][0]
 
 
 def test_publishing_a_tournament_keeps_its_baselines_private(cup, owner):

@@ -64,7 +64,7 @@ def test_a_course_can_keep_teams_to_its_staff(do, bob, bobs_team, vic):
 
 def test_strangers_and_those_who_were_taken_out_found_no_team(do, make_user, vic):
     do("/instructor/course/", name="AI", students_choose_teams="on")
-    assert "for the people of its roster" in do("/my-team/found/", make_user("sam"), name="A")
+    assert "Only people on the roster" in do("/my-team/found/", make_user("sam"), name="A")
     do(f"{page_of(vic)}remove/")
     assert "no longer in AI" in do("/my-team/found/", vic, name="B")
     do(f"{page_of(vic)}role/", role="student")

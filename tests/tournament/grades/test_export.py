@@ -12,7 +12,7 @@ from tests.tournament.term import baselines, play_out
 from tests.tournament.tournaments.contest import started
 from tournament.grades.feedback import teachers_comment
 from tournament.grades.models import Grading
-from tournament.grades.rule import grades_of
+from tournament.grades.rule import ABSENT, grades_of
 from tournament.grades.sheet import NEW
 from tournament.rosters.workbook import LONGEST
 
@@ -119,7 +119,7 @@ def test_a_teachers_comment_is_kept_unless_replacing_is_chosen(upload, export):
     page = upload(export.format(f'"{comment}"')).answer()
     header, row = page.download()
     assert comment in row[-1]
-    assert "Played with v1" in row[-1]
+    assert grades_of(Grading.objects.get())[0].reason in row[-1]
     assert not row[-1].startswith("'")
     assert upload(export.format(f'"{row[-1]}"')).answer().download()[1][-1] == row[-1]
     assert page.answer(feedback="none").download()[0] == header[:-1]
@@ -144,6 +144,33 @@ def test_the_explanation_of_an_earlier_export_is_not_taken_for_a_comment(grading
     for grade in grades_of(grading):
         earlier = grade.reason.replace("\n", " ")
         assert teachers_comment(f"Well done.\n{earlier}", "Another reason") == "Well done."
+
+
+@pytest.mark.parametrize(
+    "explanation",
+    [
+        "Participation: 10 of 10. The team played with submission v12.",
+        "Baselines beaten: 20 of 40. The team beat 1 of 2 baselines with at least 90% confidence on"
+        " the layouts played (Boss (2026): 98%, Greedy: 4%).",
+        "Baselines beaten: 0 of 40. The team beat 0 of 0 baselines with at least 90% confidence on"
+        " the layouts played.",
+        "Rank: 15 of 30. The team ranked 2nd of 3. Total: 15.00 of 30, scaled to 5.00 of 10.",
+        "Tournament points: 13.33 of 20. The team won 6 of 9 possible points in the group stage,"
+        " counting removed opponents as wins.",
+        "The team was disqualified.",
+        ABSENT,
+        # Earlier releases wrote these, and they are still in instructors' gradebooks.
+        "Played with v1: 10 of 10. 2nd of 3: 15 of 30. 6 of 9 points: 13.33 of 20.",
+        "1 of 1 baselines beaten with 90 % confidence (Boss 98 %): 40 of 40.",
+        "1 of 1 baselines beaten with 90 % confidence on the layouts played (Boss 98 %): 40 of 40.",
+        "6 of 9 points in the group stage: 2 of 3. Together 2.00 of 3, which is 6.67 of 10.",
+        "6 of 9 points in the group stage, counting removed opponents as wins: 2 of 3.",
+        "Was in no team that played.",
+    ],
+)
+def test_current_and_earlier_wordings_of_an_explanation_are_recognised(explanation):
+    comment = "Participation: 8 of 10. The team worked well."
+    assert teachers_comment(f"{comment}\n{explanation}", "Another reason") == comment
 
 
 def test_a_scheme_takes_a_decimal_comma_and_shows_its_total(grading, client_of, ada):

@@ -84,17 +84,17 @@ def test_a_whole_export_comes_back_without_its_other_grades(name, people, end_of
     [
         (f"{CANVAS}A,1,2600001,st0101,S,EX", "excused"),
         (f"{CANVAS}A,1,2600001,st0102,S,", "could be u1 or u2"),
-        (f"{CANVAS}A,1,2.6E+06,st0101,S,", "A spreadsheet has made 2.6E+06"),
-        (f"{CANVAS}A,1,,st0101,S,\nB,2,2600001,,S,", "in several rows"),
+        (f"{CANVAS}A,1,2.6E+06,st0101,S,", "2.6E+06"),
+        (f"{CANVAS}A,1,,st0101,S,\nB,2,2600001,,S,", "more than one row"),
         (
             "Username,Cup Points Grade <Numeric MaxPoints:90>,End-of-Line Indicator\n#st0104,,#",
             "100.00 is above the column's maximum of 90",
         ),
-        (f"{CANVAS}A,1,,st0129,S,7", "Has no grade"),
+        (f"{CANVAS}A,1,,st0129,S,7", "no grade"),
         (f"{CANVAS}u1,2600001,,,S,", "Nobody"),
-        (f"{CANVAS}One, A,1,,st0101,S,5", "7 cells"),
-        (f"{CANVAS}One, A,1,2600001,st0101,S,", "7 cells"),
-        ("ID number,Email address,Cup (Real)\n2600001,,-", "which is empty"),
+        (f"{CANVAS}One, A,1,,st0101,S,5", "this row has 7"),
+        (f"{CANVAS}One, A,1,2600001,st0101,S,", "this row has 7"),
+        ("ID number,Email address,Cup (Real)\n2600001,,-", "“Email address” is empty"),
         ("Username,Cup Points Grade,End-of-Line Indicator\n#st0101,,", "does not end with #"),
         (
             "ID,E-Mail-Adresse,Bewertung,Bewertung kann geändert werden,"
@@ -130,10 +130,10 @@ def test_a_new_column_is_made_unless_its_title_would_be_misread():
 @pytest.mark.parametrize(
     ("data", "words"),
     [
-        (b"", "nobody"),
-        (b"a,b\n1,2", "no file of grades"),
+        (b"", "any students"),
+        (b"a,b\n1,2", "not look like a gradebook"),
         (b"Student,ID,Cup (1)\nA,1,", "Section"),
-        (b"Username,Last Access,Availability\na,,Yes", "Make the column in Blackboard"),
+        (b"Username,Last Access,Availability\na,,Yes", "no grade column.* Blackboard"),
     ],
 )
 def test_another_file_is_refused_with_the_cause(data, words):

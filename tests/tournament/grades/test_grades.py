@@ -43,11 +43,11 @@ def test_each_grade_has_its_reason_and_goes_to_the_team_as_it_was(grading, eve, 
     Membership.objects.filter(user=eve).update(user=vic)
     assert values(grading) == {"bob": 100, "eve": 78.33}
     assert grades_of(grading)[1].reason.splitlines() == [
-        "Played with v1: 10 of 10.",
-        "1 of 1 baselines beaten with 90 % confidence on the layouts played"
-        " (Baseline 003 98 %): 40 of 40.",
-        "2nd of 3: 15 of 30.",
-        "6 of 9 points: 13.33 of 20.",
+        "Participation: 10 of 10. The team played with submission v1.",
+        "Baselines beaten: 40 of 40. The team beat 1 of 1 baseline with at least 90% confidence on"
+        " the layouts played (Baseline 003: 98%).",
+        "Rank: 15 of 30. The team ranked 2nd of 3.",
+        "Tournament points: 13.33 of 20. The team won 6 of 9 possible points.",
     ]
 
 
@@ -86,22 +86,23 @@ def test_what_an_annulled_job_changes_is_shown_before_students_see_it(
     page = staff.get(grading.get_absolute_url()).text
     assert "78.33 of 100 → <strong>100.00 of 100" in page
     assert "Wrong board" in page
-    assert "changed after its grades were published" in staff.get("/").text
-    assert "changed since you looked" in publish(staff, grading, seen)
+    link = f'href="{grading.get_absolute_url()}"'
+    assert link in staff.get("/").text
+    assert "grades have changed" in publish(staff, grading, seen)
     own = student.get("/my-team/grades/").text
     assert ("78.33" in own, "100.00" in own) == (True, False)
     assert b"Early Birds,78.33,100" in staff.get(f"/gradings/{grading.pk}/grades.csv").getvalue()
     assert "1 new or changed" in publish(staff, grading)
     assert told(eve)[-1] == "Your grade has changed."
-    assert "changed after its grades" not in staff.get("/").text
+    assert link not in staff.get("/").text
 
 
 def test_grades_of_what_is_hidden_or_still_played_are_not_published(grading, staff):
     controls.show(tournament=grading.tournament, actor=None, shown_until=HIDDEN)
-    assert "grades would tell them" in publish(staff, grading)
+    assert "not public" in publish(staff, grading)
     assert values(Grading.objects.get())["bob"] == 100
     controls.requeue(job=grading.tournament.jobs.first(), actor=None)
-    assert "is not finished" in publish(staff, grading)
+    assert "not finished" in publish(staff, grading)
     assert not grading.grades.exists()
 
 
@@ -122,9 +123,9 @@ def test_an_export_comes_back_as_it_was_shown(grading, staff):
     page = staff.post(address, form | {"download": "unseen"})
     for words in (
         "1 of 2 rows",
-        "Nobody of this course",
-        "not in the file: <bdi>bob",
-        "not publish",
+        "Nobody in this course",
+        "not in your file: <bdi>bob",
+        "not been published",
     ):
         assert words in page.text
     file = staff.post(address, form | {"download": page.context["seal"]}).getvalue()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from django.core.exceptions import NON_FIELD_ERRORS
 
 from tests.tournament.rosters.importing import (
     CLASS,
@@ -20,6 +21,7 @@ from tests.tournament.threads import at_once
 from tournament.accounts.models import User
 from tournament.agents.models import Team
 from tournament.courses.models import Enrolment
+from tournament.rosters.services import OTHER as PLAN_CHANGED
 
 pytestmark = pytest.mark.database
 AT_FIRST = {"Foxes": {"Zoë", "Yan"}, "Hares": {"Uma"}}
@@ -34,7 +36,7 @@ def test_nothing_changes_until_the_plan_is_confirmed(staff, finish_work, mailout
     page = review(staff, CLASS)
     assert "Import 3 people" in text_of(page)
     assert (User.objects.count(), Team.objects.count()) == (1, 0)
-    assert "Imported: 3 new" in text_of(confirm(staff, page))
+    assert "3 new, 0 changed" in text_of(confirm(staff, page))
     assert teams() == AT_FIRST
     assert place("zoe").number == "0012345"
     finish_work()
@@ -43,7 +45,8 @@ def test_nothing_changes_until_the_plan_is_confirmed(staff, finish_work, mailout
 
 def test_the_meaning_of_columns_can_be_corrected(staff):
     page = review(staff, "Zoë\tGröße\tzg1\nYan\tLi\tyl2")
-    assert "Two columns mean" in text_of(confirm(staff, page, **{"column-0": "first"}))
+    form = confirm(staff, page, **{"column-0": "first"}).context["form"]
+    assert form.has_error(NON_FIELD_ERRORS, "conflict")
     page = change(
         staff, page, rule="{login}@uni.example", **{"column-0": "first", "column-1": "last"}
     )
@@ -86,7 +89,8 @@ def test_whoever_is_in_the_course_keeps_their_account_and_role(staff, bob):
 
 def test_questions_must_be_answered(staff):
     page = review(staff, (SAMPLES / "24-duplicates.csv").read_bytes())
-    assert "line 5 needs your answer" in text_of(confirm(staff, page))
+    (error,) = confirm(staff, page).context["form"].non_field_errors()
+    assert "line 5" in error
     assert not Team.objects.exists()
     confirm(staff, change(staff, page, **{"line-5": "this", "line-9": "take"}))
     assert Enrolment.objects.get(last_name="Six").user.teams.get().name == "Team 2"
@@ -95,7 +99,7 @@ def test_questions_must_be_answered(staff):
 
 def test_a_team_that_would_be_too_large_leaves_nothing_half_done(staff, make_team, make_user):
     make_team("foxes", *map(make_user, "abcd"))
-    assert "foxes is there already" in text_of(review(staff, CLASS))
+    assert "foxes already exists" in text_of(review(staff, CLASS))
     assert "foxes would have 6 members" in text_of(imported(staff))
     assert (User.objects.count(), Team.objects.count()) == (5, 1)
 
@@ -126,7 +130,7 @@ def test_of_two_instructors_at_once_one_imports_and_one_is_told(database_file, c
     at_once(
         lambda: answers.append(one.post(PAGE, sent)), lambda: answers.append(other.post(PAGE, sent))
     )
-    assert sorted("somebody else meanwhile" in text_of(answer) for answer in answers) == [
+    assert sorted(PLAN_CHANGED in text_of(answer) for answer in answers) == [
         False,
         True,
     ]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv
 import io
+import re
 from contextlib import suppress
 
 import pytest
@@ -155,12 +156,12 @@ def test_roles_are_read_in_the_words_of_ilias():
         (lambda: workbook({"A1": ["a"], "XFD1048576": ["b"]}), "at most 1,000,000 cells"),
         (lambda: workbook({"A1": ["a"], "AZ1048576": ["b"]}), "at most 1,000,000 cells"),
         (lambda: b"Name,Email\n" + (b"Al," + b"a@x.edu " * 9 + b"\n") * 3000, "at most 20,000"),
-        (lambda: b"Name,Email\n" + b"Al,a@x.edu\n" * 10_000, "at most 5000 lines"),
-        (lambda: b"a@x.edu, " * 10_000, "at most 5000 lines"),
-        (lambda: b"a" * 4_000_001, "at most 4 MB"),
-        (lambda: b'Name,Email\n"Al,a@x.edu\nBo,b@x.edu\n', "Line 2 opens a quotation mark"),
-        (lambda: b'Name,Login\n"Al,al1\nBo,bo2\n"Cy, C",cy3\n', "Line 2 opens a quotation mark"),
-        (lambda: b'Email,Team\na@x.edu,A\nb@x.edu,"\nc@x.edu,"\n', "Line 3 opens a quotation mark"),
+        (lambda: b"Name,Email\n" + b"Al,a@x.edu\n" * 10_000, "more than 5000 lines"),
+        (lambda: b"a@x.edu, " * 10_000, "more than 5000 lines"),
+        (lambda: b"a" * 4_000_001, "larger than 4 MB"),
+        (lambda: b'Name,Email\n"Al,a@x.edu\nBo,b@x.edu\n', "Line 2 .* quotation mark"),
+        (lambda: b'Name,Login\n"Al,al1\nBo,bo2\n"Cy, C",cy3\n', "Line 2 .* quotation mark"),
+        (lambda: b'Email,Team\na@x.edu,A\nb@x.edu,"\nc@x.edu,"\n', "Line 3 .* quotation mark"),
     ],
 )
 def test_what_is_no_list_is_refused_with_its_cause(make, why):
@@ -203,9 +204,10 @@ def test_what_is_guessed_or_damaged_is_said():
     table = read_file((SAMPLES / "28-no-header.csv").read_bytes())
     assert "family name" in doubts(table, guess(table))[0]
     number, team = read((SAMPLES / "29-damaged-by-excel.csv").read_bytes())[0].notes
-    assert "damaged the number" in number
-    assert "date of the team" in team
-    assert read("Email,Student ID\na@x.edu,No. 26")[0].notes == ["“No. 26” is no student number"]
+    assert "2.6E+06" in number
+    assert "into a date" in team
+    (note,) = read("Email,Student ID\na@x.edu,No. 26")[0].notes
+    assert re.search("No. 26.* student number", note)
 
 
 @pytest.mark.parametrize("name", ["=B2&C2", "#NAME?", "2600001"])
