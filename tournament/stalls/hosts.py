@@ -24,18 +24,18 @@ _EXPLANATIONS = {
         "no published version of the volunteer app can run its jobs",
         "Ask the site's operator to publish the volunteer app",
     ),
-    Shortage.NO_HOST: ("no admitted volunteer has a host online", "Bring a host online"),
+    Shortage.NO_HOST: ("no approved volunteer has a host online", "Bring a host online"),
     Shortage.NO_TRUSTED_HOST: (
         "only trusted hosts are allowed, and no trusted host is online",
         "Trust a host, allow all volunteers",
     ),
     Shortage.CONFLICT_OF_INTEREST: (
         "every online host belongs to someone whose team is in the remaining pairings",
-        "Admit another volunteer",
+        "Approve another volunteer",
     ),
     Shortage.NO_SECOND_OWNER: (
         "each result needs confirmation by another volunteer's host, and none is online",
-        "Admit another volunteer",
+        "Approve another volunteer",
     ),
 }
 

@@ -78,7 +78,7 @@ LOOKS = {
     "trusted": Look("good", "check", "Trusted"),
     "ordinary": Look("soft", "dash", "Standard"),
     "distrusted": Look("bad", "stop", "Distrusted"),
-    "admitted": Look("good", "check", "Admitted"),
+    "admitted": Look("good", "check", "Approved"),
     "unadmitted": Look("warn", "clock", "Awaiting approval"),
 }
 OUTCOME_MARKS = {

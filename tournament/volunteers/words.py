@@ -73,7 +73,7 @@ def trust_words(host: Host, *, admitted: bool) -> str:
             f"Reason: {host.distrusted}"
         )
     if not admitted:
-        return "This computer will receive work once an instructor has admitted its owner."
+        return "This computer will receive work once an instructor has approved its owner."
     if not host.trusted:
         return "This computer's results count once another volunteer's computer has confirmed them."
     right = host.consecutive_valid

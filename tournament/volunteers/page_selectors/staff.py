@@ -65,7 +65,7 @@ def needs(course: AnyCourse = FIRST) -> list[Need]:
     if not waiting:
         return []
     words = "1 volunteer is" if waiting == 1 else f"{waiting} volunteers are"
-    return [Need(f"{words} waiting to be admitted", reverse("volunteers:people"))]
+    return [Need(f"{words} waiting for approval", reverse("volunteers:people"))]
 
 
 # --- Hosts -------------------------------------------------------------------------------------

@@ -38,7 +38,7 @@ def admit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
         if not (volunteer.admitted and volunteer.courses.filter(pk=key_of(course)).exists()):
             volunteer.courses.add(key_of(course))
             _save(volunteer, admitted=True, admitted_by=actor, admitted_at=timezone.now())
-            record(action="admit", sentence=f"Admitted {user}.", actor=actor, user=user)
+            record(action="admit", sentence=f"Approved {user}.", actor=actor, user=user)
 
 
 def unadmit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
@@ -57,7 +57,7 @@ def unadmit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
             elif not Volunteer.objects.filter(admitted_to(course), user=user).exists():
                 had = Workunit.objects.filter(results__user=user)
                 keep_from(user, had.exclude(batch__in=foreign_batches(course)))
-            sentence = f"Revoked admission for {user}."
+            sentence = f"Revoked approval for {user}."
             record(action="unadmit", sentence=sentence, actor=actor, user=user)
 
     atomically(change)

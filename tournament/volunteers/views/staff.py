@@ -42,7 +42,7 @@ PARTS = {
     "log": "Activity log",
 }
 NEXT_CALL = "Their hosts can receive work within a few minutes."
-PEOPLE_FILTERS = {"": "All", "waiting": "Waiting", "admitted": "Admitted"}
+PEOPLE_FILTERS = {"": "All", "waiting": "Waiting", "admitted": "Approved"}
 HOST_FILTERS = {"": "All", **staff.HOST_FILTERS}
 
 
@@ -112,7 +112,7 @@ def admit(request: SignedInRequest, pk: int) -> HttpResponse:
     admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
     messages.success(
         request,
-        f"Admitted {volunteer}. {NEXT_CALL}",
+        f"Approved {volunteer}. {NEXT_CALL}",
     )
     return redirect("volunteers:people")
 
@@ -127,7 +127,7 @@ def admit_all(request: SignedInRequest) -> HttpResponse:
     for volunteer in waiting:
         admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
     count = len(waiting)
-    messages.success(request, f"Admitted {count} volunteer{pluralize(count)}. {NEXT_CALL}")
+    messages.success(request, f"Approved {count} volunteer{pluralize(count)}. {NEXT_CALL}")
     return redirect("volunteers:people")
 
 
@@ -136,7 +136,7 @@ def admit_all(request: SignedInRequest) -> HttpResponse:
 def dismiss(request: SignedInRequest, pk: int) -> HttpResponse:
     volunteer = _volunteer(request, pk)
     admitting.unadmit(user=volunteer.user, actor=request.user, course=course_of(request))
-    messages.success(request, f"Revoked admission for {volunteer}.")
+    messages.success(request, f"Revoked approval for {volunteer}.")
     return redirect("volunteers:people")
 
 
