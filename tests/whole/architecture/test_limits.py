@@ -1,4 +1,4 @@
-"""The limits for agents agree between backends, the site and docs/agents.md."""
+"""The limits for agents agree between backends, the site and docs/rules.md."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from pymw_bridge.interpreter.native.limits import ProcessLimits
 
 JAIL = ProcessLimits()
 ROOT = Path(__file__).parents[3]
-PAGE = (ROOT / "docs" / "agents.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs" / "rules.md").read_text(encoding="utf-8")
 
 
 def test_the_documented_limits_have_the_values_of_the_code() -> None:
