@@ -32,6 +32,7 @@ from pacman_engine.teams.backends import opener, require_backend
 from pacman_engine.teams.bystanders import Account, Bystander, Watching
 from pacman_engine.teams.driver import HostFault
 from pacman_engine.teams.elsewhere import native_modules
+from pacman_engine.teams.fault_messages import readable_fault
 from pacman_engine.teams.keeping import telling_of_files
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.missing import idle_imports, lacks_in_sandbox
@@ -329,8 +330,9 @@ class _Check:
         self._note_slow_moves(step, logs)
         if guilty is None:
             return True
-        self.report.step(step, "failed", seconds, detail=guilty["fault"]["message"][:200])
-        self.report.write(fault=guilty["fault"])
+        fault = readable_fault(guilty["fault"])
+        self.report.step(step, "failed", seconds, detail=fault["message"][:200])
+        self.report.write(fault=fault)
         return False
 
     def _note_slow_moves(self, step: str, logs: list[LogDoc]) -> None:

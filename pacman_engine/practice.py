@@ -17,6 +17,7 @@ from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.bystanders import Watching
+from pacman_engine.teams.fault_messages import readable_fault
 from pacman_engine.teams.keeping import telling_of_files
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.missing import idle_imports
@@ -81,7 +82,7 @@ def practise(
         slow_moves(slow, "practice", _LIMITS) if slow else "",
         *standing(record.replay, side),
     ]
-    fault = next(filter(None, (record.logs[one]["fault"] for one in own)), None)
+    fault = readable_fault(next(filter(None, (record.logs[one]["fault"] for one in own)), None))
     return {**shown(record), "fault": fault, "warnings": list(filter(None, told))}
 
 

@@ -27,6 +27,7 @@ from pacman_engine.replay import End, Replay
 from pacman_engine.teams.archive import TeamArchive, find_team
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.bystanders import Account, Watching
+from pacman_engine.teams.fault_messages import readable_fault
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.trial_words import GIVEN_UP, STOPPED, own_move, standing, told
 
@@ -217,7 +218,7 @@ class _Game:
         side = next(iter(self._own))
         logs = self.own_logs(record)
         guilty = next((one for one, log in logs.items() if log["fault"]), None)
-        fault = self._fault(guilty, logs[guilty]["fault"]) if guilty else None
+        fault = self._fault(guilty, readable_fault(logs[guilty]["fault"])) if guilty else None
         stopped = replay["end"] == End.LENGTH and replay["length"] < LENGTH
         return {
             "end": STOPPED if stopped else replay["end"],
