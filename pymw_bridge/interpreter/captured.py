@@ -45,7 +45,7 @@ class Captured:
             return (self._head + self._tail).decode("utf-8", "replace")
         last = self._tail if len(self._tail) >= limit else self._head + self._tail
         head, tail = self._head[:limit], last[len(last) - limit :]
-        gap = f"\n… {self.size - 2 * limit} bytes omitted …\n"
+        gap = f"\n… {self.size - 2 * limit} bytes left out …\n"
         return head.decode("utf-8", "replace") + gap + tail.decode("utf-8", "replace")
 
 

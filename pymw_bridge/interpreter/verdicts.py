@@ -33,17 +33,15 @@ class Ending:
 def verdict(ending: Ending) -> InterpreterError:
     """Whose doing it was, as the error to be raised."""
     if ending.left == 0 and not (ending.refused or ending.failed):
-        return OutOfFuel("The code used all of its fuel (its computing budget).", ending.spent)
+        return OutOfFuel("It had used all of its fuel.", ending.spent)
     if "call stack exhausted" in ending.error:
-        return StackExhausted("The code used all of its native stack space.")
+        return StackExhausted("It had used all of its native stack.")
     if ending.refused:
-        return Trapped(
-            f"The code tried something that the sandbox does not allow: {ending.refused}."
-        )
+        return Trapped(f"It asked for what the sandbox does not have: {ending.refused}.")
     if ending.failed:
         return InterpreterError(f"a host function failed: {ending.failed}")
     if _wanted_memory(ending.error):
-        return OutOfMemory("The Python interpreter crashed.")
+        return OutOfMemory("Its interpreter broke down.")
     return Trapped(_what_trapped(ending.error))
 
 
@@ -66,7 +64,7 @@ def _what_trapped(text: str) -> str:
     if "unknown import" in last:
         name = last.split("`")[1] if "`" in last else last
         if name.startswith("wasi:cli/exit"):
-            return "The code exited its own process."
+            return "It ended its own process."
         if not name.startswith("wasi:cli/std"):  # else it prints that it is breaking down
-            return f"The code tried to use {name}, which is not available in the sandbox."
-    return "The Python interpreter crashed."
+            return f"It reached for {name}, which the sandbox does not have."
+    return "Its interpreter broke down."

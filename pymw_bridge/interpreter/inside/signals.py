@@ -81,7 +81,7 @@ def install() -> None:
     def ring(number: signal.Signals) -> None:
         handler = get_handler(number)
         if handler == signal.SIG_DFL:
-            raise SystemExit(f"Received {number.name}, but no handler was set for it")
+            raise SystemExit(f"{number.name} came, and no handler was set for it")
         if callable(handler):
             handler(int(number), _interrupted())
 

@@ -24,10 +24,7 @@ from pymw_bridge.interpreter.inside.turns import ENDED, TURNS, Control, Job, Put
 _active: dict[int, Any] = threading._active  # type: ignore[attr-defined]
 _numbers = itertools.count(1)
 _told: list[bool] = []
-TOO_LONG = (
-    "was stopped because it ran out of time (threads take turns in the sandbox, so nothing runs"
-    " beside an agent)"
-)
+TOO_LONG = "was ended when its time was over: nothing runs beside an agent in the sandbox"
 _AGENT = threading.get_ident()
 
 

@@ -22,15 +22,9 @@ from functools import partial
 from pymw_bridge.interpreter.inside.alarms import Alarm, Alarms
 from pymw_bridge.interpreter.inside.bytecode import can_begin_again, will_limit
 
-NOBODY = "deadlock: nothing can end this wait, because the sandbox runs only one thread"
-BESIDE = (
-    "this thread is waiting for the agent, which is paused until the thread finishes (threads"
-    " take turns in the sandbox, so nothing runs beside an agent)"
-)
-ENDED = (
-    "this call was stopped when an earlier wait timed out (threads take turns in the sandbox, so"
-    " nothing runs beside an agent)"
-)
+NOBODY = "nothing can end this wait: there is only one thread in the sandbox"
+BESIDE = "this thread waits for an agent that stands still: nothing runs beside an agent"
+ENDED = "this call was ended at the time-out of an earlier wait: nothing runs beside an agent"
 
 SECOND = 10**9
 GRACE = SECOND // 4

@@ -84,7 +84,7 @@ class Channel:
         or if the reply is to another request.
         """
         if len(self._buffer) or self._pending():
-            raise BadFrame("unexpected data on the reply pipe")
+            raise BadFrame("something on the reply pipe that nobody asked for")
         self._number += 1
         self._stopwatch.start()
         self.send([self._number, document])
@@ -93,7 +93,7 @@ class Channel:
         for descriptor in self._outputs:  # one read takes all that a pipe can hold
             self._read_output(descriptor)
         if not isinstance(reply, list) or len(reply) != 2 or reply[0] != self._number:
-            raise BadFrame("a message that is not a reply to the last request")
+            raise BadFrame("what is no reply to the last request")
         return reply[1], taken
 
     def _pending(self) -> bool:

@@ -44,7 +44,7 @@ class FrameBuffer:
             return None
         (length,) = _LENGTH.unpack_from(self._bytes)
         if length > self._limit:
-            raise BadFrame(f"a reply of {length} bytes (the limit is {self._limit} bytes)")
+            raise BadFrame(f"a reply of {length} bytes, where {self._limit} are allowed")
         end = _LENGTH.size + length
         if len(self._bytes) < end:
             return None

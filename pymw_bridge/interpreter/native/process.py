@@ -203,8 +203,8 @@ class JailedProcess:
             return
         if full:
             raise TooFull(
-                f"The code created more than {self._limits.folder_entries} files or folders, or"
-                f" wrote more than {self._limits.folder_bytes // MEGABYTE} MB."
+                f"It made more than {self._limits.folder_entries} files or folders, or wrote more "
+                f"than {self._limits.folder_bytes // MEGABYTE} MB."
             )
 
     def signal(self, number: signal.Signals) -> None:
