@@ -87,7 +87,7 @@ def test_equal_results_give_equal_files() -> None:
 
 def test_a_bomb_is_not_unpacked() -> None:
     bomb = gzip.compress(bytes(50_000_000))
-    with pytest.raises(CodecError, match="when it is unpacked"):
+    with pytest.raises(CodecError, match="decompressed"):
         read_output(bomb, MOST)
 
 

@@ -123,9 +123,9 @@ def pem_of(key: rsa.RSAPrivateKey | ec.EllipticCurvePrivateKey) -> bytes:
 @pytest.mark.parametrize(
     ("pem", "reason"),
     [
-        (b"", "no private key"),
-        (PUBLIC.encode(), "no private key"),
-        (PEM[:-100], "no private key"),
+        (b"", "private key in PEM"),
+        (PUBLIC.encode(), "private key in PEM"),
+        (PEM[:-100], "private key in PEM"),
         (pem_of(rsa.generate_private_key(65_537, 2048)), "RSA key of 1024 bits"),
         (pem_of(ec.generate_private_key(ec.SECP256R1())), "RSA key of 1024 bits"),
     ],
@@ -140,5 +140,5 @@ def test_what_is_no_key_for_boinc_is_refused_with_a_reason(pem: bytes, reason: s
     "text", ["", "1024", "2048\n" + PUBLIC[5:], PUBLIC[:-3], PUBLIC.replace("\n", " ")]
 )
 def test_what_is_no_public_key_is_refused(text: str) -> None:
-    with pytest.raises(UnusableKey, match="no public key of BOINC"):
+    with pytest.raises(UnusableKey, match="not a valid BOINC public key"):
         verify(text, "0" * 32, SIGNATURE)

@@ -38,7 +38,7 @@ def test_a_file_is_fetched_once(cache, kind):
 
 
 def test_a_file_with_other_content_is_refused(cache, tmp_path):
-    with pytest.raises(Gone, match="changed on its way"):
+    with pytest.raises(Gone, match="corrupted in transfer"):
         cache.file(ONE, lambda sha256: b"two", nobody)
     assert list((tmp_path / "files").iterdir()) == []
 

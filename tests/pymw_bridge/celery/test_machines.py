@@ -63,16 +63,16 @@ def test_killed_workers_and_brokers_lose_nothing_and_double_nothing(
         short = [master.submit_task(SAY, (n,)) for n in range(20)]
         for task in [*long, *short]:
             task.add_done_callback(lambda done: ends.update([done]))
-        first.await_line("cannot talk with the broker .*; trying again")
-        assert "cannot talk with the broker" in interface.get_status()["trouble"]
+        first.await_line("cannot reach the broker .*; retrying")
+        assert "cannot reach the broker" in interface.get_status()["trouble"]
         with running(broker):
             wait_until(lambda: [task.progress for task in long] == [0.5, 0.5])
             os.killpg(first.process.pid, signal.SIGKILL)
             with worker(broker.url) as second:
-                wait_until(lambda: caplog.text.count("waits for another") == 2)
+                wait_until(lambda: caplog.text.count("requeueing") == 2)
                 wait_until(lambda: sum(interface.get_status()["hosts"].values()) == 2)
                 broker.kill()
-                second.await_line("cannot talk with the broker")
+                second.await_line("cannot reach the broker")
                 flag.touch()
                 broker.start()
                 assert [task.result(LIMIT) for task in short] == list(range(20))
@@ -97,8 +97,8 @@ def test_a_lab_goes_on_after_its_line_fell_silent_and_carries_large_tasks(kind, 
             with line.silent():
                 later = [master.submit_task(SAY, (value,)) for value in (1, 2, 3, large)]
                 flag.touch()
-                machine.await_line("cannot talk with the broker")
-                machine.await_true(lambda: "cannot talk" in interface.get_status()["trouble"])
+                machine.await_line("cannot reach the broker")
+                machine.await_true(lambda: "cannot reach" in interface.get_status()["trouble"])
             machine.await_true(lambda: all(task.done() for task in [*long, *later]))
             assert [task.result(LIMIT) for task in long] == 3 * ["done"]
             assert [task.result(LIMIT) for task in later] == [1, 2, 3, large]
@@ -144,9 +144,9 @@ def test_a_second_machine_shares_nothing_with_the_first_but_the_broker(tmp_path)
 def test_a_worker_without_a_broker_says_what_to_give_it():
     command = [sys.executable, "-m", "pymw_bridge.celery", "worker"]
     for address, reason in {
-        "": "no broker is given; name one, such as redis://",
-        "http://broker": "the address of a broker begins with redis://",
-        "redis://broker:port": "host or port of the broker's address cannot be read",
+        "": "no broker URL was given",
+        "http://broker": "the broker URL must start with redis://",
+        "redis://broker:port": "the host or port in the broker URL",
     }.items():
         with Program(command, {"CELERY_BROKER_URL": address}) as program:
             program.await_line(reason)

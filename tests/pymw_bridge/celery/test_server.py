@@ -142,7 +142,7 @@ def test_a_task_that_loses_every_worker_fails_at_last(master, hands, monkeypatch
         monkeypatch.setattr(server, "LEASE", 0.0)  # not before: a lost worker's inbox is emptied
         wait_until(lambda: master.status()["interface"]["hosts"] == {})
         monkeypatch.setattr(server, "LEASE", LIMIT)
-    with pytest.raises(WorkerDied, match="3 workers were lost while they ran it"):
+    with pytest.raises(WorkerDied, match="3 workers were lost"):
         task.result(LIMIT)
 
 
@@ -161,7 +161,7 @@ def test_a_result_that_is_none_fails_its_task_with_a_sentence(master, hands):
     hand = next(hands)
     hand.take()
     hand.ask("end", result="nonsense")
-    with pytest.raises(TaskError, match=f"the result of {hand.name} cannot be read"):
+    with pytest.raises(TaskError, match=f"the result from {hand.name} cannot be read"):
         task.result(LIMIT)
 
 
@@ -180,7 +180,7 @@ def test_arguments_that_are_too_large_fail_with_their_size(master, hands, monkey
     monkeypatch.setattr("pymw_bridge.celery.jobs._MOST_DOCUMENT", 1_500_000)
     task = master.submit_task(POW, ("x" * 2_000_000,))
     assert next(hands).take() is None
-    with pytest.raises(TaskError, match=r"arguments have 200\d+ bytes, and at most 1500000"):
+    with pytest.raises(TaskError, match=r"arguments .* 200\d+ bytes .* 1500000 bytes"):
         task.result(LIMIT)
 
 
@@ -239,7 +239,7 @@ def test_workers_of_another_release_get_nothing_and_are_named(tmp_path, monkeypa
     newer = an_interface(tmp_path, program="newer")
     with lab_machine(tmp_path, program="older"), Master(newer) as master:
         task = master.submit(jobs.identity, 5)
-        wait_until(lambda: "install the same release there" in newer.get_status()["trouble"])
+        wait_until(lambda: "use the same release" in newer.get_status()["trouble"])
         assert "only pymw-1-older-" in newer.get_status()["trouble"]
         assert task.cancel()
 

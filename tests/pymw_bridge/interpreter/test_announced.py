@@ -62,7 +62,7 @@ def test_who_waits_for_another_process_reads_how_it_gets_on(tmp_path):
             worker.kill()
 
         with Announced(tmp_path, "thing", "key").working(read):
-            assert told == ["Waiting for another process that does this: step 1"]
+            assert told == ["Waiting for another process to finish the build: step 1"]
 
 
 def test_without_a_place_for_a_lock_the_work_is_done_all_the_same(tmp_path):

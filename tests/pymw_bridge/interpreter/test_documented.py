@@ -1,4 +1,4 @@
-"""What docs/sandbox.md, and docs/agents.md of modules, say of the sandbox is what the code does."""
+"""Check docs/sandbox.md, and the module list in docs/rules.md, against the code."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from .guests import result_of
 
 DOCS = Path(__file__).parents[3] / "docs"
 TEXT = (DOCS / "sandbox.md").read_text(encoding="utf-8")
-AGENTS = (DOCS / "agents.md").read_text(encoding="utf-8")
+RULES = (DOCS / "rules.md").read_text(encoding="utf-8")
 
 
 def rows_of(heading: str, first: str, text: str = TEXT) -> list[list[str]]:
@@ -38,7 +38,7 @@ def number(text: str) -> int:
 
 
 def test_the_documented_library_is_the_one_that_is_baked_in() -> None:
-    cells = [cell for _, cell in rows_of("The standard library", "for", AGENTS)]
+    cells = [cell for _, cell in rows_of("The standard library", "Purpose", RULES)]
     documented = [name for cell in cells for name in names_in(cell)]
     assert sorted(documented) == sorted(allowed.MODULES)
 
@@ -149,7 +149,7 @@ def test_the_image_asks_for_what_the_host_links_under_that_very_name(
 def test_the_documented_version_of_python_is_that_of_the_image() -> None:
     version = result_of("import sys; result = list(sys.version_info[:2])")
     assert f"CPython {version[0]}.{version[1]}" in TEXT
-    assert f"Python {version[0]}.{version[1]}" in AGENTS
+    assert f"Python {version[0]}.{version[1]}" in RULES
 
 
 def test_every_file_that_the_page_names_exists() -> None:

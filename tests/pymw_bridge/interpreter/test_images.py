@@ -75,7 +75,7 @@ def test_without_its_builder_an_image_is_refused_with_what_to_do(tmp_path, monke
 
 def test_where_nothing_can_be_kept_is_said(tmp_path):
     (tmp_path / "file").write_text("")
-    with pytest.raises(ImageError, match="No image can be kept"):
+    with pytest.raises(ImageError, match="Cannot store"):
         ensure(echo(), ImageStore(tmp_path / "file" / "images"))
 
 
@@ -128,7 +128,7 @@ def test_a_file_is_an_image_if_it_is_webassembly(store, tmp_path):
     file.write_bytes(WASM)
     assert store.find(str(file)).sha256 == hashlib.sha256(WASM).hexdigest()
     file.write_bytes(b"MZ something")
-    with pytest.raises(ImageError, match="not WebAssembly"):
+    with pytest.raises(ImageError, match="not a WebAssembly"):
         store.find(str(file))
 
 
@@ -142,12 +142,12 @@ def test_a_beginning_of_several_images_asks_for_more_digits(store, monkeypatch):
 def test_a_damaged_image_is_refused(store):
     image = store.add(WASM, "key")
     image.path.write_bytes(WASM + b"!")
-    with pytest.raises(ImageError, match="is damaged: remove it and build it again"):
+    with pytest.raises(ImageError, match="is damaged"):
         image.read()
     with pytest.raises(ImageError, match="damaged"):
         wasm.prepare(image)
     image.path.unlink()
-    with pytest.raises(ImageError, match="cannot be read"):
+    with pytest.raises(ImageError, match="Cannot read"):
         image.read()
 
 

@@ -25,5 +25,5 @@ def test_what_has_none_says_nothing(tmp_path):
 
 @pytest.mark.parametrize("label", ["x" * (LONGEST + 1), "two\nlines", "zażółć"])
 def test_a_label_is_a_short_line_of_ascii(label):
-    with pytest.raises(ValueError, match="cannot be the label"):
+    with pytest.raises(ValueError, match="not a valid image label"):
         labelled(b"", label)

@@ -72,7 +72,7 @@ def test_one_checkout_makes_a_package_and_the_others_wait_and_take_it(
         raise AssertionError("made twice")
 
     def read(text: str) -> None:
-        assert text == "Waiting for another process that does this: half of it"
+        assert text == "Waiting for another process to finish the build: half of it"
         waited.set()
 
     with ThreadPoolExecutor() as pool:

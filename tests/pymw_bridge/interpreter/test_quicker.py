@@ -100,5 +100,5 @@ def test_a_function_takes_the_place_of_another_which_it_can_still_call():
 def test_an_interpreter_of_another_make_is_refused_with_a_reason():
     with pytest.raises(ImageError, match="it has no Ten"):
         replace_functions(module("(module)"), QUICKER)
-    with pytest.raises(ImageError, match="no interpreter"):
+    with pytest.raises(ImageError, match="no Python interpreter"):
         quickened(b"\0asm\x0d\0\x01\0")

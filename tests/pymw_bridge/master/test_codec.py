@@ -165,11 +165,11 @@ GOOD = json.loads(ResultDocument(ok=True, value=1).dump())
 @pytest.mark.parametrize(
     ("change", "message"),
     [
-        ({"format": "pymw-result/2"}, "no document of format"),
-        ({"format": None}, "no document of format"),
+        ({"format": "pymw-result/2"}, "in the format pymw-result/1"),
+        ({"format": None}, "in the format pymw-result/1"),
         ({"ok": 1}, "ok: unexpected int"),
-        ({"ok": False}, "error: must be there"),
-        ({"error": {"type": "E"}}, "error: must be there"),
+        ({"ok": False}, "error: must be set"),
+        ({"error": {"type": "E"}}, "error: must be set"),
         ({"ok": False, "error": {"type": "E"}}, "error.message"),
         ({"stdout": None}, "stdout: unexpected"),
         ({"seconds": "1"}, "seconds: unexpected"),

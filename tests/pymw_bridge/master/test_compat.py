@@ -110,7 +110,7 @@ def test_an_empty_list_means_any(master):
 def test_a_task_of_another_master_is_refused(master):
     with pymw.PyMW_Master(interface=pymw.interfaces.inline.InlineInterface()) as other:
         task = other.submit_task(jobs.null)
-        with pytest.raises(pymw.TaskException, match="no task of this master"):
+        with pytest.raises(pymw.TaskException, match="not submitted to this master"):
             master.get_result(task)
 
 
@@ -142,7 +142,7 @@ def test_the_scheduler_function_is_asked():
 
 def test_the_folder_of_an_official_project_is_no_way_to_it(tmp_path):
     (tmp_path / "config.xml").write_text("<boinc/>")
-    with pytest.raises(pymw.InterfaceException, match="give its web address"):
+    with pytest.raises(pymw.InterfaceException, match="URL instead of its folder"):
         pymw.interfaces.boinc.BOINCInterface(tmp_path)
 
 

@@ -129,7 +129,7 @@ def test_results_stay_and_come_first_one_first(interface_name):
         assert master.get_result(tasks[0])[1] == 0
         assert master.get_result(tasks[0])[1] == 0
         assert [master.get_result()[1] for _ in range(5)] == [1, 2, 3, 4, 5]
-        with pytest.raises(TaskException, match="got already"):
+        with pytest.raises(TaskException, match="already been retrieved"):
             master.get_result()
         assert master.get_result(tasks)[1] == 0
         assert master.get_result(tasks[3])[1] == 3
@@ -320,7 +320,7 @@ def test_a_lambda_is_refused_at_submission(interface_name, make_master, kind):
 
 
 def test_a_closure_is_refused_at_submission(interface_name, make_master):
-    with pytest.raises(TaskException, match="uses bad of the function around it"):
+    with pytest.raises(TaskException, match=r"enclosing function \(bad\)"):
         make_master(interface_name).submit(jobs.fail_on(3), 3)
 
 

@@ -302,7 +302,7 @@ PROGRAMS = {
             return f
         result = master.submit(make(2), 1).result()
         """,
-        "uses factor of the function around it",
+        "enclosing function (factor)",
     ),
     "an error": (
         """
@@ -454,7 +454,7 @@ def check_results(programs, results):
 def test_everyday_programs_give_the_same_everywhere(interface, interface_of, tmp_path):
     programs = PROGRAMS if interface in VOLUNTEERS else PROGRAMS | OBJECTS
     if interface in ("generic", "multicore", *VOLUNTEERS):  # the others have it at hand
-        programs = programs | {"an open file": (FAILS_ELSEWHERE, "'log' is not defined: it cannot")}
+        programs = programs | {"an open file": (FAILS_ELSEWHERE, "'log' is not defined: its value")}
     if interface in VOLUNTEERS:
         programs["tasks of tasks"] = (OBJECTS["tasks of tasks"][0], "own machine can submit tasks")
     with Master(interface_of(interface, workers=2)) as master:
@@ -487,4 +487,4 @@ def test_a_program_needs_no_file(tmp_path):
     assert said("-c", SMALL) == "4.0\n"
     with open(tmp_path / "program") as file:
         assert said(stdin=file) == "4.0\n"
-    assert "put it in a file" in said(input=SMALL)
+    assert "define it in a file" in said(input=SMALL)

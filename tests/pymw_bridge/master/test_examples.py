@@ -14,7 +14,7 @@ EXAMPLES = ROOT / "examples" / "pymw"
 
 RUNS = [
     ("monte_pi", ["-t", "4", "-d", "20000"], r"pi is about 3\.1\d\d\d"),
-    ("null_test", ["-t", "10", "-s", "100"], r"10 tasks in .* a second"),
+    ("null_test", ["-t", "10", "-s", "100"], r"10 tasks in .* per second"),
     ("prime_finder", ["-r", "1000", "-s", "150"], r"168 primes below 1000, the largest is 997"),
     ("string_counter", ["-w", "master.submit_task"], r" 1 .*string_counter\.py"),
     ("genetic_algorithm", ["-g", "3", "-s", "12"], r"generation 3: best [4-6]\d of 64"),

@@ -86,7 +86,7 @@ def test_a_stuck_task_is_cancelled_there_and_run_by_the_second(master, crowd, ca
     assert task.result(timeout=PLENTY) == 3
     assert crowd.killed == crowd.held
     assert task.moved == crowd.stuck
-    assert "moves to the second interface: no host asked" in caplog.text
+    assert "to the second interface: no host asked" in caplog.text
     assert set(crowd.asked) == {0.02}
     assert master.status()["interface"]["moved"] == 1
 
@@ -251,5 +251,5 @@ def test_a_master_that_leaves_leaves_tasks_with_keys_to_the_first(crowd):
 
 
 def test_a_name_that_is_no_interface_is_refused():
-    with pytest.raises(InterfaceException, match="there is no interface 'nowhere'"):
+    with pytest.raises(InterfaceException, match="unknown interface 'nowhere'"):
         FallbackInterface("inline", "nowhere")

@@ -87,7 +87,7 @@ def test_tasks_do_not_draw_what_their_program_draws_between_them(result):
 
 def test_a_task_is_told_that_the_master_of_its_program_does_not_travel(result):
     told = result("result = master.submit(deeper).result()")
-    assert "a Master works only in the process that made it" in told
+    assert "a Master works only in the process that created it" in told
 
 
 @given(st.integers() | st.text(max_size=100) | st.floats(allow_nan=False))

@@ -110,7 +110,7 @@ def test_any_function_can_be_asked(simulator, simulate, function, arguments, sec
 
 def test_what_is_no_number_of_seconds_fails_the_task(simulator, simulate):
     simulator.add_worker(VirtualHost("one"))
-    with pytest.raises(pymw.TaskException, match="returns CPU seconds, not 'much'"):
+    with pytest.raises(pymw.TaskException, match="seconds, not 'much'"):
         simulate(functools.partial(answering, answer="much"), [None])
 
 

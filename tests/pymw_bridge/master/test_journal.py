@@ -82,7 +82,7 @@ def test_a_value_that_is_no_json_is_computed_again(make_master, path, caplog):
         master = make_master(journal=path)
         assert master.submit_task(jobs.Point, (1, 2), key="k").result() == jobs.Point(1, 2)
         master.shutdown()
-    assert "not kept in the journal: a Point cannot be written" in caplog.text
+    assert "cannot be saved in the journal: a Point cannot be written" in caplog.text
 
 
 def test_a_journal_that_cannot_write_does_not_cost_the_result(make_master, caplog):
@@ -129,7 +129,7 @@ def test_one_journal_serves_one_program(path):
 
 def test_a_file_that_is_no_journal_is_refused_and_not_touched(path):
     path.write_text("my diary\nsecond line\n")
-    with pytest.raises(JournalError, match="is no journal"):
+    with pytest.raises(JournalError, match="is not a journal"):
         FileJournal(path)
     assert path.read_text() == "my diary\nsecond line\n"
 
@@ -339,6 +339,6 @@ def test_a_function_of_the_main_program_is_other_work_when_its_helpers_are(tmp_p
 def test_the_journal_of_a_later_version_is_left_to_it(tmp_path):
     path = tmp_path / "results.journal"
     path.write_bytes(b'{"format":"pymw-journal/2"}\n[1]\n')
-    with pytest.raises(JournalError, match="is the journal of another version"):
+    with pytest.raises(JournalError, match="another version"):
         FileJournal(path)
     assert path.read_bytes().endswith(b"[1]\n")

@@ -338,7 +338,7 @@ def test_a_task_cannot_leave_a_last_state(make_master):
     task = make_master().submit(jobs.null)
     task.result()
     for state in TaskState:
-        with pytest.raises(RuntimeError, match="finished cannot become"):
+        with pytest.raises(RuntimeError, match="cannot change state from finished"):
             task.move(state)
 
 

@@ -96,7 +96,7 @@ def test_options_have_the_names_and_defaults_of_2008(parser, monkeypatch):
     assert options.custom_app_args == options.app_args == ""
     options.n_workers = 7  # programs correct what they were given
     assert options.num_workers == 7
-    with pytest.raises(AttributeError, match="no option 'nonsense'"):
+    with pytest.raises(AttributeError, match="option 'nonsense'"):
         _ = options.nonsense
 
 
@@ -125,13 +125,13 @@ def test_the_project_is_the_one_that_was_named(kind, tmp_path, capsys):
         with pytest.raises(InterfaceException, match=str(tmp_path)):  # which is none yet
             get_interface(options)
     parsed = parse_options(kind(), ["-i", "official", "-p", "example.org"])
-    with pytest.raises(InterfaceException, match=r"'example\.org' is no address of a project"):
+    with pytest.raises(InterfaceException, match=r"'example\.org' is not a valid project URL"):
         get_interface(
             parsed if kind is argparse.ArgumentParser else parsed[0], account_key="k" * 32
         )
     with pytest.raises(SystemExit):
         parse_options(kind(), ["-i", "boinc", "-p", "nowhere"])
-    assert "there is no folder 'nowhere'" in capsys.readouterr().err
+    assert "'nowhere' does not exist" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("interface", ["boinc", "fallback"])
@@ -141,7 +141,7 @@ def test_a_project_with_an_address_is_an_official_one(kind, interface, monkeypat
     parsed = parse_options(kind(), ["-i", interface, "-p", "https://boinc.example.org/lab/"])
     options = parsed if kind is argparse.ArgumentParser else parsed[0]
     for get in (get_interface, pymw.get_interface):
-        with pytest.raises(InterfaceException, match="official needs the key of an account"):
+        with pytest.raises(InterfaceException, match="needs an account key"):
             get(options)
 
 

@@ -123,7 +123,7 @@ def test_a_program_gets_the_interface_that_is_named(run, interface):
 def test_a_program_gets_volunteers(run, volunteers):
     told, without_effect = run(PRIMES, "-i", "boinc", "-p", volunteers)
     assert told == ["4 ganga apps fast", "15 47"]
-    assert without_effect == [*WITHOUT_EFFECT, "max_nbytes", "a number of hosts for each task"]
+    assert without_effect == [*WITHOUT_EFFECT, "max_nbytes", "setting the number of hosts per task"]
 
 
 @pytest.mark.parametrize("interface", ["generic", "multicore", "grid_simulator"])

@@ -86,7 +86,7 @@ def test_timeouts_count_virtual_seconds():
 
 def test_a_lost_task_fails_in_the_end():
     simulator = SimulatorInterface(hosts=[VirtualHost("gone", loss_rate=1.0)], lost_after=1000.0)
-    with Master(simulator) as master, pytest.raises(WorkerDied, match="gone never answered"):
+    with Master(simulator) as master, pytest.raises(WorkerDied, match="gone never responded"):
         master.submit(abs, 1).result()
     assert simulator.now == 1000.0
 

@@ -18,7 +18,7 @@ def test_a_tail_is_the_end_of_what_was_written(capacity, pieces):
         tail.write(bytes(byte & 0x7F for byte in piece))
     whole = "".join(chr(byte & 0x7F) for piece in pieces for byte in piece)
     cut = len(whole) - capacity
-    expected = whole if cut <= 0 else f"[{cut} bytes were cut off here]\n{whole[cut:]}"
+    expected = whole if cut <= 0 else f"[{cut} earlier bytes omitted]\n{whole[cut:]}"
     assert tail.text() == expected
     assert tail.total == len(whole)
     assert memory[:2] == b"\xee\xee"
@@ -28,7 +28,7 @@ def test_a_tail_is_the_end_of_what_was_written(capacity, pieces):
 def test_a_character_that_was_cut_in_two_is_dropped():
     tail = Tail(bytearray(OVERHEAD + 4), 0, 4)
     tail.write("ab€cd".encode())
-    assert tail.text() == "[3 bytes were cut off here]\ncd"
+    assert tail.text() == "[3 earlier bytes omitted]\ncd"
 
 
 def test_a_cleared_tail_is_empty():

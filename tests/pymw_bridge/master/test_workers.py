@@ -59,7 +59,7 @@ def test_the_task_of_a_killed_worker_is_tried_again(process_interface, make_mast
 
 @pytest.mark.parametrize(
     ("function", "argument", "how"),
-    [(jobs.leave, 3, "exit status 3"), (jobs.kill_myself, signal.SIGSEGV, "SIGSEGV")],
+    [(jobs.leave, 3, "exited with status 3"), (jobs.kill_myself, signal.SIGSEGV, "SIGSEGV")],
 )
 def test_an_error_says_how_the_worker_ended(
     process_interface, make_master, function, argument, how
@@ -178,7 +178,7 @@ def test_a_flood_keeps_its_end_and_a_bounded_size(interface_name, make_master):
     task.result()
     assert task.stdout.endswith("x\nthe end\n") or task.stdout.endswith("xthe end\n")
     assert task.stdout.startswith("[")
-    assert "bytes were cut off here]" in task.stdout
+    assert "earlier bytes omitted]" in task.stdout
     assert len(task.stdout) < 10_100
 
 

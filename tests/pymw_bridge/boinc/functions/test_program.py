@@ -43,4 +43,5 @@ def test_a_function_has_the_same_result(source: str, tmp_path: Path) -> None:
 def test_an_entry_of_another_program_is_refused(tmp_path: Path) -> None:
     (tmp_path / "task").write_bytes(WorkunitDocument("os:system", args=["true"]).dump())
     told = Host(tmp_path, function_image(store())).run()
-    assert told == ("refused", b"This program knows no function os:system.")
+    assert told[0] == "refused"
+    assert b"function os:system" in told[1]

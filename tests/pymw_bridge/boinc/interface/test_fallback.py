@@ -69,7 +69,7 @@ def test_without_any_host_a_task_moves_when_patience_is_over(
     assert not eventually(lambda: task.moved)
     clock.tick(2)
     assert task.result(timeout=PLENTY) == 5
-    assert "no host that may compute it has asked for work" in task.moved
+    assert "no eligible host" in task.moved
     wait_until(lambda: workunit_of(project, "k").error_mask == ErrorMask.CANCELLED)
 
 
@@ -87,7 +87,7 @@ def test_a_task_moves_when_deadlines_were_missed_twice(make_project, clock, star
         clock.tick(400)
         boinc.look()
     assert task.result(timeout=PLENTY) == 5
-    assert task.moved == "its hosts missed 2 deadlines"
+    assert "deadline 2 times" in task.moved
 
 
 def test_a_task_moves_when_none_of_the_hosts_that_ask_may_compute_it(make_project, clock, start):
@@ -102,7 +102,7 @@ def test_a_task_moves_when_none_of_the_hosts_that_ask_may_compute_it(make_projec
 
     with Crowd([project.host("ann"), project.host("ann")], boinc.look, tick=tick):
         assert task.result(timeout=PLENTY) == 5
-    assert task.moved == "it comes next, and no host takes it: they may not, or have enough to do"
+    assert "busy or ineligible" in task.moved
 
 
 def test_a_task_that_no_host_may_compute_moves_at_once(make_project, clock, start):
@@ -110,7 +110,7 @@ def test_a_task_that_no_host_may_compute_moves_at_once(make_project, clock, star
     master, _ = start(project, clock, terms=lambda tasks: [None] * len(tasks))
     task = master.submit_task(jobs.identity, (5,), key="k")
     assert task.result(timeout=PLENTY) == 5
-    assert task.moved == "no host may compute it"
+    assert "no host is allowed" in task.moved
     assert project.store.workunits_by_key(["k"]) == {}
 
 

@@ -169,7 +169,7 @@ def test_a_workunit_that_somebody_aborts_fails_its_task(project, make_master):
         project.store.save_workunits([workunit])
 
     project.store.atomically(abort)
-    with pytest.raises(WorkunitFailed, match="it was cancelled"):
+    with pytest.raises(WorkunitFailed, match="was cancelled"):
         task.result(timeout=PLENTY)
 
 

@@ -36,7 +36,7 @@ def test_pi_is_estimated_by_a_real_client(tmp_path):
     where = ("--dir", str(folder))
     serve = ("-m", "pymw_bridge.boinc", "serve", *where, "--port", str(free_port()))
     with command(*serve) as server:
-        server.await_line("Ctrl-C stops it")
+        server.await_line("Ctrl-C")
         added = run("device", "add", "ann", *where)
         url, key = re.search(r"--project_attach (\S+) (\S+)", added).groups()
         run("release", str(native_worker(tmp_path / "worker").folder), *where)

@@ -74,8 +74,8 @@ def test_a_canonical_result_that_is_not_there_is_no_result(end_of):
 def test_every_reason_has_its_sentence(end_of, mask):
     end = end_of(mask=mask, results=[])
     assert end.kind is WorkunitFailed
-    assert end.message.startswith("no host brought a result that counts: ")
-    assert len(end.message) > len("no host brought a result that counts: ") + 10
+    assert end.message.startswith("no host returned a valid result: ")
+    assert len(end.message) > len("no host returned a valid result: ") + 10
 
 
 def attempt(number, status, **fields):
@@ -92,10 +92,11 @@ def test_the_last_failure_is_told(end_of):
     ]
     end = end_of(mask=ErrorMask.TOO_MANY_ERRORS | ErrorMask.TOO_MANY_TOTAL, results=results)
     assert end.stderr == "last"
-    assert end.message == (
-        "no host brought a result that counts: too many hosts failed; it was tried too often;"
-        " the last one ended with status 1; forged"
-    )
+    errors, attempts, status, problem = end.message.split("; ")
+    assert errors.endswith("too many hosts failed")
+    assert "maximum number of attempts" in attempts
+    assert status.endswith("status 1")
+    assert problem == "forged"
 
 
 @pytest.mark.parametrize(("other", "kind"), [(197, TaskTimeout), (1, WorkunitFailed)])

@@ -145,7 +145,7 @@ def test_a_function_given_by_its_name_travels_as_source(tmp_path):
     ("executable", "why"),
     [
         ("a/script.py", "a script cannot be sent to other machines"),
-        ("nowhere.at_all:function", "neither in the workers' program nor here"),
+        ("nowhere.at_all:function", "cannot be imported"),
         (Base().total, "a method cannot be sent"),
         (len, "only functions written in Python"),
         (functools.partial(triple, 1), "only functions written in Python"),
@@ -163,7 +163,7 @@ def test_a_function_that_needs_its_surroundings_is_refused(tmp_path):
     def inner():
         return secret
 
-    with pytest.raises(BadExecutable, match="uses secret of the function around it"):
+    with pytest.raises(BadExecutable, match=r"enclosing function \(secret\)"):
         shipped(call_of(tmp_path, inner), [])
 
 
@@ -205,7 +205,7 @@ def program(tmp_path, monkeypatch):
 
 
 def test_a_name_that_means_two_things_is_refused(program):
-    with pytest.raises(BadExecutable, match="'SIZE' means different things"):
+    with pytest.raises(BadExecutable, match="'SIZE' refers to different"):
         self_contained(program.mixes)
 
 

@@ -47,7 +47,7 @@ def test_after_an_outage_hosts_have_their_time_to_call(project, tasks, task):
     watch.look(7200.0)
     assert watch.stalled(task, PATIENCE) == ""
     watch.look(7200.0 + PATIENCE)
-    assert "no host that may compute it has asked for work" in watch.stalled(task, PATIENCE)
+    assert "no eligible host" in watch.stalled(task, PATIENCE)
 
 
 def test_a_host_that_called_meanwhile_is_known_before_the_next_look_counts(project, tasks, task):
@@ -62,6 +62,6 @@ def test_a_host_that_called_meanwhile_is_known_before_the_next_look_counts(proje
     host.step()
     watch.look(3601.0)
     assert said
-    assert not any("has asked for work" in why for why in said)
+    assert not any("no eligible host" in why for why in said)
     watch.look(3600.0 + PATIENCE)
-    assert "no host that may compute it has asked for work" in watch.stalled(task, PATIENCE)
+    assert "no eligible host" in watch.stalled(task, PATIENCE)

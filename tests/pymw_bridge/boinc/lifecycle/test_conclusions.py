@@ -128,7 +128,7 @@ def test_who_is_refuted_by_the_server_is_distrusted():
     move = the_conclusion(a_workunit(), results, {2: "lie", 3: "truth"})
     ((host, reason),) = move.distrusted
     assert host == 2
-    assert reason.endswith(" was refuted by this server or a trusted host")
+    assert reason.endswith("the server or a trusted host")
     assert states(move, results) == {
         1: ValidateState.VALID,
         2: ValidateState.INVALID,

@@ -99,7 +99,7 @@ def test_a_workunit_that_cannot_be_moved_on_stops_no_other(project, caplog):
     running.step()
     assert [len(running.results(number)) for number in (1, 2, 3)] == [2, 1, 2]
     assert running.workunit(2).transition_time == running.now + 60
-    assert "cannot be moved on" in caplog.text
+    assert "could not process" in caplog.text
 
 
 def test_a_cancelled_workunit_ends_and_its_late_result_is_not_looked_at(project):

@@ -247,6 +247,6 @@ def test_trouble_with_a_purge_does_not_stop_the_master(lived, caplog):
     lived.now += KEEP + DAY
     purger = Purger(Failing(lived.store, 3, RuntimeError("odd")), lived.settings)
     assert not purger.step(lived.now)
-    assert "cannot be removed" in caplog.text
+    assert "could not delete" in caplog.text
     lived.now += 3600
     assert purge(lived, purger) == []

@@ -64,7 +64,7 @@ def test_a_result_on_which_the_judge_fails_stops_no_other(project, caplog):
     judge.bad = set()
     running.step(61)
     assert running.workunit(2).canonical
-    assert "the judge failed" in caplog.text
+    assert "validator crashed" in caplog.text
 
 
 def test_a_result_on_which_the_judge_fails_every_time_is_refused(project):
@@ -286,7 +286,7 @@ def test_a_defect_of_the_judge_does_not_end_trust_in_the_server(project, caplog)
     first, second = (running.send(each.result, server, 600.0) for each in waiting)
     running.report(first)
     running.step()
-    assert "this server is said to have lied" in caplog.text
+    assert "server's own results" in caplog.text
     judge.confused = False
     running.report(second)
     running.step()

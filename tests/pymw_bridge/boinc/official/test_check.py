@@ -30,7 +30,7 @@ def check(url, capsys, monkeypatch):
 def test_a_project_that_is_set_up_takes_tasks(check, url):
     assert check() == (
         0,
-        f"{url} takes tasks for the app pymw.\n"
+        f"{url} accepts tasks for the app pymw.\n"
         "Whether they are computed, and results kept, says --job SECONDS with a real task.\n",
     )
 
@@ -38,12 +38,12 @@ def test_a_project_that_is_set_up_takes_tasks(check, url):
 @pytest.mark.parametrize(
     ("changes", "text"),
     [
-        ({"accounts": ()}, "The account key is wrong: "),
-        ({"submitters": ()}, "The account may not submit jobs: the project's operator adds it on"),
-        ({"apps": ("other",)}, "The project has no app pymw: its operator adds it to project.xml"),
-        ({"maintenance": True}, "does not take requests now: project down for maintenance."),
-        ({"noisy": True}, "the operator sets `php_admin_flag display_errors off`"),
-        ({"own_templates": True}, "the operator removes templates/pymw_in and templates/pymw_out."),
+        ({"accounts": ()}, "The account key is wrong"),
+        ({"submitters": ()}, "access to all apps"),
+        ({"apps": ("other",)}, "no app named pymw"),
+        ({"maintenance": True}, "project down for maintenance. Try again"),
+        ({"noisy": True}, "`php_admin_flag display_errors off`"),
+        ({"own_templates": True}, "remove templates/pymw_in and templates/pymw_out."),
     ],
 )
 def test_what_is_wrong_is_a_sentence(project, check, changes, text):
@@ -59,7 +59,7 @@ def test_what_is_wrong_is_a_sentence(project, check, changes, text):
 def test_an_address_without_a_project_is_said_to_be_one(check, url):
     code, said = check(where=url.replace("/lab/", "/nothing/"))
     assert code == 1
-    assert said.startswith("There is no BOINC server at")
+    assert said.startswith("No BOINC server")
 
 
 @pytest.fixture
@@ -77,7 +77,7 @@ def test_a_host_that_computes_a_task_proves_all_the_rest(project, check, without
     with Crowd(project, lambda: None):
         code, said = check("--job", str(round(PLENTY)))
     assert code == 0
-    assert "A host has computed a task" in said
+    assert "A host computed" in said
 
 
 @pytest.mark.slow
@@ -94,7 +94,7 @@ def test_outputs_that_are_not_kept_are_noticed(project, check, without_image, tr
 def test_a_project_without_hosts_is_noticed(check, without_image):
     code, said = check("--job", "1")
     assert code == 1
-    assert "No host has taken the task" in said
+    assert "No host has picked up" in said
 
 
 def test_a_project_without_a_validator_is_noticed(project, make_master):
@@ -105,6 +105,4 @@ def test_a_project_without_a_validator_is_noticed(project, make_master):
     play_all(project)
     interface = master._port.interface
     wait_until(lambda: interface.copies(task))
-    assert "the operator adds `sample_trivial_validator --app pymw" in held_up(
-        interface.copies(task), "pymw"
-    )
+    assert "`sample_trivial_validator --app pymw" in held_up(interface.copies(task), "pymw")

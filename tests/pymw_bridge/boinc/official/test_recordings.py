@@ -128,7 +128,7 @@ ASK = {
         ("error_upload_request_over_8M", Refused, "^can't parse request message:$"),
         ("error_not_xml_noisy_php", Refused, "can't parse request message"),
         ("error_web_stopped", ServerAway, "^project down for maintenance$"),
-        ("error_query_files_with_batch_no_table", BrokenReply, "breaks off"),
+        ("error_query_files_with_batch_no_table", BrokenReply, "incomplete"),
         ("error_500_no_table", BrokenReply, "status 500"),
     ],
 )

@@ -117,7 +117,7 @@ def test_a_file_that_is_too_large_waits_for_the_operator(project, make_master, c
 def test_outputs_that_are_deleted_too_early_are_named(project, make_master, crowd):
     project.deletes_early = True
     master = make_master()
-    with crowd(master), pytest.raises(WorkunitFailed, match="must set delete_delay_hours"):
+    with crowd(master), pytest.raises(WorkunitFailed, match="delete_delay_hours"):
         submit(master, 1)[0].result(timeout=PLENTY)
 
 
@@ -153,7 +153,7 @@ def test_a_later_master_waits_for_a_submission_that_is_under_way(
 ):
     master = make_master()
     tasks = submit(master, 2)
-    wait_until(lambda: "still taking jobs" in master.status()["interface"]["trouble"])
+    wait_until(lambda: "still processing jobs" in master.status()["interface"]["trouble"])
     half_made.state = 1
     with crowd(master):
         look(master)
@@ -340,7 +340,7 @@ def test_the_image_is_built_once_for_a_user_who_is_told(url, tmp_path, monkeypat
         with Master(get_interface("official", project=url, account_key=KEY)) as master:
             master.submit(jobs.null).cancel()
         assert list(folder.iterdir()) == []
-    assert caplog.text.count(f"it is kept in {tmp_path}/pymw/images") == 1
+    assert caplog.text.count(f"stored in {tmp_path}/pymw/images") == 1
 
 
 class Bomb:
@@ -357,7 +357,7 @@ def test_an_output_that_is_none_is_computed_again_some_times(project, make_maste
         wait_until(lambda count=count: len(project.jobs) == count)
         project.end(project.next_job(), output)
         look(master)
-    with pytest.raises(WorkunitFailed, match="its result cannot be read"):
+    with pytest.raises(WorkunitFailed, match="result cannot be read"):
         task.result(timeout=PLENTY)
 
 
@@ -379,14 +379,14 @@ def test_hosts_that_do_not_agree_are_not_believed(project, make_master):
 
 def test_what_charges_a_program_with_a_fault_is_not_believed_at_all(project, make_master, crowd):
     master = make_master(quorum=2, examine=lambda task, output: Finding("digest", faults=True))
-    with crowd(master), pytest.raises(WorkunitFailed, match="which hosts may not do"):
+    with crowd(master), pytest.raises(WorkunitFailed, match="not trusted to report faults"):
         submit(master, 1)[0].result(timeout=PLENTY)
     assert len(project.jobs) == 1
 
 
 def test_a_task_that_no_host_may_compute_never_leaves(project, make_master):
     master = make_master(terms=lambda tasks: [None] * len(tasks))
-    with pytest.raises(WorkunitFailed, match="no host may compute it"):
+    with pytest.raises(WorkunitFailed, match="no host is allowed"):
         submit(master, 1)[0].result(timeout=PLENTY)
     assert not project.jobs
 
@@ -443,11 +443,11 @@ def test_a_task_that_the_project_cannot_take_fails_alone(project, make_master, c
 @pytest.mark.parametrize(
     ("changes", "options", "text"),
     [
-        ({"submitters": ()}, {}, "may not submit jobs to the app pymw: the project's operator"),
-        ({}, {"app": "other"}, "the project has no app other"),
+        ({"submitters": ()}, {}, "not allowed to submit jobs to the app pymw"),
+        ({}, {"app": "other"}, "no app named other"),
         ({"accounts": ()}, {}, "the account key is wrong"),
-        ({}, {"account_key": ""}, "set PYMW_OFFICIAL_KEY to the account key"),
-        ({}, {"project": "ftp://example.org"}, "is no address of a project"),
+        ({}, {"account_key": ""}, "set PYMW_OFFICIAL_KEY"),
+        ({}, {"project": "ftp://example.org"}, "not a valid project URL"),
         ({}, {"project": ""}, "set PYMW_OFFICIAL_PROJECT"),
     ],
 )
@@ -464,5 +464,5 @@ def test_a_task_that_no_host_takes_is_stalled(project, make_master):
     task = submit(master, 1)[0]
     wait_until(lambda: project.jobs)
     interface = master._port.interface
-    wait_until(lambda: "no host has taken" in interface.stalled(task, 0.01))
+    wait_until(lambda: "no host has picked up" in interface.stalled(task, 0.01))
     assert not interface.stalled(task, 1000)

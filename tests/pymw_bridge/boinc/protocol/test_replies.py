@@ -186,7 +186,7 @@ def test_what_is_written_is_read_as_meant(reply: SchedulerReply) -> None:
     ],
 )
 def test_what_no_client_could_read_is_not_sent(reply: SchedulerReply) -> None:
-    with pytest.raises(ValueError, match=r"too long|cannot be the contents"):
+    with pytest.raises(ValueError, match=r"too long"):
         write_reply(reply)
 
 
@@ -198,5 +198,5 @@ def test_a_long_user_name_and_message_are_cut_instead() -> None:
 
 
 def test_a_reply_that_was_cut_off_is_none() -> None:
-    with pytest.raises(ProtocolError, match="cut off"):
+    with pytest.raises(ProtocolError, match="truncated"):
         read_reply(recorded("1_attach_reply.xml")[:-30])

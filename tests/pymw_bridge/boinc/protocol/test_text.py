@@ -120,20 +120,20 @@ def test_a_text_is_cut_at_a_whole_character() -> None:
 
 @pytest.mark.parametrize("name", ["", " ", "n" * 256])
 def test_a_name_is_never_cut_nor_empty(name: str) -> None:
-    with pytest.raises(ProtocolError, match="no usable <name>"):
+    with pytest.raises(ProtocolError, match="<name> .* missing or invalid"):
         read(f"<name>{name}</name>").name_of()
 
 
 @pytest.mark.parametrize(
     ("body", "problem"),
     [
-        (b"<other></other>", "there is no <top>"),
-        (b"", "there is no <top>"),
-        (b"<top><a>1</a>", "cut off: there is no </top>"),
-        (b"<top><![CDATA[ </top>", "cut off: there is no </top>"),
-        (b"<top><!-- </top>", "cut off: there is no </top>"),
+        (b"<other></other>", "<top> is missing"),
+        (b"", "<top> is missing"),
+        (b"<top><a>1</a>", "</top> is missing"),
+        (b"<top><![CDATA[ </top>", "</top> is missing"),
+        (b"<top><!-- </top>", "</top> is missing"),
         (b"<top>" + b" " * 10_000 + b"</top>", "longer than 10000 bytes"),
-        (b"<top>" + b"<a>" * 6, "more than 5 elements inside each other"),
+        (b"<top>" + b"<a>" * 6, "more than 5 levels"),
         (b"<top>" + b"<a/>" * 101, "more than 100 tags"),
         (b"<top>" + b"</a>" * 101, "more than 100 tags"),
         (b"<top>" + b"<" * 101, "more than 100 tags"),

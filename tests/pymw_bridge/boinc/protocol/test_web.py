@@ -99,5 +99,5 @@ def test_addresses_that_clients_attach_to(url: str) -> None:
     ],
 )
 def test_addresses_that_clients_do_not_attach_to(url: str) -> None:
-    with pytest.raises(ValueError, match=r"do not attach to|longer than"):
+    with pytest.raises(ValueError, match=r"cannot attach to|longer than"):
         web.check_master_url(url)

@@ -64,5 +64,5 @@ def test_prose_is_cut_to_what_fits_and_stays_whole(text: str, most: int) -> None
 
 
 def test_raw_text_cannot_end_its_element() -> None:
-    with pytest.raises(ValueError, match="cannot be the contents of <a>"):
+    with pytest.raises(ValueError, match="text for <a>"):
         Lines().raw("a", "x</a><b>")

@@ -304,7 +304,7 @@ def test_a_host_without_a_program_is_told_so(world: World, ada: Client) -> None:
     ada.platforms = ("windows_x86_64",)
     reply = ada.call(cpu_req_secs=100)
     assert reply.results == ()
-    assert "your computer's system" in reply.messages[0].text
+    assert "operating system" in reply.messages[0].text
 
 
 def test_the_newest_version_for_the_best_platform_is_sent(world: World, ada: Client) -> None:

@@ -67,7 +67,7 @@ def test_who_is_not_admitted_attaches_gets_no_work_and_is_told_what_to_do(world:
     reply = stranger.call(cpu_req_secs=100)
     assert (reply.hostid > 0, reply.results) == (True, ())
     assert (reply.messages[0].notice, reply.next_rpc_delay) == (True, 240.0)
-    assert "waiting for an instructor to admit" in reply.messages[0].text
+    assert "until an instructor approves" in reply.messages[0].text
 
 
 @pytest.mark.parametrize("version", [(5, 10, 45), (6, 12, 34), (7, 0, 65)])
@@ -89,7 +89,7 @@ def test_who_asks_for_work_for_a_gpu_is_told_that_there_is_none_and_asks_no_more
     gpus = (GpuWish("NVIDIA", 3600.0), GpuWish("intel_gpu"))
     reply = ada.call(gpus=gpus)
     assert reply.no_apps_for == ("NVIDIA", "intel_gpu")
-    assert "no work for GPUs" in reply.messages[0].text
+    assert "not for GPUs" in reply.messages[0].text
     reply = ada.call(gpus=(GpuWish("NVIDIA"),), cpu_req_secs=1.0)
     assert (reply.no_apps_for, reply.messages, len(reply.results)) == (("NVIDIA",), (), 1)
 

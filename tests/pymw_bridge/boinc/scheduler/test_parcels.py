@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 
+from pymw_bridge.boinc.scheduler.allowance import Refusal
 from pymw_bridge.boinc.scheduler.sent_work import output_name
 from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
 from tests.pymw_bridge.boinc.world import IMAGE, SETTINGS, Client, World, task_file
@@ -60,7 +61,7 @@ def test_a_file_that_several_workunits_need_is_described_once(world: World, ada:
 
 def test_when_nothing_waits_the_client_is_told_so(ada: Client) -> None:
     reply = ada.call(cpu_req_secs=100)
-    assert [message.text for message in reply.messages] == ["No work is waiting at the moment."]
+    assert [message.text for message in reply.messages] == [Refusal.NOTHING_WAITS.value]
     assert not reply.messages[0].notice
 
 

@@ -72,7 +72,7 @@ def test_an_output_that_did_not_arrive_as_reported_is_an_error(
         world.upload(job, uploaded)
     assert ada.report(job).acks == (job,)
     assert world.result(job).outcome is Outcome.CLIENT_ERROR
-    assert "did not arrive" in world.result(job).problem
+    assert "output file is missing" in world.result(job).problem
 
 
 def test_an_error_counts_against_the_host_but_an_abort_does_not(world: World, ada: Client) -> None:

@@ -129,16 +129,16 @@ def test_the_status_names_programs_and_counts(run, worker):
         (["dance"], "invalid choice"),
         (["device", "add", " "], "name"),
         (["device", "add", "<b>"], "name"),
-        (["device", "revoke", "5"], "no device 5"),
-        (["device", "revoke", "x"], "no number"),
+        (["device", "revoke", "5"], "no device with the number 5"),
+        (["device", "revoke", "x"], "not a whole number"),
         (["release", "nowhere", "--platform", LINUX, "--number", "1"], "nowhere"),
-        (["release", ".", "--platform", LINUX, "--number", "1"], "out --platform"),
+        (["release", ".", "--platform", LINUX, "--number", "1"], "Do not use --platform"),
         (["release", "."], "make worker"),
         (["release", "worker", "--platform", "My PC", "--number", "1"], "platform"),
-        (["release", "worker", "--platform", LINUX, "--number", "0"], "no number"),
-        (["release", "worker", "--platform", LINUX, "--number", "1.02"], "no number"),
+        (["release", "worker", "--platform", LINUX, "--number", "0"], "not a whole number"),
+        (["release", "worker", "--platform", LINUX, "--number", "1.02"], "not a whole number"),
         (["release", "worker", "--platform", LINUX, "--number", "1", "--app", "A b"], "app"),
-        (["serve", "--port", "99999"], "no number"),
+        (["serve", "--port", "99999"], "not a whole number"),
         (["serve", "--name", "Another"], "project.json"),
         (["serve", "--url", "http://127.0.0.1/"], "project.json"),
         (["serve", "--host", "192.0.2.1"], "--host"),
@@ -163,7 +163,7 @@ def test_the_same_version_is_released_only_once(run, worker):
     assert run(*words)[0] == 0
     code, _, said = run(*words)
     assert code == 2
-    assert "exists already" in said
+    assert "already exists" in said
 
 
 @pytest.mark.parametrize("words", [["status"], ["device", "add", "ann"]])
@@ -185,7 +185,7 @@ def test_serve_makes_a_project_and_serves_it_until_it_is_told_to_stop(tmp_path, 
     port = free_port()
     words = [sys.executable, "-m", "pymw_bridge.boinc", "serve", "--dir", str(tmp_path / "new")]
     with Program([*words, "--port", str(port), "--name", "Fresh"]) as program:
-        program.await_line("Ctrl-C stops it")
+        program.await_line("Ctrl-C")
         opener = build_opener(ProxyHandler({}))
         with opener.open(f"http://127.0.0.1:{port}/", timeout=LIMIT) as page:
             assert b"Fresh" in page.read()
