@@ -1,4 +1,4 @@
-"""Debian's nginx with the server block of docs/operators.md, on loopback."""
+"""Debian's nginx with the server block of docs/installation.md, on loopback."""
 
 from __future__ import annotations
 
@@ -47,7 +47,8 @@ class Proxy:
 
 def documented() -> str:
     """The configuration as operators read it."""
-    found = re.search(r"```nginx\n(.*?)```", (ROOT / "docs/operators.md").read_text(), re.DOTALL)
+    page = (ROOT / "docs/installation.md").read_text("utf-8")
+    found = re.search(r"```nginx\n(.*?)```", page, re.DOTALL)
     assert found
     return found[1]
 

@@ -18,7 +18,10 @@ import pytest
 from tests.stack import ROOT
 
 BLOCK = re.compile(r"^( *)```(\w+)\n(.*?)^\1```$", re.DOTALL | re.MULTILINE)
-PAGE = (ROOT / "docs" / "operators.md").read_text("utf-8")
+PAGE = "".join(
+    (ROOT / "docs" / name).read_text("utf-8") for name in ("installation.md", "maintenance.md")
+)
+SETTINGS = (ROOT / "docs" / "settings.md").read_text("utf-8")
 BLOCKS = [(kind, textwrap.dedent(text)) for _, kind, text in BLOCK.findall(PAGE)]
 
 
@@ -79,11 +82,19 @@ def test_a_shell_has_the_settings_of_the_services(server: Server):
     """Of systemd's quoting and the shell's only this much is the same."""
     lines = [line for line in server.settings.splitlines() if not line.startswith("#")]
     assert all(re.fullmatch(r"[A-Z_]+=([\w:/.@-]*|'[^']*')", line) for line in lines)
-    assert f"`{lines[0].partition('=')[0]}`" in PAGE.partition("## Environment")[2]
+    assert f"`{lines[0].partition('=')[0]}`" in SETTINGS
     wanted = "[s.SITE_URL, s.HTTPS, str(s.VAR), s.EMAIL_HOST_PASSWORD]"
     ask = f"import json; from tournament import settings as s; print(json.dumps({wanted}))"
     told = server.run(block("# /usr/local/bin/contest"), sys.executable, "-c", ask)
     assert json.loads(told) == ["https://contest.example", True, str(server.var), "PASSWORD"]
+
+
+def test_the_settings_reference_lists_every_variable_that_the_site_reads():
+    files = ("settings.py", "sso/config.py")
+    source = "".join((ROOT / "tournament" / name).read_text("utf-8") for name in files)
+    names = set(re.findall(r'(?:env\.\w+|_needed|_address|read_rules)\(\s*"([A-Z_]+)"', source))
+    assert len(names) > 50
+    assert {name for name in names if f"`{name}`" not in SETTINGS} == set()
 
 
 @pytest.mark.system

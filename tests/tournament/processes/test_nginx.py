@@ -1,4 +1,4 @@
-"""The site behind nginx as docs/operators.md sets it up, and what people do there."""
+"""The site behind nginx as docs/installation.md sets it up, and what people do there."""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ ACCOUNT = "SELECT email, first_name, last_name FROM accounts_user WHERE username
 
 def documented_key(folder):
     """Create the site's SAML key with the command in the manual, and return its settings."""
-    manual = (ROOT / "docs" / "operators.md").read_text("utf-8")
+    manual = (ROOT / "docs" / "single-sign-on.md").read_text("utf-8")
     command = re.search(r"^openssl req (?:.*\\\n)*.*", manual, re.MULTILINE)[0]
     command = command.replace("/srv/contest/", "")
     subprocess.run(command, shell=True, cwd=folder, check=True, capture_output=True)
