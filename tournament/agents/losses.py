@@ -11,6 +11,7 @@ from typing import Any
 from django.urls import reverse
 
 from pacman_engine.faults import FaultKind
+from pacman_engine.teams.fault_messages import readable_message
 from tournament.agents.plain_text import plain_text
 from tournament.files import store
 from tournament.standings.counting import COUNTED_FAULTS
@@ -133,7 +134,7 @@ def place_of(fault: Document | None) -> str:
 
 def _error(same: list[tuple[Document, str]]) -> Error:
     fault, url = same[0]
-    message = plain_text(" ".join(fault["message"].split()))
+    message = plain_text(" ".join(readable_message(fault["message"]).split()))
     if len(message) > LONGEST:
         message = f"{message[: LONGEST - 1]}…"
     return Error(fault["kind"], message, place_of(fault), len(same), url, fault["traceback"])
