@@ -132,7 +132,7 @@ def test_a_baseline_plays_is_marked_and_takes_no_place(cup, owner, bob, client_o
     student, boss = client_of(bob), Agent.objects.get(team__is_baseline=True)
     assert "2nd</strong> of 2" in text_of(student.get("/my-team/"))
     for path in ("/leaderboard/", cup.get_absolute_url()):
-        assert text_of(student.get(path)).count(">baseline<") == 1
+        assert text_of(student.get(path)).lower().count(">baseline<") == 1
     assert student.get(f"/agents/{boss.pk}/source/").status_code == 403
     owner.post("/instructor/baselines/", form() | {"name": "boss"})
     assert [one.uploaded_by for one in boss.team.agents.all()] == [None, None]

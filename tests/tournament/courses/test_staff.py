@@ -6,6 +6,7 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from tests.tournament.rosters.importing import teams, text_of
+from tournament.agents.services.teams import BY_STAFF, TAKEN
 from tournament.courses.services.enrolling import appoint
 
 
@@ -33,7 +34,7 @@ def test_the_lot_makes_even_teams_of_those_without_one(
     found = teams()
     assert found.pop("Team 1") == {"bob"}
     assert sorted(map(len, found.values())) == sizes
-    assert "in a team already" in do("/instructor/teams/draw/", size=size)
+    assert "already in a team" in do("/instructor/teams/draw/", size=size)
 
 
 @pytest.mark.database
@@ -41,7 +42,7 @@ def test_teams_are_merged_led_renamed_and_given_back(do, bobs_team, eves_team, e
     do("/teams/early-birds/merge/", into=bobs_team.pk)
     do(f"/memberships/{eve.memberships.get().pk}/lead/")
     assert bobs_team.memberships.get(is_lead=True).user == eve
-    assert "team of this name" in do("/teams/night-owls/rename/", name="early BIRDS")
+    assert TAKEN in do("/teams/night-owls/rename/", name="early BIRDS")
     do("/teams/early-birds/add/", person=vic.enrolments.get().pk)
     assert teams() == {"Night Owls": {"bob", "eve"}, "Early Birds": {"vic"}}
     do(f"{page_of(eve)}team/", team=eves_team.pk)
@@ -51,14 +52,14 @@ def test_teams_are_merged_led_renamed_and_given_back(do, bobs_team, eves_team, e
 
 def test_a_merge_that_is_too_large_changes_nothing(do, make_team, make_user, bobs_team):
     full = make_team("Full", *map(make_user, "abcde"))
-    assert "at most 5" in do("/teams/night-owls/merge/", into=full.pk)
+    assert "6 members, but the limit is 5" in do("/teams/night-owls/merge/", into=full.pk)
     assert teams()["Night Owls"] == {"bob"}
 
 
 def test_a_course_can_keep_teams_to_its_staff(do, bob, bobs_team, vic):
     do("/instructor/course/", name="AI", anyone_joins="on")
     for path, user in (("found", vic), ("leave", bob)):
-        assert "the staff makes the teams" in do(f"/my-team/{path}/", user, name="Mine")
+        assert BY_STAFF in do(f"/my-team/{path}/", user, name="Mine")
     assert teams() == {"Night Owls": {"bob"}}
 
 
