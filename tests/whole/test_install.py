@@ -144,11 +144,11 @@ def test_the_installed_demo_resumes_and_gives_the_same_results(bin, home, here, 
     first = run(home, *demo, **here)
     assert_a_whole_demo(first)
     second = run(home, *demo, **here)
-    assert "has been played here already" in second
-    assert "Accounts" not in second
+    assert "already been played" in second
+    assert "Demo accounts" not in second
     assert first[first.index("Demo cup, final") :] in second
-    proof = shlex.split(first.splitlines()[first.splitlines().index("Prove one of them:") + 1])
-    assert "holds, played again by its agents" in run(home, *proof, **here)
+    (proof,) = [shlex.split(line) for line in first.splitlines() if "--replay-agents" in line]
+    assert "verified by re-running the agents" in run(home, *proof, **here)
     assert os.listdir(home) == []
     assert_the_same_results_on_a_busy_core(tmp_path / "var", tmp_path / "busy")
 
@@ -156,11 +156,11 @@ def test_the_installed_demo_resumes_and_gives_the_same_results(bin, home, here, 
 def stop_while_agents_are_checked(command: Sequence[str], environment: dict[str, str]) -> None:
     """The accounts are told once; no process is left, and the next demo goes on."""
     with Program(command, environment) as demo:
-        demo.await_line("^Accounts of this demo")
+        demo.await_line("^Demo accounts")
         demo.await_line("^Checks ")
         family = descendants(demo.process.pid)
         os.kill(demo.process.pid, signal.SIGINT)
-        demo.await_line("goes on where this one was")
+        demo.await_line("^Stopped")
         assert demo.await_end() == 0
         for pid in family:
             await_gone(pid)
@@ -171,8 +171,8 @@ def stop_while_agents_are_checked(command: Sequence[str], environment: dict[str,
 def assert_a_whole_demo(out: str) -> None:
     """It went on where the stopped one was, and all took part."""
     jobs = len(ENTRANTS) * (len(ENTRANTS) - 1) // 2
-    assert "Accounts" not in out
-    assert f"{len(ENTRANTS)} of {len(ENTRANTS)} agents are ready." in out
+    assert "Demo accounts" not in out
+    assert f"{len(ENTRANTS)} of {len(ENTRANTS)} submissions passed the check." in out
     assert f"{3 * jobs} of {3 * jobs} matches" in out
     assert f"{jobs} of {jobs} GIFs" in out
     for name in ENTRANTS:
@@ -191,7 +191,7 @@ def assert_the_same_results_on_a_busy_core(calm: Path, busy: Path) -> None:
     assert len(found) == 9
     assert set(found) < set(results(calm))
     text = "".join(f"{key} {number} {moves} {proof}\n" for key, number, moves, proof, _ in found)
-    assert f"all matches, moves and fuel: {sha256(text.encode()).hexdigest()}" in out
+    assert f"Fingerprint of all results: {sha256(text.encode()).hexdigest()}" in out
 
 
 def results(var: Path) -> list[tuple[Any, ...]]:

@@ -116,14 +116,14 @@ def test_what_is_not_for_the_lab_is_played_here_at_once(site_with_lab: None):
     hands = FallbackInterface(lab.interface(), "inline")
     with Master(hands) as master:
         task = master.submit_task(lab.PLAY, ({"backend": "native"},))
-        with pytest.raises(TaskError, match="The spec has fields missing"):
+        with pytest.raises(TaskError, match="missing or unknown fields"):
             task.result(60)
-        assert task.moved == "native is for the server alone"
+        assert "native backend can only run on the server" in task.moved
 
 
 @pytest.mark.parametrize("backend", ["none", "process", "native"])
 def test_whoever_reaches_the_broker_cannot_have_agents_run_outside_the_sandbox(backend: str):
-    with pytest.raises(JobError, match="only in wasm"):
+    with pytest.raises(JobError, match="only with the wasm"):
         errands.play({"backend": backend}, progress=print)
 
 

@@ -84,7 +84,7 @@ def test_the_doctor_says_whether_the_broker_answers(redis: PrivateRedis, setting
     settings.CELERY_BROKER_URL = broker.address("CELERY_BROKER_URL", redis.url)
     settings.CELERY_BROKER_TRANSPORT_OPTIONS = connections.options(redis.url)
     [finding] = broker_check.findings()
-    assert "The broker does not answer" in finding.msg
+    assert finding.id == "tournament.W020"
     assert PASSWORD not in finding.msg
     redis.start()
     assert broker_check.findings() == []

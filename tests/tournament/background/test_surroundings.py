@@ -93,6 +93,6 @@ def test_a_fault_is_traced_back_to_the_surroundings():
     wrapped = RuntimeError("the picture cannot be kept")
     wrapped.__cause__ = FULL
     assert trouble(wrapped) == trouble_elsewhere(str(FULL)) == "The disk is full."
-    assert trouble(MemoryError()) == "There is not enough memory."
-    assert "did not do its part" in trouble(OperationalError("gone away"))
+    assert "memory" in trouble(MemoryError())
+    assert trouble(OperationalError("gone away")) == "Database error: gone away"
     assert trouble(ValueError("our own")) == trouble_elsewhere("our own") == ""

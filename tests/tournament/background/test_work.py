@@ -157,7 +157,7 @@ def test_a_row_that_kills_every_worker_is_given_up(chores: Chores):
     assert work.sweep() == 0
     chore.refresh_from_db()
     assert chore.state == WorkState.FAILED
-    assert "was lost 10 times" in chore.error
+    assert "after 10 attempts" in chore.error
 
 
 def test_states_change_only_along_the_table():

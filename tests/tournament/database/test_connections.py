@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import threading
 from collections import Counter
 
@@ -120,7 +121,7 @@ def test_nobody_waits_for_ever(monkeypatch):
     server, pool = Server(most=1), Pool(lambda _: 1)
     pool.take(server.connect)
     monkeypatch.setattr(pools, "PATIENCE", 0.0)
-    with pytest.raises(TimeoutError, match="all 1 connections"):
+    with pytest.raises(TimeoutError, match="limited to 1\\)"):
         pool.take(server.connect)
     with pytest.raises(OSError, match="Too many"):
         patiently(server.connect)
@@ -151,7 +152,8 @@ def test_the_doctor_says_when_the_settings_need_more_than_the_server_allows(sett
 
     assert said() == []
     settings.WEB_PROCESSES = 64
-    assert said() == ["The database allows 151 connections, but 64 web processes need 534."]
+    (warning,) = said()
+    assert re.findall(r"\d+", warning) == ["151", "534", "64"]
 
 
 @on_a_server

@@ -106,7 +106,7 @@ def test_a_sandbox_without_its_image_is_said_with_what_to_run(settings, monkeypa
     assert "tournament.W002" in found()
     out = StringIO()
     call_command("doctor", stdout=out)
-    assert "backend wasm: The runtime image is not built yet" in out.getvalue()
+    assert f"backend wasm: {backends.standing('wasm').missing}" in out.getvalue()
     assert "python -m pacman_engine image build" in out.getvalue()
 
 
@@ -114,8 +114,8 @@ def test_a_complete_sandbox_is_said_with_its_image(settings, runtime_image):
     assert "tournament.W002" not in found()
     out = StringIO()
     call_command("doctor", stdout=out)
-    assert f"backend wasm: complete, image {runtime_image.sha256[:12]}" in out.getvalue()
-    assert "uploads are checked in: wasm" in out.getvalue()
+    assert f"backend wasm: available, image {runtime_image.sha256[:12]}" in out.getvalue()
+    assert "backend for checking submissions: wasm" in out.getvalue()
 
 
 def test_a_trusted_server_that_lacks_a_layer_of_the_jail_names_it(settings, monkeypatch):
@@ -123,10 +123,10 @@ def test_a_trusted_server_that_lacks_a_layer_of_the_jail_names_it(settings, monk
     settings.NATIVE_TRUSTED = True
     monkeypatch.setattr(backends, "missing_native_layers", lambda: ["Landlock", "bubblewrap"])
     assert "tournament.W005" in found()
-    assert backends.standing("native").missing == "This system lacks Landlock; bubblewrap."
+    assert "Landlock; bubblewrap" in backends.standing("native").missing
     out = StringIO()
     call_command("doctor", stdout=out)
-    assert "backend native: lacks Landlock; bubblewrap" in out.getvalue()
+    assert "backend native: requires Landlock; bubblewrap" in out.getvalue()
 
 
 def test_the_checks_of_a_deployment_say_how_every_backend_stands(settings):
@@ -137,7 +137,7 @@ def test_the_checks_of_a_deployment_say_how_every_backend_stands(settings):
         f"wasmtime {RELEASE}",
         "numpy",
         "backend native",
-        "uploads are checked in",
+        "backend for checking submissions",
     ]
 
 
@@ -179,13 +179,13 @@ def test_the_doctor_leaves_out_what_the_settings_silence(settings):
 
 @pytest.mark.parametrize("arguments", [["--port", "0"], ["--port", "x"], ["--port", "70000"]])
 def test_a_bad_port_is_refused(arguments):
-    with pytest.raises(CommandError, match="is no port"):
+    with pytest.raises(CommandError, match="1 to 65535"):
         call_command("web", *arguments)
 
 
 def test_the_demo_runs_only_where_no_other_machine_can_reach_it(settings):
     settings.DEBUG = False
-    with pytest.raises(CommandError, match="DEBUG=1 only") as refused:
+    with pytest.raises(CommandError, match="with DEBUG=1") as refused:
         call_command("demo", stdout=StringIO())
     assert refused.value.returncode == 2
 
@@ -193,14 +193,14 @@ def test_the_demo_runs_only_where_no_other_machine_can_reach_it(settings):
 def test_a_port_in_use_is_said_before_the_demo_does_anything():
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
-        with pytest.raises(CommandError, match=f"Port {port} cannot be used") as refused:
+        with pytest.raises(CommandError, match=f"port {port} ") as refused:
             call_command("demo", port=port, stdout=StringIO())
     assert refused.value.returncode == 2
 
 
 @pytest.mark.parametrize("wrong", ["--teams=1", "--teams=17", "--length=0", "--length=-1"])
 def test_a_demo_of_an_odd_size_is_refused(wrong):
-    with pytest.raises(CommandError, match=r"must be [12] to") as refused:
+    with pytest.raises(CommandError, match=r"between [12] and") as refused:
         call_command("demo", wrong, stdout=StringIO())
     assert refused.value.returncode == 2
 

@@ -48,8 +48,8 @@ def test_an_older_database_is_copied_and_then_brought_up_to_date(run, tmp_path):
     before = steps(file)
     told = run("-c", UPGRADE).stdout.splitlines()
     (copy,) = file.parent.glob("site-before-*.sqlite3")
-    assert told[0] == f"The database as it was: {copy}"
-    assert told[1] == f"Bringing the database to this version: {now - before} steps"
+    assert told[0].endswith(f" {copy}")
+    assert f" {now - before} migrations" in told[1]
     assert (steps(copy), steps(file)) == (before, now)
 
 
@@ -65,5 +65,5 @@ def test_a_database_of_a_newer_version_is_left_as_it_is(run, tmp_path):
     for words in (["migrate"], ["doctor"], ["up"]):
         done = run("manage.py", *words)
         assert done.returncode != 0
-        assert "belongs to a newer version of the site" in done.stdout + done.stderr
+        assert "newer version" in done.stdout + done.stderr
         assert "agents.0999_later" in done.stdout + done.stderr

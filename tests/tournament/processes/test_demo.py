@@ -25,7 +25,7 @@ def test_a_bar_is_a_line_for_every_tenth_where_nothing_can_be_redrawn():
     bar.end()
     lines = out.getvalue().splitlines()
     assert len(lines) == 11
-    assert lines[-1] == f"Matches   {'#' * 30} 100 %  100 of 100"
+    assert lines[-1] == f"Matches   {'#' * 30} 100%  100 of 100"
 
 
 def test_a_bar_on_a_terminal_is_drawn_in_place():

@@ -27,7 +27,7 @@ def test_a_value_and_a_file_for_it_are_one_too_many(monkeypatch, tmp_path):
 
 def test_a_file_that_is_not_there_is_named(monkeypatch, tmp_path):
     monkeypatch.setenv("PASS_FILE", str(tmp_path / "none"))
-    with pytest.raises(ImproperlyConfigured, match="PASS_FILE cannot be read"):
+    with pytest.raises(ImproperlyConfigured, match=r"PASS_FILE.*No such file"):
         env.text("PASS")
 
 
@@ -148,25 +148,25 @@ def test_mysql_speaks_utf8mb4_through_a_socket(tmp_path, password):
     ("name", "value", "sentence"),
     [
         ("DEBUG", "perhaps", "DEBUG must be 1 or 0"),
-        ("DATABASE_URL", "postgres://u@h/d", "only sqlite and mysql"),
+        ("DATABASE_URL", "postgres://u@h/d", "sqlite or mysql"),
         ("DATABASE_URL", "nonsense", "DATABASE_URL must look like"),
-        ("SITE_URL", "contest.example", "SITE_URL must be an address"),
-        ("CELERY_BROKER_URL", "redi://localhost", "There is no redi://."),
+        ("SITE_URL", "contest.example", "SITE_URL must be a URL"),
+        ("CELERY_BROKER_URL", "redi://localhost", "redi:// is not a supported"),
         ("CELERY_BROKER_URL", "localhost:6379", "CELERY_BROKER_URL must look like redis://"),
-        ("CELERY_BROKER_URL", "sqs://", "For sqs:// a package is missing"),
-        ("CELERY_BROKER_URL", "redis://host:port", "Its host or port cannot be read"),
+        ("CELERY_BROKER_URL", "sqs://", "sqs:// is missing"),
+        ("CELERY_BROKER_URL", "redis://host:port", "host or port"),
         ("EMAIL_USE_SSL", "maybe", "EMAIL_USE_SSL must be 1 or 0"),
         ("REGISTRATION", "closed", "REGISTRATION must be one of"),
         ("REGISTRATION", "invite", "REGISTRATION_INVITE_CODE"),
         ("REGISTRATION", "domain", "REGISTRATION_DOMAINS"),
         ("UPLOAD_MAX_BYTES", "10", "UPLOAD_MAX_BYTES must be a whole number"),
-        ("SECRET_KEY", "short", "SECRET_KEY must have at least 32 characters"),
-        ("VAR_DIR", "/proc/none", "VAR_DIR: the directory cannot be made"),
+        ("SECRET_KEY", "short", "SECRET_KEY must be at least 32"),
+        ("VAR_DIR", "/proc/none", "directory named in VAR_DIR"),
         ("TIME_ZONE", "Mars/Olympus", "TIME_ZONE"),
         ("PYMW_INTERFACE", "teleport", "PYMW_INTERFACE must be one of"),
         ("SANDBOX", "none", "SANDBOX must be one of wasm, native, process"),
-        ("SANDBOX", "native", "SANDBOX=native needs NATIVE_TRUSTED=1"),
-        ("SANDBOX", "process", "SANDBOX=process needs ALLOW_LIGHT_ISOLATION=1"),
+        ("SANDBOX", "native", "SANDBOX=native requires NATIVE_TRUSTED=1"),
+        ("SANDBOX", "process", "requires ALLOW_LIGHT_ISOLATION=1"),
     ],
 )
 def test_a_wrong_value_stops_at_once_with_a_sentence(tmp_path, name, value, sentence):

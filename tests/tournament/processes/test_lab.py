@@ -22,7 +22,7 @@ def test_a_machine_with_nothing_but_the_broker_plays_a_tournament(tmp_path: Path
     address = {"CELERY_BROKER_URL": broker.url}
     own = {"VAR_DIR": str(tmp_path / "lab"), "IMAGES_DIR": str(ROOT / "var/images")}
     with running(broker), Program(PLAY, {**address, **own}) as lab:
-        lab.await_line("pymw-1-pacman-.* takes 1 tasks at a time from redis://")
+        lab.await_line("pymw-1-pacman-.*processes: 1, broker: redis://")
         with Site(tmp_path, **address, PYMW_INTERFACE="celery") as site:
             site.run("-m", "tests.fill", "people")
             site.run("-m", "tests.fill", "teams", *TEAMS)
@@ -31,12 +31,12 @@ def test_a_machine_with_nothing_but_the_broker_plays_a_tournament(tmp_path: Path
             site.run("-m", "tests.fill", "start", "Spring cup", "20", "server")
             done = "SELECT state FROM tournaments_tournament"
             site.wait_for(lambda: site.value(done) == "finished", "the tournament is finished")
-            assert "moves to the second interface" not in site.log()
+            assert "to the second interface" not in site.log()
         for work in ("errands:check", "job:play_job"):
             lab.await_line(f"pacman_engine.{work} computed in")
 
 
 def test_a_broker_in_files_is_for_one_machine(tmp_path: Path):
     with Program(PLAY, {"VAR_DIR": str(tmp_path), "CELERY_BROKER_URL": ""}) as lab:
-        lab.await_line("CELERY_BROKER_URL: the address of a broker begins with redis://")
+        lab.await_line("CELERY_BROKER_URL: .*must start with redis://")
         assert lab.await_end() == 2

@@ -45,10 +45,10 @@ def test_the_doctor_names_what_is_missing_and_makes_it_again(older_store, finish
     before = Match.objects.values_list("digest", "replay_sha256").order_by("number")
     was = list(before)
     said = doctor()
-    for line in ("3 replays", "2 logs of agents", "2 pictures of matches", "--make-again"):
+    for line in ("replays (3 files)", "logs (2 files)", "stills (2 files)", "--make-again"):
         assert line in said
     assert said.endswith("exit 1")
-    assert "1 jobs are played again" in doctor("--make-again")
+    assert "Queued 1 job " in doctor("--make-again")
     play(workers=1)
     finish_work()
     assert "missing from the store" not in doctor()
@@ -59,7 +59,7 @@ def test_the_doctor_names_what_is_missing_and_makes_it_again(older_store, finish
 
 def test_a_job_whose_agent_is_missing_too_keeps_its_result(older_store):
     store.path(Agent.objects.first().sha256).unlink()
-    assert "1 jobs stay as they are" in doctor("--make-again")
+    assert "Skipped 1 job " in doctor("--make-again")
     assert "1 agents" in doctor()
     assert Job.objects.get().outcome
 
@@ -70,7 +70,7 @@ def test_a_picture_alone_is_drawn_from_its_replay(older_store, finish_work):
     finish_work()
     gif = Match.objects.get(gif__isnull=False).gif
     store.path(gif.sha256).unlink()
-    assert "0 jobs are played again and 1 pictures drawn" in doctor("--make-again")
+    assert "0 jobs and 1 GIF." in doctor("--make-again")
     finish_work()
     assert store.has(gif.sha256)
 
@@ -79,8 +79,8 @@ def test_the_film_of_a_check_is_made_again_and_its_report_stays(runtime_image):
     enter_agents("wanderer")
     lost = {"gif_sha256": "0" * 64, "report": {"verdict": "ready"}, "state": "done"}
     check, _ = Check.objects.update_or_create(agent=Agent.objects.get(), defaults=lost)
-    assert "1 films of checks" in doctor()
-    assert "film of a check again: 1 of 1" in doctor("--make-again")
+    assert "check GIFs (1 file)" in doctor()
+    assert "check 1 of 1" in doctor("--make-again")
     check.refresh_from_db()
     assert store.path(check.gif_sha256).read_bytes().startswith(b"GIF")
     assert check.report == lost["report"]

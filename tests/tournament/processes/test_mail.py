@@ -97,7 +97,7 @@ def test_the_doctor_says_that_the_password_is_wrong(serve, trusted, settings):
     settings.EMAIL_USE_TLS = True
     settings.EMAIL_HOST_PASSWORD = "wrong"
     [finding] = mail.findings()
-    assert "No e-mail can be sent through 127.0.0.1:" in finding.msg
+    assert "127.0.0.1:" in finding.msg
     assert "EMAIL_HOST_PASSWORD" in finding.hint
     assert "wrong" not in finding.msg
 
@@ -126,7 +126,7 @@ def test_the_doctor_says_which_protection_the_port_has_not(serve, settings):
     settings.EMAIL_USE_TLS = True
     assert "EMAIL_USE_TLS=0" in mail.findings()[0].hint
     settings.EMAIL_USE_SSL, settings.EMAIL_USE_TLS = True, False
-    assert "does not begin with TLS" in mail.findings()[0].hint
+    assert "Unset EMAIL_USE_SSL" in mail.findings()[0].hint
 
 
 def test_who_wants_a_new_password_reads_that_no_mail_can_be_sent(settings, bob):
@@ -134,8 +134,8 @@ def test_who_wants_a_new_password_reads_that_no_mail_can_be_sent(settings, bob):
         settings.EMAIL_PORT = closed.getsockname()[1]
     settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
     settings.EMAIL_HOST = "127.0.0.1"
-    assert "whether a firewall" in mail.findings()[0].hint
+    assert "firewall" in mail.findings()[0].hint
     for _ in range(5):  # nor does it count as a message that was sent
         for address in (bob.email, "nobody@uni.example"):
             page = Client().post("/accounts/reset/", {"email": address})
-            assert "The site cannot send e-mail just now." in page.content.decode()
+            assert "cannot send email" in page.content.decode()

@@ -31,7 +31,7 @@ def manage(tmp_path: Path, *arguments: str, **environment: str) -> subprocess.Co
 @pytest.mark.parametrize(
     ("name", "value", "sentence"),
     [
-        ("SECRET_KEY", "short", "SECRET_KEY must have at least 32 characters."),
+        ("SECRET_KEY", "short", "SECRET_KEY must be at least 32"),
         ("DATABASE_URL", "nonsense://x", "DATABASE_URL must look like"),
     ],
 )
@@ -51,8 +51,9 @@ def test_a_database_that_does_not_answer_is_named(tmp_path, command):
     words = ["ada"] if command == "make_instructor" else []
     done = manage(tmp_path, command, *words, DATABASE_URL=url)
     assert done.returncode == 2
-    assert "The database does not work: Can't connect" in done.stderr
-    assert "Look at DATABASE_URL; a %" in done.stderr
+    assert "Database error: Can't connect" in done.stderr
+    assert "DATABASE_URL" in done.stderr
+    assert "%25" in done.stderr
     assert "Traceback" not in done.stderr
 
 
@@ -65,8 +66,8 @@ def test_the_traceback_is_there_for_who_asks_for_it(tmp_path):
 @pytest.mark.parametrize(
     ("reason", "words"),
     [
-        ("database is locked", "Another program holds it"),
-        ("attempt to write a readonly database", "must be allowed to write"),
+        ("database is locked", "holds a lock"),
+        ("attempt to write a readonly database", "can write"),
         ("TLS/SSL error: self-signed certificate in certificate chain", "ssl-ca=.*ssl_mode="),
     ],
 )

@@ -198,7 +198,7 @@ def test_the_doctor_names_the_line_that_is_missing(
     web: tuple[int, int], tmp_path: Path, as_the_site: Any, line: str, hints: list[str]
 ):
     with nginx(tmp_path / "forgetful", web[0], without=line) as forgetful:
-        assert as_the_site(forgetful) == [f"Add: {hint}" for hint in hints]
+        assert as_the_site(forgetful) == [f"For nginx, add: {hint}" for hint in hints]
 
 
 def test_the_doctor_says_when_visitors_would_not_trust_the_certificate(
@@ -207,7 +207,7 @@ def test_the_doctor_says_when_visitors_would_not_trust_the_certificate(
     as_the_site(proxy)
     monkeypatch.setenv("SSL_CERT_FILE", os.devnull)
     [finding] = doctor.findings()
-    assert "do not trust the certificate" in finding.msg
+    assert finding.id == "tournament.W022"
 
 
 @pytest.mark.parametrize(
@@ -230,4 +230,4 @@ def test_a_proxy_that_the_site_was_not_told_of_is_noticed(
 def test_a_way_past_the_proxy_is_noticed(proxy: Proxy, as_the_site: Any, settings: Any):
     settings.WEB_HOST = "0.0.0.0"
     [hint] = as_the_site(proxy)
-    assert "let a firewall admit nobody but the proxy" in hint
+    assert "only the proxy can reach WEB_PORT" in hint

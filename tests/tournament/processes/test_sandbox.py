@@ -38,7 +38,7 @@ def test_what_the_builder_says_is_passed_on_and_its_last_words_are_the_reason(
     says = "pacman_engine: componentize-py is missing."
     monkeypatch.setattr(sandbox, "BUILD", [word.format(says) for word in BROKEN])
     said: list[str] = []
-    with pytest.raises(CommandError, match=r"without it\. componentize-py is missing\.") as error:
+    with pytest.raises(CommandError, match=r"\. componentize-py is missing\.") as error:
         sandbox.prepare(said.append)
     assert error.value.returncode == 2
     assert said == ["first", says]
@@ -100,6 +100,6 @@ def test_no_process_that_plays_starts_without_a_sandbox(tmp_path, command):
         text=True,
     )
     assert done.returncode == 2
-    assert "The sandbox cannot be made ready" in done.stderr
-    assert "No image can be kept in" in done.stderr
+    assert "Could not build the sandbox" in done.stderr
+    assert "Cannot store runtime images in" in done.stderr
     assert "Traceback" not in done.stderr

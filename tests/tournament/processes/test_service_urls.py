@@ -41,7 +41,7 @@ def test_any_password_without_a_percent_sign_means_itself_or_is_refused(password
 
 @pytest.mark.parametrize("password", ["a/b%40c", "a@other/db?x=y", "50%25/#1"])
 def test_a_password_that_can_be_read_in_two_ways_is_refused_without_showing_it(password: str):
-    with pytest.raises(ImproperlyConfigured, match="DATABASE_URL can be read in two") as refused:
+    with pytest.raises(ImproperlyConfigured, match=r"DATABASE_URL .* ambiguous") as refused:
         encoded("DATABASE_URL", f"mysql://contest:{password}@db.example/contest")
     assert password not in str(refused.value)
     assert "@ as %40" in str(refused.value)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 import sys
@@ -178,7 +179,7 @@ def test_where_there_is_no_sandbox_for_the_machine_the_rest_is_installed(with_pi
     assert "installed Django==" in done.stdout
     assert "installed wasmtime" not in done.stdout
     assert "installed componentize-py" not in done.stdout
-    assert "Going on without the sandbox: there is no wasmtime==" in done.stdout
+    assert re.search("without the sandbox.*wasmtime==", done.stdout)
 
 
 @pytest.mark.parametrize(("mode", "download"), [("run", 0), ("dev", 1)])
@@ -186,13 +187,13 @@ def test_another_failure_of_pip_ends_the_set_up(with_pip, mode: str, download: i
     """And so does a machine without the sandbox where the tests are to run."""
     done = with_pip(mode, install=1, download=download)
     assert done.returncode == 2
-    assert "Going on" not in done.stdout
+    assert "without the sandbox" not in done.stdout
 
 
 def test_packages_that_can_be_installed_are_installed_once(with_pip):
     done = with_pip("run", install=0)
     assert done.returncode == 0
-    assert done.stdout == "Installing the packages of requirements.txt\n"
+    assert done.stdout == "Installing Python packages from requirements.txt\n"
 
 
 def test_make_alone_lists_the_targets():

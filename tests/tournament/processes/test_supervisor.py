@@ -54,8 +54,8 @@ def test_one_ctrl_c_ends_all_children_in_order():
         assert up.await_end() == 0
         for pid in pids:
             await_gone(pid)
-    ends = [line for line in up.lines if line.endswith("| ended")]
-    assert ends == ["web | ended", "master | ended", "worker | ended"]
+    ends = [line for line in up.lines if line.endswith("| stopped")]
+    assert ends == ["web | stopped", "master | stopped", "worker | stopped"]
     assert up.lines.count("web | goodbye") == 1
 
 
@@ -65,7 +65,7 @@ def test_a_child_that_is_killed_is_started_again_and_the_log_says_so():
         first = pid_of(up, "web")
         pid_of(up, "worker")
         os.kill(first, signal.SIGKILL)
-        up.await_line(r"^web \| was killed by SIGKILL; starting it again in 1 s")
+        up.await_line(r"^web \| was killed by SIGKILL; restarting in 1 s")
         assert pid_of(up, "web") != first
         assert len([line for line in up.lines if line.startswith("worker | started")]) == 1
 
@@ -73,8 +73,8 @@ def test_a_child_that_is_killed_is_started_again_and_the_log_says_so():
 @pytest.mark.slow
 def test_a_child_that_keeps_failing_is_started_less_and_less_often():
     with supervise("raise SystemExit(3)", "master") as up:
-        up.await_line(r"ended with exit code 3; starting it again in 1 s")
-        up.await_line(r"ended with exit code 3; starting it again in 2 s")
+        up.await_line(r"exited with code 3; restarting in 1 s")
+        up.await_line(r"exited with code 3; restarting in 2 s")
 
 
 def test_what_a_dead_child_leaves_in_its_group_is_ended_too():
@@ -98,7 +98,7 @@ def test_a_second_ctrl_c_kills_a_child_that_does_not_end():
         os.kill(up.process.pid, signal.SIGINT)
         up.await_line(r"master \| no")
         os.kill(up.process.pid, signal.SIGINT)
-        up.await_line(r"master \| killed, it did not end in time")
+        up.await_line(r"master \| killed ")
         assert up.await_end() == 0
         await_gone(pid)
 

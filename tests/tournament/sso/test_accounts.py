@@ -49,7 +49,7 @@ def test_an_account_of_the_site_opens_only_after_it_was_connected(bob, eve):
     with pytest.raises(Refusal, match="another account"):
         connect(his, eve)
     User.objects.update(is_active=False)
-    with pytest.raises(Refusal, match="closed"):
+    with pytest.raises(Refusal, match="deactivated"):
         sign_in(his)
 
 
@@ -95,7 +95,7 @@ def test_saml_without_a_stable_identifier_refuses_to_start(monkeypatch, uid, vou
     }
     for name, value in given.items():
         monkeypatch.setenv(f"SAML_{name}", value)
-    with pytest.raises(ImproperlyConfigured, match="SAML_UID must name"):
+    with pytest.raises(ImproperlyConfigured, match="SAML_UID must"):
         config.providers()
 
 

@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import html
 import re
 import secrets
 
 import pytest
 import requests
+from django.urls import reverse
 from lxml import etree
 from onelogin.saml2.xml_utils import OneLogin_Saml2_XML
 
 from tests.conftest import PASSWORD
 from tests.stack import Site
 from tests.tournament.sso.university import University
+from tournament.sso import views
+from tournament.sso.claims import NO_IDENTIFIER
 from tournament.sso.config import MAIL, STABLE
 
 pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("university")]
@@ -79,9 +83,9 @@ def test_whoever_has_an_account_shows_its_password_once(zoe):
     own = {"username": zoe.name, "password": PASSWORD}
     zoe.submit(zoe.get(f"{zoe.site.url}/accounts/sign-up/"), email=zoe.email, **own)
     page = zoe.sign_in("oidc")
-    assert "An account here has your address" in page.text
+    assert views.HAS_ACCOUNT in html.unescape(page.text)
     page = zoe.submit(page, **own)
-    assert heading(page) == "Is this you?"
+    assert page.url.endswith(reverse("accounts:connect"))
     zoe.submit(page)
     assert heading(zoe.sign_in("oidc")) == zoe.name
 
@@ -90,7 +94,7 @@ def test_whoever_has_an_account_shows_its_password_once(zoe):
 def test_a_provider_that_is_away_gets_a_sentence_and_makes_no_account(zoe, monkeypatch, step):
     before = zoe.site.value(COUNT)
     monkeypatch.setattr(zoe.university, "away", [step])
-    assert "does not answer just now" in zoe.sign_in("oidc").text
+    assert views.AWAY in html.unescape(zoe.sign_in("oidc").text)
     assert zoe.site.value(COUNT) == before
 
 
@@ -99,7 +103,7 @@ def test_a_token_for_another_site_opens_nothing(zoe):
 
 
 def test_saml_without_the_identifier_does_not_fall_back_on_the_name_id(zoe):
-    assert "no lasting identifier" in zoe.sign_in("saml", sub="").text
+    assert NO_IDENTIFIER in html.unescape(zoe.sign_in("saml", sub="").text)
 
 
 def test_an_assertion_counts_once_and_only_with_the_providers_signature(zoe, monkeypatch):
