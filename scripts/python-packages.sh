@@ -28,5 +28,5 @@ if has_sandbox "$folder"; then
 fi
 grep -vE '^(wasmtime|componentize-py)=' "$requirements" > "$folder/requirements.txt"
 install "$folder/requirements.txt" || exit 2
-echo "Continuing without the sandbox. Its packages are not available for this platform: $(sandbox | xargs)"
+echo "Continuing without the sandbox. Its packages are not available for this platform: $(sandbox | tr '\n' ' ')"
 echo "The site can only run agents natively (SANDBOX=native and NATIVE_TRUSTED=1; see docs/installation.md)."

@@ -54,13 +54,13 @@ def test_the_doctor_names_what_is_missing_and_makes_it_again(older_store, finish
     assert "missing from the store" not in doctor()
     assert list(before.all()) == was
     (event,) = Job.objects.get().tournament.events.filter(action="replayed")
-    assert "everything is as it was" in event.sentence
+    assert "identical matches" in event.sentence
 
 
 def test_a_job_whose_agent_is_missing_too_keeps_its_result(older_store):
     store.path(Agent.objects.first().sha256).unlink()
     assert "Skipped 1 job " in doctor("--make-again")
-    assert "1 agents" in doctor()
+    assert "submissions (1 file)" in doctor()
     assert Job.objects.get().outcome
 
 
