@@ -135,13 +135,13 @@ def lines() -> list[str]:
     image = current_image_or_none()
     words = f"available, image {image.sha256[:12]}" if image and wasm.complete else wasm.missing
     layers = missing_native_layers()
-    native = f"requires {'; '.join(layers)}" if layers else "available"
+    native = f"requires {'; '.join(layers)}" if layers else "supported by this machine"
     if not settings.NATIVE_TRUSTED:
-        native += " (disabled because NATIVE_TRUSTED is not set)"
+        native += " (turned off because NATIVE_TRUSTED is not set)"
     used = f"backend for checking submissions: {settings.SANDBOX}"
-    words += f" (supports engine versions {', '.join(VERSIONS)})"
     return [
         f"backend wasm: {words}",
+        f"supported engine versions: {', '.join(VERSIONS)}",
         f"wasmtime {RELEASE}: receives security fixes until {MENDED_UNTIL:%-d %B %Y}; upgrade "
         "the site by then",
         f"numpy: {missing_numpy() or 'available'}",

@@ -134,6 +134,7 @@ def test_the_checks_of_a_deployment_say_how_every_backend_stands(settings):
     told = [message.msg for message in messages if message.id == "tournament.I001"]
     assert [line.partition(":")[0] for line in told] == [
         "backend wasm",
+        "supported engine versions",
         f"wasmtime {RELEASE}",
         "numpy",
         "backend native",
