@@ -1,6 +1,7 @@
 """Contesting and ruling. The whole term has a match that the real master plays again."""
 
 import json
+import re
 from concurrent.futures import Future
 from types import SimpleNamespace
 
@@ -54,7 +55,7 @@ def test_a_contest_outlives_its_master_and_names_the_first_difference(
 ):
     page, machine, student = matches[0].get_absolute_url(), Machine(), client_of(eve)
     student.post(f"{page}contest/", {"reason": "<b>Odd</b>"})
-    assert "asked for already" in student.post(f"{page}contest/", follow=True).text
+    assert "already been requested" in student.post(f"{page}contest/", follow=True).text
     Replayer(machine).step()
     assert terms_of([machine.task]) == [None], "no host gets it"
     clock.shift(HOUR)
@@ -62,14 +63,14 @@ def test_a_contest_outlives_its_master_and_names_the_first_difference(
     master.step()
     machine.task.set_result({"matches": [{"replay": REPLAY | {"moves": "NW"}}]})
     assert (master.step(), master.step()) == (True, False)
-    assert "differently. Move 1 of agent 1 is W, the replay says S." in told(eve)[-1]
+    assert re.search(r"differed .* Move 1 .*agent 1.* is W, .* S\.", told(eve)[-1])
     assert "&lt;b&gt;Odd" in client_of(ada).get(page).text
     assert (
         "Odd" not in client_of(vic).get(page).text + client_of(vic).get(f"{page}contest/live/").text
     )
-    assert "Early Birds contests a match" in client_of(ada).get("/").text
+    assert "Early Birds has disputed" in client_of(ada).get("/").text
     student.post(f"{page}contest/", {"accept": ""})
-    assert "contests a match" not in client_of(ada).get("/").text
+    assert "has disputed" not in client_of(ada).get("/").text
 
 
 def test_a_contest_that_no_machine_can_play_says_so_and_can_be_tried_again(matches, client_of, ada):
@@ -79,8 +80,8 @@ def test_a_contest_that_no_machine_can_play_says_so_and_can_be_tried_again(match
     while master.step():
         machine.task.set_exception(OSError())
         master.step()
-    assert "It could not be played again. The machine failed." in client_of(ada).get(page).text
-    assert "waits to be played again" in client_of(ada).post(f"{page}contest/", follow=True).text
+    assert "could not be re-run. A server error" in client_of(ada).get(page).text
+    assert "waiting to be re-run" in client_of(ada).post(f"{page}contest/", follow=True).text
 
 
 def test_a_team_has_three_open_contests_at_most(matches, rivals, client_of, eve):
@@ -88,7 +89,7 @@ def test_a_team_has_three_open_contests_at_most(matches, rivals, client_of, eve)
     play_out()
     for match in Match.objects.all()[:4]:
         answer = client_of(eve).post(f"/matches/{match.pk}/contest/", follow=True)
-    assert "has 3 open contests" in answer.text
+    assert "3 open disputes" in answer.text
     rule(match=matches[0], ruling="", reason="It was fair", actor=None)
     assert Contest.objects.filter(is_open=True).count() == 2
 
@@ -99,14 +100,14 @@ def test_a_ruling_is_shown_first_and_then_read_by_both_teams(matches, client_of,
     staff, address = client_of(ada), f"/matches/{matches[2].pk}/ruling/"
     given = {"ruling": "red", "reason": "The same {board}"}
     preview = staff.post(address, given).text
-    assert "Early Birds beat Night Owls with 2:1" in preview
+    assert "Early Birds beat Night Owls 2\N{EN DASH}1" in preview
     assert "2 → <strong>1</strong>" in preview
     staff.post(address, given | {"publish": "", "reason": " "})
     assert leaderboard()[0].team.name == "Night Owls"
     staff.post(address, given | {"publish": ""})
     assert leaderboard()[0].team.name == "Early Birds"
     for user in (bob, eve):
-        assert told(user)[-1].endswith("It counts as won by Early Birds: The same {board}")
+        assert told(user)[-1].endswith("awarded to Early Birds. Reason: The same {board}")
     assert "The same {board}" in client_of(bob).get(matches[0].job.get_absolute_url()).text
     assert b"red,The same {board}" in staff.get("/tournaments/tiny-cup/matches.csv").getvalue()
 

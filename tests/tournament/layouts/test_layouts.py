@@ -29,7 +29,7 @@ def test_an_instructor_adds_a_layout_as_text(client_of, ada):
     page = client_of(ada).post(
         ADD, {"name": "Yard", "text": YARD.replace("\n", "\r\n")}, follow=True
     )
-    assert "Yard is there. Tournaments can choose it now." in page.content.decode()
+    assert "Yard added" in page.content.decode()
     row = CourseLayout.objects.get()
     assert (row.name, row.text, row.added_by) == ("Yard", YARD, ada)
 
@@ -45,7 +45,7 @@ def test_what_is_wrong_is_said_with_its_place_and_the_text_stays_to_be_mended(cl
     answer = client_of(ada).post(ADD, {"file": lay(wrong.encode())})
     words = answer.content.decode()
     assert answer.status_code == 400
-    assert "Line 4, column 4 of the layout has the character" in words
+    assert "Line 4, column 4" in words
     assert wrong in words
     assert 'value="Yard 2"' in words
     assert not CourseLayout.objects.exists()
@@ -54,7 +54,7 @@ def test_what_is_wrong_is_said_with_its_place_and_the_text_stays_to_be_mended(cl
 def test_an_unfair_layout_is_added_with_a_warning(client_of, ada):
     data = {"name": "Slope", "text": YARD.replace("%1 .", "%1  ")}
     page = client_of(ada).post(ADD, data, follow=True).content.decode()
-    assert "The halves are not equal: line 4, column 4 is floor" in page
+    assert "not symmetric: line 4, column 4 is empty" in page
     assert CourseLayout.objects.exists()
 
 
@@ -62,16 +62,16 @@ def test_an_unfair_layout_is_added_with_a_warning(client_of, ada):
     ("data", "sentence"),
     [
         ({"text": ""}, "The layout is empty"),
-        ({"text": YARD.replace(".", " ")}, "There is no dot in the left half"),
-        ({"text": load_layout("meadow").text}, "it is called meadow"),
-        ({"name": ""}, "Give the layout a name"),
-        ({"name": "Meadow"}, "There is a layout of this name"),
-        ({"name": "old YARD"}, "There is a layout of this name"),
-        ({"name": "random7"}, "those of mazes"),
-        ({"name": "a/b"}, "Leave out /"),
+        ({"text": YARD.replace(".", " ")}, "no food in the left half"),
+        ({"text": load_layout("meadow").text}, "under the name meadow"),
+        ({"name": ""}, "Enter a name"),
+        ({"name": "Meadow"}, "this name already exists"),
+        ({"name": "old YARD"}, "this name already exists"),
+        ({"name": "random7"}, "reserved for random mazes"),
+        ({"name": "a/b"}, "cannot contain “/”"),
         ({"name": "x" * 41}, "at most 40"),
-        ({"file": lay(b"PK\3\4")}, "it must be plain text"),
-        ({"file": lay(b"%" * 100_000)}, "too large for a layout"),
+        ({"file": lay(b"PK\3\4")}, "must be plain text"),
+        ({"file": lay(b"%" * 100_000)}, "too large"),
     ],
 )
 def test_what_cannot_be_added_is_refused_in_words(client_of, ada, data, sentence):
@@ -86,11 +86,11 @@ def test_a_layout_is_looked_at_while_it_is_drawn(client_of, ada):
     browser = client_of(ada)
     words = browser.post("/layouts/look/", {"text": YARD[:-1]}).content.decode()
     assert "<svg" in words
-    assert "Line 5 of the layout has 9 characters, line 1 has 10" in words
+    assert "Line 5 of the layout has 9 characters, but line 1 has 10" in words
     words = browser.post(
         "/layouts/look/", {"text": "", "file": lay(YARD.encode())}
     ).content.decode()
-    assert "Both sides have the same chances" in words
+    assert "fair to both sides" in words
     assert f'data-text="{YARD}" data-name="Yard 2"' in words
 
 

@@ -1,5 +1,7 @@
 """62 nights of 60 teams, with the clock moved forward."""
 
+import re
+
 import pytest
 
 from pacman_engine.teams.archive import find_team
@@ -67,18 +69,18 @@ def test_a_whole_term_runs_by_itself(clock, course, ada, bob, eve, client_of, ru
     give_agent(teams[0], sha256=store.put(find_team("crasher").to_zip()))
     staff.post(f"{last}extensions/", {"team": teams[0].pk, "reason": "ill"})
     play(workers=1)
-    assert "of 60. 3 matches were lost by one error, crasher.py line 23." in told(bob)[61]
+    assert re.search(r"of 60\. The same error .* 3 matches .*crasher\.py line 23", told(bob)[61])
     match = Match.objects.get(number=1)
     student.post(f"/matches/{match.pk}/contest/", {"reason": "It works at home"})
     play(workers=1)
-    assert told(bob)[-1] == f"Played again with both agents: same {match.moves} moves, same error."
+    assert told(bob)[-1].endswith(f"identical: same {match.moves} moves, same error.")
 
     rule = {"name": "Midterm", "for_place": 0, "for_points": 60, "for_playing": 40}
     page = staff.post(f"{nights[29].get_absolute_url()}grades/", rule, follow=True)
     grading = page.context["grading"]
     staff.post(f"/gradings/{grading.pk}/publish/", {"seen": page.context["preview"].seal})
     assert grading.grades.count() == 120
-    assert "The matches of T01" in client_of(eve).get("/my-team/grades/").text
+    assert "Matches played by T01" in client_of(eve).get("/my-team/grades/").text
     assert "100.00 of 100" in student.get("/my-team/grades/").text
 
     archive(course=course)

@@ -56,10 +56,10 @@ def test_a_time_that_the_clock_repeats_or_skips_is_one_moment(day, moment):
 
 def test_a_series_without_sense_is_refused_with_the_cause(staff):
     for fields, words in (
-        ({"last_day": ""}, "No night is to come"),
-        ({"weekdays": []}, "No night is to come"),
+        ({"last_day": ""}, "no future dates"),
+        ({"weekdays": []}, "no future dates"),
         ({"first_day": "2026-11-01"}, "before the first day"),
-        ({"first_day": "2026-11-01", "last_day": ""}, "Say until when"),
+        ({"first_day": "2026-11-01", "last_day": ""}, "leave the first day blank"),
         ({"last_day": "9999-12-31"}, "at most 366 days"),
         ({"also": "0001-01-01"}, "Check the year"),
     ):
@@ -101,7 +101,7 @@ def test_a_cancelled_night_is_not_made_again(series, staff):
 def test_a_change_holds_for_the_nights_to_come(series, staff, clock):
     clock.shift(DAY)
     changed = WEEK | {"at": "23:00", "length": 40, "without": "2026-10-25"}
-    assert "3 nights to come" in staff.post(f"/series/{series.pk}/edit/", changed, follow=True).text
+    assert "3 upcoming runs" in staff.post(f"/series/{series.pk}/edit/", changed, follow=True).text
     assert {one.night.day: one.length for one in series.nights.all()} == {24: 24, 26: 40}
     assert 'value="2026-10-25"' in staff.get(f"/series/{series.pk}/edit/").text
 
@@ -119,7 +119,7 @@ def test_a_series_freezes_from_a_moment_on_and_is_published_as_a_whole(series, s
 
 def test_nights_follow_their_course_into_another_time_zone(series, staff):
     wrong = staff.post("/instructor/course/", {"name": "AI", "time_zone": "Mars"}, follow=True)
-    assert "no such time zone" in wrong.text
+    assert "Unknown time zone" in wrong.text
     staff.post("/instructor/course/", {"name": "AI", "time_zone": "new york"})
     assert series.nights.get().submissions_close_at == utc("2026-10-24 06:00")
 
@@ -137,7 +137,7 @@ def test_a_night_without_two_teams_needs_nobody(series, clock, staff):
     clock.shift(DAY)
     tick()
     assert nights()[24] == "cancelled"
-    assert "Everything runs by itself" in staff.get("/").text
+    assert "Nothing needs your attention" in staff.get("/").text
 
 
 @pytest.mark.parametrize(("check", "at_first"), [("queued", "starting"), ("failed", "running")])
@@ -157,7 +157,7 @@ def test_a_night_waits_for_its_sandbox_and_then_asks_for_help(series, clock, sta
         clock.shift(wait)
         tick()
         assert nights()[24] == state
-    assert "It could not start: No image." in staff.get("/").text
+    assert "could not start. No image." in staff.get("/").text
 
 
 def test_single_dates_play_with_the_chosen_baselines(staff, clock, rivals):
@@ -204,7 +204,10 @@ def test_who_is_late_reads_where_their_version_will_play(series, clock, rivals, 
     clock.move_to(utc("2026-10-24 00:20"))
     play_out()
     Check.objects.create(agent=give_agent(rivals[0]), state="done")
-    words = "v2 came too late for Nightly, 24 Oct 2026. It will play in <strong>Nightly, 25 Oct"
+    words = (
+        "v2 was submitted too late for Nightly, 24 Oct 2026. It will play in <strong>Nightly, 25"
+        " Oct"
+    )
     assert words in text_of(client_of(bob).get("/my-team/"))
 
 
@@ -214,7 +217,7 @@ def test_a_nights_picture_is_drawn_when_its_job_is_opened(series, clock, anonymo
     play_out()
     jobs = series.nights.get(state="finished").jobs
     assert jobs.filter(matches__gif__isnull=False).count() == 1
-    assert "is being drawn" in anonymous.get(jobs.first().get_absolute_url()).text
+    assert "Generating the GIF" in anonymous.get(jobs.first().get_absolute_url()).text
     assert jobs.filter(matches__gif__isnull=False).count() == 2
 
 
@@ -227,4 +230,4 @@ def test_editing_a_series_publishes_no_night_that_was_hidden_by_hand(series, sta
 
 def test_a_night_that_no_master_begins_needs_the_instructor(series, staff, clock):
     clock.shift(DAY)
-    assert "master is not running" in staff.get("/").text
+    assert "start the master" in staff.get("/").text

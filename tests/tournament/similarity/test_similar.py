@@ -54,7 +54,7 @@ def test_a_disguised_copy_is_listed_until_its_source_is_published(staff):
     assert "my_" in page
     assert "chooseAction" not in page
     Agent.objects.filter(team__name="Authors").update(published=True)
-    assert "No two teams share" in text_of(staff.get(PAGE))
+    assert "No similar code" in text_of(staff.get(PAGE))
 
 
 def test_the_archive_has_a_folder_for_each_team_and_what_was_given(staff):

@@ -89,7 +89,7 @@ def test_an_agent_that_plays_only_natively_is_left_out_and_counted(client_of, ad
     tournament = draft_of([*teams, native_only])
     assert [agent.team for agent in field_of(tournament)] == teams
     page = client_of(ada).get(tournament.get_absolute_url()).text
-    assert "1 team uploads an agent that imports what the sandbox lacks" in page
+    assert "1 team has submitted code that needs a package" in page
 
 
 def test_an_older_version_that_can_play_stands_in_for_it():
@@ -105,7 +105,7 @@ def test_a_native_tournament_takes_all(client_of, ada, trusted, native_only):
     tournament = draft_of([*teams, native_only], backend="native")
     assert len(field_of(tournament)) == 2
     page = client_of(ada).get(tournament.get_absolute_url()).text
-    assert "imports what the sandbox lacks" not in page
+    assert "needs a package" not in page
     assert "native only" in page
 
 
@@ -114,7 +114,8 @@ def test_the_form_counts_agents_that_need_a_native_tournament(client_of, ada, bo
     give_agent(eves_team)
     Agent.objects.update(native_only=True)
     words = client_of(ada).get(CREATE).text
-    assert "2 teams upload an agent that imports what the sandbox lacks: the last version" in words
+    assert "2 teams have submitted code that needs a package" in words
+    assert "most recent compatible submission" in words
 
 
 def test_native_tournaments_are_not_offered_on_a_server_that_is_not_trusted(client_of, ada):
@@ -125,7 +126,7 @@ def test_native_tournaments_are_not_offered_on_a_server_that_is_not_trusted(clie
     assert "Native" not in page
     refused = browser.post(CREATE, form_data(backend="native"))
     assert refused.status_code == 400
-    assert "cannot run agents in that way" in refused.text
+    assert refused.context["form"].has_error("backend", "invalid_choice")
     assert not Tournament.objects.exists()
 
 
@@ -135,7 +136,7 @@ def test_a_trusted_server_that_lacks_a_layer_says_which_in_the_form(
     settings.NATIVE_TRUSTED = True
     monkeypatch.setattr(backends, "missing_native_layers", lambda: ["bubblewrap"])
     page = client_of(ada).get(CREATE).text
-    assert "Tell whoever runs it: This system lacks bubblewrap." in page
+    assert "operator: This system lacks bubblewrap." in page
     assert 'value="native"' not in page
 
 
@@ -204,7 +205,7 @@ def test_a_match_keeps_what_each_team_used_and_its_page_shows_it_to_that_team(
     plots = {name: page.count('class="plot time-plot"') for name, page in pages.items()}
     assert plots == {"nobody": 0, "bob": 3, "ada": 6}
     assert all(Page(page).faults == [] for page in pages.values())
-    assert "Time and logs of Night Owls" in pages["bob"]
+    assert "output of Night Owls</h2>" in pages["bob"]
     assert "Early Birds</h2>" not in pages["bob"]
     assert all(len(page.encode()) < 150_000 for page in pages.values())
     client = client_of(ada)

@@ -107,25 +107,22 @@ def test_a_played_job_can_count_for_nobody_with_a_reason_and_count_again(
     controls.finish_if_complete(tournament=tournament)
     before = standings(tournament)
     job, browser = jobs[0], client_of(ada)
-    assert "Say why" in browser.post(f"/jobs/{job.pk}/drop/", follow=True).text
+    assert "Enter a reason" in browser.post(f"/jobs/{job.pk}/drop/", follow=True).text
     assert standings(tournament) == before
     browser.post(f"/jobs/{job.pk}/drop/", {"reason": "The board had a hole."})
     assert sum(line.tally.jobs for line in standings(tournament)) == 4
     assert sum(line.faults for line in standings(tournament)) == 2
     page = client_of(bob).get(job.get_absolute_url()).text
-    assert "counts for nobody: The board had a hole." in page
-    assert "Let it count again" not in page
-    assert (
-        "counts for nobody"
-        in client_of(bob).get(f"{tournament.get_absolute_url()}cross-table/").text
-    )
+    assert "does not count: The board had a hole." in page
+    assert f"/jobs/{job.pk}/count/" not in page
+    assert "annulled" in client_of(bob).get(f"{tournament.get_absolute_url()}cross-table/").text
     row = next(row for row in jobs_rows(tournament) if row["job"] == job.pk)
     assert (row["counts"], row["reason"], row["state"]) == (False, "The board had a hole.", "done")
     assert "The board had a hole." in last_event(tournament).sentence
-    assert "Let it count again" in browser.get(job.get_absolute_url()).text
+    assert f"/jobs/{job.pk}/count/" in browser.get(job.get_absolute_url()).text
     browser.post(f"/jobs/{job.pk}/count/")
     assert standings(tournament) == before
-    assert last_event(tournament).sentence.endswith("counts again.")
+    assert last_event(tournament).action == "count"
 
 
 def test_a_job_is_played_again_with_the_same_seeds_or_with_new_ones(client_of, ada):
@@ -182,7 +179,7 @@ def test_a_tournament_finishes_once_when_its_last_job_is_final(tournament):
     assert controls.finish_if_complete(tournament=tournament)
     assert not controls.finish_if_complete(tournament=tournament)
     assert [event.action for event in tournament.events.all()] == ["finish"]
-    assert "1 job" in last_event(tournament).sentence
+    assert "1 pairing" in last_event(tournament).sentence
 
 
 def test_every_action_says_who_did_it(tournament, ada):

@@ -122,7 +122,7 @@ def test_a_forged_result_is_refused_played_again_and_at_last_undecided(machine, 
     play(workers=1)
     job = tournament.jobs.get()
     assert (job.state, job.failures, job.attempt) == (JobState.UNDECIDED, 3, 3)
-    assert "refused" in job.reason
+    assert "failed validation" in job.reason
     assert words in job.reason
     assert not Match.objects.exists()
     tournament.refresh_from_db()
@@ -159,7 +159,7 @@ def test_a_result_of_another_runtime_than_the_tournaments_is_refused(machine, li
     play(workers=1)
     job = tournament.jobs.get()
     assert (job.state, job.failures) == (JobState.UNDECIDED, 3)
-    assert "refused" in job.reason
+    assert "failed validation" in job.reason
     assert not Match.objects.exists()
 
 
@@ -225,7 +225,7 @@ def test_an_agent_that_the_store_has_lost_holds_its_tournament(dispatcher):
     dispatcher.step()
     tournament.refresh_from_db()
     assert (tournament.state, tournament.jobs.get().state) == ("paused", JobState.WAITING)
-    assert "Ask whoever runs the site" in tournament.events.first().sentence
+    assert "A submission is missing" in tournament.events.first().sentence
 
 
 def test_the_window_is_four_jobs_for_each_worker(machine, dispatcher):

@@ -1,6 +1,7 @@
 """One team gets more time, or enters after the start."""
 
 import json
+import re
 from types import SimpleNamespace
 
 import pytest
@@ -20,7 +21,7 @@ from tournament.tournaments import controls
 from tournament.tournaments.models import HIDDEN, Tournament
 from tournament.tournaments.planning import extensions
 from tournament.tournaments.planning.drafts import create_tournament
-from tournament.tournaments.planning.field import field_of
+from tournament.tournaments.planning.field import Reason, field_of
 from tournament.tournaments.planning.pins import Pins
 from tournament.tournaments.selectors import pinned_images
 from tournament.volunteers.matches.terms import terms_of
@@ -68,7 +69,7 @@ def test_nobody_waits_and_at_its_end_only_that_teams_jobs_are_played_again(cup, 
     assert [mended.sha256 in str(job.spec) for job in again] == [True] * 3
     play_out()
     assert (leaderboard()[0].team, leaderboard()[0].tally.jobs) == (rivals[0], 3)
-    assert "1st of 4. 3 won, 0 drawn, 0 lost." in told(bob)
+    assert any("1st of 4." in one and "3 won, 0 drawn, 0 lost" in one for one in told(bob))
 
 
 def test_a_team_is_added_to_a_finished_tournament_with_seeds_that_nobody_knew(
@@ -78,9 +79,9 @@ def test_a_team_is_added_to_a_finished_tournament_with_seeds_that_nobody_knew(
     play_out()
     Membership.objects.filter(user=eve).delete()
     late = make_team("Late", vic, eve)
-    assert extend(cup, late) == "Late could not enter: nothing was uploaded."
+    assert extend(cup, late) == f"Late could not enter: {Reason.NOTHING}."
     give_agent(late)
-    assert extend(cup, late) == "Late enters with v1; only its jobs are played."
+    assert extend(cup, late).startswith("Late joined the tournament with v1.")
     assert [job.state for job in cup.jobs.all()] == ["done"] * 6 + ["waiting"] * 4
     entry = late.entries.get()
     assert [one.user for one in entry.participants.all()] == [vic]
@@ -94,19 +95,19 @@ def test_a_team_is_added_to_a_finished_tournament_with_seeds_that_nobody_knew(
     assert (
         job.spec["matches"][0]["seed"] == lots.seed(1) != Lots(cup.secret, "cup", job.key).seed(1)
     )
-    assert extend(cup, late) == "Late stays in with v1."
+    assert extend(cup, late).startswith("Late keeps v1 ")
 
 
 def test_what_cannot_be_extended_says_why(cup, rivals, clock):
-    with pytest.raises(Refusal, match="after the deadline"):
+    with pytest.raises(Refusal, match="Choose a time after"):
         extend(cup, rivals[0])
     (outsider,) = make_teams(1)
-    with pytest.raises(Refusal, match="does not take part"):
+    with pytest.raises(Refusal, match="is not in this tournament"):
         extend(cup, outsider, DAY)
     clock.shift(DAY)
     play_out()
     Tournament.objects.update(wasmtime="1.0.0")
-    assert "could not enter: It needs fuel table '1.0.0'" in extend(cup, outsider)
+    assert re.search(r"could not enter: .*fuel table.*'1\.0\.0'", extend(cup, outsider))
     assert Tournament.objects.get().state == "finished"
 
 

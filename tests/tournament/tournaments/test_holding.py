@@ -43,11 +43,14 @@ def rewritten(tournament, **changes):
     [
         ({"backend": "native", "runtime": {"image": "", "wasmtime": ""}}, "NATIVE_TRUSTED=1"),
         ({"backend": "none", "runtime": {"image": "", "wasmtime": ""}}, "run in 'none'"),
-        ({"format": "pacman-job/1", "runtime": None}, "pinned to format pacman-job/1"),
-        ({"engine_version": "0.9"}, "pinned to engine version 0.9; this server has"),
-        ({"rules_version": "0"}, "pinned to rules version 0; this server has"),
-        ({"runtime": GONE}, "There is no image abab"),
-        ({"runtime": {"image": "ab" * 32, "wasmtime": "49.0.0"}}, "needs fuel table '49.0.0'"),
+        ({"format": "pacman-job/1", "runtime": None}, "started with format pacman-job/1"),
+        ({"engine_version": "0.9"}, "engine version 0.9, but this server has"),
+        ({"rules_version": "0"}, "rules version 0, but this server has"),
+        ({"runtime": GONE}, "runtime image abab"),
+        (
+            {"runtime": {"image": "ab" * 32, "wasmtime": "49.0.0"}},
+            "fuel table of wasmtime '49.0.0'",
+        ),
     ],
 )
 def test_what_this_server_may_not_or_cannot_play_is_paused_with_the_reason(changes, words):
@@ -76,7 +79,8 @@ def test_instructors_are_told_until_somebody_resumes_it(ada):
     play(workers=1)
     tournament.refresh_from_db()
     (told,) = needs_of(tournament, progress(tournament))
-    assert "Paused by the site: There is no image" in told.sentence
+    assert told.action == "hold"
+    assert f"runtime image {GONE['image']} is missing" in told.sentence
     assert [need.sentence for need in attention()] == [f"{tournament.name}: {told.sentence}"]
     controls.resume(tournament=tournament, actor=ada)
     controls.pause(tournament=tournament, actor=ada)

@@ -88,7 +88,7 @@ def test_a_draft_can_be_edited_and_a_started_tournament_cannot(
     assert tournament.layouts == [*layout_names()[:2], "RANDOM7"]
     browser.post(reverse("tournaments:control", args=[tournament.slug, "start"]))
     response = browser.post(url, form_data(length=120), follow=True)
-    assert "has started" in response.content.decode()
+    assert "no longer a draft" in response.content.decode()
     tournament.refresh_from_db()
     assert tournament.length == 80
 
@@ -167,7 +167,7 @@ def test_a_draft_with_a_layout_that_is_gone_says_what_to_edit(client_of, ada):
     tournament.teams.set(make_teams(2))
     url = reverse("tournaments:control", args=[tournament.slug, "start"])
     words = client_of(ada).post(url, follow=True).content.decode()
-    assert "Edit the layouts of the draft" in words
+    assert "A layout could not be loaded" in words
     assert page_of(tournament, "edit") in words
 
 
@@ -179,7 +179,7 @@ def test_an_action_that_comes_too_late_is_answered_with_a_sentence(tournament, c
         url = reverse("tournaments:control", args=[tournament.slug, action])
         response = browser.post(url, follow=True)
         assert response.status_code == 200
-        assert "is cancelled and cannot become" in response.content.decode()
+        assert "is “cancelled”" in response.content.decode()
 
 
 def test_a_team_is_taken_out_and_back_in_by_the_settings_page(tournament, client_of, ada):
@@ -194,7 +194,7 @@ def test_a_team_is_taken_out_and_back_in_by_the_settings_page(tournament, client
     entry.refresh_from_db()
     assert entry.is_active
     response = browser.post(out, {"state": "active"}, follow=True)
-    assert "withdraw or to disqualify" in response.content.decode()
+    assert "withdraw or disqualify" in response.content.decode()
     assert browser.post(out.replace(f"/{entry.number}/", "/99/")).status_code == 404
 
 
@@ -234,7 +234,7 @@ def test_the_settings_show_fifty_teams_on_a_page(client_of, ada):
 def test_a_deadline_names_the_clock_by_which_it_is_typed_and_read(client_of, ada, settings):
     settings.TIME_ZONE = "Europe/Warsaw"
     instructor = client_of(ada)
-    assert "By the clock of Europe/Warsaw." in instructor.get("/tournaments/new/").text
+    assert "Europe/Warsaw" in instructor.get("/tournaments/new/").text
     for typed, read in (
         ("2027-01-31T23:59", "31 January 2027, 23:59 CET"),
         ("2027-07-31T23:59", "31 July 2027, 23:59 CEST"),

@@ -43,6 +43,6 @@ def test_a_long_plan_comes_in_pages(client_of: Callable[[User], Client], ada: Us
     cup = make_tournament(all_ready=False)
     cup.teams.add(*make_teams(FEW))
     pages = [client_of(ada).get(f"/tournaments/spring-cup/?page={n}").text for n in (1, 2)]
-    assert [page.count('data-label="Version"') for page in pages] == [25, 5]
+    assert [page.count('data-label="Submission"') for page in pages] == [25, 5]
     assert "Page 1 of 2" in pages[0]
     assert "/teams/team-029/" in pages[1]

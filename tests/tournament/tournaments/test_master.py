@@ -64,7 +64,7 @@ def test_an_archive_that_is_missing_from_the_store_holds_the_tournament():
     assert (job.state, job.failures) == (JobState.WAITING, 0)
     tournament.refresh_from_db()
     assert tournament.state == TournamentState.PAUSED
-    assert "An agent is missing" in tournament.events.order_by("-pk").first().sentence
+    assert "A submission is missing" in tournament.events.order_by("-pk").first().sentence
 
 
 def test_an_archive_with_another_content_is_the_hosts_fault_and_costs_no_team_anything():

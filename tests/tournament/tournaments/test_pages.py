@@ -215,10 +215,11 @@ def test_an_undecided_job_says_what_is_to_be_decided(tournament, client_of, ada,
     Job.objects.filter(pk=job.pk).update(state=JobState.UNDECIDED, reason="no memory")
     words = client_of(ada).get(job.get_absolute_url()).content.decode()
     assert "no memory" in words
-    assert "Count it for nobody" in words
-    assert "Count it for nobody" not in anonymous.get(job.get_absolute_url()).content.decode()
+    annul = reverse("tournaments:drop", args=[job.pk])
+    assert annul in words
+    assert annul not in anonymous.get(job.get_absolute_url()).content.decode()
     assert (
-        "1 job needs your decision"
+        "1 pairing needs your decision"
         in client_of(ada).get(tournament.get_absolute_url()).content.decode()
     )
 

@@ -130,7 +130,7 @@ def test_people_say_how_they_are_called_when_they_sign_up_and_later(anonymous, c
     names = {row["user"]: row["full_name"] for row in table(client_of(ada).get(TEAMS))}
     assert names == {"ada": "", "zoe": "Zoë van Dijk"}
     anonymous.post("/accounts/name/", {"first_name": "", "last_name": "Zoë"})
-    assert "Name</span><br>Zoë</span>" in anonymous.get("/accounts/").text
+    assert "</span><br>Zoë</span>" in anonymous.get("/accounts/").text
     names = {row["user"]: row["full_name"] for row in table(client_of(ada).get(TEAMS))}
     assert names["zoe"] == "Zoë"
 

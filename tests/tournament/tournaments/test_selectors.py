@@ -74,10 +74,10 @@ def needs():
 def test_an_undecided_job_needs_an_instructor_wherever_it_is(tournament):
     seat.take(interface="multicore", workers=1)
     set_state(tournament.jobs.first(), JobState.UNDECIDED)
-    assert needs() == ["Spring cup: 1 job needs your decision"]
+    assert needs() == ["Spring cup: 1 pairing needs your decision."]
     set_state(tournament.jobs.last(), JobState.UNDECIDED)
     Tournament.objects.update(state=TournamentState.FINISHED)
-    assert needs() == ["Spring cup: 2 jobs need your decision"]
+    assert needs() == ["Spring cup: 2 pairings need your decision."]
     Tournament.objects.update(state=TournamentState.CANCELLED)
     assert needs() == []
 

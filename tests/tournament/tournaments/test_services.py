@@ -10,7 +10,7 @@ from tournament.tournaments.models import Entry, Job, Match
 from tournament.tournaments.planning import estimate, refusals, schedule
 from tournament.tournaments.planning.drafts import create_tournament
 from tournament.tournaments.planning.plan import plan_of
-from tournament.tournaments.planning.refusals import CannotStart
+from tournament.tournaments.planning.refusals import CannotStart, ChangedMeanwhile
 from tournament.tournaments.planning.schedule import round_robin
 from tournament.tournaments.planning.start import start_tournament
 from tournament.tournaments.states import TournamentState
@@ -106,7 +106,7 @@ def test_a_tournament_starts_once():
 def test_a_start_of_what_was_changed_meanwhile_is_refused_and_writes_nothing():
     tournament = draft(make_teams(2))
     type(tournament).objects.update(length=80)
-    with pytest.raises(CannotStart, match="changed the tournament just now"):
+    with pytest.raises(ChangedMeanwhile):
         start(tournament)
     assert not Job.objects.exists()
     assert not Entry.objects.exists()
@@ -123,7 +123,7 @@ def test_fewer_than_two_teams_cannot_start(teams):
 def test_more_teams_than_can_meet_each_other_cannot_start(monkeypatch):
     monkeypatch.setattr(schedule, "MAX_JOBS", 3)
     monkeypatch.setattr(refusals, "MAX_JOBS", 3)
-    with pytest.raises(CannotStart, match="4 teams, and a round robin can have 3 at most"):
+    with pytest.raises(CannotStart, match=r"4 teams, .* at most 3"):
         start(draft(make_teams(4)))
 
 
@@ -131,11 +131,11 @@ def test_more_teams_than_can_meet_each_other_cannot_start(monkeypatch):
     ("teams", "rounds", "advice"),
     [
         (200, 1, ""),
-        (511, 1, "choose Swiss rounds or groups"),
-        (511, 3, "choose Swiss rounds or groups"),
-        (150, 2, "150 teams can play 1 round at most, not 2"),
+        (511, 1, "Swiss or groups"),
+        (511, 3, "Swiss or groups"),
+        (150, 2, "150 teams can play at most 1 round, not 2"),
         (60, 10, ""),
-        (90, 10, "90 teams can play 4 rounds at most, not 10"),
+        (90, 10, "90 teams can play at most 4 rounds, not 10"),
     ],
 )
 def test_what_is_too_large_says_what_would_do(teams: int, rounds: int, advice: str):

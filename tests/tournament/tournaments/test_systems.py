@@ -48,7 +48,7 @@ def test_limits_are_told_in_teams():
     assert (
         wrong_size(Schedule("swiss", 10), 1000, 5) == wrong_size(Schedule("groups"), 500, 5) == ""
     )
-    assert "1000 can play at most" in wrong_size(Schedule("swiss"), 1001, 0)
+    assert "at most 1000" in wrong_size(Schedule("swiss"), 1001, 0)
     assert "two teams" in wrong_size(Schedule("swiss"), 1, 5)
 
 
@@ -143,7 +143,9 @@ def test_a_round_that_cannot_be_made_pauses_its_tournament_and_says_why(db):
     cup = started(make_teams(4), system="swiss", rounds=2)
     Tournament.objects.update(layouts=["gone"])
     play_out(play_quickly)
-    assert "Paused by the site: Its next jobs could not be made" in cup.events.first().sentence
+    event = cup.events.first()
+    assert event.action == "hold"
+    assert "pairings could not be created" in event.sentence
 
 
 @pytest.mark.slow

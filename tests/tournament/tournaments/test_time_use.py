@@ -40,10 +40,10 @@ def test_the_numbers_of_an_agent_are_said_in_words():
     plot = time_plot(TimeUse.of_match(evidence([0.5, 0, 0.002, 0, 1.5]), 0, "red"))
     first, second = plot.agents
     assert (first.total, first.largest, first.largest_move) == ("2 s", "1.5 s", 4)
-    assert (first.startup, first.share, first.median) == ("1 s", "0.2 %", "1 s")
+    assert (first.startup, first.share, first.median) == ("1 s", "0.2%", "1 s")
     assert (second.largest, second.median) == ("2 ms", "2 ms")
-    assert plot.used == "0.1 %"
-    assert "agent 0: 2 s in all, at most 1.5 s" in plot.words
+    assert plot.used == "0.1%"
+    assert "agent 0: 2 s in total, slowest 1.5 s" in plot.words
 
 
 def test_the_limits_are_drawn_above_each_other_and_a_slower_move_stands_higher():
@@ -83,7 +83,7 @@ def test_seconds_have_a_fitting_unit(seconds, words):
 
 @pytest.mark.parametrize(
     ("share", "words"),
-    [(0, "0.0 %"), (0.0004, "< 0.1 %"), (0.0123, "1.2 %"), (0.5, "50 %"), (1, "100 %")],
+    [(0, "0.0%"), (0.0004, "< 0.1%"), (0.0123, "1.2%"), (0.5, "50%"), (1, "100%")],
 )
 def test_shares_are_said_in_per_cent(share, words):
     assert percent(share) == words
@@ -91,7 +91,7 @@ def test_shares_are_said_in_per_cent(share, words):
 
 def test_the_limits_are_named_above_the_plot_and_not_within():
     plot = time_plot(TimeUse.of_match(evidence([0.5, 0, 0.002]), 0, "red"))
-    assert [line.label for line in plot.limits] == ["lost above 3 s", "warning above 1 s"]
+    assert [line.label for line in plot.limits] == ["forfeit above 3 s", "warning above 1 s"]
 
 
 def test_a_team_is_summed_up_for_the_line_of_a_folded_match():

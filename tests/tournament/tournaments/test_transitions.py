@@ -39,8 +39,10 @@ def test_only_what_the_table_allows_is_stored(model, old, new):
     before = model.objects.values_list("state", flat=True).get(pk=row.pk)
     assert may_move(row, new) == legal
     if not legal:
-        with pytest.raises(IllegalTransition, match=f"is {old} and cannot become {new}"):
+        with pytest.raises(IllegalTransition) as raised:
             move(row, new)
+        assert (raised.value.old, raised.value.new) == (old, new)
+        assert str(row) in str(raised.value)
         assert row.state == old
         assert model.objects.values_list("state", flat=True).get(pk=row.pk) == before
     elif new not in ("done", "running", "draft"):

@@ -15,6 +15,7 @@ from tournament.agents.models import Check, Team
 from tournament.background import work
 from tournament.tournaments import controls, selectors
 from tournament.tournaments.planning.drafts import create_tournament, update_draft
+from tournament.tournaments.planning.field import Reason
 from tournament.tournaments.planning.refusals import CannotStart, NotADraft
 from tournament.tournaments.planning.start import (
     begin_decided,
@@ -80,12 +81,14 @@ def test_a_start_waits_for_a_check_and_takes_the_newest_version_that_is_ready(
     start(cup)
     begin_decided()
     assert state_of(cup) == TournamentState.STARTING
-    assert "Told to start; waits for the checks of Night Owls v2." in events(cup)
+    assert "Night Owls v2" in cup.events.get(action="wait").sentence
     checked(newest(owls), report)
     begin_decided()
     assert state_of(cup) == TournamentState.RUNNING
     assert played_by(cup, owls) == version
-    assert ("Night Owls plays with v1: v2 did not pass its check." in events(cup)) == (version == 1)
+    assert ("Night Owls entered with v1: v2 did not pass its check." in events(cup)) == (
+        version == 1
+    )
 
 
 @pytest.mark.slow
@@ -113,7 +116,7 @@ def test_a_first_version_is_waited_for_too(cup, eve, eves_team, owls):
     begin_decided()
     assert state_of(cup) == TournamentState.RUNNING
     assert not cup.entries.filter(team=eves_team).exists()
-    assert "Early Birds is left out: v1 did not pass its check." in events(cup)
+    assert "Early Birds was left out: v1 did not pass its check." in events(cup)
 
 
 def test_what_is_uploaded_after_the_start_was_asked_for_does_not_count(cup, bob, owls):
@@ -136,7 +139,7 @@ def test_a_version_after_the_deadline_is_not_waited_for_and_the_plan_says_so(
         uploaded(bobs_team, bob)
     page = client_of(ada).get(cup.get_absolute_url()).text
     assert "Night Owls" in page
-    assert "v1 was uploaded too late" in page
+    assert f"v1 {Reason.LATE}" in page
     assert start(cup).state == TournamentState.RUNNING
 
 
@@ -144,12 +147,12 @@ def test_an_instructor_can_start_without_waiting(cup, owls, client_of, ada):
     browser = client_of(ada)
     browser.post(f"{cup.get_absolute_url()}start/")
     page = browser.get(cup.get_absolute_url()).text
-    assert "Waits for 1 check" in page
-    assert "if it is rejected, v1 plays" in page
+    assert "Waiting for 1 check" in page
+    assert "is rejected, v1 will play" in page
     browser.post(f"{cup.get_absolute_url()}start-now/")
     assert state_of(cup) == TournamentState.RUNNING
     assert played_by(cup, owls) == 1
-    assert "Night Owls plays with v1: v2 is being checked." in events(cup)
+    assert "Night Owls entered with v1: v2 is being checked." in events(cup)
 
 
 def test_a_check_that_broke_holds_the_start_until_somebody_decides(cup, owls, client_of, ada):
@@ -160,9 +163,9 @@ def test_a_check_that_broke_holds_the_start_until_somebody_decides(cup, owls, cl
     assert state_of(cup) == TournamentState.STARTING
     assert not will_begin()  # a master that ends when idle need not stay for it
     page = client_of(ada).get(cup.get_absolute_url()).text
-    assert "The check of Night Owls v2 broke." in page
+    assert "The check of Night Owls v2 failed" in page
     assert "Start without waiting" in page
-    assert any("Night Owls v2 broke" in need.sentence for need in selectors.attention())
+    assert any("Night Owls v2 failed" in need.sentence for need in selectors.attention())
 
 
 def test_a_broken_check_below_a_ready_version_holds_nothing(cup, bob, owls):
@@ -176,7 +179,7 @@ def test_checks_without_a_worker_and_a_start_without_a_master_are_said(cup, owls
     start(cup)
     staff = client_of(ada)
     with time_machine.travel(timezone.now() + timedelta(minutes=2), tick=False) as clock:
-        assert "start the worker" in staff.get(cup.get_absolute_url()).text
+        assert "start the background worker" in staff.get(cup.get_absolute_url()).text
         checked(newest(owls), READY)
         clock.shift(timedelta(minutes=1))
         assert "start the master" in staff.get(cup.get_absolute_url()).text
@@ -209,7 +212,7 @@ def test_two_instructors_who_start_it_leave_one_wait(cup):
     cup.refresh_from_db()
     asked_at = cup.start_asked_at
     assert start(cup).start_asked_at == asked_at
-    assert sum("Told to start" in event for event in events(cup)) == 1
+    assert cup.events.filter(action="wait").count() == 1
 
 
 def test_a_start_that_comes_to_nothing_says_why(bob, bobs_team, client_of, ada):
@@ -221,7 +224,7 @@ def test_a_start_that_comes_to_nothing_says_why(bob, bobs_team, client_of, ada):
     checked(newest(bobs_team), REJECTED)
     begin_decided()
     assert state_of(cup) == TournamentState.DRAFT
-    words = "It could not start: A tournament needs at least two teams"
+    words = "could not start. A tournament needs at least two teams"
     assert words in client_of(ada).get(cup.get_absolute_url()).text
     assert words in client_of(ada).get("/instructor/").text
     update_draft(tournament=cup, actor=None, name="Cup", teams=make_teams(2))
@@ -232,7 +235,7 @@ def test_the_plan_names_who_is_left_out_and_why(client_of, ada, bob, eve, bobs_t
     checked(uploaded(bobs_team, bob), REJECTED)
     cup = draft(bobs_team, eves_team, *make_teams(2))
     page = client_of(ada).get(cup.get_absolute_url()).text
-    for words in ("Night Owls", "v1 did not pass its check", "Early Birds", "nothing was uploaded"):
+    for words in ("Night Owls", "v1 did not pass its check", "Early Birds", Reason.NOTHING):
         assert words in page
 
 
@@ -240,11 +243,12 @@ def test_a_team_sees_who_waits_for_its_check_and_what_plays_without_it(cup, owls
     def status():
         return client_of(bob).get("/my-team/status/").text
 
-    assert "waits for this check" not in status()
+    awaits_check = "will start as soon as this check"
+    assert awaits_check not in status()
     waiting = start(cup)
-    assert "<strong>Cup</strong> waits for this check" in status()
+    assert f"<strong>Cup</strong> {awaits_check}" in status()
     start(waiting, wait=False)
-    assert "is being played with your version 1" in status()
+    assert "is being played with your submission v1" in status()
 
 
 def test_a_team_whose_first_version_is_being_checked_can_be_chosen(client_of, ada, bob, bobs_team):
@@ -257,7 +261,7 @@ def test_the_live_part_sends_the_page_on_when_the_tournament_begins(cup, owls, c
     address = f"{cup.get_absolute_url()}live/waits/"
     assert "data-live" in client_of(ada).get(address).text
     checked(newest(owls), READY)
-    assert "It begins in a moment" in client_of(ada).get(address).text
+    assert "about to start" in client_of(ada).get(address).text
     begin_decided()
     assert "data-reload" in client_of(ada).get(address).text
 
