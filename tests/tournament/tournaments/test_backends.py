@@ -136,7 +136,7 @@ def test_a_trusted_server_that_lacks_a_layer_says_which_in_the_form(
     settings.NATIVE_TRUSTED = True
     monkeypatch.setattr(backends, "missing_native_layers", lambda: ["bubblewrap"])
     page = client_of(ada).get(CREATE).text
-    assert "operator: This system lacks bubblewrap." in page
+    assert "operator: The native backend requires bubblewrap." in page
     assert 'value="native"' not in page
 
 

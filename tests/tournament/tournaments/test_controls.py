@@ -115,7 +115,7 @@ def test_a_played_job_can_count_for_nobody_with_a_reason_and_count_again(
     page = client_of(bob).get(job.get_absolute_url()).text
     assert "does not count: The board had a hole." in page
     assert f"/jobs/{job.pk}/count/" not in page
-    assert "annulled" in client_of(bob).get(f"{tournament.get_absolute_url()}cross-table/").text
+    assert "not counted" in client_of(bob).get(f"{tournament.get_absolute_url()}cross-table/").text
     row = next(row for row in jobs_rows(tournament) if row["job"] == job.pk)
     assert (row["counts"], row["reason"], row["state"]) == (False, "The board had a hole.", "done")
     assert "The board had a hole." in last_event(tournament).sentence

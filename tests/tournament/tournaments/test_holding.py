@@ -42,7 +42,7 @@ def rewritten(tournament, **changes):
     ("changes", "words"),
     [
         ({"backend": "native", "runtime": {"image": "", "wasmtime": ""}}, "NATIVE_TRUSTED=1"),
-        ({"backend": "none", "runtime": {"image": "", "wasmtime": ""}}, "run in 'none'"),
+        ({"backend": "none", "runtime": {"image": "", "wasmtime": ""}}, "the 'none' backend"),
         ({"format": "pacman-job/1", "runtime": None}, "started with format pacman-job/1"),
         ({"engine_version": "0.9"}, "engine version 0.9, but this server has"),
         ({"rules_version": "0"}, "rules version 0, but this server has"),
@@ -79,7 +79,7 @@ def test_instructors_are_told_until_somebody_resumes_it(ada):
     play(workers=1)
     tournament.refresh_from_db()
     (told,) = needs_of(tournament, progress(tournament))
-    assert told.action == "hold"
+    assert told.sentence.startswith("Paused automatically")
     assert f"runtime image {GONE['image']} is missing" in told.sentence
     assert [need.sentence for need in attention()] == [f"{tournament.name}: {told.sentence}"]
     controls.resume(tournament=tournament, actor=ada)
