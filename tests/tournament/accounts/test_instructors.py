@@ -17,7 +17,7 @@ def test_the_command_makes_an_instructor(bob: User, name: str) -> None:
     call_command("make_instructor", name, stdout=out)
     bob.refresh_from_db()
     assert bob.is_instructor
-    assert out.getvalue() == "bob is an instructor now.\n"
+    assert out.getvalue() == "bob is now an instructor.\n"
 
 
 def test_the_command_refuses_an_unknown_name_with_exit_code_2() -> None:
@@ -40,7 +40,7 @@ def test_a_student_cannot_make_instructors(client_of: Any, eve: User) -> None:
 
 def test_an_unknown_name_is_answered_with_a_sentence(client_of: Any, ada: User) -> None:
     answer = client_of(ada).post("/instructor/people/promote/", {"name": "zz"}, follow=True)
-    assert "Nobody here is called zz." in answer.content.decode()
+    assert "No account matches zz." in answer.content.decode()
 
 
 @pytest.mark.parametrize("sandbox", ["process", "wasm"])

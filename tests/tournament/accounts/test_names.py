@@ -12,7 +12,7 @@ from tournament.accounts.name_keys import renew_keys
 from tournament.accounts.names import clean_title, same_name_key
 from tournament.agents.models import Team
 from tournament.agents.refusals import Refusal
-from tournament.agents.services.teams import found_team
+from tournament.agents.services.teams import TAKEN, found_team
 from tournament.layouts.models import CourseLayout
 
 pytestmark = pytest.mark.database
@@ -61,7 +61,7 @@ def test_the_same_names_differ_on_every_database(make_user: Any) -> None:
         CourseLayout.objects.create(name=name, name_key=same_name_key(name), text=BOARD)
     assert Team.objects.count() == len(names)
     for name in ("RATS \U0001f98a", "R\u00c4TS", "\u0645\u06cc\u0631"):
-        with pytest.raises(Refusal, match="of this name already"):
+        with pytest.raises(Refusal, match=TAKEN):
             found_team(user=make_user(f"late{len(name)}"), name=name)
 
 

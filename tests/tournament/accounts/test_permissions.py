@@ -20,6 +20,7 @@ from tournament.accounts.permissions import TABLE, Audience, Resource, allowed, 
 from tournament.accounts.purposes import purpose_of
 from tournament.agents.models import Agent, Invitation, Membership
 from tournament.agents.services.invitations import invite
+from tournament.volunteers.views.volunteer import IN_YOUR_NAME
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
@@ -205,8 +206,8 @@ def test_who_must_sign_in_for_a_page_reads_what_for_and_comes_back(
 
 def test_who_signs_up_to_give_computing_time_reads_nothing_of_agents(anonymous: Client) -> None:
     page = anonymous.get("/accounts/sign-up/?next=/volunteer/").content.decode()
-    assert "Your computers compute in your name" in page
-    assert "upload agents" not in page
+    assert escape(IN_YOUR_NAME) in page
+    assert "submit agents" not in page
 
 
 def test_a_form_that_was_sent_signed_out_leads_back_to_its_page(anonymous: Client) -> None:

@@ -36,11 +36,15 @@ def test_a_wrong_password_and_an_unknown_name_get_the_same_answer(
     assert errors.findall(wrong.content.decode()) == errors.findall(unknown.content.decode())
 
 
+def is_throttled(response: Any) -> bool:
+    return bool(response.context["form"].has_error("__all__", "slow"))
+
+
 def test_a_clock_that_is_set_back_makes_no_wait_longer(anonymous: Client, bob: User) -> None:
     for hours in (0, -1):
         with time_machine.travel(timezone.now() + timedelta(hours=hours)):
-            answers = [sign_in(anonymous, password="wrong").content for _ in range(6)]
-        assert [b"Too many tries" in answer for answer in answers] == 5 * [False] + [True]
+            answers = [sign_in(anonymous, password="wrong") for _ in range(6)]
+        assert [is_throttled(answer) for answer in answers] == 5 * [False] + [True]
 
 
 def test_after_five_failures_even_the_right_password_must_wait(
@@ -51,7 +55,8 @@ def test_after_five_failures_even_the_right_password_must_wait(
             assert sign_in(anonymous, password="wrong").status_code == 422
         answer = sign_in(anonymous)
         assert answer.status_code == 422
-        assert "Too many tries. Wait 16 min" in answer.content.decode()
+        assert is_throttled(answer)
+        assert "16 min" in answer.content.decode()
         clock.shift(timedelta(minutes=15, seconds=1))
         assert sign_in(anonymous).status_code == 302
 
@@ -70,7 +75,7 @@ def test_many_names_tried_from_one_place_are_slowed_down_too(
     monkeypatch.setattr(throttle, "SIGN_IN_PLACE", throttle.Limit("place", 3))
     for name in ("a", "b", "c"):
         sign_in(anonymous, name, "wrong")
-    assert "Too many tries" in sign_in(anonymous).content.decode()
+    assert is_throttled(sign_in(anonymous))
 
 
 def test_success_forgets_the_failures(anonymous: Client, bob: User) -> None:
@@ -133,7 +138,7 @@ def test_a_forgotten_password_is_replaced_by_a_link_that_works_once(
     done = anonymous.post(page.redirect_chain[-1][0], form)
     assert done.status_code == 302
     assert sign_in(Client(), password="seven quiet ghosts").status_code == 302
-    assert "This link is used up" in Client().get(path, follow=True).content.decode()
+    assert Client().get(path, follow=True).context["validlink"] is False
 
 
 def test_the_reset_page_does_not_tell_who_has_an_account(anonymous: Client, bob: User) -> None:

@@ -39,7 +39,8 @@ def test_an_address_counts_once_in_any_case(anonymous: Client, make_user: Any, e
     make_user("other", email="zoe@uni.example")
     answer = sign_up(anonymous, email=email)
     assert answer.status_code == 422
-    assert "There is an account with this address already." in answer.content.decode()
+    assert "already exists" in answer.context["form"].errors["email"][0]
+    assert "already exists" in answer.text
 
 
 @pytest.mark.parametrize("username", ["bob", "BOB", "\uff42\uff4f\uff42"])
@@ -48,7 +49,7 @@ def test_a_name_counts_once_in_any_case_or_width(
 ) -> None:
     answer = sign_up(anonymous, username=username)
     assert answer.status_code == 422
-    assert "This user name is taken" in answer.content.decode()
+    assert "username is taken" in answer.content.decode()
 
 
 @pytest.mark.parametrize(

@@ -48,7 +48,8 @@ def test_a_good_agent_is_ready_with_all_steps_and_a_film(
     assert film["Content-Type"] == "image/gif"
     assert getattr(Image.open(io.BytesIO(film.content)), "n_frames", 1) > 50
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
-    assert "This version can play." in page
+    assert 'data-say="Ready"' in page
+    assert "data-active" in page
 
 
 def test_a_crashing_agent_is_rejected_with_the_line_of_its_own_file(
@@ -187,7 +188,7 @@ def test_an_error_of_ours_is_tried_three_times_then_somebody_can_ask_again(
     assert Check.objects.get().state == "failed"
     assert Agent.objects.get().state == "checking"
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
-    assert "broke through a fault on our side" in page
+    assert "because of a server error" in page
     assert "the disk is full" not in page
     assert "the disk is full" in client_of(ada).get("/instructor/").text
     run_with(monkeypatch, lambda *args, **kwargs: READY)
@@ -199,7 +200,7 @@ def test_an_error_of_ours_is_tried_three_times_then_somebody_can_ask_again(
 def test_a_finished_check_is_not_run_again(agent: Agent, client_of: Any, bob: User) -> None:
     checked(agent, READY)
     page = client_of(bob).post(f"/agents/{agent.pk}/again/", follow=True).text
-    assert "This check did not break." in page
+    assert "only after a server error" in page
     with pytest.raises(checks.Refusal):
         check_again(agent=agent)
 
@@ -269,7 +270,7 @@ def test_the_report_shows_what_every_move_took(agent: Agent, client_of: Any, bob
     work.run(KIND, agent.check_row.pk)
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
     assert page.count('class="plot time-plot"') == 1
-    assert "Reference seconds count the instructions" in page
+    assert "reference seconds" in page
     assert Page(page).faults == []
 
 
@@ -280,11 +281,11 @@ def test_an_agent_that_needs_what_the_sandbox_lacks_is_told_so_where_nothing_els
     work.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert (agent.state, agent.native_only) == ("rejected", True)
-    words = "Plays only in native tournaments: the sandbox has no scipy."
+    words = "only in native tournaments, because the sandbox does not have scipy"
     assert words in client_of(bob).get(f"/agents/{agent.pk}/").text
     my_team = client_of(bob).get("/my-team/").text
-    assert "this site plays none" in my_team
-    assert "native only" in my_team
+    assert "this site does not offer" in my_team
+    assert "Native only" in my_team
 
 
 @pytest.mark.system
@@ -298,7 +299,7 @@ def test_a_trusted_server_checks_such_an_agent_natively(
     assert (agent.state, agent.native_only) == ("ready", True)
     assert agent.check_row.report["plays_in"] == ["native"]
     for path in (f"/agents/{agent.pk}/", "/my-team/"):
-        assert "Plays only in native tournaments" in client_of(bob).get(path).text
+        assert "can play only in native tournaments" in client_of(bob).get(path).text
 
 
 def test_a_start_that_takes_long_is_not_called_a_fault_while_it_lasts(
@@ -313,5 +314,5 @@ def test_a_start_that_takes_long_is_not_called_a_fault_while_it_lasts(
 
     run_with(monkeypatch, check_agent)
     work.run(KIND, agent.check_row.pk)
-    assert "Not decided in time." in pages[0]
-    assert "Not decided in time." not in client_of(bob).get(f"/agents/{agent.pk}/").text
+    assert "Still checking." in pages[0]
+    assert "Still checking." not in client_of(bob).get(f"/agents/{agent.pk}/").text

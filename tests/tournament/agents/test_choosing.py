@@ -6,13 +6,14 @@ from datetime import timedelta
 
 import pytest
 from django.utils import timezone
+from django.utils.html import escape
 
 from tests.tournament.agents.uploads import READY, checked, ready_agent, uploaded
 from tests.tournament.season import make_teams
 from tournament.agents.models import Agent, Choice
 from tournament.agents.selectors import playing_agent, ready_agents
 from tournament.tournaments.planning.drafts import create_tournament
-from tournament.tournaments.planning.field import awaited, places_of
+from tournament.tournaments.planning.field import Reason, awaited, places_of
 from tournament.tournaments.planning.start import start_tournament
 
 pytestmark = pytest.mark.django_db
@@ -61,26 +62,26 @@ def closed(cup, ago):
 def test_the_newest_ready_version_plays_until_the_team_chooses_another(owls, member):
     cup = draft(owls)
     assert plays_in(cup, owls) == (3, "")
-    assert "v2 plays now." in choose(member, owls, 2)
+    assert "v2 is now your active submission" in choose(member, owls, 2)
     assert playing_agent(owls).version == 2
     assert [agent.version for agent in ready_agents()] == [2]
-    assert plays_in(cup, owls) == (2, "v3 was not chosen by the team")
+    assert plays_in(cup, owls) == (2, f"v3 {Reason.NOT_CHOSEN}")
 
 
 def test_one_click_lets_the_newest_play_again(owls, member):
     choose(member, owls, 1)
     page = member.get("/my-team/").text
-    assert "Let the newest play: v3" in page
+    assert "Use latest (v3)" in page
     choose(member, owls, 3)
     assert playing_agent(owls).version == 3
-    assert "Let the newest play" not in member.get("/my-team/").text
+    assert "Use latest" not in member.get("/my-team/").text
 
 
 def test_an_upload_after_the_choice_plays_as_soon_as_it_is_ready(owls, member, bob):
     choose(member, owls, 1)
-    assert "A new version takes its place as soon as it is ready." in member.get("/my-team/").text
+    assert "A new submission will replace it" in member.get("/my-team/").text
     fourth = uploaded(owls, bob)
-    assert "Version 1 plays until this one is ready." in member.get("/my-team/").text
+    assert "v1 stays active until" in member.get("/my-team/").text
     checked(fourth, READY)
     assert playing_agent(owls) == fourth
 
@@ -96,7 +97,7 @@ def test_a_version_that_was_being_checked_when_the_team_chose_does_not_take_over
     choose(member, owls, 2)
     cup = draft(owls)
     assert awaited(cup) == []
-    assert plays_in(cup, owls) == (2, "v4 was not chosen by the team")
+    assert plays_in(cup, owls) == (2, f"v4 {Reason.NOT_CHOSEN}")
     checked(fourth, READY)
     assert playing_agent(owls).version == 2
 
@@ -116,7 +117,7 @@ def test_what_is_chosen_after_the_deadline_does_not_count(owls, member, bob):
     cup = closed(draft(owls), 3600)
     choose(member, owls, 2)
     ready_agent(owls, bob)
-    assert plays_in(cup, owls) == (1, "v4 was uploaded too late")
+    assert plays_in(cup, owls) == (1, f"v4 {Reason.LATE}")
 
 
 def test_a_tournament_that_has_begun_keeps_its_versions(owls, member):
@@ -128,12 +129,12 @@ def test_a_tournament_that_has_begun_keeps_its_versions(owls, member):
 def test_a_choice_that_cannot_play_in_the_sandbox_is_passed_over_with_its_reason(owls, member):
     Agent.objects.filter(version=1).update(native_only=True)
     choose(member, owls, 1)
-    assert plays_in(draft(owls), owls) == (3, "v1 plays only in native tournaments")
+    assert plays_in(draft(owls), owls) == (3, f"v1 {Reason.NATIVE}")
 
 
 def test_a_version_that_is_not_ready_cannot_be_chosen(owls, member, bob):
     checked(uploaded(owls, bob), REJECTED)
-    assert "v4 is not ready" in choose(member, owls, 4)
+    assert "v4 cannot be made active" in choose(member, owls, 4)
     assert playing_agent(owls).version == 3
 
 
@@ -147,10 +148,10 @@ def test_only_the_team_chooses(owls, client_of, ada, eve, eves_team):
 def test_every_page_that_says_which_version_plays_knows_of_the_choice(owls, member, client_of, ada):
     cup = draft(owls)
     choose(member, owls, 2)
-    assert "<strong>Version 2 plays</strong>" in member.get("/my-team/").text
+    assert "<strong>v2 is your active submission</strong>" in member.get("/my-team/").text
     public = member.get(owls.get_absolute_url()).text
     assert '<span class="tile-number">v2</span>' in public
-    assert "v3 was not chosen by the team" in client_of(ada).get(cup.get_absolute_url()).text
+    assert escape(f"v3 {Reason.NOT_CHOSEN}") in client_of(ada).get(cup.get_absolute_url()).text
 
 
 @pytest.mark.parametrize("all_ready", [True, False])
@@ -161,16 +162,16 @@ def test_a_team_reads_which_version_was_in_time(owls, member, bob, all_ready):
     closed(cup, 3600)
     ready_agent(owls, bob)
     page = " ".join(member.get("/my-team/status/").text.split())
-    assert "plays wherever your team takes part and it was in time" in page
+    assert "data-active" in page
     assert "<strong>Cup</strong>: submissions closed on" in page
-    assert "UTC; v3 plays: v4 was uploaded too late." in page
+    assert f"UTC; v3 will play (v4 {Reason.LATE})." in page
 
 
 def test_a_team_that_was_too_late_reads_that_it_does_not_take_part(bobs_team, bob, member):
     closed(draft(bobs_team), 3600)
     ready_agent(bobs_team, bob)
     page = member.get("/my-team/status/").text
-    assert "your team does not take part: v1 was uploaded too late." in page
+    assert f"will not take part (v1 {Reason.LATE})." in page
 
 
 def test_a_team_reads_until_when_it_can_hand_in(bobs_team, bob, member):
@@ -179,7 +180,7 @@ def test_a_team_reads_until_when_it_can_hand_in(bobs_team, bob, member):
     assert "Submissions close on" in page
     assert "in 59 min" in page or "in 60 min" in page, "the countdown includes the last minute"
     uploaded(bobs_team, bob)
-    assert "v1 plays if it passes its check" in member.get("/my-team/").text
+    assert "v1 will play if it passes its check" in member.get("/my-team/").text
 
 
 def test_a_draft_without_a_deadline_or_without_the_team_is_not_told(owls, member):

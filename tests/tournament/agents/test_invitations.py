@@ -15,7 +15,7 @@ from tournament.agents.refusals import Refusal
 from tournament.agents.services import invitations, teams
 
 pytestmark = pytest.mark.django_db
-INVITED = "bob invites you into the team Night Owls."
+INVITED = "bob invited you to join Night Owls."
 
 
 def path_of(invitation: Invitation) -> str:
@@ -100,7 +100,7 @@ def test_whether_an_address_has_an_account_stays_unsaid(
 ) -> None:
     for who in ("vic@uni.example", "nobody@uni.example"):
         page = client_of(bob).post("/my-team/invite/", {"who": who}, follow=True)
-        assert f"A link is on its way to {who}." in page.content.decode()
+        assert f"on its way to {who}." in page.content.decode()
 
 
 @pytest.mark.parametrize("token", ["abc", "Mg:1:2", "1"])
@@ -122,9 +122,9 @@ def test_an_invitation_ends_after_two_weeks(
     with time_machine.travel(timezone.now(), tick=False) as clock:
         invitation = invitations.invite(team=bobs_team, by=bob, who="vic")
         clock.shift(INVITATION_LIFE + timedelta(seconds=1))
-        with pytest.raises(Refusal, match="too old"):
+        with pytest.raises(Refusal, match=invitations.CLOSED):
             invitations.accept(invitation=invitation, user=vic)
-        assert "Nobody has invited you yet" in client_of(vic).get("/my-team/").content.decode()
+        assert "no invitations yet" in client_of(vic).get("/my-team/").content.decode()
         assert invitations.invite(team=bobs_team, by=bob, who="vic").is_open
 
 
@@ -140,9 +140,9 @@ def test_a_withdrawn_invitation_cannot_be_accepted(
 @pytest.mark.parametrize(
     ("who", "words"),
     [
-        ("nobody", "Nobody here has the user name nobody"),
-        ("bob", "bob is in your team already"),
-        ("a@", "neither a user name nor an e-mail address"),
+        ("nobody", "no account with the username nobody"),
+        ("bob", "bob is already in your team"),
+        ("a@", "valid username or email address"),
         ("", "required"),
     ],
 )
@@ -157,7 +157,7 @@ def test_a_wrong_name_is_answered_beside_the_field(
 def test_nobody_is_invited_twice_at_a_time(bob: User, vic: User, bobs_team: Any) -> None:
     for who in ("vic", "x@uni.example"):
         invitations.invite(team=bobs_team, by=bob, who=who)
-        with pytest.raises(Refusal, match="invited already"):
+        with pytest.raises(Refusal, match="already been invited"):
             invitations.invite(team=bobs_team, by=bob, who=who.upper())
 
 
@@ -176,7 +176,7 @@ def test_a_full_team_takes_nobody_more(
 def test_open_invitations_are_limited(bob: User, bobs_team: Any) -> None:
     for number in range(invitations.MAX_OPEN):
         invitations.invite(team=bobs_team, by=bob, who=f"m{number}@uni.example")
-    with pytest.raises(Refusal, match="Withdraw one first"):
+    with pytest.raises(Refusal, match="pending invitations"):
         invitations.invite(team=bobs_team, by=bob, who="more@uni.example")
 
 
@@ -184,7 +184,7 @@ def test_a_member_of_another_team_must_leave_it_first(
     client_of: Any, bob: User, eve: User, bobs_team: Any, eves_team: Any
 ) -> None:
     invitation = invitations.invite(team=bobs_team, by=bob, who="eve")
-    with pytest.raises(Refusal, match="Leave it first"):
+    with pytest.raises(Refusal, match="already in a team"):
         invitations.accept(invitation=invitation, user=eve)
     invitation.refresh_from_db()
     assert invitation.state == "open"

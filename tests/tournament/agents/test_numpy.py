@@ -55,13 +55,13 @@ def test_an_upload_that_imports_numpy_waits_for_it_and_says_so(
     agent.check_row.refresh_from_db()
     assert (agent.check_row.state, agent.check_row.attempt) == ("queued", 0)
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
-    assert "Waits for numpy" in page
+    assert "Waiting for numpy" in page
     assert STEP in page
     numpy(Phase.READY)
     work.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "ready"
-    assert "Waits for numpy" not in client_of(bob).get(f"/agents/{agent.pk}/").text
+    assert "Waiting for numpy" not in client_of(bob).get(f"/agents/{agent.pk}/").text
 
 
 def test_the_first_upload_that_imports_numpy_has_it_made_and_no_other(
@@ -69,7 +69,7 @@ def test_the_first_upload_that_imports_numpy_has_it_made_and_no_other(
 ) -> None:
     numpy(Phase.MISSING)
     work.run(KIND, uploaded(eves_team, eve).check_row.pk)
-    assert "The check of the first one" in anonymous.get("/get-started/").text
+    assert "first submission that uses numpy" in anonymous.get("/get-started/").text
     assert numpy_image.standing().phase == Phase.MISSING
     agent = uploaded(bobs_team, bob, IF_IT_IS_THERE)
     work.run(KIND, agent.check_row.pk)
@@ -101,7 +101,9 @@ def test_agents_that_were_checked_with_numpy_do_not_start_without_it(
     draft = make_tournament("Cup", state="draft")
     assert plan_of(draft).problem == ""
     numpy(Phase.MISSING)  # as after an upgrade of the site
-    assert plan_of(draft).problem.startswith(f"{bobs_team} plays with numpy. This server is making")
+    assert plan_of(draft).problem.startswith(
+        f"The submission of {bobs_team} needs numpy. The server is setting up"
+    )
     assert numpy_image.standing().phase == Phase.WANTED
 
 

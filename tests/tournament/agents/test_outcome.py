@@ -70,25 +70,26 @@ def test_my_team_opens_with_the_place_and_the_error_that_lost_matches(play, clie
     page = client_of(bob).get("/my-team/").text
     words = words_of(page)
     assert "3rd of 3 in Spring cup" in words
-    assert "Lost 2 of 6 matches by one error, myTeam.py line 38. Watch it" in words
+    assert "same error cost you 2 of 6 matches (myTeam.py line 38). Watch replay" in words
     last = Match.objects.filter(faults__isnull=False).latest("pk")
     assert f'href="/matches/{last.pk}/#move=236"' in page
-    assert '/play/?file=myTeam.py&amp;line=38">Mend line 38' in page
-    assert page.index("3rd") < page.index("Agent v1") < page.index("Upload and check")
+    assert '/play/?file=myTeam.py&amp;line=38">Fix line 38' in page
+    assert page.index("3rd") < page.index('id="status"') < page.index("data-upload")
     assert Page(page).faults == []
 
 
 def test_different_errors_are_told_with_the_commonest_first(play, client_of, bob):
     play([at_line(9), at_line(38), at_line(38)])
     words = words_of(client_of(bob).get("/").text)
-    assert "Lost 3 of 9 matches by 2 errors:" in words
+    assert "2 different errors cost you 3 of 9 matches:" in words
     assert words.index("line 38") < words.index("line 9")
 
 
 def test_an_error_whose_logs_are_lost_is_told_by_its_kind(play, client_of, bob):
     play([at_line(9)])
     Job.objects.update(first_logs="", second_logs="")
-    assert "by one error. Watch it An agent crashed" in words_of(client_of(bob).get("/").text)
+    words = words_of(client_of(bob).get("/").text)
+    assert "1 of 3 matches. Watch replay An agent crashed" in words
 
 
 @pytest.mark.parametrize("state", [TournamentState.FINISHED, TournamentState.RUNNING])
@@ -102,10 +103,10 @@ def test_a_version_that_forfeits_its_matches_is_nowhere_ready(
     for client, paths in ((client_of(bob), pages), (client_of(ada), [pages[-1]])):
         for path in paths:
             page = client.get(path).text
-            assert "Fails in matches" in page, path
+            assert "Crashing" in page, path
             assert not READY.search(page), path
-    assert words_of(client_of(ada).get("/instructor/teams/").text).count("Fails in matches") == 1
-    assert "1 fails in matches" in client_of(ada).get("/instructor/").text
+    assert words_of(client_of(ada).get("/instructor/teams/").text).count("Crashing") == 1
+    assert "1 crashing" in client_of(ada).get("/instructor/").text
     assert Agent.objects.get(pk=agent.pk).state == "ready"
 
 
@@ -116,7 +117,7 @@ def test_whole_matches_that_end_in_a_crash_are_told_once_and_can_be_watched(agen
     ]
     Trial.objects.update(state="done", report={**agent.trial.report, "matches": matches})
     page = client_of(bob).get("/my-team/").text
-    assert "Lost 4 of 4 whole matches by one error, myTeam.py line 12. Watch it" in words_of(page)
+    assert "same error cost you 4 of 4 trial matches (myTeam.py line 12). Watch" in words_of(page)
     assert page.count("KeyError: 60") == 1
     assert f'href="/agents/{agent.pk}/matches/1/#move=236"' in page
     assert not READY.search(page)
@@ -127,8 +128,8 @@ def test_what_was_annulled_counts_against_nobody(play, agent, client_of, bob):
     Job.objects.update(annulled="The power failed.")
     keep(cup)
     words = words_of(client_of(bob).get("/my-team/").text)
-    assert "by one error" not in words
-    assert "The power failed. does not count" in words
+    assert "cost you" not in words
+    assert "The power failed. Not counted" in words
     assert failing([agent]) == set()
 
 
@@ -136,7 +137,7 @@ def test_illegal_actions_are_one_error_whatever_they_were(play, client_of, bob):
     play(
         [{**CRASH, "kind": "illegal", "message": name, "traceback": []} for name in ("Up", "Down")]
     )
-    assert "Lost 2 of 6 matches by one error." in words_of(client_of(bob).get("/").text)
+    assert "same error cost you 2 of 6 matches." in words_of(client_of(bob).get("/").text)
 
 
 def test_one_forfeit_in_many_matches_does_not_make_a_version_fail(play, agent):

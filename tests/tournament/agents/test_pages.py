@@ -115,7 +115,7 @@ def test_many_versions_and_members_cost_no_more_queries_than_few(
 
 def test_an_unknown_address_and_a_forbidden_page_say_what_to_do(names: Any, browse: Any) -> None:
     unknown = browse("bob").get("/nothing/")
-    assert (unknown.status_code, "To the first page" in unknown.text) == (404, True)
+    assert (unknown.status_code, "Go to the home page" in unknown.text) == (404, True)
     forbidden = browse("bob").get(f"/agents/{names['foreign']}/")
     assert (forbidden.status_code, "another team" in forbidden.text) == (403, True)
 
@@ -126,10 +126,10 @@ def test_a_form_that_is_too_old_is_refused_with_a_sentence(bob: User) -> None:
     client = Client(enforce_csrf_checks=True)
     client.force_login(bob)
     answer = client.post("/my-team/found/", {"name": "X"})
-    assert (answer.status_code, "The form was too old" in answer.text) == (403, True)
+    assert (answer.status_code, "form has expired" in answer.text) == (403, True)
 
 
 def test_an_instructor_of_an_empty_site_reads_what_comes_next(client_of, ada):
     words = client_of(ada).get("/instructor/").content.decode()
     assert "There are no teams yet." in words
-    assert "Nothing. Everything" not in words
+    assert "Nothing needs" not in words

@@ -61,7 +61,7 @@ def queue(make_team: Any, make_user: Any) -> list[Check]:
 @pytest.mark.django_db
 def test_a_waiting_check_shows_its_place_and_when_it_starts(queue, client_of):
     user = queue[3].agent.uploaded_by
-    words = "2nd in the queue, starts in about 20 s. The check starts by itself."
+    words = "2nd in the queue and will start in about 20 s"
     for path in (f"/agents/{queue[3].agent_id}/", "/my-team/"):
         page = client_of(user).get(path).text
         assert words in page
@@ -87,4 +87,4 @@ def test_no_time_is_promised_where_no_worker_is_seen_or_nothing_is_known(queue, 
     Check.objects.update(created_at=timezone.now() - timedelta(minutes=5))
     assert place_of(Check.objects.get(pk=queue[2].pk)) is None
     page = client_of(queue[2].agent.uploaded_by).get(f"/agents/{queue[2].agent_id}/").text
-    assert "Waiting for a free worker." in page
+    assert "waiting for a free background worker" in page

@@ -27,7 +27,7 @@ def test_a_team_name_counts_once_in_any_spelling(
 ) -> None:
     answer = client_of(vic).post("/my-team/found/", {"name": name})
     assert answer.status_code == 422
-    assert "There is a team of this name already." in answer.content.decode()
+    assert teams.TAKEN in answer.content.decode()
     assert not Membership.objects.filter(user=vic).exists()
 
 
@@ -44,7 +44,7 @@ def test_names_that_make_the_same_address_get_different_ones(make_user: Any) -> 
 
 
 def test_nobody_is_in_two_teams(bob: User, bobs_team: Any) -> None:
-    with pytest.raises(Refusal, match="You are in a team already"):
+    with pytest.raises(Refusal, match=teams.ALREADY):
         teams.found_team(user=bob, name="Second Team")
     assert not Team.objects.filter(name="Second Team").exists()
 
@@ -69,16 +69,16 @@ def test_the_last_member_is_warned_and_can_come_back(
     client_of: Any, make_user: Any, bob: User, bobs_team: Team
 ) -> None:
     client = client_of(bob)
-    warning = "its name and versions are lost"
+    warning = "The team will be empty"
     friend = Membership.objects.create(team=bobs_team, user=make_user("friend"))
     assert warning not in client.get("/my-team/").text
     friend.delete()
     assert warning in client.get("/my-team/").text
     page = client.post("/my-team/leave/", follow=True).text
-    assert "You have left Night Owls. It is kept for you" in page
+    assert "You have left Night Owls. You can rejoin" in page
     invitation = Invitation.objects.get()
     assert f"/invitations/{invitation.pk}/answer/" in page
-    assert "Come back" in page
+    assert "Rejoin team" in page
     client.post(f"/invitations/{invitation.pk}/answer/", {"answer": "accept"})
     assert Membership.objects.get(user=bob, is_lead=True).team == bobs_team
 
@@ -100,7 +100,7 @@ def test_an_instructor_gives_an_empty_team_to_somebody(
     assert instructor.post(give, {"who": "vic"}).status_code == 404, "it has members"
     teams.leave(user=bob)
     assert give in instructor.get(page).text
-    assert "vic is invited" in instructor.post(give, {"who": "vic"}, follow=True).text
+    assert "vic can accept it" in instructor.post(give, {"who": "vic"}, follow=True).text
     invitation = Invitation.objects.get(invitee=vic)
     client_of(vic).post(f"/invitations/{invitation.pk}/answer/", {"answer": "accept"})
     assert Membership.objects.get(user=vic, is_lead=True).team == bobs_team
@@ -108,7 +108,7 @@ def test_an_instructor_gives_an_empty_team_to_somebody(
 
 def test_leaving_without_a_team_is_answered_with_a_sentence(client_of: Any, vic: User) -> None:
     page = client_of(vic).post("/my-team/leave/", follow=True).content.decode()
-    assert "You are in no team." in page
+    assert "You are not in a team." in page
 
 
 def test_the_lead_and_instructors_remove_members_others_do_not(

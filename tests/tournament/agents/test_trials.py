@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from typing import Any
 
@@ -46,7 +47,8 @@ CRASH = {
         {"file": "myTeam.py", "line": 12, "function": "f", "code": "plan[60]", "own": True}
     ],
 }
-WARNING = "Crashes at its own 60th move, myTeam.py line 12: KeyError: 60"
+FAULT_HEADING = re.compile(r'<h2 id="late-\d+">An agent crashed [^<]*60th move')
+WARNING = "An agent crashed on its 60th move (myTeam.py, line 12). KeyError: 60"
 
 
 @pytest.fixture(autouse=True)
@@ -99,9 +101,9 @@ def test_a_crash_at_the_sixtieth_move_is_on_the_page_and_the_version_stays_ready
     work.run(KIND, agent.trial.pk)
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
     assert WARNING in page
-    assert "This version can play." in page
-    assert "Whole matches follow when nothing else waits: 1 of 4 played." in page
-    assert "An agent crashed at its own 60th move" in page
+    assert "This submission passed its check" in page
+    assert "Trial matches run when the server is idle: 1 of 4 played" in page
+    assert FAULT_HEADING.search(page)
     assert "pacman-engine play --red myteam --blue baseline --layout citadel --seed 1" in page
     assert Page(page).faults == []
     assert Agent.objects.get().state == "ready"
@@ -117,7 +119,7 @@ def test_matches_are_played_one_after_the_other_and_each_once(
     for number in range(4):
         for path in (f"/agents/{trial.agent_id}/", "/my-team/"):
             page = client.get(path).text
-            assert f"when nothing else waits: {number} of 4 played." in page
+            assert f"idle: {number} of 4 played" in page
             assert "data-live" in page
         work.run(KIND, trial.pk)
     trial.refresh_from_db()
@@ -126,7 +128,7 @@ def test_matches_are_played_one_after_the_other_and_each_once(
     assert woken == [(KIND, trial.pk)] * 3
     for path in (f"/agents/{trial.agent_id}/", "/my-team/"):
         page = client.get(path).text
-        assert "show nothing to mend" in page
+        assert "found no problems" in page
         assert "data-live" not in page
         assert Page(page).faults == []
 
@@ -156,7 +158,7 @@ def a_tournament(eves_team: Team, eve: User) -> Callable[[], object]:
 
 @pytest.mark.parametrize(
     ("begin", "words"),
-    [(a_check, "checks of agents"), (a_tournament, "the tournament Spring cup")],
+    [(a_check, "submission checks"), (a_tournament, "the tournament Spring cup")],
 )
 def test_everything_else_goes_first(
     begin: Any,
@@ -173,7 +175,7 @@ def test_everything_else_goes_first(
     work.run(KIND, trial.pk)
     trial.refresh_from_db()
     assert (played, trial.state, trial.attempt) == ([], "queued", 0)
-    assert f"Ahead of them: {words}." in client_of(bob).get(f"/agents/{trial.agent_id}/").text
+    assert f"Waiting for {words}." in client_of(bob).get(f"/agents/{trial.agent_id}/").text
     end()
     assert due(Trial.objects.all()).exists()
     work.run(KIND, trial.pk)
@@ -217,7 +219,7 @@ def test_a_newer_version_that_can_play_ends_the_matches_of_the_older(
     trial.refresh_from_db()
     assert (len(played), trial.state) == (2, "done")
     page = client_of(bob).get(f"/agents/{trial.agent_id}/").text
-    assert "2 of 4 whole matches were played; then a newer version took its place." in page
+    assert "2 of 4 trial matches were played before a newer submission" in page
 
 
 def test_matches_that_break_say_nothing_about_the_agent(
@@ -230,9 +232,9 @@ def test_matches_that_break_say_nothing_about_the_agent(
     for _ in range(work.MAX_FAILURES):
         work.run(KIND, trial.pk)
     page = client_of(bob).get(f"/agents/{trial.agent_id}/").text
-    assert "broke through a fault on our side" in page
+    assert "because of a server error" in page
     assert "a fault of ours" not in page
-    assert "whole matches of new versions" in client_of(ada).get("/instructor/").text
+    assert "trial matches" in client_of(ada).get("/instructor/").text
 
 
 def test_my_team_tells_a_weakness(trial: Trial, client_of: Any, bob: User) -> None:
@@ -252,7 +254,7 @@ def test_a_crash_in_several_matches_is_explained_once(
     matches = [crashed(match) for match in trial.report["matches"]]
     Trial.objects.update(state="done", report={**trial.report, "matches": matches})
     report = client_of(bob).get(f"/agents/{trial.agent_id}/").text
-    assert report.count("An agent crashed at its own 60th move") == 1
+    assert len(FAULT_HEADING.findall(report)) == 1
 
 
 def test_versions_of_before_have_no_whole_matches_and_look_as_ever(
@@ -261,7 +263,7 @@ def test_versions_of_before_have_no_whole_matches_and_look_as_ever(
     agent = ready_agent(bobs_team, bob)
     for path in (f"/agents/{agent.pk}/", "/my-team/"):
         page = client_of(bob).get(path).text
-        assert "hole matches" not in page
+        assert "rial matches" not in page
         assert "data-live" not in page
 
 

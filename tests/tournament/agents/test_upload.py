@@ -26,6 +26,7 @@ from tournament.agents.models import Agent, Check
 from tournament.agents.refusals import Refusal
 from tournament.agents.services import uploads
 from tournament.agents.services.uploads import WAIT_FOR_CHECK, check_quota, shown_filename
+from tournament.agents.views.uploads import NO_TEAM
 from tournament.background import work
 from tournament.files import store
 
@@ -88,8 +89,8 @@ def test_the_script_of_the_drop_zone_gets_json(client: Any) -> None:
     ("data", "name", "words"),
     [
         (b"", "myTeam.py", "The file is empty"),
-        (b"print(1)", "myTeam.exe", "Only a .py or a .zip file can be an agent"),
-        (b"no zip at all", "team.zip", "This is no zip file"),
+        (b"print(1)", "myTeam.exe", "type of file is not supported"),
+        (b"no zip at all", "team.zip", "not a zip file"),
         (b"print(1)", "myTeam.py", "createTeam"),
         (zipped({"../myTeam.py": SOURCE}), "team.zip", ".."),
         (zipped({"myTeam.py": SOURCE, "/etc/x.py": SOURCE}), "team.zip", "/etc"),
@@ -115,7 +116,7 @@ def test_of_several_teams_people_choose_the_one_that_plays(client: Any) -> None:
     assert asked.status_code == 422
     assert '<option value="b/myTeam.py">b/myTeam.py</option>' in asked.text
     agent = client.post("/my-team/upload/", form(SEVERAL, "t.zip", main="b/myTeam.py"), follow=True)
-    assert re.search(r"Plays: <[^>]*>b/myTeam.py<", agent.text)
+    assert re.search(r"Main file: <[^>]*>b/myTeam.py<", agent.text)
 
 
 def test_the_script_of_the_drop_zone_gets_the_choices(client: Any) -> None:
@@ -123,7 +124,7 @@ def test_the_script_of_the_drop_zone_gets_the_choices(client: Any) -> None:
     asked = client.post("/my-team/upload/", form(SEVERAL, "t.zip"), headers=json).json()
     assert asked["choices"] == ["a/myTeam.py", "b/myTeam.py"]
     gone = client.post("/my-team/upload/", form(SEVERAL, "t.zip", main="c.py"), headers=json).json()
-    assert "There is no file" in gone["error"]
+    assert "no file named 'c.py'" in gone["error"]
     assert gone["choices"] == ["a/myTeam.py", "b/myTeam.py"]
 
 
@@ -139,13 +140,14 @@ def test_many_imported_python_2_files_do_not_fill_the_report(client: Any) -> Non
     client.post("/my-team/upload/", form(data, "t.zip"))
     warnings = Check.objects.get().report["warnings"]
     assert len(warnings) == 6
-    assert warnings[-1].startswith("4 more notes are left out here")
+    assert warnings[-1].startswith("4 more notes")
 
 
 def test_without_consent_nothing_is_taken(client: Any) -> None:
     answer = client.post("/my-team/upload/", {**form(), "consent": ""})
     assert answer.status_code == 422
-    assert "Without this consent the site cannot run your agent." in answer.content.decode()
+    assert answer.context["upload"].has_error("consent", "required")
+    assert "allow the site to run your code" in answer.text
     assert not Agent.objects.exists()
 
 
@@ -163,7 +165,7 @@ def test_consent_is_asked_for_anew_only_from_people_who_never_gave_it(
 
 def test_no_file_is_answered_beside_the_field(client: Any) -> None:
     answer = client.post("/my-team/upload/", {"consent": "on"})
-    assert "Choose the file with your agent first." in answer.content.decode()
+    assert "Choose a file to submit." in answer.content.decode()
 
 
 def test_a_file_over_the_limit_is_dropped_while_it_arrives(client: Any, settings: Any) -> None:
@@ -180,7 +182,7 @@ def test_a_team_uploads_only_so_often_in_an_hour(bob: User, bobs_team: Any, sett
         ready_agent(bobs_team, bob)
         clock.shift(timedelta(minutes=20))
         ready_agent(bobs_team, bob)
-        with pytest.raises(Refusal, match="The next one can go up in 41 min"):
+        with pytest.raises(Refusal, match="again in 41 min"):
             uploaded(bobs_team, bob)
         clock.shift(timedelta(minutes=40, seconds=1))
         assert uploaded(bobs_team, bob).version == 3
@@ -214,7 +216,7 @@ def test_two_uploads_at_the_same_moment_leave_one_check(
         return real(*args)
 
     monkeypatch.setattr(uploads, "read_upload", overtaken)
-    with pytest.raises(Refusal, match="still runs"):
+    with pytest.raises(Refusal, match="still being checked"):
         uploaded(bobs_team, bob)
     assert [agent.version for agent in Agent.objects.all()] == [1]
 
@@ -230,14 +232,14 @@ def test_a_check_that_broke_through_our_fault_does_not_block_the_team(
 
 def test_without_a_team_one_is_sent_to_found_one(client_of: Any, vic: User) -> None:
     answer = client_of(vic).post("/my-team/upload/", form(), follow=True)
-    assert "Found a team or join one first" in answer.content.decode()
+    assert NO_TEAM in answer.content.decode()
 
 
 def test_the_script_of_somebody_without_a_team_is_told_so(client_of: Any, vic: User) -> None:
     headers = {"Accept": "application/json"}
     answer = client_of(vic).post("/my-team/upload/", form(), headers=headers)
     assert answer.status_code == 422
-    assert "Found a team or join one first" in answer.json()["error"]
+    assert NO_TEAM in answer.json()["error"]
 
 
 def test_a_page_hands_in_only_for_whom_it_was_made(
@@ -247,7 +249,7 @@ def test_a_page_hands_in_only_for_whom_it_was_made(
     [sender] = re.findall(r'name="sender" value="([^"]+)"', page)
     answer = client.post("/my-team/upload/", form(sender=sender))
     assert answer.status_code == 422
-    assert "You are signed in as bob, in the team Night Owls." in answer.text
+    assert "signed in as bob, in the team Night Owls." in answer.text
     assert not Agent.objects.exists()
     [sender] = re.findall(r'name="sender" value="([^"]+)"', answer.text)
     assert client.post("/my-team/upload/", form(sender=sender)).status_code == 302
@@ -256,14 +258,14 @@ def test_a_page_hands_in_only_for_whom_it_was_made(
 def test_two_files_without_the_script_are_answered_with_what_to_do(client: Any) -> None:
     both = [SimpleUploadedFile(name, SOURCE) for name in ("myTeam.py", "plans.py")]
     answer = client.post("/my-team/upload/", {"file": both, "consent": "on"})
-    assert "Only one file can be sent: pack your files as one zip." in answer.text
+    assert "only one file" in answer.text
     assert not Agent.objects.exists()
 
 
 def test_who_signed_out_learns_that_nothing_was_sent(bobs_team: Any) -> None:
     answer = Client().post("/my-team/upload/", form(), follow=True)
     assert answer.redirect_chain[-1][0] == "/accounts/sign-in/?next=/my-team/"
-    assert "You are signed out, so nothing was sent." in answer.text
+    assert "signed out, so nothing was saved" in answer.text
 
 
 def test_a_form_of_an_older_sign_in_leads_back_to_the_page(bob: User, bobs_team: Any) -> None:
@@ -271,8 +273,8 @@ def test_a_form_of_an_older_sign_in_leads_back_to_the_page(bob: User, bobs_team:
     browser.force_login(bob)
     answer = browser.post("/my-team/upload/", form(csrfmiddlewaretoken="x" * 32))
     assert answer.status_code == 403
-    assert "You signed in again since you opened that page" in answer.text
-    assert 'href="/my-team/">Open My team again' in answer.text
+    assert "form has expired" in answer.text
+    assert 'href="/my-team/">Back to My team' in answer.text
 
 
 @pytest.mark.parametrize(

@@ -44,7 +44,7 @@ def member(client_of: Any, bob: Any) -> Client:
 def test_the_report_leads_to_each_match_that_was_kept(versions: list[Agent], member: Client):
     agent = versions[1]
     page = member.get(agent.get_absolute_url()).text
-    assert page.count("Watch it") == 1
+    assert page.count("Watch replay") == 1
     assert f'href="/agents/{agent.pk}/matches/1/"' in page
     assert member.get(f"/agents/{agent.pk}/matches/2/").status_code == 404
 

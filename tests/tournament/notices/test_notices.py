@@ -8,7 +8,8 @@ from django.utils import timezone
 from tests.tournament.season import give_agent, make_teams
 from tests.tournament.term import DAY, HOUR, play_jobs, play_out, tick, told
 from tests.tournament.tournaments.contest import LAYOUTS, started
-from tournament.agents.models import Membership
+from tournament.accounts.models import User
+from tournament.agents.models import Membership, Team
 from tournament.background import work
 from tournament.notices.models import NoticeMail
 from tournament.privacy.deletion import delete_person
@@ -17,7 +18,9 @@ from tournament.tournaments.models import HIDDEN
 from tournament.tournaments.planning.drafts import create_tournament
 from tournament.tournaments.planning.extensions import extend
 
-ERROR = "v1 keeps failing. 3 matches were lost by one error, late.py line 35."
+ERROR = (
+    "Submission v1 keeps forfeiting matches. The same error cost you 3 matches (late.py line 35)."
+)
 
 
 @pytest.fixture
@@ -46,19 +49,22 @@ def test_a_team_is_told_its_place_and_why(student, rivals, bob, eve, mailoutbox)
     play_jobs(4, crashes=rivals[:1])
     assert (told(bob), told(eve)) == ([ERROR], [])
     play_out(crashes=rivals[:1])
-    assert told(bob)[1:] == ["4th of 4. 9 matches were lost by one error, late.py line 35."]
-    assert told(eve) == ["1st of 4. 3 won, 0 drawn, 0 lost."]
+    assert told(bob)[1:] == [
+        "Your team finished 4th of 4. The same error cost you 9 matches (late.py line 35)."
+    ]
+    assert told(eve) == ["Your team finished 1st of 4. Pairings: 3 won, 0 drawn, 0 lost."]
     send()
     assert [one.subject for one in mailoutbox] == [
-        "Tiny cup: v1 keeps failing",
-        "Tiny cup: 4th of 4",
+        "Tiny cup: Submission v1 keeps forfeiting matches",
+        "Tiny cup: Your team finished 4th of 4",
     ]
-    link = mailoutbox[1].body.split("Watch it: ")[1].split()[0]
+    link = mailoutbox[1].body.split("Watch replay: ")[1].split()[0]
     assert link.endswith("#move=36")
     assert student.get(link).status_code == 200
     page = student.get("/").text
+    assert "Mark as read" in page
     assert (told(bob)[1] in page, ERROR in page) == (True, False)
-    assert "New for you" not in student.post("/my-team/notices/read/", follow=True).text
+    assert "Mark as read" not in student.post("/my-team/notices/read/", follow=True).text
 
 
 def test_equal_errors_are_one_notice_until_the_error_or_the_version_is_another(rivals, bob):
@@ -70,11 +76,25 @@ def test_equal_errors_are_one_notice_until_the_error_or_the_version_is_another(r
     assert told(bob) == [ERROR, ERROR.replace("35", "36"), ERROR.replace("v1", "v2")]
 
 
+@pytest.mark.parametrize(("rank", "stays_read"), [("2nd", True), ("1st", False)])
+def test_a_notification_in_the_old_wording_becomes_unread_only_if_the_result_changed(
+    rivals: list[Team], bob: User, rank: str, stays_read: bool
+) -> None:
+    tournament = started(rivals)
+    play_out(crashes=rivals[:1])
+    stored = bob.notices.filter(key__startswith="place-")
+    old = f"{rank} of 2. 3 matches were lost by one error, late.py line 35."
+    stored.update(sentence=old, is_read=True)
+    with controls.changing(tournament):
+        pass
+    assert stored.get().is_read == stays_read
+
+
 def test_who_left_the_team_learns_the_place_and_nothing_of_its_code(rivals, bob):
     started(rivals)
     Membership.objects.filter(user=bob).delete()
     play_out(crashes=rivals[:1])
-    assert told(bob) == ["2nd of 2. 0 won, 0 drawn, 1 lost."]
+    assert told(bob) == ["Your team finished 2nd of 2. Pairings: 0 won, 0 drawn, 1 lost."]
 
 
 @pytest.mark.parametrize(
@@ -112,7 +132,8 @@ def test_who_likes_is_reminded_once_of_a_deadline(student, rivals, clock, mailou
         tick()
         send()
         assert len(mailoutbox) == mails
-    assert "close on Saturday 24 October, 12:00 UTC. As it stands, v1 plays." in mailoutbox[0].body
+    assert "close on Saturday 24 October, 12:00 UTC." in mailoutbox[0].body
+    assert "v1 will play" in mailoutbox[0].body
 
 
 def test_nothing_of_a_deleted_person_stays_in_notices_or_reasons(mail, rivals, bob, eve):

@@ -86,7 +86,8 @@ def test_the_doctor_names_the_image_that_a_tournament_needs_to_go_on(store):
     assert check_images(["default"]) == []
     make_tournament("Halfway", state="paused", image="ab" * 32)
     (found,) = check_images(["default"])
-    assert f"no runtime image {'ab' * 32} here, in which Halfway began" in found.msg
+    assert "ab" * 32 in found.msg
+    assert "Halfway" in found.msg
     assert "IMAGES_DIR" in found.hint
 
 

@@ -78,7 +78,7 @@ def test_a_team_practises_against_one_that_allows_it_and_each_reads_only_its_own
         archive = TeamArchive({f"{name}.py": source}, f"{name}.py")
         team.agents.update(sha256=store.put(archive.to_zip()))
     theirs = rivals[1].agents.get().pk
-    assert "not on offer" in ask(bob, theirs)
+    assert "no longer available" in ask(bob, theirs)
     client_of(eve).post(f"{PAGE}allow/", {"allowed": "1"})
     assert "1st in the queue" in ask(bob, theirs, publishes="on")
     play(workers=1)
@@ -90,7 +90,7 @@ def test_a_team_practises_against_one_that_allows_it_and_each_reads_only_its_own
     assert birds.get(f"{page}2/notes-red.json").status_code == 200
     for client, end in ((owls, "2/notes-red.json"), (birds, "2/notes-blue.json"), (other, "")):
         assert client.get(page + end).status_code == 403
-    assert "no practice that you may see" in other.get("/teams/night-owls/practice/").text
+    assert "no practice matches that are visible" in other.get("/teams/night-owls/practice/").text
     birds.post(f"{page}publish/", {"wanted": "1"})
     assert "0 won, 0 drawn, 2 lost." in other.get("/teams/early-birds/practice/").text
     assert other.get(f"{page}1/film.json").json()["moves"] > 0
@@ -108,9 +108,9 @@ def test_a_tournament_gets_the_server_at_once_and_practice_goes_on_after_it(
     Team.objects.filter(pk=rivals[0].pk).update(name="Renamed meanwhile")
     machine.end()
     machine.master.step()
-    assert "2nd in the queue.</strong> Done in about 3 min." in ask(eve)
+    assert "2nd in the queue.</strong> About 3 min left." in ask(eve)
     first = Practice.objects.last()
-    assert client_of(bob).get(f"{first.get_absolute_url()}live/").text.count("waits") == 3
+    assert client_of(bob).get(f"{first.get_absolute_url()}live/").text.count(">Waiting<") == 3
     started(rivals)
     assert (machine.master.step(), machine.left) == (False, 1)
     assert "behind a tournament" in client_of(bob).get(first.get_absolute_url()).text
@@ -153,11 +153,11 @@ def test_results_are_written_in_their_order_and_once_whichever_master_brings_the
 def test_a_team_has_one_at_a_time_and_its_share_of_a_day(machine, ask, clock, client_of, bob, eve):
     Course.objects.update(practice_matches=4)
     ask(bob, boards=["glowworm", "citadel"])
-    assert "last practice is not over" in ask(bob)
+    assert "already has practice in progress" in ask(bob)
     client_of(bob).post(f"{Practice.objects.get().get_absolute_url()}stop/")
     ask(bob)
     machine.play_all()
-    assert "4 matches. Your team has 2 left" in ask(bob, boards=["glowworm", "citadel"])
+    assert "4 matches, but your team has 2 left" in ask(bob, boards=["glowworm", "citadel"])
     assert "in the queue" in ask(eve, boards=["glowworm", "citadel"])
     clock.shift(DAY)
     assert "in the queue" in ask(bob, boards=["glowworm", "citadel"])
@@ -167,7 +167,7 @@ def test_what_the_server_cannot_play_ends_with_a_sentence_and_costs_nothing(mach
     ask(bob)
     while machine.master.step():
         machine.tasks[-2][0].set_exception(OSError())
-    assert "no fault of your agent" in Practice.objects.get().outcome
+    assert "not caused by your code" in Practice.objects.get().outcome
     Agent.objects.update(sha256="00" * 32)
     ask(bob)
     machine.master.step()
@@ -221,8 +221,8 @@ def test_a_course_lends_time_for_a_comparison_which_lets_practice_pass_and_stops
     Check.objects.create(agent=new, state="done")
     form = {"old": old.pk, "new": new.pk, "opponents": ["baseline", "greedy"]}
     assert student.post(PAGE, form | {"browser": ""}).url == f"/agents/{new.pk}/play/?old={old.pk}"
-    assert "two different versions" in student.post(PAGE, form | {"old": new.pk}).text
-    assert "plays no comparisons" in student.post(PAGE, form).text
+    assert "two different submissions" in student.post(PAGE, form | {"old": new.pk}).text
+    assert "comparisons are turned off" in student.post(PAGE, form).text
     lent = {"practice_matches": 48, "comparisons": 1, "comparison_matches": 301}
     client_of(ada).post("/instructor/course/practice/", lent)
     page = student.post(PAGE, form).url
@@ -230,7 +230,7 @@ def test_a_course_lends_time_for_a_comparison_which_lets_practice_pass_and_stops
     machine.play_all(lambda match: 1 if match["name"].endswith("v2") else -1)
     assert Practice.objects.last().played == 44
     assert "v2 is better than v1 on these layouts." in student.get(page).text
-    assert "comparisons for a team in 24 hours" in student.post(PAGE, form).text
+    assert "limit of server comparisons" in student.post(PAGE, form).text
 
 
 HERE = "/practice/{practice}/"

@@ -96,7 +96,7 @@ def test_of_a_deleted_person_no_row_knows_and_their_matches_stay(cup, client_of,
     assert client.post("/accounts/delete/", {"proof": "bob"}).status_code == 422
     assert len(traces()) > 5
     page = text_of(client.post("/accounts/delete/", {"proof": PASSWORD}, follow=True))
-    assert "its matches stay, as those of Former team" in page
+    assert "kept under the name Former team" in page
     assert traces() == set()
     assert [(line.entry.pk, line.tally) for line in standings(cup)] == before
     assert "a deleted person" in text_of(client.get(cup.get_absolute_url()))
@@ -114,7 +114,7 @@ def test_an_owner_deletes_only_students_of_no_other_course(course, ada, bob, rob
     appoint(course=course, user=ada, role="owner")
     appoint(course=robotics, user=bob, role="student")
     imported(owner := client_of(ada), "bob@uni.example zoe@uni.example")
-    for name, words in (("bob", "another course too"), ("zoe", "is deleted")):
+    for name, words in (("bob", "also in another course"), ("zoe", "has been deleted")):
         assert words in text_of(owner.post(f"/people/{place(name).pk}/delete/", follow=True))
     with pytest.raises(CommandError, match="only owner of Pacman"):
         call_command("delete_person", "ada")

@@ -15,6 +15,7 @@ from tournament.background import work
 from tournament.contests.services import rule
 from tournament.ratings import asking
 from tournament.ratings.models import Refresh, TeamRating, TournamentRating, VersionRating
+from tournament.ratings.selectors import NO_VERSION, NOT_PLAYED, TAKEN_OUT
 from tournament.standings.selectors import leaderboard
 from tournament.tournaments import controls
 from tournament.tournaments.models import HIDDEN, Match, Tournament
@@ -61,12 +62,14 @@ def test_a_mended_agent_begins_as_a_guess_and_owes_nothing_after_a_night(rivals,
     upload(owls)
     assert (rating(owls).points, rating(owls).version) == (broken.points, 2)
     assert rating(owls).margin > broken.margin
-    assert "v2 · new, a guess" in text(client_of(bob), "/leaderboard/")
+    assert "v2 Provisional" in text(client_of(bob), "/leaderboard/")
     night(field, rounds=3)
     assert (leaderboard()[0].team, rating(owls).best) == (owls, 1)
     assert leaderboard()[0].tally.average < leaderboard()[1].tally.average
     page = text(client_of(bob), "/my-team/")
-    assert re.search(r"v2 \+\d+: better than v1 with 99 % .* No more forfeits.*forfeited 36", page)
+    assert re.search(
+        r"v2 \+\d+: 99% chance that it is stronger than v1 .* No more forfeits.*36 forfeits", page
+    )
     choose(agent=owls.agents.get(version=1), user=bob)
     rate()
     assert (rating(owls).version, rating(owls).matches, rating(owls).worst) == (1, 36, 5)
@@ -133,23 +136,23 @@ def test_no_team_is_missing_without_a_word(rivals, make_team, make_user, anonymo
     controls.take_out(entry=cup.entries.first(), state="disqualified", reason="", actor=None)
     rate()
     page = text(anonymous, "/leaderboard/")
-    assert "Night Owls no match of it counts not rated" in page
-    for words in ("ready: Idle", "that counts: Late", "their tournaments: Early Birds"):
+    assert "Night Owls No rated matches Not rated" in page
+    for words in (f"{NO_VERSION}: Idle", f"{NOT_PLAYED}: Late", f"{TAKEN_OUT}: Early Birds"):
         assert words in page
-    assert "That takes two teams" in text(anonymous, "/leaderboard/compare/")
+    assert "once at least two" in text(anonymous, "/leaderboard/compare/")
 
 
 def test_pages_say_what_is_within_luck_and_fit_nothing(rivals, anonymous, monkeypatch):
     cup = night([*rivals, *make_teams(2)])
     monkeypatch.delattr("tournament.ratings.strengths.Fit.__init__")
     assert re.search(
-        "2 within luck: 1st to 3rd Early Birds", text(anonymous, cup.get_absolute_url())
+        "2 statistically tied: 1st to 3rd Early Birds", text(anonymous, cup.get_absolute_url())
     )
     assert "1st to 2nd Night Owls" in text(anonymous, "/")
     assert "1st to 2nd on the leaderboard" in text(anonymous, "/teams/night-owls/")
     page = text(anonymous, "/leaderboard/compare/?team=early-birds&team=night-owls")
-    assert re.search(r"Night Owls is better with [89]\d % .* About \d+ more matches", page)
-    assert "Night Owls won 3 and Early Birds won 0. Night 0 3 : 0" in page
+    assert re.search(r"[89]\d% chance that Night Owls is stronger .* About \d+ more matches", page)
+    assert "Night Owls won 3 matches and Early Birds won 0. Night 0 3\N{EN DASH}0" in page
     for odd in ("team=night-owls&team=night-owls", "team=nobody&team=night-owls", "team=%00"):
         assert "Choose two different" in text(anonymous, f"/leaderboard/compare/?{odd}")
 

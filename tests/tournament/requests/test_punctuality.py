@@ -16,7 +16,7 @@ from tests.tournament.agents.uploads import SOURCE, form, ready_agent
 from tournament.agents.models import Choice, Invitation
 from tournament.requests.punctuality import LONGEST, PunctualityMiddleware, arrived, taken
 from tournament.tournaments.planning.drafts import create_tournament
-from tournament.tournaments.planning.field import places_of
+from tournament.tournaments.planning.field import Reason, places_of
 
 
 @pytest.fixture
@@ -46,7 +46,7 @@ def test_an_upload_counts_as_of_its_arrival(client_of, bob, bobs_team, busy, clo
     client_of(bob).post("/my-team/upload/", form(SOURCE))
     (place,) = places_of(cup)
     assert place.is_awaited == in_time
-    assert ("too late" in place.why) == (not in_time)
+    assert (Reason.LATE in place.why) == (not in_time)
 
 
 @pytest.mark.django_db

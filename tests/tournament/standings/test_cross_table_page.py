@@ -40,9 +40,11 @@ def test_where_matches_are_equal_a_cell_shows_the_score_that_decided(anonymous):
     (won, won_words, won_text), (lost, _, lost_text) = _cells(anonymous)
     assert (won, lost) == ("win", "loss")
     assert "+4" in won_text
-    assert "1:1" in won_text
+    assert "1\N{EN DASH}1" in won_text
     assert "\N{MINUS SIGN}4" in lost_text
-    assert won_words.endswith("won, matches 1:1, score +4, which decided")
+    assert won_words.endswith(
+        "won, matches 1\N{EN DASH}1, score difference +4, which broke the tie"
+    )
 
 
 @pytest.mark.parametrize(
@@ -52,7 +54,8 @@ def test_where_matches_are_equal_a_cell_shows_the_score_that_decided(anonymous):
 def test_a_cell_shows_no_score_where_it_decided_nothing(outcome, wins, anonymous):
     _one_job(outcome, score=0 if outcome != JobWinner.FIRST else 7, wins=wins)
     for _, words, text in _cells(anonymous):
-        assert "decided" not in words + text
+        assert "broke the tie" not in words
+        assert "cell-decided" not in text
 
 
 def test_no_film_of_the_cross_table_is_loaded_with_the_page(anonymous):
@@ -87,9 +90,9 @@ def test_the_cross_table_of_a_live_tournament_follows_it(anonymous):
     assert 'data-live="/tournaments/spring-cup/live/cross-table/?rows=0' in str(
         anonymous.get(PAGE).content
     )
-    assert "waits to be played" in _live(anonymous).content.decode()
+    assert "waiting to be played" in _live(anonymous).content.decode()
     finish(job, JobWinner.FIRST)
-    assert "won, matches 2:1" in _live(anonymous).content.decode()
+    assert "won, matches 2\N{EN DASH}1" in _live(anonymous).content.decode()
     controls.finish_if_complete(tournament=tournament)
     assert "data-live" not in _live(anonymous).content.decode()
 

@@ -36,7 +36,7 @@ def test_the_statistics_name_every_layout(anonymous):
     season(3)
     words = anonymous.get("/leaderboard/statistics/").content.decode()
     assert "one" in words
-    assert "No agent failed." in words
+    assert "No matches were forfeited." in words
 
 
 def test_the_statistics_say_how_long_matches_took(anonymous):
@@ -47,8 +47,8 @@ def test_the_statistics_say_how_long_matches_took(anonymous):
     page = f"{tournament.get_absolute_url()}statistics/"
     for words in (anonymous.get(page).text, anonymous.get("/leaderboard/statistics/").text):
         text = " ".join(re.sub("<[^>]*>", " ", words).split())
-        assert "67.5 s to play a match" in text
-        assert "3 min to play all, one after the other" in text
+        assert "67.5 s computing time per match" in text
+        assert "3 min total computing time" in text
         assert re.search(r"one 2 .* 1\.3 s two 1 .* 200\.0 s", text)
 
 
@@ -71,7 +71,7 @@ def test_the_number_that_decides_a_place_is_shown_and_named(url, anonymous):
     shown = re.findall(r'<strong>(\d+)</strong> <span class="soft small">± \d+', words)
     assert shown == [str(line.rating.points) for line in leaderboard()]
     assert [int(number) for number in shown] == sorted(map(int, shown), reverse=True)
-    assert "Strength</th>" in words
+    assert "Rating</th>" in words
 
 
 def test_the_leaderboard_has_the_points_per_job_of_all_versions(anonymous):

@@ -177,7 +177,7 @@ def _stranger(site: Site, url: str) -> list[str]:
 
 def sign_in(page: Page, user: str) -> None:
     page.goto("/accounts/sign-in/")
-    page.get_by_label("User name").fill(user)
+    page.get_by_label("Username").fill(user)
     page.get_by_label("Password").fill(PASSWORD)
     page.locator("main").get_by_role("button", name="Sign in").click()
     page.wait_for_url(re.compile(r"(?<!/accounts/sign-in/)$"))

@@ -42,8 +42,8 @@ def archive(folder: Path, name: str, files: dict[str, bytes]) -> Path:
 
 def sign_up(page: Page, name: str) -> None:
     page.goto("/accounts/sign-up/")
-    page.get_by_label("User name").fill(name)
-    page.get_by_label("E-mail address").fill(f"{name}@uni.example")
+    page.get_by_label("Username").fill(name)
+    page.get_by_label("Email address").fill(f"{name}@uni.example")
     page.get_by_label("Password").fill(PASSWORD)
     page.locator("main").get_by_role("button", name="Sign up").click()
     page.wait_for_url("**/my-team/")
@@ -53,7 +53,7 @@ def upload(page: Page, path: Path) -> None:
     page.goto("/my-team/")
     page.locator("input[type=file]").set_input_files(path)
     page.get_by_label("I agree").check()
-    page.get_by_role("button", name="Upload and check").click()
+    page.get_by_role("button", name="Submit", exact=True).click()
 
 
 @pytest.mark.journey
@@ -62,8 +62,8 @@ def test_a_student_comes_plays_and_finds_the_agent_on_the_leaderboard(
 ):
     student = open_page()
     sign_up(student, "zoe")
-    student.get_by_label("Name of the team").fill("Moon Rats")
-    student.get_by_role("button", name="Found the team").click()
+    student.get_by_label("Team name").fill("Moon Rats")
+    student.get_by_role("button", name="Create team").click()
     expect(student.get_by_role("heading", name="Moon Rats")).to_be_visible()
 
     escape = archive(tmp_path, "escape.zip", {"../myTeam.py": CRASHES})
@@ -82,7 +82,7 @@ def test_a_student_comes_plays_and_finds_the_agent_on_the_leaderboard(
     good.write_bytes(find_team("greedy").to_zip())
     upload(student, good)
     student.wait_for_url("**/agents/*/")
-    expect(student.get_by_text("This version can play.")).to_be_visible(timeout=SLOW_MS)
+    expect(student.locator("#report [data-active]")).to_be_visible(timeout=SLOW_MS)
     film = student.locator(".film img").first
     film.scroll_into_view_if_needed()
     assert_it_moves(student, film)
@@ -91,8 +91,8 @@ def test_a_student_comes_plays_and_finds_the_agent_on_the_leaderboard(
     ada = open_page("ada")
     make_tournament(ada, "Moon cup")
     picture(ada, "story-plan")
-    ada.get_by_text("Start the tournament").click()
-    ada.get_by_role("button", name="Start", exact=True).click()
+    ada.locator("#start > summary").click()
+    ada.get_by_role("dialog").get_by_role("button", name="Start tournament").click()
     expect(ada.locator("main")).to_contain_text("Finished", timeout=2 * SLOW_MS)
 
     student.goto("/leaderboard/")
@@ -112,11 +112,11 @@ def test_a_student_comes_plays_and_finds_the_agent_on_the_leaderboard(
 def make_tournament(page: Page, name: str) -> None:
     page.goto("/tournaments/new/")
     page.get_by_label("Name").first.fill(name)
-    page.get_by_label("Moves in a match").fill("120")
+    page.get_by_label("Moves per match").fill("120")
     layouts = page.locator("input[name=layouts]")
     for number in range(2):
         layouts.nth(number).check()
-    page.get_by_role("button", name="Save the draft").click()
+    page.get_by_role("button", name="Save draft").click()
     page.wait_for_url(re.compile(r"/tournaments/moon-cup/$"))
 
 

@@ -54,7 +54,7 @@ def drop(page: Page, *paths: Path) -> None:
 
 
 def send(page: Page) -> None:
-    page.get_by_role("button", name="Upload and check").click()
+    page.get_by_role("button", name="Submit", exact=True).click()
 
 
 def expect_words(page: Page, words: str) -> None:
@@ -121,16 +121,18 @@ def test_a_dropped_folder_is_packed_by_the_page_and_one_of_its_teams_chosen(
         (folder / name).write_bytes(content)
     page = open_page("kim")
     drop(page, folder)
-    expect(page.locator("[data-drop-name]")).to_have_text("owls/ · 6 files, sent as one zip")
+    expect(page.locator("[data-drop-name]")).to_have_text(
+        "owls/ · 6 files, uploaded as one zip file"
+    )
     picture(page, "upload-folder")
     send(page)
-    expect_words(page, "Several files make a team")
-    page.get_by_label("The file that is to play").select_option("second/myTeam.py")
+    expect_words(page, "Several files define a team")
+    page.get_by_label("Main file").select_option("second/myTeam.py")
     picture(page, "upload-choice")
     send(page)
     page.wait_for_url("**/agents/*/")
-    expect(page.get_by_text("Plays: second/myTeam.py")).to_be_visible()
-    expect(page.get_by_text("This version can play.")).to_be_visible()
+    expect(page.get_by_text("Main file: second/myTeam.py")).to_be_visible()
+    expect(page.locator("#report [data-active]")).to_be_visible()
 
 
 def test_a_large_film_beside_an_agent_is_not_sent(open_page: OpenPage, tmp_path: Path):
@@ -156,10 +158,10 @@ def test_several_files_are_packed_by_the_page(open_page: OpenPage, mine: Path, t
     for bring in (drop, choose):
         bring(page, mine, plans)
         expect(page.locator("[data-drop-name]")).to_have_text(
-            "myTeam.py, plans.py · 2 files, sent as one zip"
+            "myTeam.py, plans.py · 2 files, uploaded as one zip file"
         )
         send(page)
-        expect_words(page, "is not UTF-8 text")
+        expect_words(page, "UTF-8")
 
 
 def test_who_signed_out_signs_in_and_sends_the_same_file_but_not_for_somebody_else(
@@ -173,13 +175,13 @@ def test_who_signed_out_signs_in_and_sends_the_same_file_but_not_for_somebody_el
     other.get_by_role("button", name="Sign out").click()
     other.wait_for_url("**/")
     send(page)
-    expect_words(page, "You are signed out.")
+    expect_words(page, "You have been signed out.")
     picture(page, "upload-signed-out")
     page.context.clear_cookies()
     send(page)
-    expect_words(page, "You are signed out.")
+    expect_words(page, "You have been signed out.")
     with page.context.expect_page() as opened:
-        page.get_by_role("link", name="Sign in, in a new tab").click()
+        page.get_by_role("link", name="Sign in (opens a new tab)").click()
     sign_in(opened.value, "kim")
     send(page)
     expect_words(page, "createTeam")
@@ -187,22 +189,22 @@ def test_who_signed_out_signs_in_and_sends_the_same_file_but_not_for_somebody_el
     page.context.clear_cookies()
     sign_in(opened.value, "bob")
     send(page)
-    expect_words(page, "You are signed in as bob, in the team Night Owls.")
+    expect_words(page, "signed in as bob, in the team Night Owls.")
     page.get_by_role("link", name="Reload this page").click()
     expect(page.get_by_role("heading", name="Night Owls")).to_be_visible()
 
 
 ANSWERS = {
-    200: "Something else answered in the site's place",
-    400: "could not read what this page sent",
+    200: "did not come from this site",
+    400: "could not read the upload",
     403: "Reload the page",
-    413: "takes no files of this size",
+    413: "too large",
     429: "Wait a minute",
-    500: "no fault of yours",
-    502: "does not answer just now",
-    503: "does not answer just now",
-    504: "does not answer just now",
-    507: "no fault of yours",
+    500: "server error",
+    502: "not responding",
+    503: "not responding",
+    504: "not responding",
+    507: "server error",
 }
 
 
@@ -222,13 +224,13 @@ def test_only_a_lost_network_is_called_the_connection(open_page: OpenPage, mine:
     page.route(TARGET, lambda route: route.abort("connectionreset"))
     choose(page, mine)
     send(page)
-    expect_words(page, "The site is there, but the file did not get through.")
+    expect_words(page, "The site is reachable")
     page.route("**/my-team/", lambda route: route.abort("connectionrefused"))
     send(page)
-    expect_words(page, "The site cannot be reached just now.")
+    expect_words(page, "cannot be reached")
     page.context.set_offline(True)
     send(page)
-    expect_words(page, "The connection broke.")
+    expect_words(page, "connection was lost")
 
 
 def test_a_file_over_the_limit_is_not_even_sent(open_page: OpenPage, mine: Path):
@@ -240,5 +242,5 @@ def test_a_file_over_the_limit_is_not_even_sent(open_page: OpenPage, mine: Path)
     mine.write_bytes(b"#" * (most + 1))
     choose(page, mine)
     send(page)
-    expect_words(page, "Leave out what your agent does not need.")
+    expect_words(page, "The file is larger than")
     assert "POST" not in sent
