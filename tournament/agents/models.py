@@ -223,4 +223,4 @@ class Trial(Work):
     report = models.JSONField(default=dict)  # the document of `pacman_engine.trial`
 
     def __str__(self) -> str:
-        return f"whole matches of {self.agent}"
+        return f"trial matches of {self.agent}"

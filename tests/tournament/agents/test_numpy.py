@@ -75,7 +75,7 @@ def test_the_first_upload_that_imports_numpy_has_it_made_and_no_other(
     work.run(KIND, agent.check_row.pk)
     assert numpy_image.standing().phase == Phase.WANTED
     agent.check_row.refresh_from_db()
-    assert agent.check_row.report["waits_for_numpy"] == "it begins in a moment"
+    assert agent.check_row.report["waits_for_numpy"] == "about to start"
 
 
 @pytest.mark.parametrize(

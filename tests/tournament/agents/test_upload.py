@@ -11,6 +11,7 @@ import time_machine
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
+from django.utils.html import escape
 
 from tests.tournament.agents.uploads import (
     READY,
@@ -131,7 +132,9 @@ def test_the_script_of_the_drop_zone_gets_the_choices(client: Any) -> None:
 def test_the_report_names_what_was_left_out(client: Any) -> None:
     data = zipped({"myTeam.py": SOURCE, "Report.docx": b"PK\3\4"})
     report = client.post("/my-team/upload/", form(data, "t.zip"), follow=True)
-    assert "Left out, as no code asks for such files: Report.docx." in report.text
+    (warning,) = Agent.objects.get().check_row.report["warnings"]
+    assert "Report.docx" in warning
+    assert escape(warning) in report.text
 
 
 def test_many_imported_python_2_files_do_not_fill_the_report(client: Any) -> None:
