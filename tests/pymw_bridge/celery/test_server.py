@@ -240,7 +240,7 @@ def test_workers_of_another_release_get_nothing_and_are_named(tmp_path, monkeypa
     with lab_machine(tmp_path, program="older"), Master(newer) as master:
         task = master.submit(jobs.identity, 5)
         wait_until(lambda: "use the same release" in newer.get_status()["trouble"])
-        assert "only pymw-1-older-" in newer.get_status()["trouble"]
+        assert "found: pymw-1-older-" in newer.get_status()["trouble"]
         assert task.cancel()
 
 

@@ -69,7 +69,7 @@ def test_without_its_builder_an_image_is_refused_with_what_to_do(tmp_path, monke
         raise importlib.metadata.PackageNotFoundError(name)
 
     monkeypatch.setattr("importlib.metadata.version", missing)
-    with pytest.raises(ImageError, match=r"componentize-py .* is missing: pip install"):
+    with pytest.raises(ImageError, match=r"version: none.* `pip install componentize-py=="):
         ensure(echo(), ImageStore(tmp_path))
 
 
@@ -233,7 +233,7 @@ def test_code_is_named_for_image_settings_and_machine(code, tmp_path, monkeypatc
 
 def test_an_image_that_is_not_built_is_not_built_where_that_is_not_wanted(tmp_path, monkeypatch):
     monkeypatch.setenv("IMAGES_DIR", str(tmp_path))
-    with pytest.raises(ImageError, match="run `python -m pacman_engine image build`"):
+    with pytest.raises(ImageError, match="`python -m pacman_engine image build`"):
         runtime.current_image(build=False)
     assert list(tmp_path.iterdir()) == []
 

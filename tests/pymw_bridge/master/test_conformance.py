@@ -177,7 +177,7 @@ def test_spoiled_worker_functions_do_not_stop_a_task(caplog):
         task = master.submit_task(jobs.identity, (5,))
         assert master.get_result(task)[1] == 5
     for name in names:
-        assert f"{name} of" in caplog.text
+        assert f"{name}() failed" in caplog.text
 
 
 def test_an_interface_needs_one_method():

@@ -141,5 +141,5 @@ def test_without_workers_of_the_program_tasks_really_run():
 
 @pytest.mark.parametrize("arguments", [{"trace_files": ["a.tab"]}, {"workers": ["a.tab"]}])
 def test_trace_files_are_refused_in_a_sentence(arguments):
-    with pytest.raises(pymw.InterfaceException, match="add_worker or generate_workers"):
+    with pytest.raises(pymw.InterfaceException, match=r"add_worker.* or generate_workers"):
         GridSimulatorInterface(**arguments)

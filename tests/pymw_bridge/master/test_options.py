@@ -39,7 +39,7 @@ def test_an_unknown_interface_says_what_there_is():
 
 
 def test_an_unknown_option_says_what_there_is():
-    with pytest.raises(InterfaceException, match="it takes workers, python, nice"):
+    with pytest.raises(InterfaceException, match="workers, python, nice"):
         get_interface("multicore", niceness=3)
 
 

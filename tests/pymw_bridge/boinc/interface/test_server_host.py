@@ -251,7 +251,7 @@ def test_what_no_host_may_compute_the_server_runs_without_a_workunit(project, ma
 
 def test_a_value_that_cannot_travel_is_the_servers_failure():
     document = WorkunitDocument("builtins:divmod", args=[7, 2])
-    with pytest.raises(TypeError, match="JSON .* type tuple"):
+    with pytest.raises(TypeError, match=r"JSON .* type tuple"):
         compute(document.dump(), "", progress=lambda share: None)
 
 

@@ -86,7 +86,7 @@ def test_a_function_without_an_image_is_refused_at_once(staged, image, make_task
         raise ImageError("it cannot be built")
 
     submitter._function_image = none
-    with pytest.raises(TaskException, match="no runtime image .*: it cannot be built"):
+    with pytest.raises(TaskException, match=r"no runtime image .*: it cannot be built"):
         submitter.check(make_task(jobs.null))
     submitter.check(make_task(ENTRY))
 

@@ -82,5 +82,5 @@ def test_a_decompression_bomb_is_refused(examined):
     "fields", [{}, {"digest": "x", "problem": "y"}, {"digest": "x", "forged": True}]
 )
 def test_a_finding_that_contradicts_itself_cannot_be_made(fields):
-    with pytest.raises(ValueError, match=r"finding|forged"):
+    with pytest.raises(ValueError, match=r"Finding"):
         Finding(**fields)

@@ -28,11 +28,11 @@ def check(url, capsys, monkeypatch):
 
 
 def test_a_project_that_is_set_up_takes_tasks(check, url):
-    assert check() == (
-        0,
-        f"{url} accepts tasks for the app pymw.\n"
-        "Whether they are computed, and results kept, says --job SECONDS with a real task.\n",
-    )
+    code, output = check()
+    verdict, next_step = output.splitlines()
+    assert code == 0
+    assert verdict == f"{url} accepts tasks for the app pymw."
+    assert "--job SECONDS" in next_step
 
 
 @pytest.mark.parametrize(

@@ -31,6 +31,6 @@ def test_so_many_hosts_compute_a_task_as_the_program_asks_for(interface, project
 
 
 def test_a_quorum_that_no_project_takes_is_refused(interface):
-    with pytest.raises(InterfaceException, match="1 to 5 hosts, not 6"):
+    with pytest.raises(InterfaceException, match="<= 5; got quorum=6"):
         interface.set_boinc_args(min_quorum=6)
     interface.close()

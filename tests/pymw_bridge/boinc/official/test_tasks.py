@@ -90,7 +90,7 @@ def test_results_arrive_although_new_tasks_are_refused(project, make_master):
     wait_until(lambda: len(project.jobs) == 1)
     project.apps = ()
     refused = submit(master, 2)[1]
-    wait_until(lambda: "has no app pymw" in master.status()["interface"]["trouble"])
+    wait_until(lambda: "no app named pymw" in master.status()["interface"]["trouble"])
     play_all(project)
     look(master)
     assert results(tasks) == [0]
@@ -238,7 +238,7 @@ def test_what_matters_more_comes_first(project, make_master):
 @pytest.mark.parametrize(
     ("statuses", "kind", "text"),
     [
-        ((7, 7, 11, 7), WorkunitFailed, r"too many hosts failed.* status 7 \(3 x\), 11 \(1 x\)"),
+        ((7, 7, 11, 7), WorkunitFailed, r"too many hosts failed.* 7 \(3x\), 11 \(1x\)"),
         ((197, 197), TaskTimeout, "too many hosts failed"),
     ],
 )
@@ -268,7 +268,7 @@ def test_a_task_ends_where_all_who_take_part_have_failed_it(project, make_master
         wait_until(lambda: play_all(project))
         assert task.result(timeout=PLENTY) == 0
     else:
-        with pytest.raises(WorkunitFailed, match=r"too many hosts failed.* status 11"):
+        with pytest.raises(WorkunitFailed, match=r"too many hosts failed.* on the hosts: 11"):
             task.result(timeout=PLENTY)
 
 

@@ -120,7 +120,7 @@ def test_a_text_is_cut_at_a_whole_character() -> None:
 
 @pytest.mark.parametrize("name", ["", " ", "n" * 256])
 def test_a_name_is_never_cut_nor_empty(name: str) -> None:
-    with pytest.raises(ProtocolError, match="<name> .* missing or invalid"):
+    with pytest.raises(ProtocolError, match=r"<name> .* missing or invalid"):
         read(f"<name>{name}</name>").name_of()
 
 

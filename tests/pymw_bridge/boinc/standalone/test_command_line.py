@@ -107,7 +107,7 @@ def test_a_worker_for_several_systems_is_signed_and_published_as_a_whole(run, fo
 def test_a_worker_that_could_compute_no_task_is_not_published(run, tmp_path):
     code, _, said = run("release", write_worker(tmp_path / "old", LINUX, wasmtime="1.0").folder)
     assert code == 2
-    assert "fuel table 1.0" in said
+    assert "wasmtime 1.0" in said
 
 
 def test_the_status_names_programs_and_counts(run, worker):

@@ -190,7 +190,7 @@ def test_a_revoked_device_is_listed_no_more(open_store):
 
 def test_a_host_is_distrusted_for_a_reason(open_store):
     store = open_store()
-    with pytest.raises(ValueError, match="why"):
+    with pytest.raises(ValueError, match="reason"):
         store.distrust_host(store.server_host().id, reason="")
 
 

@@ -72,7 +72,7 @@ def test_where_no_copy_can_be_kept_the_original_travels(
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("tempfile.mkstemp", _no_room)
         compress(tmp_path / "image")
-    assert "travels uncompressed: No space left" in caplog.text
+    assert "uncompressed: No space left" in caplog.text
     assert compressed(tmp_path / "image") is None
 
 

@@ -359,7 +359,7 @@ def test_a_namespace_that_is_shared_is_seen_from_outside(monkeypatch):
     spaces = tuple(name for name in bubblewrap.NAMESPACES if name != "net")
     monkeypatch.setattr(bubblewrap, "NAMESPACES", spaces)
     cell = Cell(PROGRAM, {})
-    with pytest.raises(NotIsolated, match="namespace net"):
+    with pytest.raises(NotIsolated, match="net namespace"):
         cell.ready()
     cell.close()
 

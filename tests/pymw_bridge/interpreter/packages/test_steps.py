@@ -69,7 +69,7 @@ def test_a_machine_without_headers_says_so(monkeypatch, tmp_path):
 def test_a_machine_without_room_says_so(monkeypatch, tmp_path):
     full = shutil._ntuple_diskusage(10**12, 10**12, 10**8)
     monkeypatch.setattr(numpy.shutil, "disk_usage", lambda path: full)
-    with pytest.raises(ImageError, match=r"needs 2 GB of disk .* has 0\.1 GB"):
+    with pytest.raises(ImageError, match=r"needs 2 GB of disk .* has only 0\.1 GB"):
         numpy.make(tmp_path, print)
 
 
