@@ -62,7 +62,9 @@ class InProcessTeam(CallingTeam):
         with self._at_home():
             reply = self._guest.reply(request)
         taken = monotonic() - began
-        if taken > seconds:
+        # After Ctrl-C the traceback shows where the agent was stuck, which a timeout would hide.
+        interrupted = reply.get("fault", {}).get("error") == "KeyboardInterrupt"
+        if taken > seconds and not interrupted:
             raise too_slow(request[0], seconds, taken)
         return reply, taken
 
