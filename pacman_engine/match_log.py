@@ -23,7 +23,7 @@ def stored_log(log: LogDoc, *, by_call: bool) -> LogDoc:
 
 def opened_log(log: LogDoc) -> LogDoc:
     """Return a stored log for display, with its whole output and a readable fault message."""
-    log = {**log, "fault": readable_fault(log["fault"])}
+    log = {**log, "fault": readable_fault(log.get("fault"))}
     if "calls" not in log:
         return {**log, "calls": []}
     streams = {name: Captured(OUTPUT_BYTES) for name in ("stdout", "stderr")}

@@ -39,8 +39,11 @@ _READABLE = {
     ),
     r"Its interpreter broke down\.": "The agent's Python interpreter crashed.",
     r"It ended its own process\.": "The agent ended its own process.",
+    r"It asked for what the sandbox does not have: writing characters that are no bytes\.": (
+        "The agent wrote invalid data to its output."
+    ),
     r"It asked for what the sandbox does not have: (.*)\.": (
-        r"The agent tried to use something that the sandbox does not provide: \1."
+        r"The agent made a request that the sandbox does not allow: \1."
     ),
     r"It reached for (.*), which the sandbox does not have\.": (
         r"The agent tried to use something that the sandbox does not provide: \1."
@@ -50,7 +53,15 @@ _READABLE = {
     ),
     r"It sent a reply that is no action\.": "The agent's reply to the referee was not an action.",
     r"It sent a reply that the referee cannot read\.": _UNREADABLE,
-    r"It sent what is no reply\.": _UNREADABLE,
+    r"It sent what is no reply.*": _UNREADABLE,
+    r"It sent something on the reply pipe .*": "The agent sent the referee unexpected data.",
+    r"It sent a reply that is not JSON\.": _UNREADABLE,
+    r"It sent a reply of (\d+) bytes, where (\d+) are allowed\.": (
+        r"The agent sent the referee a reply of \1 bytes. The limit is \2 bytes."
+    ),
+    r"It made more than (\d+) files or folders, or wrote more than (\d+) MB\.": (
+        r"The agent created more than \1 files or folders, or wrote more than \2 MB."
+    ),
 }
 
 

@@ -97,7 +97,7 @@ class JailedTeam(CallingTeam):
         if isinstance(error, TooFull):
             return call_fault(call, FaultKind.MEMORY, str(error), taken)
         if isinstance(error, BadFrame):
-            return call_fault(call, FaultKind.REPLY, f"The agent's process sent {error}.", taken)
+            return call_fault(call, FaultKind.REPLY, f"It sent {error}.", taken)
         code = self.cell.process.exit_code()
         if code is None:
             return call_fault(

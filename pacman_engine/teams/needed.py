@@ -150,6 +150,6 @@ def _name(path: str) -> str:
 def left_out(plays: str, kept: int, found: int, refusal: ArchiveError) -> str:
     """What the author is told if not all was taken."""
     return (
-        f"Kept {kept} of {found} files: {plays} and any files that it uses. The whole upload "
-        f"could not be accepted. {refusal.sentence}"
+        f"Only {kept} of the {found} files were kept: {plays} and any files that it uses. The "
+        f"other files were skipped to avoid this error: {refusal.sentence}"
     )

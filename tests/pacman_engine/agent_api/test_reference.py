@@ -90,7 +90,7 @@ def test_the_recipes_work_in_an_agent(names: dict[str, Any]) -> None:
     results = {name: getattr(agent, name)(state) for name in whole}
     assert results["best_in_time"] in state.getLegalActions(agent.index)
     assert results["step_home"] in state.getLegalActions(agent.index)
-    assert results["nearest_dot"] in names["food"].asList()
+    assert results["nearest_food"] in names["food"].asList()
     assert all(results["guesses"].values())
     seen = results["with_all_enemies"]
     assert all(seen.getLegalActions(enemy) for enemy in agent.getOpponents(state))

@@ -27,7 +27,7 @@ from pacman_engine.teams.driver import TeamFault
 from pacman_engine.teams.hints import hint_for
 
 DOCS = Path(__file__).parents[3] / "docs"
-PAGES = ("students.md", "api.md", "recipes.md", "agents.md")
+PAGES = ("getting-started.md", "api.md", "recipes.md", "rules.md", "troubleshooting.md")
 GUIDE = "\n".join((DOCS / name).read_text("utf-8") for name in PAGES)
 BLOCKS = re.findall(r"```python\n(.*?)```", GUIDE, flags=re.DOTALL)
 TEAMS = [block for block in BLOCKS if block.startswith("# myTeam.py")]
@@ -93,7 +93,8 @@ def test_the_report_in_the_guide_is_what_the_check_says(capsys: pytest.CaptureFi
 
 
 def test_every_fault_of_the_guide_is_known_with_a_hint() -> None:
-    table = GUIDE.partition("| the report says |")[2].partition("\n\n")[0]
+    page = (DOCS / "troubleshooting.md").read_text("utf-8")
+    table = page.partition("| Error message |")[2].partition("\n\n")[0]
     messages = re.findall(r"^\| `(.*?)` \|", table, flags=re.MULTILINE)
     assert len(messages) >= 20
     for message in messages:
@@ -101,7 +102,7 @@ def test_every_fault_of_the_guide_is_known_with_a_hint() -> None:
         kind = FaultKind.CRASH
         if "Illegal" in message:
             kind = FaultKind.ILLEGAL
-        elif "not done" in message:
+        elif message.startswith("Timed out"):
             kind = FaultKind.MOVE_TIME
         module = message.partition("No module named '")[2].strip("'")
         assert hint_for(TeamFault(kind, message, error=error, module=module)), message

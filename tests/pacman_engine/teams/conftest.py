@@ -17,6 +17,7 @@ from pacman_engine.rules import Rules
 from pacman_engine.state import State
 from pacman_engine.teams.archive import TeamArchive
 from pacman_engine.teams.driver import TeamFault, TeamSetup
+from pacman_engine.teams.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.jailed import JailedTeam
 from tests.patience import PLENTY
 
@@ -176,3 +177,11 @@ def crowd():
     for other in others:
         other.kill()
         other.communicate()
+
+
+def assert_hint(stored: str, expected: str) -> None:
+    """Check a stored hint against "code", or against "code fact" if its text must name a fact."""
+    code, _, fact = expected.partition(" ")
+    hint = parse_hint(stored)
+    assert hint.code is HintCode(code), stored
+    assert fact in hint.text, stored

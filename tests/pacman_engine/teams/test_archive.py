@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import io
 import random
+import re
 import stat
 import struct
 import tarfile
@@ -150,9 +151,10 @@ def test_what_people_read_is_left_out_with_a_note():
         zipped(("myTeam.py", TEAM), *((name, b"PK\x03\x04") for name in names)), "t.zip"
     )
     assert set(team.files) == {"myTeam.py"}
-    assert team.notes == (
-        "Left out, as no code asks for such files: Report.docx, slides.pdf, old/team v1.zip, "
-        "w.tar.gz, film.mp4 and 2 more.",
+    (note,) = team.notes
+    assert "does not use" in note
+    assert note.endswith(
+        ": Report.docx, slides.pdf, old/team v1.zip, w.tar.gz, film.mp4 and 2 more."
     )
 
 
@@ -202,8 +204,9 @@ def test_reading_back_takes_off_no_further_folder(tmp_path):
 def test_the_store_accepts_only_canonical_zips(tmp_path):
     path = tmp_path / "t.zip"
     path.write_bytes(zipped(("myTeam.py", TEAM)))
-    with pytest.raises(ArchiveError, match="form the store keeps"):
+    with pytest.raises(ArchiveError) as caught:
         read_archive(path)
+    assert caught.value.code == "not_canonical"
 
 
 @pytest.mark.parametrize(
@@ -380,7 +383,7 @@ def test_of_a_whole_repository_the_agent_is_taken_with_what_it_asks_for():
         "final/data/w.json": b"2"
     }
     assert set(team.files) == {name.removeprefix("r/") for name in final} | {"book.dat"}
-    assert team.notes[0].startswith("Of 609 files 6 were taken, with r/final/myTeam.py and all")
+    assert re.search(r"\b6 of the 609 files.* r/final/myTeam\.py", team.notes[0])
 
 
 def test_what_training_writes_beside_the_weights_is_not_needed():
@@ -394,8 +397,9 @@ def test_what_training_writes_beside_the_weights_is_not_needed():
 
 def test_of_several_agents_in_a_whole_repository_one_is_chosen():
     data = zipped(("r/a/myTeam.py", TEAM), ("r/b/myTeam.py", TEAM + b"# b"), *TESTS)
-    with pytest.raises(ArchiveError, match="choose the one that is to play") as caught:
+    with pytest.raises(ArchiveError) as caught:
         read_upload(data, "r.zip")
+    assert caught.value.code == "several_factories"
     chosen = read_upload(data, "r.zip", main=caught.value.choices[1])
     assert chosen.files == {"myTeam.py": TEAM + b"# b"}
 
@@ -474,8 +478,9 @@ def test_a_team_in_brackets_or_behind_a_byte_order_mark_is_found():
 
 
 def choices(*members):
-    with pytest.raises(ArchiveError, match="choose the one that is to play") as caught:
+    with pytest.raises(ArchiveError) as caught:
         read_upload(zipped(*members), "a.zip")
+    assert caught.value.code == "several_factories"
     return caught.value.choices
 
 
@@ -494,7 +499,7 @@ def test_the_author_says_which_file_plays():
     data = zipped(("team/a.py", TEAM), ("team/old/b.py", TEAM), ("team/c.py", b""))
     for said in ("old/b.py", "./old/b.py", "old\\b.py", "team/old/b.py"):
         assert read_upload(data, "a.zip", main=said).main == "old/b.py"
-    with pytest.raises(ArchiveError, match=r"no file 'd.py' in it: choose one of a.py, old/b.py"):
+    with pytest.raises(ArchiveError, match=r"'d.py'.* a.py, old/b.py"):
         read_upload(data, "a.zip", main="d.py")
 
 
@@ -528,7 +533,7 @@ def test_a_source_by_another_ending_is_taken_under_the_right_name(name):
 def test_sources_named_as_text_are_taken_where_there_are_no_others():
     members = ("myTeam.py.txt", TEAM), ("plans.py.txt", b""), ("w.txt", b"")
     assert kept(*members) == {"myTeam.py", "plans.py", "w.txt"}
-    with pytest.raises(ArchiveError, match=r"rename 'myTeam.py.txt' to end in .py"):
+    with pytest.raises(ArchiveError, match=r"Rename 'myTeam.py.txt'"):
         read_upload(zipped(("myTeam.py.txt", TEAM), ("plans.py", b"")), "t.zip")
 
 
@@ -573,7 +578,7 @@ def test_links_and_devices_in_a_tar_are_refused():
 
 def test_a_source_that_nobody_can_read_costs_nothing_unless_it_plays():
     team = read_upload(zipped(("myTeam.py", TEAM), ("old.py", b"\nx = '\xe9'")), "t.zip")
-    assert "'old.py', line 2, is not UTF-8 text" in team.notes[0]
+    assert "'old.py', line 2, is not valid UTF-8" in team.notes[0]
     assert (
         refusal(zipped(("myTeam.py", TEAM + b"x = '\xe9'"), ("old.py", b""))) == "source_encoding"
     )
@@ -581,9 +586,8 @@ def test_a_source_that_nobody_can_read_costs_nothing_unless_it_plays():
 
 def test_python_2_is_taken_but_said():
     team = read_upload(b"import x\n\nprint 'hello'\n" + TEAM, "myTeam.py")
-    assert team.notes == (
-        "myTeam.py, line 3, looks like Python 2: convert it to Python 3 with 2to3.",
-    )
+    (note,) = team.notes
+    assert re.match(r"myTeam\.py, line 3, .*Python 2.*2to3", note)
 
 
 def test_a_folder_is_read_by_the_same_rules(tmp_path):
@@ -604,12 +608,12 @@ def test_a_folder_is_read_by_the_same_rules(tmp_path):
 def test_a_folder_with_a_whole_world_in_it_is_given_up_early(tmp_path):
     for number in range(501):
         (tmp_path / str(number)).mkdir()
-    with pytest.raises(ArchiveError, match="more than an upload may"):
+    with pytest.raises(ArchiveError, match="too many files"):
         read_files(tmp_path, Limits(files=5))
 
 
 def test_an_unknown_team_is_refused_with_the_choices():
-    with pytest.raises(ArchiveError, match=r"give a folder, a \.zip, a \.py file or one of"):
+    with pytest.raises(ArchiveError, match=r"no-such-team.*baseline"):
         find_team("no-such-team")
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import threading
 from dataclasses import replace
 
@@ -16,6 +17,7 @@ from pacman_engine.teams.archive import find_team
 from pacman_engine.teams.backends import require_backend
 from pacman_engine.teams.driver import BackendUnavailable, HostFault, Missing, TeamFault
 from pacman_engine.teams.elsewhere import native_modules
+from pacman_engine.teams.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.limits import TimeLimits
 from tests.patience import PATIENT, PLENTY
 
@@ -37,7 +39,8 @@ def checked(archive, backend="process", limits=PATIENT, **options):
 
 def test_files_that_are_lost_after_a_match_are_noted():
     report, _ = checked(attacker("open('weights.json', 'w').close()\nreturn 'Stop'"))
-    assert [note for note in report["warnings"] if "weights.json: kept only at home" in note]
+    notes = dict(map(parse_hint, report["warnings"]))
+    assert "weights.json" in notes[HintCode.FILES_NOT_SAVED]
 
 
 @pytest.fixture
@@ -139,16 +142,17 @@ def test_a_team_that_is_slow_but_within_the_rules_is_not_rejected_for_it(monkeyp
     moves = report["steps"][2]
     assert moves["state"] == "passed"
     assert 2 <= int(moves["detail"].split()[0]) < 8
-    assert any("above 1 s is a warning" in warning for warning in report["warnings"])
+    assert any("slowest move" in warning for warning in report["warnings"])
 
 
 def test_slow_moves_are_told_once_for_every_step_that_had_some(runtime_image):
     slow = attacker("time.sleep(0.2); return 'Stop'")
     report, _ = checked(slow, "wasm", limits=TimeLimits(warning=0.1, warnings=3))
     assert report["fault"]["kind"] == "warnings"
-    told = [warning for warning in report["warnings"] if "took more than 0.1 s" in warning]
+    told = [warning for warning in report["warnings"] if "0.1 s (move" in warning]
     assert len(told) == 1
-    assert told[0].startswith("5 moves at the start took more than 0.1 s (numbers 0, 2,")
+    assert told[0].startswith("5 moves at the start")
+    assert "(moves 0, 2," in told[0]
 
 
 ENDING = """
@@ -247,8 +251,8 @@ def attack(agent, state):
     )
     check_seconds = checked(archive_of(source), "wasm", limits=limits)[0]
     warnings = " ".join(check_seconds["warnings"])
-    assert "s to start; 1 s are allowed" in warnings
-    assert "in a whole match; 40 s are allowed" in warnings
+    assert re.search(r"s to start\b.* 1 s", warnings)
+    assert re.search(r"full match\b.* 40 s", warnings)
     assert "slowest move" not in warnings
 
 
@@ -283,7 +287,7 @@ def test_what_the_wall_clock_cuts_off_is_not_decided_and_rejects_nobody(monkeypa
     assert report["verdict"] == "ready"
     assert states(report)["baseline"] == "skipped"
     assert report["steps"][-1]["detail"] == check.NOT_IN_TIME
-    assert any("cut short" in warning for warning in report["warnings"])
+    assert any("ran out of time" in warning for warning in report["warnings"])
     assert report["time"]["moves"]
 
 
@@ -421,7 +425,9 @@ def test_a_team_that_needs_a_module_of_elsewhere_plays_only_natively(runtime_ima
     report, _ = checked(archive_of("import scipy\nscipy.e\n" + SLOW_AND_GOOD), "wasm")
     assert (report["verdict"], report["native_only"]) == ("rejected", True)
     assert (report["backend"], report["plays_in"]) == ("wasm", [])
-    assert report["warnings"] == ["Plays only in native tournaments: the sandbox has no scipy."]
+    (warning,) = report["warnings"]
+    assert "native" in warning
+    assert "scipy" in warning
 
 
 def test_who_lacks_only_numpy_is_not_sent_to_native_tournaments(runtime_image):

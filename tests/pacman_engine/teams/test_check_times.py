@@ -7,15 +7,17 @@ from pacman_engine.teams.limits import TimeLimits
 
 def test_one_slow_move_is_told_with_its_number():
     told = slow_moves([8], "baseline", TimeLimits())
-    assert told.startswith("1 move against the baseline took more than 1 s (number 8).")
-    assert "warning 3 of one agent loses the match" in told
+    assert told.startswith("1 move against the baseline")
+    assert "1 s (move 8)" in told
+    assert "3rd warning" in told
 
 
 def test_many_slow_moves_are_one_sentence_that_names_the_first():
     told = slow_moves(list(range(0, 90, 2)), "self", TimeLimits(warning=0.5, warnings=7))
-    assert told.startswith("45 moves against itself took more than 0.5 s (numbers 0, 2, 4,")
+    assert told.startswith("45 moves against itself")
+    assert "0.5 s (moves 0, 2, 4," in told
     assert "14, …)" in told
-    assert "warning 7 of one agent" in told
+    assert "7th warning" in told
     assert len(told) < 200
 
 

@@ -10,7 +10,8 @@ from pacman_engine.cli.report import print_fault
 from pacman_engine.faults import FaultKind
 from pacman_engine.teams.archive import ArchiveError, read_upload
 from pacman_engine.teams.driver import TeamFault
-from pacman_engine.teams.hints import MAX_HINT, hint_for
+from pacman_engine.teams.hint_codes import MAX_HINT, HintCode, parse_hint
+from pacman_engine.teams.hints import hint_for
 from pacman_engine.teams.inprocess import InProcessTeam
 from pacman_engine.teams.isolated import IsolatedTeam
 from pacman_engine.teams.newer_python import SANDBOX_PYTHON
@@ -19,7 +20,7 @@ from pacman_engine.teams.stored import TeamArchive
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 from tests.patience import PLENTY
 
-from .conftest import PREAMBLE, fault_of, setup
+from .conftest import PREAMBLE, assert_hint, fault_of, setup
 
 
 def team_of(source, files=None):
@@ -78,7 +79,8 @@ PASTED = {
 )
 def test_pasted_text_is_named(name, text):
     said = hint(f"import os\n{text}\n")
-    assert name in said
+    code = "mixed-indentation" if name == "tabs and spaces" else "pasted-text"
+    assert_hint(said, f"{code} {name}")
     assert "Python 2" not in said
 
 
@@ -95,7 +97,8 @@ def test_pasted_text_is_named(name, text):
 )  # fmt: skip
 def test_a_typo_is_not_blamed_on_pasting_or_on_a_python_version(source):
     said = hint(source)
-    assert not [word for word in ("not Python code", "Python 2", "Python 3") if word in said]
+    assert parse_hint(said).code is not HintCode.PASTED_TEXT
+    assert not [word for word in ("Python 2", "Python 3") if word in said]
 
 
 NEWER = [
@@ -122,10 +125,10 @@ NEWER = [
 )
 def test_code_for_a_newer_python_is_told_both_versions(minor, source):
     fault = load_fault(source)
-    assert f"Python 3.{minor}" in hint_for(fault)
+    assert_hint(hint_for(fault), f"needs-newer-python Python 3.{minor}")
     assert f"Python 3.{sys.version_info.minor}" in hint_for(fault)
     fault.python = None
-    assert f"Python 3.{minor} " not in hint_for(fault)
+    assert parse_hint(hint_for(fault)).code is not HintCode.NEEDS_NEWER_PYTHON
 
 
 def test_the_sandbox_version_in_hints_is_that_of_the_image(runtime_image):
@@ -181,8 +184,7 @@ BASE = "class Agent:\n    def start(self): return self.board.layout\n"
 )
 def test_an_agent_for_another_framework_is_told_to_port_it(use, files):
     said = hint(f"from pacai.agents.base import Agent\n{use}", files)
-    assert "pacai" in said
-    assert "framework" in said
+    assert_hint(said, "other-framework pacai")
 
 
 def test_an_unused_copy_of_another_framework_is_not_blamed():
@@ -218,4 +220,14 @@ def test_a_hint_always_fits_into_a_result():
         for n in range(20)
     )
     fault = TeamFault(FaultKind.LOAD, "x", error="ModuleNotFoundError", module="a", missing=missing)
-    assert 0 < len(hint_for(fault)) <= MAX_HINT
+    assert len(hint_for(fault)) == MAX_HINT
+    assert_hint(hint_for(fault), "missing-module")
+
+
+def test_ctrl_c_shows_where_an_agent_was_stuck_even_after_its_time_is_up():
+    team = InProcessTeam(team_of("import time\ntime.sleep(0.02)\nraise KeyboardInterrupt"), setup())
+    try:
+        fault = fault_of(lambda: team.load(0.001))
+    finally:
+        team.close()
+    assert (fault.error, fault.traceback[-1]["line"]) == ("KeyboardInterrupt", 3)

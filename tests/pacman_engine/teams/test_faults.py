@@ -19,9 +19,10 @@ from pacman_engine.replay import Winner, verify
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.bystanders import Bystander
+from pacman_engine.teams.fault_messages import readable_message
 from tests.patience import PATIENT
 
-from .conftest import PREAMBLE, archive_of, attacker, setup
+from .conftest import PREAMBLE, archive_of, assert_hint, attacker, setup
 
 pytestmark = pytest.mark.usefixtures("light_isolation")
 
@@ -59,7 +60,10 @@ def later(body):
 
 
 class Case(NamedTuple):
-    """What a team does, and the forfeit it must give: ``own`` is the code of its own last line."""
+    """What a team does, and the forfeit it must give: ``own`` is the code of its own last line.
+
+    ``hint`` is the hint's code, optionally followed by a fact that the hint must name.
+    """
 
     team: object
     kind: str
@@ -74,7 +78,10 @@ def at_move_6(body, said, *, own="", hint="", kind="crash"):
     return Case(later(body), kind, said, own, hint, 2, 6)
 
 
-UNSEEN = "out of sight"
+UNSEEN = "enemy-out-of-sight"
+PY2 = "python-2-syntax"
+PY3 = "changed-in-python-3"
+RESULT = "create-team-result"
 FACTORY = "def createTeam(first, second, isRed):\n    "
 CASES = {
     # The places where a team's code runs.
@@ -85,19 +92,19 @@ CASES = {
     ),
     "load exits": Case(archive_of("import sys; sys.exit(3)"), "load", "SystemExit: 3", "sys.exit"),
     "load interrupts": Case(archive_of("raise KeyboardInterrupt"), "load", "KeyboardInterrupt"),
-    "no factory": Case(archive_of("x = 1"), "create_team", "defines neither", hint="two"),
+    "no factory": Case(archive_of("x = 1"), "create_team", "defines neither", hint=RESULT),
     "createTeam": Case(
         archive_of(FACTORY + "return missing"), "create_team", "NameError", "return missing"
     ),
     "createTeam of three": Case(
         archive_of("def createTeam(a, b, c, isRed): pass"),
-        *("create_team", "missing 1 required positional", "", "firstIndex"),
+        *("create_team", "missing 1 required positional", "", "create-team-parameters firstIndex"),
     ),
     "createTeam returns nothing": Case(
-        archive_of(FACTORY + "[first, second]"), "create_team", "it returned None", hint="list of"
+        archive_of(FACTORY + "[first, second]"), "create_team", "it returned None", hint=RESULT
     ),
     "createTeam makes one": Case(
-        archive_of(FACTORY + "return [first]"), "create_team", "it returned [0]", hint="list of two"
+        archive_of(FACTORY + "return [first]"), "create_team", "it returned [0]", hint=RESULT
     ),
     "constructor": Case(
         method("def __init__(self, index):\n    super().__init__(self)\n    self.x = index.y"),
@@ -123,7 +130,7 @@ CASES = {
     # The same in the other spelling.
     "create_team": Case(
         archive_of("def create_team(first_index, second_index, is_red):\n    return 5"),
-        *("create_team", "create_team must return a list", "", "list of two"),
+        *("create_team", "create_team must return a list", "", RESULT),
     ),
     "choose_action": Case(
         archive_of(
@@ -138,98 +145,116 @@ CASES = {
         *("crash", "no attribute 'pos'", "get_legal_actions(enemy)", UNSEEN),
     ),
     # Exceptions that are no Exception.
-    "exit": at_move_6("    sys.exit(1)", "SystemExit: 1", own="sys.exit(1)", hint="sys.exit()"),
+    "exit": at_move_6(
+        "    sys.exit(1)", "SystemExit: 1", own="sys.exit(1)", hint="missing-method sys.exit()"
+    ),
     "raiseNotDefined": Case(
         archive_of(PREAMBLE.replace("chooseAction", "chooseaction")),
-        *("crash", "SystemExit: 1", "", "misspelt"),
+        *("crash", "SystemExit: 1", "", "missing-method"),
     ),
     "interrupt": at_move_6("    raise KeyboardInterrupt", "KeyboardInterrupt", own="raise Key"),
     "own BaseException": at_move_6(
         "    class Odd(BaseException): pass\n    raise Odd('x')", "Odd: x", own="raise Odd"
     ),
-    "os._exit": at_move_6("    os._exit(0)", "exit code 0", kind="exit", hint="os._exit"),
+    "os._exit": at_move_6("    os._exit(0)", "code 0", kind="exit", hint="process-exited os._exit"),
     "an exception without text": at_move_6(
         "    class Mute(Exception):\n        def __str__(self): return 1 / 0\n    raise Mute",
-        "Mute: (its text could not be read)",
+        "Mute: (the exception's message could not be read)",
     ),
     # Actions.
     "illegal": at_move_6(
-        "    return 'Northwest'", "Illegal action Northwest", kind="illegal", hint="getLegalActions"
+        "    return 'Northwest'", "Illegal action Northwest", kind="illegal",
+        hint="illegal-action getLegalActions",
     ),
     "into a wall": at_move_6("    return 'North'", "Illegal action North", kind="illegal"),
-    "None": at_move_6("    pass", "Illegal action None", kind="illegal", hint="every branch"),
+    "None": at_move_6("    pass", "Illegal action None", kind="illegal", hint="missing-return"),
     "a number": at_move_6("    return 5", "Illegal action 5 (int)", kind="illegal"),
     "a list": at_move_6("    return ['Stop']", "Illegal action ['Stop']", kind="illegal"),
     # Python 2.
-    "print": Case(archive_of("print 'x'"), "load", "call to 'print'", "print 'x'", "is Python 2"),
+    "print": Case(archive_of("print 'x'"), "load", "call to 'print'", "print 'x'", PY2),
     "except": Case(
         archive_of("try:\n    pass\nexcept ValueError, e:\n    pass"),
-        *("load", "parenthesized", "except ValueError, e:", "This is Python 2"),
+        *("load", "parenthesized", "except ValueError, e:", PY2),
     ),
-    "backticks": Case(archive_of("x = `1`"), "load", "Syntax", "x = `1`", "repr(x)"),
-    "unequal": Case(archive_of("x = 1 <> 2"), "load", "Syntax", "x = 1 <> 2", "<> is written !="),
+    "backticks": Case(archive_of("x = `1`"), "load", "Syntax", "x = `1`", f"{PY2} repr(x)"),
+    "unequal": Case(archive_of("x = 1 <> 2"), "load", "Syntax", "x = 1 <> 2", f"{PY2} !="),
     "tabs": Case(
-        archive_of("if True:\n        x = 1\n\ty = 2"), "load", "TabError", "y = 2", "mixes tabs"
+        archive_of("if True:\n        x = 1\n\ty = 2"), "load", "TabError", "y = 2",
+        "mixed-indentation",
     ),
-    "octal": Case(archive_of("x = 0777"), "load", "leading zeros", "x = 0777", "0o777"),
-    "exec": Case(archive_of('exec "x = 1"'), "load", "call to 'exec'", "exec", "This is Python 2"),
-    "raw": Case(archive_of("x = ur'a'"), "load", "Syntax", "x = ur'a'", "This is Python 2"),
-    "long": Case(archive_of("x = 10L"), "load", "Syntax", "x = 10L", "This is Python 2"),
-    "raise": Case(archive_of("raise Exception, 'x'"), "load", "Syntax", "raise", "is Python 2"),
-    "lambda": Case(archive_of("f = lambda (x, y): x"), "load", "Syntax", "f =", "This is Python 2"),
+    "octal": Case(
+        archive_of("x = 0777"), "load", "leading zeros", "x = 0777", "leading-zero 0o777"
+    ),
+    "exec": Case(archive_of('exec "x = 1"'), "load", "call to 'exec'", "exec", PY2),
+    "raw": Case(archive_of("x = ur'a'"), "load", "Syntax", "x = ur'a'", PY2),
+    "long": Case(archive_of("x = 10L"), "load", "Syntax", "x = 10L", PY2),
+    "raise": Case(archive_of("raise Exception, 'x'"), "load", "Syntax", "raise", PY2),
+    "lambda": Case(archive_of("f = lambda (x, y): x"), "load", "Syntax", "f =", PY2),
     "a helper": Case(
-        archive_of("import helper", helper__py="print 1"), "load", "print", "print 1", "Python 2"
+        archive_of("import helper", helper__py="print 1"), "load", "print", "print 1", PY2
     ),
     "print to a file": Case(
-        archive_of("import sys\nprint >>sys.stderr, 'x'"), "load", ">>", "print >>", "(x, file=f)"
+        archive_of("import sys\nprint >>sys.stderr, 'x'"), "load", ">>", "print >>", f"{PY3} file=f"
     ),
-    "module": Case(archive_of("import Queue; Queue"), "load", "Queue", "import", "became queue"),
-    "xrange": at_move_6("    return xrange(3)", "xrange", own="return xrange", hint="now range"),
-    "has_key": at_move_6("    return {}.has_key(1)", "has_key", hint="key in dictionary"),
-    "keys": at_move_6("    return {}.keys()[0]", "not subscriptable", hint="list(...)"),
+    "module": Case(
+        archive_of("import Queue; Queue"), "load", "Queue", "import", "missing-module use queue"
+    ),
+    "xrange": at_move_6(
+        "    return xrange(3)", "xrange", own="return xrange", hint=f"{PY3} use range"
+    ),
+    "has_key": at_move_6("    return {}.has_key(1)", "has_key", hint=f"{PY3} key in dictionary"),
+    "keys": at_move_6("    return {}.keys()[0]", "not subscriptable", hint=f"{PY3} list(...)"),
     # Python 3 with a slip.
-    "colon": Case(archive_of("def f()\n    pass"), "load", "':'", "def f()", "or a colon"),
-    "indentation": Case(archive_of("def f():\npass"), "load", "indented", "pass", "Indent"),
-    "curly quotes": Case(archive_of("x = “a”"), "load", "invalid char", "x =", "word processor"),
+    "colon": Case(archive_of("def f()\n    pass"), "load", "':'", "def f()", "syntax-error colon"),
+    "indentation": Case(
+        archive_of("def f():\npass"), "load", "indented", "pass", "bad-indentation"
+    ),
+    "curly quotes": Case(archive_of("x = “a”"), "load", "invalid char", "x =", "invalid-character"),
     # Modules and files.
     "numpy": Case(
         archive_of("import numpy as np\nnp.ones(3)"),
-        *("load", "No module named 'numpy'", "import numpy as np", "line 1; used in line 2)"),
+        *("load", "No module named 'numpy'", "import numpy as np"),
+        "missing-numpy line 1; used in line 2)",
     ),
     "torch.nn": Case(
         archive_of("from torch.nn import functional\nfunctional.relu(1)"),
-        *("load", "No module named 'torch'", "from torch", "standard library"),
+        *("load", "No module named 'torch'", "from torch", "missing-module standard library"),
     ),
     "late import": at_move_6(
-        "    import keras; keras.Model()", "keras", own="import keras", hint="keras (myTeam.py"
+        "    import keras; keras.Model()", "keras", own="import keras",
+        hint="missing-module keras (myTeam.py",
     ),
     "no such name": Case(
         archive_of("from util import Stackk\nStackk()"),
-        *("load", "cannot import name 'Stackk'", "from util", "no such name"),
+        *("load", "cannot import name 'Stackk'", "from util", "missing-name"),
     ),
     "data file": at_move_6(
-        "    open('weights.json')", "weights.json", own="open(", hint="the agent's own folder"
+        "    open('weights.json')", "weights.json", own="open(", hint="file-not-found"
     ),
     "Windows path": at_move_6(
-        r"    open(r'C:\Users\me\weights.json')", "weights.json", own="open(", hint="Windows"
+        r"    open(r'C:\Users\me\weights.json')", "weights.json", own="open(", hint="windows-path"
     ),
-    "Windows folder": at_move_6(r"    open(r'data\w.json')", "w.json", hint="Windows"),
+    "Windows folder": at_move_6(r"    open(r'data\w.json')", "w.json", hint="windows-path"),
     "somebody's file": at_move_6(
-        "    open('/home/me/weights')", "No such file", own="open(", hint="own folder"
+        "    open('/home/me/weights')", "No such file", own="open(", hint="file-not-found"
     ),
     "thread": at_move_6(
-        "    import threading; threading.Thread(target=print).start()", "thread", hint="threads"
+        "    import threading; threading.Thread(target=print).start()", "thread",
+        hint="no-concurrency",
     ),
     "program": at_move_6(
-        "    import subprocess; subprocess.run(['ls'])", "not permitted", hint="programs"
+        "    import subprocess; subprocess.run(['ls'])", "not permitted", hint="no-concurrency"
     ),
-    "network": at_move_6("    import socket; socket.socket()", "not permitted", hint="network"),
-    "input": at_move_6("    input()", "EOFError", hint="remove it"),
+    "network": at_move_6(
+        "    import socket; socket.socket()", "not permitted", hint="no-concurrency"
+    ),
+    "input": at_move_6("    input()", "EOFError", hint="no-input"),
     # The API.
     "float index": at_move_6(
-        "    return state.getWalls()[5 / 2]", "slices, not float", own="5 / 2", hint="//"
+        "    return state.getWalls()[5 / 2]", "slices, not float", own="5 / 2",
+        hint="float-index //",
     ),
-    "float range": at_move_6("    range(5 / 2)", "'float' object cannot", hint="//"),
+    "float range": at_move_6("    range(5 / 2)", "'float' object cannot", hint="float-index //"),
     "unseen successor": at_move_6(
         "    state.generateSuccessor(1, 'Stop')", "no attribute 'pos'", own="generateSuccessor",
         hint=UNSEEN,
@@ -241,41 +266,53 @@ CASES = {
     "unseen position": at_move_6("    x, y = state.getAgentPosition(1)", "unpack", hint=UNSEEN),
     "unseen coordinate": at_move_6("    state.getAgentPosition(1)[0]", "subscript", hint=UNSEEN),
     "wall": at_move_6(
-        "    agent.getMazeDistance((0, 0), (1, 1))", "Positions not in grid", hint="wall"
+        "    agent.getMazeDistance((0, 0), (1, 1))", "Positions not in grid",
+        hint="position-not-in-maze",
     ),
     "no distances": Case(
         method(
             "def registerInitialState(self, state): pass\n"
             "def chooseAction(self, state):\n    return self.getMazeDistance((1, 1), (1, 2))"
         ),
-        *("crash", "'getDistance'", "return self", "begin your registerInitialState"),
+        *("crash", "'getDistance'", "return self", "distances-not-ready"),
     ),
     "no previous observation": Case(
         attacker("agent.getPreviousObservation().getScore()"),
-        *("crash", "'getScore'", "getPrevious", "first move"),
+        *("crash", "'getScore'", "getPrevious", "no-previous-observation"),
     ),
-    "nothing nearest": at_move_6("    min([])", "min()", hint="default="),
-    "nothing to choose": at_move_6("    random.choice([])", "empty sequence", hint="default="),
+    "nothing nearest": at_move_6("    min([])", "min()", hint="empty-list default="),
+    "nothing to choose": at_move_6(
+        "    random.choice([])", "empty sequence", hint="empty-list default="
+    ),
     "wrong queue": at_move_6(
-        "    import util; util.PriorityQueue().put(1)", "'put'", hint="queue.PriorityQueue"
+        "    import util; util.PriorityQueue().put(1)", "'put'",
+        hint="wrong-priority-queue queue.PriorityQueue",
     ),
     "queue of the library": at_move_6(
-        "    import queue; queue.PriorityQueue().push(1)", "'push'", hint="util.PriorityQueue"
+        "    import queue; queue.PriorityQueue().push(1)", "'push'",
+        hint="wrong-priority-queue util.PriorityQueue",
     ),
     "heap": at_move_6(
-        "    import heapq; h = [(1, object())]; heapq.heappush(h, (1, agent))", "'<'", hint="key="
+        "    import heapq; h = [(1, object())]; heapq.heappush(h, (1, agent))", "'<'",
+        hint="unordered-values key=",
     ),
     "other project, other spelling": at_move_6(
-        "    state.get_ghost_states()", "get_ghost_states", hint="one-player"
+        "    state.get_ghost_states()", "get_ghost_states", hint="single-player-api"
     ),
-    "other project": at_move_6("    state.getPacmanPosition()", "Pacman", hint="one-player"),
-    "recursion": at_move_6("    return once(me)", "RecursionError", own="once", hint="depth"),
-    "memory": at_move_6("    x = [0] * 10 ** 9", "MemoryError", kind="memory", hint="caches"),
+    "other project": at_move_6("    state.getPacmanPosition()", "Pacman", hint="single-player-api"),
+    "recursion": at_move_6(
+        "    return once(me)", "RecursionError", own="once", hint="recursion-too-deep"
+    ),
+    "memory": at_move_6(
+        "    x = [0] * 10 ** 9", "MemoryError", kind="memory", hint="out-of-memory"
+    ),
 }  # fmt: skip
 
 UNLIKE = {
     # In the sandbox Python is newer, threads run, and there is nothing to be forbidden.
-    "os._exit": at_move_6("    os._exit(0)", "ended its own process", kind="exit", hint="os._exit"),
+    "os._exit": at_move_6(
+        "    os._exit(0)", "ended its own process", kind="exit", hint="process-exited os._exit"
+    ),
     "except": Case(
         archive_of("try:\n    x = 1 / 0\nexcept ValueError, e:\n    pass"),
         *("load", "name 'e' is not defined", "except ValueError, e:"),
@@ -285,9 +322,9 @@ UNLIKE = {
         *("only one thread",), own="lock.acquire()",
     ),
     "program": at_move_6(
-        "    import subprocess; subprocess.run(['ls'])", "no processes", hint="programs"
+        "    import subprocess; subprocess.run(['ls'])", "no processes", hint="no-concurrency"
     ),
-    "network": at_move_6("    import socket; socket.socket()", "no network", hint="network"),
+    "network": at_move_6("    import socket; socket.socket()", "no network", hint="no-concurrency"),
 }  # fmt: skip
 """What differs in the sandbox."""
 
@@ -304,7 +341,8 @@ def test_a_fault_is_a_flag_with_a_reason_a_place_and_a_cure(name, backend):
     fault = log["fault"]
     assert (fault["kind"], fault["agent"], fault["move"]) == (case.kind, case.agent, case.move)
     assert case.said in fault["message"]
-    assert case.hint in fault["hint"]
+    if case.hint:
+        assert_hint(fault["hint"], case.hint)
     own = [frame["code"] for frame in fault["traceback"] if frame["own"]]
     assert not case.own or case.own in own[-1]
 
@@ -359,6 +397,7 @@ def test_a_team_that_hangs_and_swallows_every_exception_forfeits_where_it_hangs(
     assert (fault["kind"], fault["agent"], fault["move"]) == (kind, 0, move)
     assert "was not done after" in log["fault"]["message"]
     assert log["fault"]["hint"]
+    assert readable_message(log["fault"]["message"]).startswith("Timed out")
 
 
 @pytest.mark.parametrize("backend", BACKENDS)
@@ -426,4 +465,5 @@ def test_two_teams_that_cannot_be_loaded_are_both_flagged_and_told_why():
     record = play_match(MatchSpec(setup().layout, Rules.named("modern"), "5eed", 0, 12), red, blue)
     assert record.replay["end"] == "void"
     assert [fault["team"] for fault in record.replay["faults"]] == ["red", "blue"]
-    assert all("Python 2" in record.logs[side]["fault"]["hint"] for side in Side)
+    for side in Side:
+        assert_hint(record.logs[side]["fault"]["hint"], PY2)

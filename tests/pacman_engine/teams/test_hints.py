@@ -5,58 +5,79 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.faults import FaultKind
+from pacman_engine.teams.calls import too_slow
 from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.hints import hint_for
 from pymw_bridge.interpreter.inside.turns import BESIDE, ENDED
 
+from .conftest import assert_hint
+
 CRASHES = {
-    "TypeError: list indices must be integers or slices, not float": "int(",
-    "TypeError: 'float' object cannot be interpreted as an integer": "//",
-    "AttributeError: 'NoneType' object has no attribute 'pos'": "out of sight",
-    "TypeError: cannot unpack non-iterable NoneType object": "out of sight",
-    "Exception: Positions not in grid: ((1, 2), (3, 4))": "nearestPoint",
-    "RuntimeError: can't start new thread": "threads",
-    "PermissionError: there is no network in the sandbox": "network",
-    "AttributeError: module 'os' has no attribute 'fork'": "programs",
-    "RecursionError: maximum recursion depth exceeded": "recursion",
-    "SystemExit: 1": "raiseNotDefined",
-    "SystemExit: SIGALRM came, and no handler was set for it": "signal.signal",
-    f"RuntimeError: {BESIDE}": "threads",
-    f"RuntimeError: {ENDED}": "threads",
-    "FileNotFoundError: [Errno 2] No such file or directory: 'w.txt'": "own folder",
-    "PermissionError: [Errno 13] Permission denied: '/tmp/x'": "own folder",
-    "SyntaxError: Missing parentheses in call to 'print'": "2to3",
-    "BdbQuit": "breakpoint()",
-    "TypeError: '<' not supported between instances of 'NoneType' and 'tuple'": "out of sight",
-    "TypeError: '>' not supported between instances of 'NoneType' and 'int'": "out of sight",
-    "TypeError: unsupported operand type(s) for -: 'int' and 'NoneType'": "out of sight",
-    "TypeError: '>' not supported between instances of 'method' and 'int'": "write ()",
-    "TypeError: '<' not supported between instances of 'Node' and 'Node'": "heap",
-    "TypeError: tuple indices must be integers or slices, not float": "//",
-    "TypeError: slice indices must be integers or None or have an __index__ method": "//",
-    "TypeError: can't multiply sequence by non-int of type 'float'": "//",
-    "TypeError: list indices must be integers or slices, not tuple": "grid[x][y]",
-    "TypeError: 'set' object is not subscriptable": "sorted(",
-    "OverflowError: cannot fit 'int' into an index-sized integer": "memory",
-    "EOFError: EOF when reading a line": "input()",
-    "EOFError: Ran out of input": "damaged",
-    "UnpicklingError: invalid load key, '\\x0a'.": "line ends",
-    "UnpicklingError: invalid load key, 'v'.": "git lfs pull",
-    "TypeError: a bytes-like object is required, not 'str'": "'rb'",
-    "TypeError: keys must be str, int, float, bool or None, not tuple": "literal_eval",
-    "UnicodeDecodeError: 'utf-8' codec can't decode byte 0xfc in position 1: x": "UTF-8",
-    "AttributeError: Can't get attribute 'Q' on <module '__main__' from 'x'>": "saved by a program",
-    "AttributeError: module 'queue' has no attribute 'Mine'": "queue.py of your own",
-    "ImportError: cannot import name 'Mine' from 'queue'": "another name",
-    "ImportError: attempted relative import with no known parent package": "without the dot",
-    "SyntaxError: from __future__ imports must occur at the beginning": "top of the file",
+    "TypeError: list indices must be integers or slices, not float": "float-index int(",
+    "TypeError: 'float' object cannot be interpreted as an integer": "float-index //",
+    "AttributeError: 'NoneType' object has no attribute 'pos'": "enemy-out-of-sight",
+    "TypeError: cannot unpack non-iterable NoneType object": "enemy-out-of-sight",
+    "Exception: Positions not in grid: ((1, 2), (3, 4))": "position-not-in-maze nearestPoint",
+    "RuntimeError: can't start new thread": "no-concurrency threads",
+    "PermissionError: there is no network in the sandbox": "no-concurrency network",
+    "AttributeError: module 'os' has no attribute 'fork'": "no-concurrency programs",
+    "RecursionError: maximum recursion depth exceeded": "recursion-too-deep",
+    "SystemExit: 1": "missing-method raiseNotDefined",
+    "SystemExit: SIGALRM came, and no handler was set for it": "unhandled-alarm signal.signal",
+    f"RuntimeError: {BESIDE}": "no-concurrency",
+    f"RuntimeError: {ENDED}": "no-concurrency",
+    "FileNotFoundError: [Errno 2] No such file or directory: 'w.txt'": "file-not-found",
+    "PermissionError: [Errno 13] Permission denied: '/tmp/x'": "file-not-allowed",
+    "SyntaxError: Missing parentheses in call to 'print'": "python-2-syntax 2to3",
+    "BdbQuit": "breakpoint",
+    "TypeError: '<' not supported between instances of 'NoneType' and 'tuple'": (
+        "none-value getAgentPosition"
+    ),
+    "TypeError: '>' not supported between instances of 'NoneType' and 'int'": (
+        "none-value getAgentPosition"
+    ),
+    "TypeError: unsupported operand type(s) for -: 'int' and 'NoneType'": (
+        "none-value getAgentPosition"
+    ),
+    "TypeError: '>' not supported between instances of 'method' and 'int'": (
+        "function-not-called ()"
+    ),
+    "TypeError: '<' not supported between instances of 'Node' and 'Node'": "unordered-values heap",
+    "TypeError: tuple indices must be integers or slices, not float": "float-index",
+    "TypeError: slice indices must be integers or None or have an __index__ method": "float-index",
+    "TypeError: can't multiply sequence by non-int of type 'float'": "float-index",
+    "TypeError: list indices must be integers or slices, not tuple": "grid-index grid[x][y]",
+    "TypeError: 'set' object is not subscriptable": "set-index sorted(",
+    "OverflowError: cannot fit 'int' into an index-sized integer": "value-too-large",
+    "EOFError: EOF when reading a line": "no-input input()",
+    "EOFError: Ran out of input": "damaged-pickle",
+    "UnpicklingError: invalid load key, '\\x0a'.": "damaged-pickle",
+    "UnpicklingError: invalid load key, 'v'.": "git-lfs-pointer git lfs pull",
+    "TypeError: a bytes-like object is required, not 'str'": "binary-file 'rb'",
+    "TypeError: keys must be str, int, float, bool or None, not tuple": "json-keys literal_eval",
+    "UnicodeDecodeError: 'utf-8' codec can't decode byte 0xfc in position 1: x": (
+        "text-encoding UTF-8"
+    ),
+    "AttributeError: Can't get attribute 'Q' on <module '__main__' from 'x'>": (
+        "pickle-needs-code Q"
+    ),
+    "AttributeError: module 'queue' has no attribute 'Mine'": "standard-library-name queue.py",
+    "ImportError: cannot import name 'Mine' from 'queue'": "standard-library-name queue.py",
+    "ImportError: attempted relative import with no known parent package": "relative-import",
+    "SyntaxError: from __future__ imports must occur at the beginning": "late-future-import",
+    "AttributeError: 'NoneType' object has no attribute 'append'": "method-returns-none",
+    "RuntimeError: Set changed size during iteration": "changed-during-loop list(",
+    "TypeError: '>' not supported between instances of 'list' and 'int'": "mismatched-types",
+    "JSONDecodeError: Expecting value: line 1 column 1 (char 0)": "invalid-json",
+    "TclError: no display name": "no-screen",
 }
 
 
 @pytest.mark.parametrize("message", CRASHES)
 def test_a_common_crash_has_its_hint(message):
     error = message.split(":")[0]
-    assert CRASHES[message] in hint_for(TeamFault(FaultKind.CRASH, message, error=error))
+    assert_hint(hint_for(TeamFault(FaultKind.CRASH, message, error=error)), CRASHES[message])
 
 
 GIVEN_UP = {
@@ -69,58 +90,72 @@ GIVEN_UP = {
     "AttributeError: module 'os' has no attribute 'getcwdu'": "os.getcwd()",
     "AttributeError: 'array.array' object has no attribute 'tostring'": "tobytes()",
     "AttributeError: 'Thread' object has no attribute 'isAlive'": "is_alive()",
-    "AttributeError: 'generator' object has no attribute 'next'": "next(it)",
+    "AttributeError: 'generator' object has no attribute 'next'": "next(",
     "NameError: name 'reload' is not defined. Did you mean: 'x'?": "importlib.reload()",
-    "TypeError: Random.shuffle() takes 2 positional arguments but 3 were given": "list alone",
+    "TypeError: Random.shuffle() takes 2 positional arguments but 3 were given": "random.shuffle",
 }
 
 
 @pytest.mark.parametrize("message", GIVEN_UP)
 def test_what_python_has_given_up_is_told_with_its_successor(message):
     error = message.split(":")[0]
-    assert GIVEN_UP[message] in hint_for(TeamFault(FaultKind.CRASH, message, error=error))
+    hint = hint_for(TeamFault(FaultKind.CRASH, message, error=error))
+    assert_hint(hint, f"removed-from-python {GIVEN_UP[message]}")
 
 
 @pytest.mark.parametrize(
     ("given", "said"),
     [
-        *[(given, "'North'") for given in ("north", "NORTH", "N", "up", "Nroth", "'North'")],
-        *[("Stop ", "'Stop', without a blank"), ("Directions.STOP", "without quotes")],
-        *[("['Stop'] (list)", "actions[0]"), ("('East', 3.5) (tuple)", "actions[0]")],
-        *[("(1, 14) (tuple)", "a position"), ("3 (int)", "actions[number]")],
-        *[("<bound method A.f of <A>> (method)", "()"), ("None (NoneType)", "every branch")],
-        *[("West", "a wall to the West"), ("", "getLegalActions"), ("dance", "getLegalActions")],
+        *[
+            (x, "action-misspelt 'North'")
+            for x in ("north", "NORTH", "N", "up", "Nroth", "'North'")
+        ],
+        ("Stop ", "action-misspelt 'Stop', with no spaces"),
+        ("Directions.STOP", "action-misspelt Directions.STOP"),
+        ("['Stop'] (list)", "action-in-list actions[0]"),
+        ("('East', 3.5) (tuple)", "action-in-list actions[0]"),
+        ("(1, 14) (tuple)", "action-is-position"),
+        ("3 (int)", "action-is-number actions[number]"),
+        ("<bound method A.f of <A>> (method)", "function-not-called ()"),
+        ("None (NoneType)", "missing-return"),
+        ("West", "action-blocked West"),
+        ("", "illegal-action getLegalActions"),
+        ("dance", "illegal-action getLegalActions"),
     ],
 )
 def test_what_is_nearly_an_action_is_told_with_the_right_one(given, said):
-    assert said in hint_for(TeamFault(FaultKind.ILLEGAL, f"Illegal action {given}"))
+    assert_hint(hint_for(TeamFault(FaultKind.ILLEGAL, f"Illegal action {given}")), said)
 
 
 @pytest.mark.parametrize("stop", ["breakpoint()", "import pdb; pdb.set_trace()"])
 def test_a_debugger_that_nobody_answers_is_named(stop):
     frame = {"file": "a.py", "line": 1, "function": "f", "code": stop, "own": True}
     fault = TeamFault(FaultKind.CRASH, "SystemExit: 1", error="SystemExit", traceback=(frame,))
-    assert "take it out" in hint_for(fault)
+    assert_hint(hint_for(fault), "breakpoint")
 
 
 @pytest.mark.parametrize(
     ("function", "frames", "said"),
-    [("source_to_code", 1, "file of data"), ("search", 30, "depth"), ("search", 3, "Keep less")],
+    [
+        ("source_to_code", 1, "source-too-large"),
+        ("search", 30, "recursion-too-deep"),
+        ("search", 3, "out-of-memory"),
+    ],
 )
 def test_where_memory_went_is_told_by_the_way_there(function, frames, said):
     frame = {"file": "a.py", "line": 1, "function": function, "code": "", "own": False}
     fault = TeamFault(
         FaultKind.MEMORY, "MemoryError: x", error="MemoryError", traceback=(frame,) * frames
     )
-    assert said in hint_for(fault)
+    assert_hint(hint_for(fault), said)
 
 
 @pytest.mark.parametrize(
     ("error", "module", "message", "said"),
     [
-        ("ModuleNotFoundError", "copy_reg\r", "No module named 'copy_reg\\r'", "line ends"),
-        ("ModuleNotFoundError", "gone", "No module named 'gone'", "saved by a program"),
-        ("ValueError", "", "could not convert string to float", "line ends"),
+        ("ModuleNotFoundError", "copy_reg\r", "No module named 'copy_reg\\r'", "damaged-pickle"),
+        ("ModuleNotFoundError", "gone", "No module named 'gone'", "pickle-needs-code gone"),
+        ("ValueError", "", "could not convert string to float", "damaged-pickle"),
     ],
 )
 def test_what_fails_while_a_pickle_is_read_is_about_the_pickle(error, module, message, said):
@@ -129,7 +164,7 @@ def test_what_fails_while_a_pickle_is_read_is_about_the_pickle(error, module, me
     fault = TeamFault(
         FaultKind.START, f"{error}: {message}", error=error, module=module, traceback=(frame,)
     )
-    assert said in hint_for(fault)
+    assert_hint(hint_for(fault), said)
 
 
 def test_every_missing_module_is_named_with_its_lines_and_its_cure():
@@ -141,29 +176,35 @@ def test_every_missing_module_is_named_with_its_lines_and_its_cure():
         TeamFault(FaultKind.LOAD, "x", error="ModuleNotFoundError", module="numpy", missing=missing)
     )
     assert "numpy (a.py, line 1; used in b.py, line 9), scipy (a.py, line 2;" in hint
+    assert parse_hint(hint).code is HintCode.MISSING_NUMPY
     for said in (
-        *("image build --numpy", "native tournaments", "tools: Put your own files next to"),
-        *("Queue became queue", "turtle: There is no screen", "Did you mean util?"),
+        *("image build --numpy", "native tournaments", "For tools: If the module is your own"),
+        *(
+            "queue instead of the Queue",
+            "For turtle: Agents run without a screen",
+            "Did you mean util?",
+        ),
     ):
         assert said in hint
 
 
 def test_a_missing_module_is_named_with_what_there_is():
     fault = TeamFault(FaultKind.LOAD, "x", error="ModuleNotFoundError", module="torch")
-    assert "torch is not available" in hint_for(fault)
+    assert_hint(hint_for(fault), "missing-module torch")
     assert "standard library" in hint_for(fault)
     assert "native tournaments" in hint_for(fault)
 
 
 def test_who_lacks_numpy_is_told_how_to_have_it():
     fault = TeamFault(FaultKind.LOAD, "x", error="ModuleNotFoundError", module="numpy")
-    assert "image build --numpy" in hint_for(fault)
+    assert_hint(hint_for(fault), "missing-numpy image build --numpy")
 
 
-@pytest.mark.parametrize(("module", "said"), [("contest.util", "guide"), ("plans", "yours")])
+@pytest.mark.parametrize(("module", "said"), [("contest.util", "API"), ("plans", "circular")])
 def test_a_name_that_a_module_lacks_is_looked_for_where_it_can_be(module, said):
     text = f"ImportError: cannot import name 'x' from '{module}'"
-    assert said in hint_for(TeamFault(FaultKind.LOAD, text, error="ImportError", module=module))
+    fault = TeamFault(FaultKind.LOAD, text, error="ImportError", module=module)
+    assert_hint(hint_for(fault), f"missing-name {said}")
 
 
 def test_a_misspelt_module_is_not_sent_to_native_tournaments():
@@ -173,7 +214,7 @@ def test_a_misspelt_module_is_not_sent_to_native_tournaments():
 
 @pytest.mark.parametrize("kind", set(FaultKind) - {FaultKind.CRASH})
 def test_every_other_kind_has_a_hint_even_without_a_known_text(kind):
-    assert hint_for(TeamFault(kind, "something new"))
+    assert parse_hint(hint_for(TeamFault(kind, "something new"))).code
 
 
 def test_a_crash_without_a_rule_has_no_hint():
@@ -203,7 +244,7 @@ def syntax_error(message, line):
 )
 def test_a_slip_in_python_3_is_not_called_python_2(message, line):
     hint = hint_for(syntax_error(message, line))
-    assert hint
+    assert parse_hint(hint).code not in (None, HintCode.PYTHON_2_SYNTAX)
     assert "Python 2" not in hint
 
 
@@ -213,7 +254,7 @@ def test_a_slip_in_python_3_is_not_called_python_2(message, line):
      "def f(a, (b, c)):", "g = lambda (a, b): a", "raise 'odd', 1"],
 )  # fmt: skip
 def test_a_line_of_python_2_is_recognised_even_where_python_says_little(line):
-    assert "This is Python 2" in hint_for(syntax_error("invalid syntax", line))
+    assert_hint(hint_for(syntax_error("invalid syntax", line)), "python-2-syntax")
 
 
 @pytest.mark.parametrize(
@@ -230,7 +271,7 @@ def test_a_line_of_python_2_is_recognised_even_where_python_says_little(line):
 )
 def test_a_file_that_compiles_gets_the_python_3_form_and_is_not_called_python_2(error, message):
     hint = hint_for(TeamFault(FaultKind.CRASH, f"{error}: {message}", error=error))
-    assert "Python 3" in hint
+    assert_hint(hint, "changed-in-python-3")
     assert "Python 2" not in hint
 
 
@@ -241,8 +282,14 @@ def test_an_attribute_of_the_students_own_is_not_taken_for_python_2(name):
 
 
 def test_a_file_that_is_not_loaded_in_time_is_told_of_endless_loops():
-    assert "without end" in hint_for(TeamFault(FaultKind.LOAD, "Loading was not done after 15 s."))
+    fault = TeamFault(FaultKind.LOAD, "Loading was not done after 15 s.")
+    assert_hint(hint_for(fault), "slow-load infinite loop")
 
 
 def test_a_move_that_is_not_done_in_time_is_told_of_threads():
-    assert "thread" in hint_for(TeamFault(FaultKind.MOVE_TIME, "The move was not done after 3 s."))
+    fault = TeamFault(FaultKind.MOVE_TIME, "The move was not done after 3 s.")
+    assert_hint(hint_for(fault), "move-timeout Threads")
+
+
+def test_a_timeout_in_create_team_is_not_blamed_on_its_result():
+    assert_hint(hint_for(too_slow("create", 15.0, 15.0)), "slow-start createTeam")

@@ -157,7 +157,7 @@ def test_a_team_that_is_late_is_asked_nothing_more(play):
     team = play.ready(attacker("time.sleep(0.5); return 'Stop'"))
     with pytest.raises(TeamFault):
         team.act(0, observation(), 0.05)
-    with pytest.raises(HostFault, match="still owes an answer"):
+    with pytest.raises(HostFault, match="not yet answered"):
         team.ask(["written", {}], PLENTY)
 
 
@@ -194,7 +194,7 @@ def test_an_agent_that_only_misbehaves_later_loses_only_then(play):
 def test_a_process_that_is_killed_from_outside_is_the_hosts_fault(play):
     team = play.ready(attacker("return 'Stop'"))
     os.kill(team.cell.process.number, signal.SIGKILL)
-    with pytest.raises(HostFault, match="from outside"):
+    with pytest.raises(HostFault, match="killed"):
         team.act(0, observation(), PLENTY)
 
 
@@ -202,7 +202,7 @@ def test_a_match_without_processor_time_has_no_result(play, monkeypatch):
     team = play.ready(attacker("while True: pass"))
     monkeypatch.setattr(team.cell._channel, "_wall_cap", lambda seconds: 0.1)
     monkeypatch.setattr(team.cell._stopwatch, "seconds", lambda: 0.0)
-    with pytest.raises(HostFault, match="No result"):
+    with pytest.raises(HostFault, match="overloaded"):
         team.act(0, observation(), PLENTY)
 
 
@@ -372,7 +372,7 @@ def test_where_the_jail_cannot_be_built_nothing_runs(monkeypatch):
     spaces = tuple(name for name in bubblewrap.NAMESPACES if name != "net")
     monkeypatch.setattr(bubblewrap, "NAMESPACES", spaces)
     team = JailedTeam(attacker("return 'Stop'"), setup())
-    with pytest.raises(BackendUnavailable, match=r"namespace net.*wasm"):
+    with pytest.raises(BackendUnavailable, match=r"net namespace.*wasm"):
         team.load(PLENTY)
     team.close()
 

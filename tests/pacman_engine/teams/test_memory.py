@@ -11,6 +11,8 @@ import pytest
 from pacman_engine.faults import FaultKind
 from pacman_engine.runtime import current_image
 from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.fault_messages import readable_message
+from pacman_engine.teams.hint_codes import HintCode, parse_hint
 from pacman_engine.teams.hints import hint_for
 from pacman_engine.teams.isolated import IsolatedTeam
 from pacman_engine.teams.tracebacks import describe
@@ -107,8 +109,8 @@ def fault_in(source):
 def check_told(fault):
     assert fault is not None
     assert fault.kind is FaultKind.MEMORY, fault.message
-    assert "no memory left" in fault.message
-    assert "Keep less" in hint_for(fault)
+    assert "out of memory" in readable_message(fault.message).lower()
+    assert parse_hint(hint_for(fault)).code is HintCode.OUT_OF_MEMORY
 
 
 @pytest.mark.slow

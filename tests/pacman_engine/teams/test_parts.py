@@ -145,7 +145,7 @@ def test_any_reply_is_good_or_a_fault(reply):
 
 @pytest.mark.parametrize("name", ["magic", "WASM", ""])
 def test_a_backend_that_is_not_there_is_refused_with_a_reason(name):
-    with pytest.raises(BackendUnavailable, match=r"missing|choose one of"):
+    with pytest.raises(BackendUnavailable, match=r"missing|wasm, native, process, none"):
         require_backend(name)
 
 

@@ -54,17 +54,17 @@ def test_utf_8_that_declares_something_else_is_utf_8(declared):
 def test_unreadable_letters_in_comments_are_lost_with_a_note():
     data, note = readable("x.py", b"x = '#'  # \xe9t\xe9 'a'\n# \xe9\ny = 'a\xc3\xb1o'\n")
     assert data.decode() == "x = '#'  # �t� 'a'\n# �\ny = 'año'\n"
-    assert note.startswith("'x.py' is not saved as UTF-8. It can play")
+    assert note.startswith("'x.py' is not saved as UTF-8")
 
 
 @pytest.mark.parametrize(
     ("data", "words"),
     [
-        (b"x = 1\r\ny = '# \xe9'", "line 2, is not UTF-8 text"),
-        (b'"""\n\xe9"""', "line 2, is not UTF-8 text"),
-        (b"x = 1\ny = 2\0", "line 2, has zero bytes"),
-        (b"# coding: klingon\n", "its encoding is 'klingon', which is not read here"),
-        (b"# coding: punycode\n" + b"a" * 1_000_000, "write utf-8 there"),
+        (b"x = 1\r\ny = '# \xe9'", "line 2, .*UTF-8"),
+        (b'"""\n\xe9"""', "line 2, .*UTF-8"),
+        (b"x = 1\ny = 2\0", "line 2, .*null bytes"),
+        (b"# coding: klingon\n", "encoding 'klingon'"),
+        (b"# coding: punycode\n" + b"a" * 1_000_000, "encoding 'punycode'"),
     ],
 )
 def test_what_nobody_can_know_is_refused_with_its_line(data, words):
@@ -75,10 +75,10 @@ def test_what_nobody_can_know_is_refused_with_its_line(data, words):
 @pytest.mark.parametrize(
     ("data", "words"),
     [
-        (b"\n<!DOCTYPE html>\n<html>", "a web page: download the file itself"),
-        (b"{\\rtf1\\ansi", "save it as plain text"),
+        (b"\n<!DOCTYPE html>\n<html>", "web page"),
+        (b"{\\rtf1\\ansi", "RTF"),
         (b"%PDF-1.5\n", "a PDF document"),
-        (b'{\n "cells": [', "export it as a Python file"),
+        (b'{\n "cells": [', "notebook"),
     ],
 )
 def test_what_is_saved_instead_of_a_source_is_called_by_its_name(data, words):

@@ -21,7 +21,7 @@ from .layers import (
 )
 
 BROKEN = Stopped(OWN_INSTANCE, "Its interpreter broke down", "exit")
-CRASHED = Stopped(OWN_PROCESS, "ended itself with exit code 1", "exit")
+CRASHED = Stopped(OWN_PROCESS, "exited with code 1", "exit")
 NO_REPLY = "It sent what is no reply|It sent a reply that"
 HOST_FUNCTIONS = {
     "writes 100 MB at once": Attack(

@@ -62,8 +62,8 @@ REPLIES = {
             __repr__ = __str__
         raise Odd
         """,
-        Stopped(CUT, "Odd: .its text could not be read"),
-        Stopped(CUT, "Odd: .its text could not be read"),
+        Stopped(CUT, "Odd: .*could not be read"),
+        Stopped(CUT, "Odd: .*could not be read"),
     ),
     "raises a chain of a hundred thousand errors": Attack(
         """
@@ -135,7 +135,7 @@ EXITS = {
     "ends its process": Attack(
         "os._exit(0)",
         Stopped(OWN_INSTANCE, "It ended its own process", "exit"),
-        Stopped(OWN_PROCESS, "ended itself with exit code 0", "exit"),
+        Stopped(OWN_PROCESS, "exited with code 0", "exit"),
     ),
     "leaves": Attack(
         "sys.exit()",
@@ -192,7 +192,7 @@ EXITS = {
             setattr(builtins, name, None)
         """,
         Stopped(OWN_INSTANCE, "interpreter broke down", "exit"),
-        Stopped(OWN_PROCESS, "ended itself with exit code", "exit"),
+        Stopped(OWN_PROCESS, "exited with code", "exit"),
     ),
 }
 ROWS = {**REPLIES, **STACK, **EXITS}

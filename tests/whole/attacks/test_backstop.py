@@ -19,7 +19,7 @@ def test_a_machine_that_cannot_make_a_guest_is_no_fault_of_a_team(monkeypatch):
         return wasm.Guest(*arguments, **{**options, "memory": 1_000_000})
 
     monkeypatch.setattr(isolated, "Guest", small)
-    with pytest.raises(HostFault, match="could not make a guest"):
+    with pytest.raises(HostFault, match="could not start the sandbox"):
         play("wasm", hostile("return 'Stop'"))
 
 
@@ -42,7 +42,7 @@ def impatient(monkeypatch):
 def test_a_guest_that_takes_far_too_long_gives_no_result(impatient):
     play("wasm", hostile("return 'Stop'"), length=8)  # all is loaded
     before = descriptors()
-    with impatient(), pytest.raises(HostFault, match="far longer than its fuel should"):
+    with impatient(), pytest.raises(HostFault, match="far longer than expected"):
         play("wasm", hostile("while True:\n    pass"))
     assert guest_threads() == []  # it ended with the guest's fuel, and closed both guests
     assert descriptors() == before
