@@ -16,9 +16,9 @@ def test_two_clicks_lead_from_a_lost_job_to_the_move_that_decided_it(open_page: 
     page = open_page("kim")
     page.goto("/my-team/")
     page.get_by_role("link", name="Night Owls").first.click()
-    page.get_by_role("link", name="Watch move by move").first.click()
+    page.get_by_role("link", name="Watch replay").first.click()
     # Seeds are drawn anew for each site, so the match may as well be a draw.
-    expect(page.get_by_text(re.compile("What decided it:|A draw"))).to_be_visible()
+    expect(page.get_by_text(re.compile("Deciding moment:|Draw\\."))).to_be_visible()
     expect(page.locator(".viewer-notebook")).to_be_visible()
     picture(page, "match")
 

@@ -51,40 +51,40 @@ def from_menu(page: Page, name: str) -> None:
 def visit(page: Page) -> Page:
     page.goto("/play/")
     expect(page.locator("#start")).to_be_enabled()
-    from_menu(page, "Begin again with the starter")
+    from_menu(page, "Reset to starter code")
     return page
 
 
 def test_a_newcomer_on_a_phone_plays_mends_a_line_and_hands_in(open_page: OpenPage, site: Site):
     page = visit(open_page(width=360))
-    press(page, "Play")
+    press(page, "Run")
     says(page, r"(Won|Lost) by \d+ against baseline")
     expect(page.locator(".viewer canvas")).to_be_in_viewport()
     picture(page, "play-phone")
 
     write(page, CRASHES)
-    press(page, "Hand in")
-    says(page, "It failed the check, and was not handed in")
+    press(page, "Submit")
+    says(page, "failed the check and was not submitted")
     expect(page.locator(".play-faulty")).to_contain_text("assert state")
-    press(page, "Hand it in all the same")
+    press(page, "Submit anyway")
     dialog = page.get_by_role("dialog")
-    fields = {"User name": "pia", "E-mail": "pia@uni.example", "Password": PASSWORD}
+    fields = {"Username": "pia", "Email": "pia@uni.example", "Password": PASSWORD}
     for label, value in fields.items():
         dialog.get_by_label(label).fill(value)
     press(page, "Sign up")
-    dialog.get_by_label("Name of the team").fill("Pia's Pack")
-    press(page, "Found the team")
+    dialog.get_by_label("Team name").fill("Pia's Pack")
+    press(page, "Create team")
     dialog.get_by_label("I agree").check()
-    dialog.get_by_role("button", name="Hand in").click()
-    page.get_by_role("link", name="Mend line 6").click()
+    dialog.get_by_role("button", name="Submit").click()
+    page.get_by_role("link", name="Fix line 6").click()
     sha256 = TeamArchive({"myTeam.py": CRASHES.encode()}, "myTeam.py").sha256
     assert site.value("SELECT state FROM agents_agent WHERE sha256 = ?", sha256) == "rejected"
 
-    says(page, "Pia's Pack v1 is open")
+    says(page, "Opened Pia's Pack v1")
     expect(page.locator(".play-faulty")).to_contain_text("assert state")
     write(page, AGENT.format("pass"))
-    press(page, "Hand in")
-    expect(dialog).to_contain_text("It passed the check. It becomes the next version of Pia's Pack")
+    press(page, "Submit")
+    expect(dialog).to_contain_text(re.compile(r"passed the check\..*Pia's Pack"))
 
 
 def test_errors_and_prints_stay_text_and_versions_outlast_the_page(open_page: OpenPage):
@@ -100,11 +100,11 @@ def test_errors_and_prints_stay_text_and_versions_outlast_the_page(open_page: Op
     expect(page.locator("#findings")).to_contain_text("NameError")
     page.keyboard.press("Escape")
     page.keyboard.press("Tab")
-    expect(page.get_by_role("link", name="What an agent can ask")).to_be_focused()
+    expect(page.get_by_role("link", name="API reference")).to_be_focused()
     page.once("dialog", lambda leaving: leaving.accept())
     page.reload()
     expect(page.locator(".cm-content")).to_have_text("the_next_one")
-    page.get_by_label("Version in this browser").select_option(index=1)
+    page.get_by_label("Draft", exact=True).select_option(index=1)
     expect(page.locator(".cm-content")).to_contain_text("grüß")
 
 
@@ -112,15 +112,15 @@ def test_two_versions_are_compared_until_it_is_decided(open_page: OpenPage):
     page = visit(open_page(width=360))
     write(page, CRASHES.replace("1190", "int(__import__('random').random() * 1200)"))
     press(page, "Compare")
-    page.get_by_label("better than").select_option(label="Starter")
+    page.locator("select[name=old]").select_option(label="Starter")
     for opponent in ("baseline", "tactician"):
         page.get_by_label(opponent, exact=True).uncheck()
-    press(page, "Find out")
-    expect(page.get_by_role("dialog")).to_contain_text("Tick an opponent")
+    press(page, "Start comparison")
+    expect(page.get_by_role("dialog")).to_contain_text("at least one opponent")
     page.get_by_label("wanderer").check()
-    press(page, "Find out")
-    says(page, r"Version \d+ is worse than Starter")
-    expect(page.locator("#comparison")).to_contain_text("by its own errors")
+    press(page, "Start comparison")
+    says(page, r"Draft \d+ is worse than Starter")
+    expect(page.locator("#comparison")).to_contain_text("by forfeit")
     picture(page, "play-compared")
 
 
@@ -145,11 +145,11 @@ def test_a_second_tab_never_writes_over_what_is_typed_in_the_first(open_page: Op
 def test_a_slow_match_is_seen_while_it_is_played_and_can_be_stopped(open_page: OpenPage):
     page = visit(open_page())
     write(page, AGENT.format("print('sum', sum(range(3 * 10**6)))"))
-    press(page, "Play")
+    press(page, "Run")
     expect(page.locator(".viewer-notes")).to_contain_text("sum 4499998500000")
     expect(page.locator(".viewer-summary")).to_have_text("Still playing.")
     press(page, "Stop")
-    expect(page.locator(".viewer-summary")).to_have_text("Stopped before its end.")
+    expect(page.locator(".viewer-summary")).to_have_text("Match stopped early.")
     says(page, "Stopped")
 
 
@@ -162,8 +162,8 @@ def test_a_folder_is_dropped_in_plays_and_is_taken_out_whole(open_page: OpenPage
     TeamArchive({**files, "__pycache__/a.pyc": b"x"}, "").extract(tmp_path / "mine")
     page = visit(open_page())
     drag(page, page.locator("#editor"), tmp_path / "mine")
-    says(page, "mine.zip is open")
-    press(page, "Play")
+    says(page, "Opened mine.zip")
+    press(page, "Run")
     expect(page.locator(".play-error")).to_have_text(r"ValueError: b'\x00\xff'")
     expect(page.get_by_label("File", exact=True)).to_have_value("größe.py")
     with page.expect_download() as download:
@@ -177,29 +177,29 @@ def test_what_keeps_a_browser_from_playing_is_a_sentence_and_loses_nothing(stran
     page.add_init_script("indexedDB.open = () => { throw new DOMException('forbidden'); }")
     page.context.route(image, lambda route: route.abort())
     write(visit(page), CRASHES)
-    says(page, "cannot be reached")
-    expect(page.get_by_role("alert").first).to_contain_text("storage is full or forbidden")
+    says(page, "Cannot reach the site")
+    expect(page.get_by_role("alert").first).to_contain_text("storage is full or blocked")
     answers = {
-        "has another sandbox by now": {"status": 404},
-        "did not arrive whole": {"body": "other", "headers": {"Image-Length": "5"}},
+        "has been updated": {"status": 404},
+        "incomplete or damaged": {"body": "other", "headers": {"Image-Length": "5"}},
     }
     for words, answer in answers.items():
         page.context.route(image, lambda route, request, answer=answer: route.fulfill(**answer))
-        press(page, "Play")
+        press(page, "Run")
         says(page, words)
     page.evaluate("window.able = WebAssembly.validate; WebAssembly.validate = () => false; 0")
-    press(page, "Play")
+    press(page, "Run")
     says(page, "too old")
     page.evaluate("WebAssembly.validate = able; 0")
     page.context.unroute_all()
     page.context.route(image, lambda route: route.fulfill(status=503), times=1)
-    press(page, "Play")
+    press(page, "Run")
     expect(page.locator(".play-error")).to_contain_text("late")
     hurried = "(tick) => setTimeout(() => { for (let n = 0; n < 999; n++) tick(); })"
     page.evaluate(f"window.setInterval = {hurried}; 0")
     write(page, AGENT.format("while True: pass"))
-    press(page, "Play")
-    says(page, "took far longer.*no fault of the code")
+    press(page, "Run")
+    says(page, "too slowly.*not the cause")
 
 
 def test_a_match_is_proved_or_its_first_difference_is_told(open_page: OpenPage, site: Site):
@@ -208,15 +208,15 @@ def test_a_match_is_proved_or_its_first_difference_is_told(open_page: OpenPage, 
 
     def proved(words: str) -> None:
         page.goto("/matches/1/")
-        press(page, "Play this match again on your computer")
+        press(page, "Verify in browser")
         expect(page.locator("[data-proof]")).to_contain_text(re.compile(words))
 
-    proved(f"Same {moves} moves, same digest.*{digest}")
+    proved(f"Verified: same {moves} moves, same digest.*{digest}")
     page.route("**/images/*.wasm", lambda route: route.abort())  # the browser has kept it
     plan = page.request.get("/matches/1/proof.json").json()
     plan["replay"]["score"] = 99
     page.route("**/proof.json", lambda route: route.fulfill(json=plan))
-    proved("It comes out differently here.*the replay says 99")
+    proved("Verification failed.*the replay records 99")
 
 
 def paste(page: Page, text: str) -> None:

@@ -102,7 +102,7 @@ def test_a_match_that_a_crash_decided_opens_there_with_the_error_and_its_line(
     card = page.locator(".viewer-card").first
     expect(card).to_contain_text("IndexError: list index out of range")
     expect(card).to_contain_text("<img src=x onerror=alert(1)>\\x1b[2J")
-    expect(card).to_contain_text("characters left out")
+    expect(card).to_contain_text("characters omitted")
     assert page.locator(".viewer img").count() == 0
 
 
@@ -114,11 +114,11 @@ def test_a_match_that_was_lost_otherwise_opens_before_what_decided_it(open_viewe
 
 def test_who_cannot_see_the_board_is_told_of_it(open_viewer: Open) -> None:
     page = open_viewer(lost_match(), "#move=32")
-    board = page.get_by_role("img", name="The board")
-    expect(board).to_have_accessible_description(re.compile("^Move 32 of 36. Nobody leads."))
+    board = page.get_by_role("img", name="on the layout")
+    expect(board).to_have_accessible_description(re.compile("^Move 32 of 36. The score is tied."))
     page.keyboard.press("ArrowRight")
     expect(board).to_have_accessible_description(re.compile("^Move 33 of 36. Ada's leads by 2."))
-    told = page.get_by_role("status").filter(has_text="brings 2 dots home")
+    told = page.get_by_role("status").filter(has_text="brings 2 food home")
     expect(told).to_have_text(re.compile("^Move 33. Agent 0"))
 
 
@@ -129,7 +129,7 @@ def test_the_keys_step_jump_and_play(open_viewer: Open) -> None:
                       ("ArrowUp", 33), ("Home", 0)):  # fmt: skip
         page.keyboard.press(key)
         at(page, move)
-    page.get_by_role("button", name="One move on").click()
+    page.get_by_role("button", name="Next move", exact=True).click()
     at(page, 1)
     page.get_by_label("Speed").select_option(value="4")
     page.keyboard.press("Space")
@@ -140,7 +140,7 @@ def test_the_keys_step_jump_and_play(open_viewer: Open) -> None:
 
 def test_marks_and_the_axis_lead_to_their_moves(open_viewer: Open) -> None:
     page = open_viewer(lost_match())
-    page.get_by_role("button", name="Move 33: Agent 0 (red) brings 2 dots home").click()
+    page.get_by_role("button", name="Move 33: Agent 0 (red) brings 2 food home").click()
     at(page, 33)
     axis = page.get_by_role("slider", name="Move")
     box = axis.bounding_box()
@@ -155,7 +155,7 @@ def test_what_the_team_did_not_see_can_be_taken_off_the_board(open_viewer: Open)
     page = open_viewer(lost_match(), "#move=0")
     layer = "document.querySelector('[data-viewer]').player.panel.layer(0)"
     assert page.evaluate(layer)["hidden"] == []
-    page.get_by_label("Only what they saw").check()
+    page.get_by_label("Agent's view").check()
     seen = page.evaluate(layer)
     assert seen["hidden"] == [1, 3]
     assert [ring["agent"] for ring in seen["rings"]] == [1, 3]
@@ -166,9 +166,9 @@ def test_two_matches_move_together_from_before_they_part(open_viewer: Open) -> N
     page = open_viewer(comparison((film, []) for film in films))
     moves = page.locator(".viewer-move")
     expect(moves).to_have_text(["17 / 36", "17 / 32"])
-    page.get_by_role("button", name="from move 25 on").click()
+    page.get_by_role("button", name="from move 25").click()
     expect(moves).to_have_text(["25 / 36", "25 / 32"])
-    page.get_by_role("button", name="One move on").last.click()
+    page.get_by_role("button", name="Next move", exact=True).last.click()
     expect(moves).to_have_text(["26 / 36", "26 / 32"])
     page.keyboard.press("End")
     page.set_viewport_size({"width": 700, "height": 600})
@@ -188,4 +188,4 @@ def test_it_fits_a_phone_and_a_desk(open_viewer: Open, width: int, scheme: str) 
 
 def test_a_film_of_another_version_is_a_sentence(open_viewer: Open) -> None:
     page = open_viewer(lost_match().replace('"format":"pacman-film/1"', '"format":"pacman-film/9"'))
-    expect(page.locator("main")).to_contain_text("reads pacman-film/1, and was given pacman-film/9")
+    expect(page.locator("main")).to_contain_text(re.compile("pacman-film/1 .* pacman-film/9"))
