@@ -13,8 +13,8 @@ STYLES = ("classic", "contest")
 _STARTERS = Path(__file__).parent / "starters"
 _FILE = "myTeam.py"
 _NEXT = """\
-Created {file}, a working team with one attacker and one defender.
-Edit the file, then try these commands:
+Created {file}.
+It is a working team with one attacker and one defender. Edit it, then try:
 
   {command} check {team}
   {command} play --red {team} --blue baseline --watch
@@ -22,7 +22,7 @@ Edit the file, then try these commands:
 
 Teams run in the same sandbox as on the server. To use a debugger, add
 --sandbox none, which runs them directly, without the sandbox.
-To submit your code, drop the folder on the "My team" page of your course's site.
+To submit, drop the folder on the "My team" page of your course's site.
 """
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -39,14 +40,14 @@ def refused(capsys, *arguments):
 def test_a_match_is_played_and_its_result_said(capsys):
     assert run("play", "--red", "wanderer", "--blue", "baseline", *SHORT) == 0
     out = capsys.readouterr().out
-    assert "wanderer (red) against baseline (blue) on glowworm" in out
+    assert "wanderer (red) vs baseline (blue) on glowworm" in out
     assert "60 moves" in out
 
 
 def test_a_board_of_ones_own_is_played_with_a_note_of_what_is_wrong_with_it(capsys, tmp_path):
     (tmp_path / "own.lay").write_text(SMALL.replace("%1 .", "%1  "), "utf-8-sig")
     assert find_layout("own.lay").total_food == 5
-    assert "Note: The halves are not equal: line 4, column 4 is floor" in capsys.readouterr().err
+    assert "Note: The two halves are not symmetric: line 4, column 4" in capsys.readouterr().err
 
 
 def test_a_match_in_processes_gives_the_same_digest(tmp_path):
@@ -80,7 +81,7 @@ def test_what_a_team_has_learnt_stays_at_home(capsys, tmp_path, team):
     (tmp_path / "mine/myTeam.py").write_text(LEARNER)
     arguments = ["--red", team, "--blue", "wanderer", *SHORT[:-1]]
     assert run("play", *arguments, "process") == 0
-    assert "wrote learnt/games.txt: gone with the match" in capsys.readouterr().err
+    assert re.search(r"wrote learnt/games\.txt.*--keep-files", capsys.readouterr().err)
     assert run("play", *arguments, "none") == 0
     assert run("play", *arguments, "process", "--keep-files", "--logs") == 0
     assert "known: II" in capsys.readouterr().out
@@ -89,7 +90,7 @@ def test_what_a_team_has_learnt_stays_at_home(capsys, tmp_path, team):
 
 
 def test_files_can_come_back_only_to_a_folder(capsys):
-    assert "unpack the zip" in refused(capsys, "play", *BOTH, *SHORT, "--keep-files")
+    assert "unpack it" in refused(capsys, "play", *BOTH, *SHORT, "--keep-files")
 
 
 def test_the_json_has_what_scripts_rely_on(capsys):
@@ -107,7 +108,7 @@ def test_replay_and_film_are_written_and_the_replay_holds(capsys, tmp_path):
     assert verify(replay) == []
     assert (tmp_path / "g.gif").read_bytes().startswith(b"GIF89a")
     assert run("verify", "r.json") == 0
-    assert "holds" in capsys.readouterr().out
+    assert ": verified," in capsys.readouterr().out
     assert run("gif", "r.json", "again.gif") == 0
     assert (tmp_path / "again.gif").read_bytes() == (tmp_path / "g.gif").read_bytes()
 
@@ -118,7 +119,7 @@ def test_a_forged_replay_does_not_hold(capsys, tmp_path):
     replay["score"] += 1
     (tmp_path / "forged.json").write_text(json.dumps(replay))
     assert run("verify", "r.json", "forged.json") == 1
-    assert "forged.json: does not hold" in capsys.readouterr().out
+    assert "forged.json: verification failed" in capsys.readouterr().out
 
 
 def test_a_layout_can_be_a_file(capsys, tmp_path):
@@ -155,13 +156,13 @@ def test_a_forfeit_before_the_first_move_names_no_move(capsys, tmp_path):
         "import no_such_module\nno_such_module.begin()\ndef createTeam(a, b, isRed): return []\n"
     )
     assert run("check", "myTeam.py") == 1
-    assert "The team forfeits: its file could not be loaded.\n" in capsys.readouterr().out
+    assert "The team forfeits: its code could not be loaded.\n" in capsys.readouterr().out
 
 
 def test_a_document_that_is_no_replay_is_named(capsys, tmp_path):
-    (tmp_path / "holds.json").write_text("{}")
-    assert run("verify", "holds.json") == 2
-    assert "holds.json: This is no replay" in capsys.readouterr().err
+    (tmp_path / "empty.json").write_text("{}")
+    assert run("verify", "empty.json") == 2
+    assert "empty.json: This is not a replay" in capsys.readouterr().err
 
 
 def test_a_forfeit_is_explained_with_the_students_lines(capsys, tmp_path):
@@ -174,7 +175,7 @@ def test_a_forfeit_is_explained_with_the_students_lines(capsys, tmp_path):
     )
     assert run("play", "--red", "myTeam.py", "--blue", "greedy", *SHORT) == 0
     out = capsys.readouterr().out
-    assert "myTeam (red) forfeits: crash of agent" in out
+    assert re.search(r"myTeam \(red\) forfeits: agent \d crashed", out)
     assert "myTeam.py, line 5 in chooseAction" in out
 
 
@@ -219,7 +220,7 @@ def test_of_several_teams_the_one_that_is_named_plays(capsys, tmp_path):
     two_teams_in(tmp_path / "two")
     arguments = ["two", "--main", "second/myTeam.py", "--sandbox", "none", "--quick"]
     assert run("check", *arguments, "--json", "report.json") == 0
-    assert "Plays: second/myTeam.py" in capsys.readouterr().out
+    assert "Main file: second/myTeam.py" in capsys.readouterr().out
     assert json.loads((tmp_path / "report.json").read_text())["main"] == "second/myTeam.py"
     seats = ["--red", "two", "--red-main", "first/myTeam.py", "--blue", "greedy"]
     assert run("play", *seats, *SHORT) == 0
@@ -238,14 +239,14 @@ def test_who_needs_numpy_is_told_how_to_check_with_it(capsys, tmp_path):
     assert run("check", "net.py") == 1
     out = capsys.readouterr().out
     assert "native tournaments" not in out
-    assert "Check it again in one that has" in out.partition("Verdict: rejected")[2]
+    assert "image build --numpy" in out.partition("Verdict: rejected")[2]
 
 
 def test_recordings_are_compared(capsys, request):
     golden = request.config.rootpath / "tests" / "data" / "golden"
     recording = str(golden / "scenarios_rmit.json.gz")
     assert run("conform", recording) == 0
-    assert "1 files, 120 moves, 0 mismatches" in capsys.readouterr().out
+    assert "1 file, 120 moves, 0 mismatches" in capsys.readouterr().out
 
 
 def test_a_recording_that_differs_gives_exit_code_one(capsys, tmp_path, request):
@@ -264,11 +265,11 @@ def test_files_with_layouts_are_looked_at(capsys, tmp_path):
     (tmp_path / "bare.lay").write_text(SMALL.replace(".", " "))
     (tmp_path / "bad.lay").write_text(SMALL.replace(".", ":"))
     assert run("layouts", "good.lay") == 0
-    assert capsys.readouterr().out == "good.lay        10x5, 6 dots, 0 capsules\n"
+    assert capsys.readouterr().out == "good.lay        10x5, 6 food, 0 capsules\n"
     assert run("layouts", "good.lay", "bare.lay", "bad.lay") == 1
     out = capsys.readouterr().out
-    assert "There is no dot in the left half" in out
-    assert "Line 2, column 4 of the layout has the character ':'" in out
+    assert "no food in the left half" in out
+    assert "Line 2, column 4 of the layout contains the character ':'" in out
     assert "nowhere.lay" in refused(capsys, "layouts", "nowhere.lay")
 
 
@@ -289,25 +290,28 @@ def test_layouts_and_teams_are_listed(capsys):
         (["play", "--red", "greedy", "--blue", "greedy", "--length", "many"], "1 to"),
         (["play", "--red", "greedy", "--blue", "greedy", "--rules", "chess"], "invalid choice"),
         (["play", "--red", "greedy", "--blue", "greedy", "--layout", "nowhere"], "no layout"),
-        (["play", "--red", "greedy", "--blue", "greedy", "--layout", "RANDOMx"], "no maze"),
-        (["play", "--red", "nobody", "--blue", "greedy"], "no team"),
+        (
+            ["play", "--red", "greedy", "--blue", "greedy", "--layout", "RANDOMx"],
+            "not a valid maze",
+        ),
+        (["play", "--red", "nobody", "--blue", "greedy"], "Cannot find the team"),
         (["play", "--red", "greedy", "--blue", "greedy", "--gif", "no/where.gif"], "folder"),
         (["play", "--red", "greedy", "--blue", "greedy", "--json", "."], "folder"),
         (["play", *BOTH, "--image", "x", "--sandbox", "none"], "--sandbox wasm"),
-        (["play", *BOTH, "--image", "x"], "no image x"),
-        (["play", *BOTH, "--image", "text.txt"], "no image"),
+        (["play", *BOTH, "--image", "x"], "image x was not found"),
+        (["play", *BOTH, "--image", "text.txt"], "runtime image"),
         (["play", *BOTH, "--red-opts", "a=" + "x" * 10_000], "characters"),
         (["play", "--red", "greedy", "--blue", "greedy", "--rng", "shared"], "--sandbox none"),
         (["play", "--red", "greedy", "--blue", "greedy", "--seed", ""], "seed"),
         (["play", "--red", "greedy", "--blue", "greedy", "--seed", "\udcff"], "seed"),
         (["play", "--red", "greedy", "--blue", "greedy", "--red-name", "\x1b[2J"], "name"),
         (["play", "--red", "greedy", "--blue", "greedy", "--red-opts", "1=2"], "option"),
-        (["check", "nobody"], "no team"),
-        (["check", ""], "no team"),
-        (["check", "large.zip"], "larger than 50.0 MB"),
-        (["check", "full"], "leave out what the agent does not need"),
-        (["check", "two"], "Say which by --main FILE"),
-        (["check", "greedy", "--image", "f" * 64], "no image " + "f" * 64),
+        (["check", "nobody"], "Cannot find the team"),
+        (["check", ""], "Cannot find the team"),
+        (["check", "large.zip"], "limit of 50.0 MB"),
+        (["check", "full"], "Remove the files"),
+        (["check", "two"], "--main FILE"),
+        (["check", "greedy", "--image", "f" * 64], "f" * 64 + " was not found"),
         (["check", "greedy", "--image", "x", "--sandbox", "process"], "--sandbox wasm"),
         (["verify"], "required"),
         (["verify", "nowhere.json"], "nowhere.json"),
@@ -406,7 +410,7 @@ def test_a_breakpoint_opens_the_debugger_where_the_team_runs_in_this_process(tmp
     assert done.returncode == 0, done.stderr
     assert "('index is', 0)" in done.stdout
     assert "('index is', 2)" in done.stdout
-    assert "wins" in done.stdout or "draw" in done.stdout
+    assert "wins" in done.stdout or "Draw" in done.stdout
 
 
 def test_an_interrupt_shows_the_line_in_which_an_agent_of_this_process_hangs(tmp_path, request):

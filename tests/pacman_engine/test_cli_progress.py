@@ -16,8 +16,8 @@ def terminal(capsys, monkeypatch):
 
 def test_a_task_that_may_be_slow_from_the_start_is_shown_at_once(capsys, terminal):
     progress = Progress("Playing", patience=0.0)
-    progress(0.0, "(the teams get ready)")
-    assert "Playing   0% (the teams get ready)" in capsys.readouterr().err
+    progress(0.0, "(starting the teams)")
+    assert "Playing   0% (starting the teams)" in capsys.readouterr().err
     progress.done()
     assert capsys.readouterr().err.endswith("\r")
 

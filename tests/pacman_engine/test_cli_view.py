@@ -70,7 +70,7 @@ def test_without_its_logs_or_with_those_of_another_match_a_replay_shows_the_boar
 ):
     logs = tmp_path / "match.logs.json"
     other = json.loads(logs.read_text()) | {"digest": "0" * 64}
-    for text, said in ((json.dumps(other), "of another match"), ("[1", "no logs that can be read")):
+    for text, said in ((json.dumps(other), "a different match"), ("[1", "Cannot read the logs")):
         logs.write_text(text)
         assert main(["view", "match.json", "--output", "match.html"]) == 0
         assert said in capsys.readouterr().err
@@ -83,9 +83,9 @@ def test_without_its_logs_or_with_those_of_another_match_a_replay_shows_the_boar
     ("text", "said"),
     [
         ('{"format": "pacman-replay/7"}', "has the format pacman-replay/7"),
-        ('{"format": "pacman-repl', "is not JSON"),
-        ("[]", "not a JSON object"),
-        ('{"actions_md5": "0"}', "give the file of play --replay"),
+        ('{"format": "pacman-repl', "not valid JSON"),
+        ("[]", "JSON object"),
+        ('{"actions_md5": "0"}', "play --replay"),
     ],
 )
 def test_what_is_no_replay_is_refused_in_a_sentence(tmp_path, capsys, text, said):
@@ -115,4 +115,4 @@ def test_the_page_is_served_to_this_computer_after_the_match_until_ctrl_c(tmp_pa
 
 def test_view_and_json_on_stdout_do_not_go_together(capsys):
     assert main([*MATCH, "--view", "--json", "-"]) == 2
-    assert "give --json a file" in capsys.readouterr().err
+    assert "both write to stdout" in capsys.readouterr().err

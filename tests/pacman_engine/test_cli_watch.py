@@ -59,7 +59,7 @@ def test_a_frame_shows_board_score_move_and_what_the_agents_are():
         "##    .     .     ##",
         "##    .   o . <0s1##",
         "####################",
-        "Red  red team: 0 Pacman carries 3; 2 ghost",
+        "Red  red team: 0 Pacman carrying 3; 2 ghost",
         "Blue blue team: 1 ghost scared 12; 3 ghost",
     ]
 
@@ -114,7 +114,7 @@ def test_a_forged_name_can_do_nothing_to_the_terminal_in_the_summary(capsys, tmp
     assert main(["watch", "r.json"]) == 0
     out = capsys.readouterr().out
     assert "\x1b" not in out
-    assert "[2Jme (red) against" in out
+    assert "[2Jme (red) vs" in out
 
 
 # Without a terminal.
@@ -125,7 +125,7 @@ def test_in_a_file_every_position_is_written_plainly(capsys):
     out = capsys.readouterr().out
     assert "\x1b" not in out
     assert re.findall(r"Move (\d+) of 40", out) == [str(n) for n in range(41)]
-    assert "greedy (red) against baseline (blue)" in out
+    assert "greedy (red) vs baseline (blue)" in out
 
 
 def test_a_replay_is_shown_as_the_match_was(capsys):
@@ -141,7 +141,7 @@ def test_a_replay_can_be_shown_from_a_move_on(capsys):
     assert main(["watch", "r.json", "--from", "38"]) == 0
     assert re.findall(r"Move (\d+) of 40", capsys.readouterr().out) == ["38", "39", "40"]
     assert main(["watch", "r.json", "--from", "41"]) == 2
-    assert "only 40 moves" in capsys.readouterr().err
+    assert "at most 40" in capsys.readouterr().err
 
 
 def test_a_forfeit_is_said_after_the_replay(capsys):
@@ -149,7 +149,7 @@ def test_a_forfeit_is_said_after_the_replay(capsys):
           "r.json"])  # fmt: skip
     capsys.readouterr()
     assert main(["watch", "r.json"]) == 0
-    assert "Forfeit of red: crash of agent" in capsys.readouterr().out
+    assert "red team forfeits: crash (agent" in capsys.readouterr().out
 
 
 def test_a_forged_replay_is_shown_and_said_to_be_so(capsys, tmp_path):
@@ -158,7 +158,7 @@ def test_a_forged_replay_is_shown_and_said_to_be_so(capsys, tmp_path):
     (tmp_path / "r.json").write_text(re.sub(r'"score": -?\d+', '"score": 9', text))
     capsys.readouterr()
     assert main(["watch", "r.json"]) == 1
-    assert "does not hold" in capsys.readouterr().out
+    assert "failed verification" in capsys.readouterr().out
 
 
 def test_the_shared_generators_match_can_be_watched(capsys):
@@ -188,7 +188,7 @@ def test_logs_say_what_was_printed_and_how_long_the_moves_took(capsys, tmp_path)
     assert main(["play", "--red", "talker.py", "--blue", "greedy", *MATCH[5:], "--logs"]) == 0
     out = capsys.readouterr().out
     assert "talker (red) stdout:\nI am here" in out
-    assert "s for its moves, the slowest" in out
+    assert "s for all moves. The slowest" in out
 
 
 # In a terminal.
@@ -260,7 +260,7 @@ def test_a_terminal_gets_one_moving_picture_in_colours(terminal):
     assert shown.text.count("\x1b[2J") == 1
     assert shown.text.count("\x1b[H") == 41
     assert COLOUR.search(shown.text)
-    assert "against" in shown.text.rpartition("\x1b")[2]
+    assert "(red) vs" in shown.text.rpartition("\x1b")[2]
 
 
 def test_no_color_is_respected(terminal):
@@ -279,10 +279,10 @@ def test_a_dumb_terminal_gets_plain_frames(terminal):
 def test_a_terminal_that_is_too_small_is_told_what_is_needed(terminal):
     shown = terminal(columns=18, lines=24)
     assert shown.ended() == 2
-    assert "needs a terminal of 20 columns" in " ".join(shown.text.split())
+    assert "with 20 columns" in " ".join(shown.text.split())
     shown = terminal(columns=80, lines=9)
     assert shown.ended() == 2
-    assert "enlarge it" in " ".join(shown.text.split())
+    assert "Enlarge" in " ".join(shown.text.split())
 
 
 def test_an_interrupt_ends_it_without_a_traceback(terminal):

@@ -65,13 +65,13 @@ def until_over(pair_of):
 def test_matches_that_are_always_the_same_count_once_and_decide_nothing():
     found = until_over(lambda _: (Result(-1, False, "a"), Result(1, False, "b")))
     assert (found["verdict"], found["matches"]) == (None, 28)
-    assert "play the same matches again" in found["headline"]
+    assert "repeating the same matches" in found["headline"]
 
 
 def test_whoever_beats_weak_opponents_with_both_versions_is_told_so():
     found = until_over(lambda moves: (Result(1, False, moves), Result(9, False, moves)))
-    assert found["headline"] == "No difference that matters between v7 and v6 on these layouts."
-    assert "Both won nearly all matches: stronger opponents would tell more." in found["lines"]
+    assert "no meaningful difference between v7 and v6" in found["headline"]
+    assert any("Both won" in line and "stronger opponents" in line for line in found["lines"])
     assert found["margin"] > 0
 
 

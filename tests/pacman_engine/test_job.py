@@ -269,7 +269,7 @@ def test_a_job_without_a_sandbox_has_no_runtime(here):
 def test_a_spec_for_the_sandbox_is_pinned_to_an_image_and_the_installed_wasmtime():
     spec = spec_of(backend="wasm", image=IMAGE)
     assert spec["runtime"] == {"image": IMAGE, "wasmtime": WASMTIME_VERSION}
-    with pytest.raises(ValueError, match="whole SHA-256"):
+    with pytest.raises(ValueError, match="full SHA-256"):
         spec_of(backend="wasm", image=IMAGE[:12])
 
 
@@ -288,7 +288,7 @@ def test_an_archive_with_other_content_is_not_played(tmp_path, monkeypatch):
         play_job(spec)
     for entry in spec["teams"]:
         (tmp_path / entry["file"]).write_bytes(b"something else")
-    with pytest.raises(JobError, match="another SHA-256"):
+    with pytest.raises(JobError, match="does not have the SHA-256"):
         play_job(spec)
 
 
@@ -334,7 +334,7 @@ def test_options_that_no_factory_can_take_are_not_played(here, options):
 def test_an_archive_outside_the_folder_is_not_opened(here):
     spec = spec_of()
     spec["teams"][0]["file"] = "../team.zip"
-    with pytest.raises(JobError, match="plain name"):
+    with pytest.raises(JobError, match="must not contain a path"):
         play_job(spec)
 
 
@@ -473,7 +473,7 @@ def test_a_result_from_another_runtime_is_rejected(counted, field):
     spec, result = counted
     other = {**spec, "runtime": {**RUNTIME, field: "2b" * 32}}
     told = check_result(other, result)
-    assert "The result's runtime is not that of its job." in told
+    assert "The result's runtime does not match the job." in told
     assert len(told) > 3  # the evidence digests depend on it too
 
 

@@ -29,7 +29,7 @@ def test_characters_that_an_editor_made_nicer_mean_what_was_typed(encoding):
 @pytest.mark.parametrize(
     ("data", "sentence"),
     [
-        (b"%" * (MAX_BYTES + 1), "too large for a layout"),
+        (b"%" * (MAX_BYTES + 1), "too large"),
         (b"PK\3\4 a document", "must be plain text"),
         (b"GIF89a\0\0\0", "must be plain text"),
         (b"", "is empty"),

@@ -30,15 +30,15 @@ def test_starts_may_be_mirrored_or_turned():
 @pytest.mark.parametrize(
     ("text", "sentence"),
     [
-        (FAIR.replace(" .  . ", "    . "), "There is no dot in the left half."),
+        (FAIR.replace(" .  . ", "    . "), "There is no food in the left half."),
         (
             FAIR.replace(".  .", ".%%."),
-            "No way leads from start cell 1 (line 4, column 2) and 3 (line 2, column 2) to a dot "
-            "of the right half.",
+            "There is no path from start position 1 (line 4, column 2) and 3 (line 2, column 2) "
+            "to any food in the right half.",
         ),
         (
             FAIR.replace("%3 .  . 4%\n%  .  .  %", "%3%.  .%4%\n%%%.  .%%%"),
-            "No way leads from start cell 3 (line 2, column 2) to a dot of the right half.",
+            "There is no path from start position 3 (line 2, column 2) to any food in the right",
         ),
     ],
 )
@@ -51,19 +51,23 @@ def test_a_board_on_which_a_side_cannot_win_is_useless(text, sentence):
     [
         (
             FAIR.replace("%1 .", "%1 o"),
-            "The halves are not equal: line 4, column 4 is a capsule, its counterpart at line 4, "
-            "column 7 is a dot.",
+            (
+                "The two halves are not symmetric: line 4, column 4 is a capsule, but its "
+                "counterpart at line 4, column 7 is food."
+            ),
         ),
         (
             FAIR.replace("%1 .", "%1%.").replace("%  .", "%.%."),
-            "The halves are not equal: line 3, column 2 is a dot, its counterpart at line 3, "
-            "column 9 is floor. In all, 3 such pairs differ.",
+            (
+                "The two halves are not symmetric: line 3, column 2 is food, but its counterpart "
+                "at line 3, column 9 is empty. In total, 3 pairs"
+            ),
         ),
         (
             "%%%%%%%%%%%%\n%1. %..%. 2%\n%3 .%%%%. 4%\n%          %\n%%%%%%%%%%%%",
-            "2 dots cannot be reached by the other side: see line 2, column 6.",
+            "2 pieces of food cannot be reached by the attacking team (see line 2, column 6).",
         ),
-        ("%%%%%%%\n%1. .2%\n%3   4%\n%%%%%%%", "The layout has 7 columns, so one half is wider."),
+        ("%%%%%%%\n%1. .2%\n%3   4%\n%%%%%%%", "The layout has 7 columns, so one half is wider"),
     ],
 )
 def test_a_board_that_is_unfair_can_be_played_on(text, sentence):

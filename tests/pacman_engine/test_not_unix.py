@@ -67,5 +67,5 @@ def test_what_needs_another_system_says_so(backend, system, monkeypatch):
 
     monkeypatch.setattr(sys, "platform", "win32")
     monkeypatch.setattr(os, "name", "nt")
-    with pytest.raises(BackendUnavailable, match=f"{backend} needs {system}"):
+    with pytest.raises(BackendUnavailable, match=f"{backend} backend needs {system}"):
         require_backend(backend)

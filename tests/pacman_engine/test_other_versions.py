@@ -14,14 +14,12 @@ from tests.pacman_engine.playouts import random_replay
 
 
 def test_a_later_format_is_told_by_its_name_whatever_its_fields_are():
-    with pytest.raises(
-        ReplayError, match="pacman-replay/2, and this version reads pacman-replay/1"
-    ):
+    with pytest.raises(ReplayError, match=r"pacman-replay/2.* reads pacman-replay/1"):
         parse_replay({"format": "pacman-replay/2", "boards": []})
 
 
 def test_another_document_is_no_replay():
-    with pytest.raises(ReplayError, match="This is no replay"):
+    with pytest.raises(ReplayError, match="not a replay"):
         parse_replay({"format": "pacman-check/2"})
 
 
@@ -33,6 +31,6 @@ def test_a_match_under_other_rules_has_its_film_and_is_neither_proved_nor_denied
     file = tmp_path / "old.json"
     file.write_text(json.dumps(replay))
     assert main(["verify", str(file)]) == 2
-    assert "old.json: cannot be checked here" in capsys.readouterr().out
+    assert "old.json: cannot be verified here" in capsys.readouterr().out
     assert main(["watch", str(file)]) == 0
-    assert "Shown by today's rules" in capsys.readouterr().out
+    assert "using the current rules" in capsys.readouterr().out

@@ -10,6 +10,7 @@ import pytest
 
 from pacman_engine.agents import team_path
 from pacman_engine.digests import digest, evidence_digest
+from pacman_engine.earlier_teams import earlier_teams
 from pacman_engine.fuel import fuel_document
 from pacman_engine.replay import LETTERS, ReplayError, play_through, resimulate
 from pacman_engine.rules import legal_actions
@@ -84,7 +85,7 @@ def test_a_match_that_was_played_so_holds(tmp_path, capsys, sandbox):
     replay = played(tmp_path, sandbox)
     assert again(*sandbox_named(sandbox), "r.json") == 0
     out = capsys.readouterr().out
-    assert "holds, played again by its agents" in out
+    assert "verified by re-running the agents" in out
     assert replay["evidence"]["evidence_digest"] in out
 
 
@@ -95,7 +96,7 @@ def test_the_first_move_that_the_agents_did_not_make_is_named(tmp_path, capsys, 
     assert run("verify", forged) == 0  # it is a legal match: only the agents can tell
     assert again(*sandbox_named(sandbox), forged) == 1
     agent = (replay["starter"] + 39) % 4
-    assert f"Move 39 of agent {agent} is {replay['moves'][-1]}, the replay says" in (
+    assert f"Move 39 (agent {agent}) is {replay['moves'][-1]}, but the replay" in (
         capsys.readouterr().out
     )
 
@@ -135,7 +136,15 @@ def test_an_archive_that_is_nowhere_is_named(tmp_path, capsys):
     replay["evidence"]["archives"][1] = "f" * 64
     forged = written(tmp_path, sealed(replay))
     assert again("--sandbox", "none", "--archives", str(tmp_path), forged) == 2
-    assert "The archive " + "f" * 64 + " of blue is not here" in capsys.readouterr().err
+    assert "blue team's archive (SHA-256 " + "f" * 64 in capsys.readouterr().err
+
+
+def test_a_built_in_team_of_an_earlier_release_is_still_found(tmp_path):
+    earlier = next(team for team in earlier_teams() if team.sha256.startswith("a305818e"))
+    assert earlier.sha256 != find_team("wanderer").sha256
+    (tmp_path / "old.zip").write_bytes(earlier.to_zip())
+    played(tmp_path, teams=["--red", "old.zip", "--blue", "greedy"])
+    assert again("--sandbox", "none", "r.json") == 0
 
 
 def test_the_options_of_the_teams_count(tmp_path):
@@ -156,7 +165,7 @@ def test_a_fault_that_no_agent_made_is_noticed(tmp_path, capsys):
     name = written(tmp_path, sealed(forged))
     assert run("verify", name) == 0
     assert again("--sandbox", "none", name) == 1
-    assert "It ends after 40 moves, the replay after 20." in capsys.readouterr().out
+    assert "after 40 moves, but the replay has 20." in capsys.readouterr().out
 
 
 def test_a_replay_from_elsewhere_cannot_have_agents_run_without_a_sandbox(tmp_path, capsys):
@@ -189,7 +198,7 @@ def test_a_match_of_another_engine_names_the_version_it_needs(tmp_path, capsys):
     replay = played(tmp_path)
     replay["engine_version"] = replay["evidence"]["runtime"]["engine_version"] = "77"
     assert again("--sandbox", "none", written(tmp_path, sealed(replay))) == 1
-    assert "It needs engine version '77'" in capsys.readouterr().out
+    assert "needs engine version '77'" in capsys.readouterr().out
 
 
 # --- in the sandbox whose clock is fuel ----------------------------------------------------------
@@ -233,7 +242,7 @@ def test_fuel_that_no_agent_used_is_found_at_its_move(tmp_path, capsys, replay):
     assert run("verify", forged) == 0
     assert again(forged) == 1
     agent = (replay["starter"] + 17) % 4
-    said = f"Move 17 of agent {agent} used {was} fuel, the replay says {was + 1}."
+    said = f"Move 17 (agent {agent}) used {was} fuel, but the replay records {was + 1}."
     assert said in capsys.readouterr().out
 
 

@@ -134,7 +134,7 @@ def test_a_changed_move_never_passes_unnoticed(data, seed):
         ({"seed": "half a character \ud83d"}, "seed"),
         ({"red": "\ud83d"}, "red"),
         ({"moves": "NX"}, "moves"),
-        ({"rules": "berlin"}, "rules"),
+        ({"rules": "berlin"}, "rule set"),
         ({"rules_version": "0"}, "version"),
         ({"layout": "%%%"}, "layout"),
         ({"faults": [{"team": "red"}]}, "fault"),
@@ -185,23 +185,23 @@ def test_a_forfeit_holds_at_the_agent_whose_turn_it_was_only():
     assert verify(replay) == []
     for agent in {0, 1, 2}:
         fault = Fault(Side.of(agent), agent, 10, FaultKind.CRASH)
-        assert "cannot stand" in verify(replay | {"faults": [fault.document()]})[0]
+        assert "cannot occur" in verify(replay | {"faults": [fault.document()]})[0]
 
 
 def test_before_the_first_move_only_its_agent_can_fail_in_a_move():
     assert verify(forfeited(FaultKind.ILLEGAL, 0, agent=1)) == []
-    assert "cannot stand" in verify(forfeited(FaultKind.ILLEGAL, 0, agent=2))[0]
+    assert "cannot occur" in verify(forfeited(FaultKind.ILLEGAL, 0, agent=2))[0]
     assert verify(forfeited(FaultKind.EXIT, 0, agent=2)) == []
 
 
 @pytest.mark.parametrize("kind", [FaultKind.LOAD, FaultKind.CREATE_TEAM, FaultKind.START])
 def test_a_fault_before_the_game_cannot_stand_in_it(kind):
     assert verify(forfeited(kind, 0, agent=2)) == []
-    assert "cannot stand" in verify(forfeited(kind, 10, agent=3))[0]
+    assert "cannot occur" in verify(forfeited(kind, 10, agent=3))[0]
 
 
 def test_a_fault_in_final_needs_a_game_that_ended():
-    assert "cannot stand" in verify(forfeited(FaultKind.FINAL, 10, agent=3))[0]
+    assert "cannot occur" in verify(forfeited(FaultKind.FINAL, 10, agent=3))[0]
 
 
 def test_two_teams_that_fail_to_load_leave_a_void_match():

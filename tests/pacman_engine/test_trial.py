@@ -52,7 +52,7 @@ def test_a_crash_at_the_sixtieth_move_is_told_with_its_move_line_and_error():
     assert (found["state"], found["end"], found["fault"]["own_move"]) == ("played", "fault", 60)
     line = found["fault"]["traceback"][-1]["line"]
     assert found["warnings"] == [
-        f"Crashes at its own 60th move, myTeam.py line {line}: KeyError: 60"
+        f"An agent crashed on its 60th move (myTeam.py, line {line}). KeyError: 60"
     ]
     assert outcome(found) == "forfeited after 236 moves"
     assert faults({"matches": [match(), found, found]}) == [found]
@@ -84,7 +84,7 @@ def test_a_team_that_thinks_long_is_stopped_after_a_fixed_sum(monkeypatch):
     monkeypatch.setattr(trial, "MOST_SECONDS", 0.0)
     found = played(AT_WORK)
     assert (found["end"], found["moves"], found["fault"]) == ("stopped", 1, None)
-    assert outcome(found).startswith("stopped after 1 moves, because the team had thought")
+    assert outcome(found).startswith("stopped after 1 move because")
 
 
 def test_a_machine_that_is_too_busy_blames_nobody(monkeypatch):
@@ -132,15 +132,15 @@ def test_a_team_that_cannot_start_on_a_board_is_told_on_which():
         "    def chooseAction(self, state): return 'Stop'\n"
     )
     found = played(team, board="citadel")
-    assert title(found) == "citadel, against the baseline"
-    assert found["warnings"][0].startswith("Fails in registerInitialState, myTeam.py line 5")
+    assert title(found) == "Against the baseline on citadel"
+    assert "in registerInitialState (myTeam.py, line 5)" in found["warnings"][0]
     assert found["fault"]["own_move"] is None
 
 
 @pytest.mark.parametrize("kind", FaultKind)
 def test_every_kind_of_fault_has_a_sentence(kind):
     fault = {"kind": str(kind), "own_move": 3, "message": "Why.\nWhere.", "traceback": []}
-    assert told(fault).endswith("at its own 3rd move: Why. Where.")
+    assert told(fault).endswith("on its 3rd move. Why. Where.")
 
 
 def test_ordinals():
@@ -152,7 +152,7 @@ def test_ordinals():
 def test_scores_are_told_in_the_view_of_the_team():
     seen = {**match(), "moves": 9, "end": "length"}
     ends = [outcome({**seen, "score": score}) for score in (3, 0, -3)]
-    assert ends == ["won by 3 after 9 moves", "a draw after 9 moves", "lost by 3 after 9 moves"]
+    assert ends == ["won by 3 after 9 moves", "drew after 9 moves", "lost by 3 after 9 moves"]
     twins = {**match("self"), "moves": 9, "end": "length", "score": -3}
     assert outcome(twins) == "blue won by 3 after 9 moves"
     assert Side(twins["side"]) is Side.RED
@@ -170,8 +170,8 @@ def late(tmp_path, monkeypatch):
 def test_check_says_what_a_match_would_show_and_rejects_nobody_for_it(late, capsys):
     assert main(["check", "late.py", "--sandbox", "none", "--json", "report.json"]) == 0
     out = capsys.readouterr().out
-    assert "Warning: Crashes at its own 60th move" in out
-    assert "See it: python -m pacman_engine play --red late.py --blue" in out
+    assert "Warning: An agent crashed on its 60th move" in out
+    assert "run: python -m pacman_engine play --red late.py --blue" in out
     assert out.endswith("Verdict: ready\n")
     with open("report.json") as file:
         report = json.load(file)
@@ -185,7 +185,7 @@ def test_the_command_names_the_file_that_was_chosen(late, capsys):
         for name in ("one.py", "two.py"):
             teams.write("late.py", name)
     assert main(["check", "teams.zip", "--main", "two.py", "--sandbox", "none"]) == 0
-    command = capsys.readouterr().out.partition("See it: python -m pacman_engine ")[2]
+    command = capsys.readouterr().out.partition("run: python -m pacman_engine ")[2]
     words = command.splitlines()[0].replace("--watch", "--json -").split()
     assert main(words) == 0
     assert json.loads(capsys.readouterr().out)["faults"][0]["kind"] == "crash"

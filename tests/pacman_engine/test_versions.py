@@ -116,7 +116,7 @@ def test_its_replay_is_proved_with_the_agents_by_engines_that_know_the_version(
 def test_a_job_is_not_played_in_an_image_of_another_version(here, old, monkeypatch):
     keep(monkeypatch)
     spec = spec_of(here, old)
-    with pytest.raises(JobError, match="is of 'old'"):
+    with pytest.raises(JobError, match="contains version 'old'"):
         play_job({**spec, "engine_version": ENGINE_VERSION})
     with pytest.raises(JobError, match="needs engine_version"):
         play_job({**spec, "engine_version": "older"})

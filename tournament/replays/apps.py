@@ -15,4 +15,4 @@ class ReplaysConfig(AppConfig):
         from .runner import run_gif
         from .services import KIND, due
 
-        work.register(KIND, Gif, run_gif, words="pictures", due=due)
+        work.register(KIND, Gif, run_gif, words="GIFs", due=due)

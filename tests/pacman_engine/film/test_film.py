@@ -38,7 +38,7 @@ def test_dots_that_come_home_and_change_who_leads_are_a_moment():
     replay = match({0: RAID})
     assert verify(replay) == []
     assert film_of(replay)["moments"] == [
-        [33, "lead", 0, "Agent 0 (red) brings 2 dots home: red leads by 2"]
+        [33, "lead", 0, "Agent 0 (red) brings 2 food home and red leads by 2"]
     ]
 
 
@@ -46,10 +46,10 @@ def test_capsules_and_deaths_are_moments_also_of_a_ghost_on_its_own_start():
     assert film_of(match({0: "EEEEEEEESSENN"}))["moments"] == [
         [41, "capsule", 0, "Agent 0 (red) eats a capsule"],
         [49, "death", 1, "Agent 1 (blue) is eaten"],
-        [50, "death", 0, "Agent 0 (red) is eaten and loses 1 dot"],
+        [50, "death", 0, "Agent 0 (red) is eaten and loses 1 food"],
     ]
     assert film_of(match({0: "EEEEEES", 1: "WWW"}))["moments"] == [
-        [21, "death", 0, "Agent 0 (red) is eaten and loses 1 dot"]
+        [21, "death", 0, "Agent 0 (red) is eaten and loses 1 food"]
     ]
 
 
@@ -57,7 +57,7 @@ def test_what_decided_a_match_is_the_winners_largest_return():
     film = film_of(match({0: RAID + "EEWW"}))
     assert film["decided"] == {
         "move": 33,
-        "text": ["red", " brought 2 dots home at move 33 and led by 2"],
+        "text": ["red", " brought 2 food home at move 33 and led by 2"],
     }
 
 

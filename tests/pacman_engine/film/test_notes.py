@@ -79,8 +79,8 @@ def test_each_move_has_its_time_and_slow_ones_are_moments():
     notes = notes_of(replay, Side.RED, written.document())
     assert notes["agents"]["0"]["seconds"] == [0.01, 0.75, 1.5]
     assert notes["moments"] == [
-        [4, "slow", 0, "Agent 0 takes 0.75 s"],
-        [8, "warning", 0, "Agent 0 is warned for a move of 1.50 s"],
+        [4, "slow", 0, "Agent 0 took 0.75 s"],
+        [8, "warning", 0, "Agent 0 took 1.50 s and got a time warning"],
     ]
 
 
@@ -103,7 +103,7 @@ def test_what_was_printed_is_kept_as_text_that_does_nothing():
 def test_a_million_prints_in_a_move_are_cut_and_say_so():
     (one,) = called(call(stdout="again\n" * 1_000_000))
     assert one["cut"]
-    assert "5,992,000 characters left out" in one["stdout"]
+    assert "5,992,000 characters omitted" in one["stdout"]
     assert len(one["stdout"]) < SHOWN_TEXT + 100
 
 

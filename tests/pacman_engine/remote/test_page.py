@@ -70,8 +70,9 @@ def test_an_author_gets_fault_line_hint_and_warnings_and_no_notes_of_others():
     played = play()
     assert played["film"]["end"]["winner"] == "red"
     assert played["fault"]["traceback"][-1]["line"] == 8
-    assert "can be empty" in played["fault"]["hint"]
-    assert "It writes learnt.txt" in played["warnings"][0]
+    assert "[empty-list]" in played["fault"]["hint"]
+    assert "learnt.txt" in played["warnings"][0]
+    assert played["warnings"][0].endswith("[files-not-saved]")
     assert list(played["notes"]) == ["blue"]
     assert list(play(opponent=None)["notes"]) == ["red", "blue"]
 
@@ -96,12 +97,12 @@ def test_a_zip_is_opened_as_an_upload_is():
 def test_an_honest_match_is_proved_by_its_own_agents_only():
     replay = play()["replay"]
     assert prove(replay) is None
-    assert "not those that the replay names" in prove(replay, red=TEAM)
+    assert "not the code recorded in the replay" in prove(replay, red=TEAM)
 
 
 @pytest.mark.parametrize("agents", [False, True])
 def test_another_score_is_found_with_and_without_agents(agents):
-    assert "the replay says 9" in prove({**play()["replay"], "score": 9}, agents=agents)
+    assert "the replay records 9" in prove({**play()["replay"], "score": 9}, agents=agents)
 
 
 def test_legal_moves_that_another_agent_made_are_found_only_with_the_agents():

@@ -25,12 +25,12 @@ def test_a_win_names_the_winner_and_the_margin():
     assert words(ended("returned", -7)) == (
         Side.BLUE,
         "Bob's wins by 7",
-        "Enough dots brought home after 12 moves",
+        "Enough food brought home after 12 moves",
     )
 
 
 def test_a_draw_names_nobody():
-    assert words(ended("length")) == (None, "A draw", "Move limit of 12 reached")
+    assert words(ended("length")) == (None, "Draw", "Move limit of 12 reached")
 
 
 def test_a_forfeit_names_the_guilty_team_what_it_did_and_when():

@@ -231,5 +231,5 @@ def test_a_still_without_a_move_shows_the_result_like_the_films_last_frame(match
 
 
 def test_a_still_of_a_move_that_was_not_made_is_refused(match):
-    with pytest.raises(ReplayError, match="none is number 9999"):
+    with pytest.raises(ReplayError, match="no move 9999"):
         render_still(match, 9999)

@@ -7,6 +7,7 @@ import re
 
 import pytest
 
+from pacman_engine.earlier_teams import earlier_teams
 from pacman_engine.layout import load_layout
 from pacman_engine.practice import practise
 from pacman_engine.runtime import current_image
@@ -72,13 +73,13 @@ def test_an_instructor_publishes_a_finished_tournament_and_takes_it_back(
     match, anonymous, client_of, ada
 ):
     cup, client = match.job.tournament.get_absolute_url(), client_of(ada)
-    assert "Publish the sources" in client.get(f"{cup}settings/").text
+    assert f'action="{cup}publish/"' in client.get(f"{cup}settings/").text
     client.post(f"{cup}publish/")
     assert plan(anonymous, match)["archives"] == PUBLIC
-    assert "Published the sources." in client.get(f"{cup}audit/").text
+    assert "Published the source code." in client.get(f"{cup}audit/").text
     client.post(f"{cup}unpublish/")
     Tournament.objects.update(state="running")
-    assert "cannot become published" in client.post(f"{cup}publish/", follow=True).text
+    assert "action is not available" in client.post(f"{cup}publish/", follow=True).text
     assert not Agent.objects.filter(published=True).exists()
 
 
@@ -87,6 +88,12 @@ def test_baselines_are_for_everybody(anonymous):
     address = f"/play/teams/{team.sha256}.zip"
     assert address in anonymous.get("/play/").text
     assert anonymous.get(address).content == team.to_zip()
+
+
+def test_built_in_teams_of_earlier_releases_stay_public_for_verifying_old_matches(anonymous):
+    assert earlier_teams()
+    for team in earlier_teams():
+        assert anonymous.get(f"/play/teams/{team.sha256}.zip").content == team.to_zip()
 
 
 def test_a_match_of_an_older_image_has_todays_referee(match, client_of, ada, monkeypatch):

@@ -115,7 +115,7 @@ def test_a_picture_that_cannot_be_drawn_fails_at_last_and_the_page_says_so(anony
         finish_work()
     gif.refresh_from_db()
     assert gif.state == work.WorkState.FAILED
-    assert "could not be drawn" in anonymous.get(job.get_absolute_url()).content.decode()
+    assert "could not be generated" in anonymous.get(job.get_absolute_url()).content.decode()
 
 
 @pytest.mark.django_db
@@ -141,7 +141,7 @@ def test_an_instructor_has_a_lost_picture_drawn_again(gif, ada, bob, client_of, 
     assert again not in client_of(bob).get(job).content.decode()
     assert client_of(bob).post(again).status_code == 403
     page = client_of(ada).get(job).content.decode()
-    assert "The picture of the match is missing." in page
+    assert "GIF of this match is missing" in page
     assert again in page
     client_of(ada).post(again)
     finish_work()
@@ -165,8 +165,8 @@ def test_an_instructor_tries_all_failed_pictures_again(ada, client_of):
         gif = request_gif(match=finish(job).matches.get(number=1))
         work.fail(work.claim(Gif, gif.pk), "OSError: [Errno 28]", for_good=True)
     client = client_of(ada)
-    assert "3 pictures failed." in client.get("/instructor/").content.decode()
+    assert "Failed GIFs: 3" in client.get("/instructor/").content.decode()
     page = client.post("/instructor/work/again/", {"kind": "gifs"}, follow=True)
-    assert "3 pictures failed." not in page.content.decode()
+    assert "Failed GIFs" not in page.content.decode()
     assert set(Gif.objects.values_list("state", flat=True)) == {work.WorkState.QUEUED}
     assert client.post("/instructor/work/again/", {"kind": "?"}).status_code == 404
