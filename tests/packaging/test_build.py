@@ -45,7 +45,7 @@ def test_a_library_of_another_system_is_not_taken_for_ours(
     foreign = tmp_path / "_wasmtime.dll"
     foreign.write_bytes(b"MZ".ljust(64, b"\0") + b"PE\0\0\x64\x86")
     monkeypatch.setattr(script, "library", lambda *_: foreign)
-    with pytest.raises(script.CannotBuild, match="of another system"):
+    with pytest.raises(script.CannotBuild, match="wrong platform"):
         script.build(tmp_path / "worker", [LINUX])
 
 
@@ -59,7 +59,7 @@ def test_a_build_says_where_it_is_and_leaves_no_mix_of_two_workers(tmp_path, mon
     monkeypatch.setattr("sys.argv", ["build_native.py", "--to", str(written(tmp_path, {}))])
     assert script.main() == 130
     assert f"Building for {LINUX} (1 of 6)" in capsys.readouterr().out
-    with pytest.raises(UnusableFolder, match="broken off, run it again"):
+    with pytest.raises(UnusableFolder, match="interrupted, run it again"):
         WorkerFolder.read(tmp_path)
 
 

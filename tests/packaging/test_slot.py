@@ -170,7 +170,7 @@ def test_an_error_of_the_machine_is_tried_again_a_few_times_and_then_given_up(
     ("function", "how", "status", "words"),
     [
         ("jobs:fail", "bug", 195, "ValueError: a bug"),
-        ("jobs:fail", "crash", 195, "The program of the job broke down"),
+        ("jobs:fail", "crash", 195, "The job crashed"),
         ("os:system", "true", 206, "knows no such function"),
     ],
 )
@@ -265,7 +265,7 @@ def test_in_a_slot_where_it_may_not_write_it_says_so(volunteer: Volunteer) -> No
     status, errors = volunteer.run()
     assert (status, errors) == (
         206,
-        "The worker cannot write in its slot: Read-only file system.\n",
+        "Cannot write to the BOINC slot directory: Read-only file system.\n",
     )
 
 
@@ -275,7 +275,7 @@ def test_on_a_full_disk_it_waits_for_room_to_say_so(
     monkeypatch.setenv("FULL_DISK", "1")
     volunteer = with_steps(Volunteer(tmp_path, *IMPATIENT, period=3600.0))
     volunteer.let(0)
-    assert put_off(volunteer) == "The result cannot be written: No space left on device.\n"
+    assert put_off(volunteer) == "Cannot write the result: No space left on device.\n"
     monkeypatch.delenv("FULL_DISK")
     assert volunteer.run() == (0, "")
     assert volunteer.result().ok
@@ -292,7 +292,7 @@ def test_a_team_that_takes_far_longer_than_its_fuel_is_not_waited_for(tmp_path: 
     volunteer = Volunteer(tmp_path, *IMPATIENT)
     sha256 = hashlib.sha256(image()).hexdigest()
     volunteer.task(WorkunitDocument("jobs:team", image=sha256, wasmtime=WASMTIME))
-    assert "far longer than its fuel" in put_off(volunteer)
+    assert "far more slowly than expected" in put_off(volunteer)
 
 
 def test_machine_code_is_kept_for_later_jobs(volunteer: Volunteer) -> None:
@@ -320,7 +320,7 @@ def test_a_file_that_was_an_image_once_is_not_read_again(volunteer: Volunteer) -
     assert volunteer.result().ok
     image.write_bytes(b"cut off")
     volunteer.output.unlink()
-    assert "image_0123 is damaged, or no runtime image" in put_off(volunteer)
+    assert "image_0123 is damaged or is not a runtime image" in put_off(volunteer)
 
 
 @pytest.mark.slow
@@ -333,7 +333,7 @@ def test_one_job_compiles_the_image_and_the_others_wait_for_its_code(
     with (folder / "lock").open("w") as lock:
         fcntl.lockf(lock, fcntl.LOCK_EX)
         with volunteer.started() as worker:
-            until(lambda: "Another program compiles the image" in volunteer.log.read_text(), "it")
+            until(lambda: "Waiting for another process" in volunteer.log.read_text(), "it")
             assert list(folder.glob("*.code")) == []
             assert until(volunteer.status, "a report")["fraction_done"] == BEGUN
             fcntl.lockf(lock, fcntl.LOCK_UN)
@@ -380,7 +380,7 @@ def test_a_second_program_in_a_slot_comes_back_later(tmp_path: Path) -> None:
         second = subprocess.run(volunteer.command, cwd=volunteer.slot)
         assert second.returncode == 0
         text = volunteer.marks()["boinc_temporary_exit"]
-        assert text == "600\nAnother program still runs in this slot.\n"
+        assert text == "600\nAnother process is still using this slot.\n"
 
 
 @pytest.mark.parametrize(
@@ -416,7 +416,7 @@ def test_for_such_a_client_another_process_compiles_which_obeys_it_too(
     with (folder / "lock").open("w") as lock:
         fcntl.lockf(lock, fcntl.LOCK_EX)
         with volunteer.started() as worker:
-            until(lambda: "compiles the image" in volunteer.log.read_text(), "its turn")
+            until(lambda: "Waiting for another process" in volunteer.log.read_text(), "its turn")
             until(volunteer.status, "a report")
             (compiler,) = volunteer.processes() - {worker.pid}
             assert descendants(worker.pid) == set()

@@ -89,7 +89,7 @@ def test_a_library_that_is_missing_or_another_one_is_said(tmp_path, change):
         library.write_bytes(content[:1_000_000] if change == "half" else content + b"more")
     ending, words = run(tmp_path, library, current_image().path)
     assert ending == "later"
-    assert words.startswith("library cannot be used: it is missing, damaged or of another version")
+    assert words.startswith("library cannot be used: it is missing, damaged or the wrong version")
 
 
 def test_an_image_that_is_none_is_said(tmp_path):
@@ -99,6 +99,6 @@ def test_an_image_that_is_none_is_said(tmp_path):
         path.write_bytes(content)
         ending, words = run(tmp_path, LIBRARY, path)
         assert ending == "later"
-        assert words.startswith("image is damaged, or no runtime image: ")
+        assert words.startswith("image is damaged or is not a runtime image: ")
     assert "it is not WebAssembly" in words
-    assert run(tmp_path, LIBRARY, tmp_path / "none") == ("later", "The image cannot be read.")
+    assert run(tmp_path, LIBRARY, tmp_path / "none") == ("later", "Cannot read the runtime image.")

@@ -105,7 +105,7 @@ def test_a_job_comes_out_the_same_but_for_its_seconds(slot, host_of, monkeypatch
 def test_what_is_no_task_for_it_is_refused(host_of, tmp_path):
     (tmp_path / "task").write_bytes(WorkunitDocument("os:system", args=["true"]).dump())
     word, why = host_of(tmp_path, current_image()).run()
-    assert (word, why) == ("refused", b"This program knows no function os:system.")
+    assert (word, why) == ("refused", b"This program does not support the function os:system.")
 
 
 def test_a_zip_of_windows_is_opened_with_the_few_codecs_of_an_image(tab):

@@ -59,7 +59,7 @@ def test_any_kind_of_work_without_a_worker_is_reported(stalls, clock, queue):
     queue()
     clock.shift(2 * MINUTE)
     [stall] = stalls()
-    assert "start the worker" in stall.advice
+    assert "to start the background worker" in stall.advice
 
 
 def test_a_task_whose_worker_hangs_is_reported_once_its_lease_expires(stalls, clock):

@@ -152,7 +152,7 @@ def test_guessing_is_slowed_down_and_the_right_password_waits_too(client, bob):
         assert error_of(look_up(client, bob.email, "wrong")) == "-206"
     refused = look_up(client, bob.email, password)
     assert error_of(refused) == "-1"
-    assert "Wait" in element(refused, "error_msg")
+    assert "Try again in" in element(refused, "error_msg")
     elsewhere = look_up(client.__class__(REMOTE_ADDR="10.0.0.9"), bob.email, password)
     assert key_of(elsewhere)
 

@@ -67,14 +67,14 @@ def published():
 def test_a_private_key_is_for_its_owner_only_and_never_overwritten():
     told = release("keygen", "key")
     assert stat.S_IMODE(Path("key").stat().st_mode) == 0o600
-    assert "safe place" in told
+    assert "boinc_release use key.pub" in told
     content = Path("key").read_bytes()
     assert "exists" in refused("keygen", "key")
     assert Path("key").read_bytes() == content
 
 
 def test_a_private_key_is_not_made_where_the_web_server_writes(settings):
-    assert "elsewhere" in refused("keygen", settings.VAR / "key")
+    assert str(settings.VAR) in refused("keygen", settings.VAR / "key")
     assert not (settings.VAR / "key").exists()
 
 
@@ -229,9 +229,9 @@ def test_a_program_of_a_former_release_gets_the_jobs_that_it_plays(key, bob):
 def test_a_program_needs_a_signature_by_the_key_in_use(key):
     other = SigningKey.generate()
     Path("wrong.sig").write_text(other.sign_file(Path("worker")))
-    assert "signature" in refused("publish", "worker", "--signature", "wrong.sig")
+    assert "not signed with the key" in refused("publish", "worker", "--signature", "wrong.sig")
     Path("other").write_bytes(other.dump())
-    assert "signature" in refused("publish", "worker", "--key", "other")
+    assert "not signed with the key" in refused("publish", "worker", "--key", "other")
     assert not AppVersion.objects.exists()
 
 
@@ -253,7 +253,7 @@ def test_a_deprecated_version_is_sent_to_nobody(key):
     release("deprecate", "1.00")
     assert DjangoStore().app_versions([LINUX]) == []
     assert "deprecated" in release("list")
-    assert "no version" in refused("deprecate", "100")
+    assert "1.00 is not in use" in refused("deprecate", "100")
 
 
 def test_a_new_key_is_introduced_by_the_former_one(key):
@@ -262,7 +262,7 @@ def test_a_new_key_is_introduced_by_the_former_one(key):
     release("keygen", "new")
     assert "introduce" in refused("use", "new.pub")
     release("introduce", "new.pub", "--key", "key", "--to", "introduction")
-    assert "publish again" in release("use", "new.pub", "--introduction", "introduction")
+    assert "publish the app again" in release("use", "new.pub", "--introduction", "introduction")
     keys = keyring()
     assert verify_introduction(former, keys.public_key, keys.introductions[former])
     assert DjangoStore().app_versions([LINUX]) == []
@@ -334,7 +334,7 @@ def test_the_doctor_says_that_no_program_is_published(settings, key):
     assert [message.id for message in check_program()] == ["tournament.W009"]
     publish_app(99)
     release("publish", "worker", "--key", "key")
-    assert "of an older release" in check_program()[0].msg
+    assert "older release" in check_program()[0].msg
     native(WINDOWS)
     release("publish", "native", "--key", "key", "--number", "1.00")
     assert check_program() == []

@@ -80,7 +80,7 @@ def test_the_host_of_somebody_who_is_not_admitted_attaches_and_is_told_what_to_d
     reply = BoincClient.of(bob, admitted=False).ask()
     assert reply.hostid
     assert not reply.results
-    assert "admit" in reply.messages[0].text
+    assert "approval" in reply.messages[0].text
 
 
 def test_who_is_no_longer_admitted_gets_nothing_more(ada, bob, work):

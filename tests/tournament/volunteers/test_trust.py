@@ -123,7 +123,7 @@ def test_jobs_that_too_few_others_confirm_are_played_again(ada, bob, eve, host, 
     event = AuditEvent.objects.get(action="requeue")
     assert (event.actor, event.job) == (ada, again)
     assert "distrusted" in event.sentence
-    assert ". One job is played again." in ProjectEvent.objects.get().sentence
+    assert ". 1 job " in ProjectEvent.objects.get().sentence
 
 
 def test_a_job_that_was_played_again_since_stays(ada, host, jobs):

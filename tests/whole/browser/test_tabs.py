@@ -46,7 +46,7 @@ def test_two_tabs_and_a_client_agree_after_others_have_given_the_job_back(
         page.route(held, lambda route: route.abort())
         page.goto("/volunteer/")
         with page.expect_request(held):
-            page.get_by_role("button", name="Compute in this tab").click()
+            page.get_by_role("button", name="Start computing").click()
         return page
 
     with ExitStack() as stack:
@@ -57,7 +57,7 @@ def test_two_tabs_and_a_client_agree_after_others_have_given_the_job_back(
         leaver.get_by_label("Keep the screen awake").check()
         assert leaver.evaluate("held") == 1
         with leaver.expect_response(lambda told: "<result>" in (told.request.post_data or "")):
-            leaver.get_by_role("button", name="Stop").click()
+            leaver.get_by_role("button", name="Stop computing").click()
         expect(leaver.locator("#tab-status")).to_have_text("Stopped.")
         assert leaver.evaluate("held") == 0
         site.volunteer(ada, "lea")

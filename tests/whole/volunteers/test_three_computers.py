@@ -195,7 +195,6 @@ def check_liar(scene: Scene) -> None:
     assert all("liar" not in hosts for hosts in scene.job_hosts())
     log = scene.ada.get("/instructor/volunteers/log/")
     assert f'<a class="nowrap" href="/volunteer/hosts/{liar}/">' in log
-    assert "was refuted by this server or a trusted host" in log
-    assert "was refuted by this server or a trusted host" in scene.ada.get(
-        f"/volunteer/hosts/{liar}/"
-    )
+    refuted = "did not match the result from the server or a trusted host"
+    assert refuted in log
+    assert refuted in scene.ada.get(f"/volunteer/hosts/{liar}/")

@@ -113,7 +113,7 @@ def test_what_an_agent_printed_and_drew_in_which_move_is_evidence(examine, made_
 @pytest.mark.parametrize("field", ["engine_version", "rules_version", "backend"])
 def test_another_version_is_refused_and_no_lie(examine, field):
     found = examine(lambda result: result.update({field: "1999"}))
-    assert found.problem == f"It was played with another {field.replace('_', ' ')}."
+    assert f"wrong {field.replace('_', ' ')}" in found.problem
     assert not found.forged
 
 
@@ -179,7 +179,8 @@ def test_nobody_is_a_liar_because_the_checking_process_was_killed(played, tmp_pa
     (tmp_path / "output").write_bytes(b"")
     judge = MatchJudge(SimpleNamespace(run=lambda check, *work: _died()))
     (found,) = judge.examine([(SimpleNamespace(key=job.task_key), None, tmp_path / "output")])
-    assert (found.problem, found.forged) == ("Checking it ended the checking process.", False)
+    assert "crashed" in found.problem
+    assert not found.forged
 
 
 def _died():
@@ -212,7 +213,7 @@ def test_a_host_that_could_not_play_says_why(played, tmp_path):
     error = {"type": "JobError", "message": "The disk is full.", "traceback": ""}
     (tmp_path / "output").write_bytes(pack_output(ResultDocument(ok=False, error=error)))
     found = finding_of(played[0], tmp_path / "output")
-    assert found.problem == "The host failed: JobError: The disk is full."
+    assert found.problem.endswith(": JobError: The disk is full.")
     assert not found.forged
 
 
@@ -228,4 +229,4 @@ def test_the_judge_holds_each_output_against_its_own_job(checker, played, tmp_pa
         [(SimpleNamespace(key=key), None, tmp_path / name) for key, name in names]
     )
     assert [bool(each.digest) for each in found] == [True, False, False]
-    assert found[1].problem == "There is no such job any more."
+    assert "no longer exists" in found[1].problem

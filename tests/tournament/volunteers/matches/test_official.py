@@ -59,5 +59,5 @@ def test_this_server_plays_what_its_hosts_make_up(project, master):
 
 def test_a_project_that_refuses_the_site_stops_the_master_with_a_sentence(project):
     project.submitters = ()
-    with pytest.raises(Stopped, match="the project's operator adds it"):
+    with pytest.raises(Stopped, match="not allowed to submit jobs"):
         run_master(stop=None, workers=1)

@@ -68,7 +68,7 @@ def test_volunteers_play_a_tournament_as_this_server_would(project, master):
     play()
     assert digests() == theirs
     assert [job.hosts for job in Job.objects.all()] == [[]]
-    assert AuditEvent.objects.filter(sentence__contains="everything is as it was").exists()
+    assert AuditEvent.objects.filter(sentence__contains="identical matches").exists()
 
 
 @pytest.mark.slow
@@ -119,8 +119,8 @@ def test_what_only_a_liar_computed_is_played_again(project, master):
     master.until(finished(cup), host, other)
     assert Job.objects.get().hosts == [other.hostid]
     sentences = list(AuditEvent.objects.values_list("sentence", flat=True))
-    assert any("which is distrusted" in sentence for sentence in sentences)
-    assert any("everything is as it was" in sentence for sentence in sentences)
+    assert any("is now distrusted" in sentence for sentence in sentences)
+    assert any("identical matches" in sentence for sentence in sentences)
 
 
 @pytest.mark.slow

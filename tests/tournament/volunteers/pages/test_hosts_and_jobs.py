@@ -20,13 +20,17 @@ from tournament.volunteers.words import trust_words
 
 pytestmark = pytest.mark.django_db
 HOSTILE = "<script>alert(1)</script>\x1b[31m"
+WHEREABOUTS = '<h2 id="where">'
+COMPUTED_BY = f"{WHEREABOUTS}Computed by"
+PLAYING = "Playing three matches"
+SECOND_HOST = "until a second computer"
 
 
 def test_my_hosts_show_what_runs_and_how_far_it_is(scene, client_of, bob, text_of):
     page = text_of(client_of(bob), "/volunteer/hosts/")
     assert 'data-live="/volunteer/hosts/live/?page=1"' in page
     assert 'value="0.370"' in page
-    assert "37 % · due" in page
+    assert "37% · due" in page
     assert scene.running.get_absolute_url() in page
     assert "lab-07" not in page
 
@@ -34,7 +38,7 @@ def test_my_hosts_show_what_runs_and_how_far_it_is(scene, client_of, bob, text_o
 def test_the_owner_reads_why_a_result_was_refused(scene, client_of, eve, address, text_of):
     page = text_of(client_of(eve), address("host", scene.forger.pk))
     assert "Its moves do not lead to the score that it reported." in page
-    assert "nothing counts on its word any more" in page
+    assert "its results no longer count" in page
 
 
 def test_what_a_failed_program_said_is_text_and_never_markup(client_of, bob, address, text_of):
@@ -51,38 +55,38 @@ def test_trust_is_explained_as_it_grows(ada, bob, settings):
     settings.VOLUNTEER_RELIABLE_AFTER = 10
     host = make_host(bob)
     words = trust_words(host, admitted=True)
-    assert "a computer of somebody else" in words
+    assert "another volunteer's computer" in words
     host.trusted, host.consecutive_valid = True, 4
-    assert "10 in a row were right; now it is at 4" in trust_words(host, admitted=True)
+    assert "10 in a row have been valid (4 so far)" in trust_words(host, admitted=True)
     host.consecutive_valid = 10
-    assert "most of what it returns counts at once" in trust_words(host, admitted=True)
-    assert "admitted its owner" in trust_words(host, admitted=False)
+    assert "accepted immediately" in trust_words(host, admitted=True)
+    assert "approved its owner" in trust_words(host, admitted=False)
     host.distrusted = "It lied."
     assert trust_words(host, admitted=True).endswith("It lied.")
 
 
 def test_a_provisional_job_says_that_nothing_counts_yet(scene, anonymous, text_of):
     page = text_of(anonymous, scene.provisional.get_absolute_url())
-    assert "Provisional: it has a result and waits for a second host" in page
-    assert "A computer of bob" in page
-    assert "10 % · due" in page
+    assert SECOND_HOST in page
+    assert "A computer owned by bob" in page
+    assert "10% · due" in page
 
 
 def test_a_charge_waits_for_the_server_or_a_trusted_host(scene, anonymous, text_of):
     page = text_of(anonymous, scene.faulty.get_absolute_url())
-    assert "waits for this server or a trusted host to confirm it" in page
+    assert "until this server or a trusted computer" in page
 
 
 def test_a_finished_job_says_which_hosts_played_it(scene, anonymous, client_of, bob, ada, text_of):
     path = scene.done.get_absolute_url()
     public = text_of(anonymous, path)
-    assert "Who played it" in public
-    assert "A computer of a volunteer" in public
-    assert "this result counts" in public
+    assert COMPUTED_BY in public
+    assert "A computer owned by a volunteer" in public
+    assert ">accepted result<" in public
     assert "eves-box" not in public
     assert "laptop" not in public
     assert "Your computer laptop" in text_of(client_of(bob), path)
-    assert "Computer eves-box of eve" in text_of(client_of(ada), path)
+    assert "Computer eves-box (owner: eve)" in text_of(client_of(ada), path)
 
 
 def test_what_this_server_played_is_called_so(scene, anonymous, text_of):
@@ -103,11 +107,11 @@ def long_ago(scene):
 
 def test_a_job_remembers_who_played_it_when_the_attempts_are_gone(long_ago, anonymous, text_of):
     public = text_of(anonymous, long_ago.get_absolute_url())
-    assert "Who played it" in public
-    assert "A computer of ada" in public
-    assert "A computer of bob" in public
-    assert "They returned the result that counts" in public
-    assert "until its result counted" in public
+    assert COMPUTED_BY in public
+    assert "A computer owned by ada" in public
+    assert "A computer owned by bob" in public
+    assert "These computers returned" in public
+    assert "until the result was accepted" in public
     assert "laptop" not in public
     assert "lab-07" not in public
     assert "/volunteer/hosts/" not in public
@@ -121,7 +125,7 @@ def test_owners_and_instructors_are_led_to_the_hosts_that_played_a_job(
     assert f"{laptop}>Your computer laptop<" in mine
     assert lab not in mine
     everything = text_of(client_of(ada), long_ago.get_absolute_url())
-    assert f"{laptop}>Computer laptop of bob<" in everything
+    assert f"{laptop}>Computer laptop (owner: bob)<" in everything
     assert f"{lab}>Your computer lab-07.cs.uni.example<" in everything
 
 
@@ -130,7 +134,7 @@ def test_a_job_that_only_this_server_confirmed_remembers_that(scene, long_ago, a
     long_ago.save()
     page = text_of(anonymous, long_ago.get_absolute_url())
     assert "This server" in page
-    assert "It returned the result that counts" in page
+    assert "This computer returned" in page
 
 
 def test_a_host_whose_results_are_forgotten_is_not_taken_for_a_new_one(
@@ -138,9 +142,9 @@ def test_a_host_whose_results_are_forgotten_is_not_taken_for_a_new_one(
 ):
     client = client_of(bob)
     forget_workunits()
-    assert "Nothing of late." in text_of(client, address("host", scene.laptop.pk))
+    assert "No recent results" in text_of(client, address("host", scene.laptop.pk))
     fresh = make_host(bob, "fresh")
-    assert "It has not been sent anything yet." in text_of(client, address("host", fresh.pk))
+    assert "not finished any jobs yet" in text_of(client, address("host", fresh.pk))
 
 
 def test_instructors_alone_read_what_a_job_was_before_and_by_whom(
@@ -152,51 +156,52 @@ def test_instructors_alone_read_what_a_job_was_before_and_by_whom(
     requeue(job=job, actor=ada)
     page = text_of(client_of(ada), path)
     first, second = job.first.team.name, job.second.team.name
-    assert f"{first} beat {second} with 2:1 matches, +4 in score. That result came from:" in page
-    assert "Computer eves-box of eve" in page
-    assert "Before it was played again" not in text_of(client_of(bob), path)
+    assert f"{first} beat {second} 2\N{EN DASH}1 (total score +4)" in page
+    assert 'id="before"' in page
+    assert "Computer eves-box (owner: eve)" in page
+    assert 'id="before"' not in text_of(client_of(bob), path)
     job.former = {**Job.objects.get(pk=job.pk).former, "hosts": []}
     job.save(update_fields=["former"])
-    assert "This server had played it." in text_of(client_of(ada), path)
+    assert "result was computed by this server" in text_of(client_of(ada), path)
 
 
 def test_a_computer_whose_key_is_revoked_is_said_to_get_no_work(scene, client_of, bob, text_of):
     device = scene.tower.device
     device.revoked_at = timezone.now()
     device.save()
-    assert "Its key is revoked: it gets no work." in text_of(client_of(bob), "/volunteer/hosts/")
+    assert "key has been revoked" in text_of(client_of(bob), "/volunteer/hosts/")
 
 
 def test_my_hosts_say_how_fresh_they_are(client_of, bob, text_of, settings):
     settings.VOLUNTEER_POLL = 45
-    assert "calls about every 45 s" in text_of(client_of(bob), "/volunteer/hosts/")
+    assert "about every 45 s" in text_of(client_of(bob), "/volunteer/hosts/")
 
 
 def test_a_job_that_this_server_took_back_says_so(scene, anonymous, text_of):
     Workunit.objects.update(canonical=0, error_mask=ErrorMask.CANCELLED)
     page = text_of(anonymous, scene.done.get_absolute_url())
-    assert "Who played it" in page
-    assert "This server played it" in page
+    assert COMPUTED_BY in page
+    assert "This server played" in page
     page = text_of(anonymous, scene.provisional.get_absolute_url())
-    assert "This server plays it now" in page
-    assert "Three matches are being played" in page
-    assert "waits for a second host" not in page
+    assert "This server is playing" in page
+    assert PLAYING in page
+    assert SECOND_HOST not in page
 
 
 def test_nobody_is_said_to_play_what_no_host_has_taken(scene, anonymous, text_of):
     page = text_of(anonymous, scene.running.get_absolute_url())
-    assert "Three matches are being played" not in page
-    assert 'aria-label="Progress on a computer of' in page
+    assert PLAYING not in page
+    assert 'aria-label="Progress on a computer owned by' in page
 
 
 def test_attempts_of_an_earlier_generation_are_not_shown(scene, anonymous, text_of):
     scene.done.generation += 1
     scene.done.save()
-    assert "Who played it" not in text_of(anonymous, scene.done.get_absolute_url())
+    assert WHEREABOUTS not in text_of(anonymous, scene.done.get_absolute_url())
 
 
 def test_a_job_that_no_host_was_meant_to_get_looks_as_ever(scene, anonymous, text_of):
     forget_workunits()
     page = text_of(anonymous, scene.waiting.get_absolute_url())
-    assert "waits for a free worker" in page
-    assert "Where it is" not in page
+    assert "waiting for a free worker" in page
+    assert WHEREABOUTS not in page

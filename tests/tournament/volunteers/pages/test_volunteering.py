@@ -11,6 +11,8 @@ from tournament.volunteers.services.devices import MAX_DEVICES, device_for_email
 
 pytestmark = pytest.mark.django_db
 URL = "http://127.0.0.1:8000/"
+NOT_ADMITTED = 'id="not-admitted"'
+UNSUPPORTED, UNTESTED = ">not supported yet<", ">untested<"
 
 
 @pytest.fixture(autouse=True)
@@ -23,7 +25,7 @@ def test_a_visitor_sees_how_it_works_and_where_to_sign_in(anonymous, text_of):
     assert "Is it safe?" in page
     assert f"--project_attach {URL} YOUR_KEY" in page
     assert "/accounts/sign-in/?next=/volunteer/" in page
-    assert "Show the BOINC password" not in page
+    assert 'id="boinc-password"' not in page
 
 
 def test_a_new_key_is_filled_into_the_commands_of_every_system(client_of, vic, text_of):
@@ -84,7 +86,7 @@ def test_a_revoked_key_is_shown_no_more_and_cannot_be_revoked_by_others(
 
 def test_the_boinc_password_is_made_shown_and_changed(client_of, vic, text_of):
     client = client_of(vic)
-    assert "Make a BOINC password" in text_of(client, "/volunteer/")
+    assert "Create BOINC password" in text_of(client, "/volunteer/")
     client.post("/volunteer/password/")
     first = email_password(Volunteer.objects.get(user=vic))
     assert first in text_of(client, "/volunteer/")
@@ -101,37 +103,37 @@ def test_pages_with_keys_are_kept_in_no_cache(client_of, bob):
 def test_who_is_not_admitted_reads_what_happens_next(client_of, vic, ada, text_of):
     make_volunteer(vic, admitted=False)
     for path in ("/volunteer/", "/volunteer/hosts/"):
-        assert "You are not admitted yet" in text_of(client_of(vic), path)
-        assert "not admitted yet" not in text_of(client_of(ada), path)
+        assert NOT_ADMITTED in text_of(client_of(vic), path)
+        assert NOT_ADMITTED not in text_of(client_of(ada), path)
     make_volunteer(vic)
-    assert "not admitted yet" not in text_of(client_of(vic), "/volunteer/")
+    assert NOT_ADMITTED not in text_of(client_of(vic), "/volunteer/")
 
 
 def test_the_page_says_honestly_which_systems_get_work(client_of, vic, settings, text_of):
     settings.PYMW_INTERFACE = "boinc"
     nothing = text_of(client_of(vic), "/volunteer/")
-    assert "is not published yet" in nothing
-    assert nothing.count("no work for it yet") == 5
+    assert "has not been published" in nothing
+    assert nothing.count(UNSUPPORTED) == 5
     publish()
     page = text_of(client_of(vic), "/volunteer/")
     assert "Linux on 64-bit Intel and AMD processors" in page
-    assert page.count("no work for it yet") == 2
+    assert page.count(UNSUPPORTED) == 2
     publish("windows_x86_64")
     publish("arm64-apple-darwin")
-    assert "no work for it yet" not in text_of(client_of(vic), "/volunteer/")
-    assert "plays everything itself" not in page
+    assert UNSUPPORTED not in text_of(client_of(vic), "/volunteer/")
+    assert "attached computers will be idle" not in page
 
 
 def test_a_site_that_plays_everything_itself_says_so(client_of, vic, settings, text_of):
     settings.PYMW_INTERFACE = "multicore"
-    assert "plays everything itself" in text_of(client_of(vic), "/volunteer/")
+    assert "attached computers will be idle" in text_of(client_of(vic), "/volunteer/")
 
 
 def test_only_those_who_agreed_are_named_in_public(scene, anonymous, client_of, eve, text_of):
     page = text_of(anonymous, "/volunteer/everybody/")
     assert ">bob" in page
     assert ">eve" not in page
-    assert ">a volunteer" in page
+    assert ">Anonymous volunteer" in page
     client_of(eve).post("/volunteer/name/", {"shows_name": "1"})
     assert ">eve" in text_of(anonymous, "/volunteer/everybody/")
     client_of(eve).post("/volunteer/name/", {"shows_name": ""})
@@ -139,19 +141,19 @@ def test_only_those_who_agreed_are_named_in_public(scene, anonymous, client_of, 
 
 
 def test_whoever_gave_something_reads_their_place_in_the_table(scene, client_of, bob, vic, text_of):
-    words = "<dt>Place</dt><dd>2 in the"
+    words = "<dt>Rank</dt><dd>2 among"
     assert words in text_of(client_of(bob), "/volunteer/")
     make_volunteer(vic)
-    assert "<dt>Place</dt>" not in text_of(client_of(vic), "/volunteer/")
+    assert "<dt>Rank</dt>" not in text_of(client_of(vic), "/volunteer/")
 
 
 def test_the_front_page_counts_hosts_that_are_here_and_may_compute(
     scene, anonymous, settings, text_of
 ):
     page = text_of(anonymous, "/")  # laptop and lab; the others are away, distrusted, not admitted
-    assert "now: 2 computers, 8 cores" in page
+    assert "online: 2 computers, 8 cores" in page
     settings.PYMW_INTERFACE = "multicore"
-    assert "now: 2 computers" not in text_of(anonymous, "/")
+    assert "online: 2 computers" not in text_of(anonymous, "/")
 
 
 def test_an_own_host_is_listed_until_it_is_merged(client_of, bob, text_of):
@@ -167,24 +169,24 @@ def test_a_system_is_doubted_until_a_result_of_such_a_computer_is_confirmed(
     client_of, ada, bob, vic, text_of
 ):
     publish("windows_x86_64")
-    doubt = "on no real Windows"
+    doubt = "only under Wine"
     host = make_host(bob, platform="windows_x86_64", os_name="Microsoft Windows 11")
     page = text_of(client_of(vic), "/volunteer/")
     assert doubt in page
-    assert "yours may be the first" in page
+    assert UNTESTED in page
     host.valid = 1
     host.save()
     for person, path in ((vic, "/volunteer/"), (ada, "/instructor/volunteers/hosts/")):
         page = text_of(client_of(person), path)
-        assert "Results of 1 computer were confirmed here." in page
+        assert "1 computer with this system has returned confirmed results" in page
         assert doubt not in page
-        assert "yours may be the first" not in page
+        assert UNTESTED not in page
 
 
 def test_what_a_distrusted_computer_returned_proves_nothing(client_of, bob, vic, text_of):
     publish("windows_x86_64")
     make_host(bob, platform="windows_x86_64", valid=3, distrusted="It forged a result.")
-    assert "on no real Windows" in text_of(client_of(vic), "/volunteer/")
+    assert "only under Wine" in text_of(client_of(vic), "/volunteer/")
 
 
 def test_who_attached_by_email_is_not_asked_to_attach_that_key(client_of, bob, text_of):

@@ -40,7 +40,7 @@ def test_without_volunteers_the_field_is_explained_away_and_nothing_changes(
     settings.PYMW_INTERFACE = "multicore"
     page = client_of(ada).get("/tournaments/new/").content.decode()
     assert 'name="computed_by"' not in page
-    assert "own machines play all matches" in page
+    assert "own servers" in page
     draft = make_tournament("Moon cup", computed_by="trusted", layouts=["glowworm", "fireflies"])
     data = data_of(TournamentForm(tournament=draft), length=80)
     client_of(ada).post(f"/tournaments/{draft.slug}/edit/", data)
@@ -51,9 +51,10 @@ def test_without_volunteers_the_field_is_explained_away_and_nothing_changes(
 def test_a_tournament_says_who_plays_it(settings, anonymous):
     settings.PYMW_INTERFACE = "fallback"
     cup = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
-    assert "played by volunteers" in anonymous.get(cup.get_absolute_url()).content.decode()
+    assert LEADS[ComputedBy.VOLUNTEERS] in anonymous.get(cup.get_absolute_url()).content.decode()
     settings.PYMW_INTERFACE = "multicore"
-    assert "played by" not in anonymous.get(cup.get_absolute_url()).content.decode()
+    page = anonymous.get(cup.get_absolute_url()).content.decode()
+    assert not any(lead in page for lead in LEADS.values())
 
 
 def test_a_plan_does_not_guess_how_many_hosts_will_help(settings, client_of, ada):
@@ -62,7 +63,7 @@ def test_a_plan_does_not_guess_how_many_hosts_will_help(settings, client_of, ada
         settings.PYMW_INTERFACE = interface
         page = client_of(ada).get(cup.get_absolute_url()).content.decode()
         assert "estimated time" in page
-        assert ("if only this server plays" in page) is guesses
+        assert ("on this server alone" in page) is guesses
 
 
 @pytest.mark.parametrize("backend", ["native", "process"])
@@ -75,7 +76,7 @@ def test_only_the_sandbox_leaves_the_server(backend, settings):
 def test_an_official_project_gets_only_what_an_instructor_gave_it(settings, client_of, ada):
     settings.PYMW_INTERFACE = "official"
     page = client_of(ada).get("/tournaments/new/").content.decode()
-    assert "whoever takes part there can read all agents" in page
+    assert "its members can read" in page
     assert TournamentForm()["computed_by"].value() == ComputedBy.SERVER
     for choice in ComputedBy:
         cup = Tournament(backend="wasm", computed_by=choice)
