@@ -42,7 +42,7 @@ def row(module: str, found: Measurement) -> str:
         for key, sign in (("at_least", ">="), ("at_most", "<="))
         if key in found
     )
-    mark = "" if holds(found) else "  BROKEN"
+    mark = "" if holds(found) else "  TARGET MISSED"
     return (
         f"{module:<12} {found['name']:<44} {found['value']:>12,.4g} {found.get('unit', ''):<12}"
         f" {bound}{mark}"
@@ -63,14 +63,14 @@ def measure(chosen: Iterable[str]) -> dict[str, list[dict[str, Any]]]:
 def main(arguments: list[str]) -> int:
     unknown = set(arguments) - set(names())
     if unknown:
-        print(f"No such benchmark: {', '.join(sorted(unknown))}. There are: {', '.join(names())}.")
+        print(f"Unknown benchmark: {', '.join(sorted(unknown))}. Available: {', '.join(names())}.")
         return 2
     results = measure(arguments or names())
     machine = {"python": platform.python_version(), "cores": os.cpu_count()}
     target = HERE.parent / "var" / "bench.json"
     target.parent.mkdir(mode=0o700, exist_ok=True)
     target.write_text(json.dumps({"machine": machine, "results": results}, indent=1), "utf-8")
-    print(f"Written to {target.relative_to(HERE.parent)}")
+    print(f"Saved to {target.relative_to(HERE.parent)}")
     return 0 if all(holds(found) for group in results.values() for found in group) else 1
 
 

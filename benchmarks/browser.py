@@ -41,7 +41,11 @@ def run() -> Iterator[dict[str, Any]]:
             spec = fill(Path(slot), pair, ["nightgarden"], "bench")
             _, *warm = (_ratio(one, Path(slot), spec) for _ in range(1 + REPEATS))
             yield {"name": f"CPU / Python host: {', '.join(pair)}", "value": median(warm)}
-        yield {"name": "tab at its peak in jobs", "value": _memory("VmHWM"), "unit": "MB"}
+        yield {
+            "name": "peak memory of the tab during jobs",
+            "value": _memory("VmHWM"),
+            "unit": "MB",
+        }
     with tempfile.TemporaryDirectory() as folder:
         site = Site(Path(folder), IMAGES_DIR=str(images_folder()))
         with site, _Line(site.port) as line, sync_playwright() as playwright:
@@ -62,23 +66,28 @@ def _ratio(one: tab.Tab, slot: Path, spec: dict[str, Any]) -> float:
 
 def _visits(page: Page, line: _Line) -> Iterator[dict[str, Any]]:
     page.goto("/guide/")
-    yield {"name": "tab with the guide", "value": _memory("VmRSS"), "unit": "MB"}
+    yield {"name": "memory of a tab with the guide", "value": _memory("VmRSS"), "unit": "MB"}
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
     line.bytes = 0
     page.goto("/play/")
-    yield {"name": "first visit, to the match", "value": _shown(page), "unit": "s", "at_most": 10}
-    yield {"name": "first visit, fetched", "value": line.bytes / 1e6, "unit": "MB"}
+    yield {
+        "name": "wait for a match, first visit",
+        "value": _shown(page),
+        "unit": "s",
+        "at_most": 10,
+    }
+    yield {"name": "download size, first visit", "value": line.bytes / 1e6, "unit": "MB"}
     before = page.evaluate("performance.now()") / 1000
     yield {"name": "second match", "value": _shown(page) - before, "unit": "s", "at_most": 1}
-    yield {"name": "tab at its peak", "value": _memory("VmHWM"), "unit": "MB"}
-    yield {"name": "tab between matches", "value": _memory("VmRSS"), "unit": "MB"}
+    yield {"name": "peak memory of the tab", "value": _memory("VmHWM"), "unit": "MB"}
+    yield {"name": "memory of the tab between matches", "value": _memory("VmRSS"), "unit": "MB"}
     page.goto("/play/")
-    yield {"name": "next visit, to the match", "value": _shown(page), "unit": "s"}
+    yield {"name": "wait for a match, later visit", "value": _shown(page), "unit": "s"}
 
 
 def _shown(page: Page) -> float:
     """Play a match; when it began on the screen, in seconds of the page."""
-    page.get_by_role("button", name="Play").first.click()
+    page.get_by_role("button", name="Run").first.click()
     page.locator(".play-outcome").wait_for()
     return page.evaluate("performance.getEntriesByName('match-shown').at(-1).startTime") / 1000
 

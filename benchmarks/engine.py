@@ -53,10 +53,10 @@ def _case(name: str, reference: str, make: Callable[[], Any], at_least: float, *
 MOVE, LIST = "generateSuccessor, 32x16 board", "getBlueFood().asList(), 32x16"
 CALLS = [
     _case("deepCopy", "deepCopy, 32x16", _calls.deep_copy, 15, times=1000),
-    _case("deepCopy, all parts in use", "deepCopy, 32x16", _calls.deep_copy_used, 15, times=1000),
+    _case("deepCopy, inspected state", "deepCopy, 32x16", _calls.deep_copy_used, 15, times=1000),
     _case("makeObservation", "makeObservation, 32x16", _calls.observe, 15, times=500),
     _case(
-        "makeObservation, all parts in use",
+        "makeObservation, inspected state",
         "makeObservation, 32x16",
         _calls.observe_used,
         15,
@@ -64,15 +64,15 @@ CALLS = [
     ),
     _case("makeObservation, 46x26", "makeObservation, 46x26", _calls.observe_large, 15, times=500),
     _case("getBlueFood().asList(), first time", LIST, _calls.list_food_first, 3, times=300),
-    _case("getBlueFood().asList(), asked again", LIST, _calls.list_food, 8, times=1000),
+    _case("getBlueFood().asList(), repeated", LIST, _calls.list_food, 8, times=1000),
     _case("hash(state)", "hash(state), 32x16", _calls.hash_state, 5, times=1000),
     _case("str(state)", "str(state), 32x16", _calls.print_state, 3, times=300),
     _case("getLegalActions", "getLegalActions", _calls.legal, 1, times=3000),
-    _case("getLegalActions, all parts in use", "getLegalActions", _calls.legal_used, 1, times=3000),
+    _case("getLegalActions, inspected state", "getLegalActions", _calls.legal_used, 1, times=3000),
     _case("generateSuccessor", MOVE, _calls.move, 1.2, times=2000),
-    _case("generateSuccessor, mover looked at", MOVE, _calls.move_look_one, 1.2, times=2000),
+    _case("generateSuccessor, moved agent read", MOVE, _calls.move_look_one, 1.2, times=2000),
     Case(
-        "generateSuccessor, all agents looked at",
+        "generateSuccessor, all agents read",
         (MOVE,),
         _calls.move_look_agents,
         1,
@@ -80,7 +80,7 @@ CALLS = [
         _calls.look_agents,
     ),
     Case(
-        "generateSuccessor, all positions looked at",
+        "generateSuccessor, all positions read",
         (MOVE,),
         _calls.move_look_positions,
         1,
@@ -88,12 +88,12 @@ CALLS = [
         _calls.look_positions,
     ),
     Case("generateSuccessor, food listed", (MOVE, LIST, LIST), _calls.move_list_food, 1, 1000),
-    _case("generateSuccessor, all parts in use", MOVE, _calls.move_used, 1, times=2000),
+    _case("generateSuccessor, inspected state", MOVE, _calls.move_used, 1, times=2000),
     Case(
-        "generateSuccessor, all in use, agents looked at",
+        "generateSuccessor, inspected state, agents read",
         (MOVE,),
         _calls.move_used_look_agents,
-        0.8,  # as dear as on the original; docs/figures.md says why
+        0.8,  # no faster than the original; docs/benchmarks.md says why
         2000,
         _calls.look_agents,
     ),
@@ -112,22 +112,22 @@ CALLS = [
 ]
 PLAIN = [
     ("getMazeDistance / two look-ups", _plain.maze_distance, 3),
-    ("getLegalNeighbors / looking at the cells", _plain.neighbours, 1.5),
+    ("getLegalNeighbors / testing the cells directly", _plain.neighbours, 1.5),
     ("Queue with 300 items / a deque", _plain.queue, 6),
 ]
 OBSERVED = "whole game, 1200 moves, random agents, observations, 32x16"
 BASELINE = "whole game, 1200 moves, stock baseline against itself, 32x16"
 GAMES = [
     Case(
-        "whole game, random agents, full states",
+        "full match, random agents, full states",
         ("whole game, 1200 moves, random agents, full states, 32x16",),
         _games.random_unobserved,
         None,
     ),
-    _case("whole game, random agents, observations", OBSERVED, _games.random_observed, 8),
-    Case("whole game, random agents, with referee", (OBSERVED,), _games.random_refereed, None),
-    _case("whole game, baseline twice", BASELINE, _games.baseline, 4),
-    _case("whole game, baseline twice, with referee", BASELINE, _games.baseline_refereed, 4),
+    _case("full match, random agents, observations", OBSERVED, _games.random_observed, 8),
+    Case("full match, random agents, with referee", (OBSERVED,), _games.random_refereed, None),
+    _case("full match, baseline vs baseline", BASELINE, _games.baseline, 4),
+    _case("full match, baseline vs baseline, with referee", BASELINE, _games.baseline_refereed, 4),
 ]
 
 

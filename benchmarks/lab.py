@@ -34,7 +34,7 @@ def run() -> Iterator[dict[str, Any]]:
     os.environ["IMAGES_DIR"] = str(current_image().path.parent)
     rates = [_rate(machines) for machines in (1, 2)]
     for machines, rate in enumerate(rates, start=1):
-        yield {"name": f"matches, machines of a lab: {machines}", "value": rate, "unit": "/min"}
+        yield {"name": f"matches, lab machines: {machines}", "value": rate, "unit": "/min"}
     yield {"name": "two machines / one", "value": rates[1] / rates[0], "at_least": 1.7}
 
 
@@ -47,7 +47,7 @@ def _rate(machines: int) -> float:
         environment = {"CELERY_BROKER_URL": broker.url}
         for _ in range(machines):
             worker = stack.enter_context(Program([*command, *options], environment))
-            worker.await_line("takes 1 tasks at a time")
+            worker.await_line("worker ready")
         interface = get_interface("celery", broker=broker.url, entries=[PLAY])
         master = stack.enter_context(Master(interface))
         files = _archives(folder)

@@ -32,7 +32,7 @@ def run() -> Iterator[dict[str, Any]]:
     one, term = _cost("1"), _cost(NIGHTS)
     for name, ratio in term.items():
         yield {"name": f"{name}, after a term", "value": ratio, "unit": "guide pages"}
-        growth = {"name": "… in times of one night's", "value": ratio / one[name]}
+        growth = {"name": "… relative to one tournament", "value": ratio / one[name]}
         yield {**growth, "at_most": LISTS.get(name, GROWTH)}
 
 

@@ -44,7 +44,7 @@ def run() -> Iterable[dict[str, Any]]:
         name = Path(team).stem
         bound = {"at_most": MOST[name]} if name in MOST else {}
         yield {
-            "name": f"{name} game / in a plain image",
+            "name": f"{name} match / without faster comparisons",
             "value": statistics.median(ours / theirs for ours, theirs in pairs),
             "unit": "x",
             **bound,

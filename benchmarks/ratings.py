@@ -31,7 +31,11 @@ def run() -> Figures:
     yield from _comparisons()
     for nights in (1, NIGHTS):
         for what, share in simulation.coverage(TERMS, 60, nights).items():
-            held = {"name": f"night {nights}: {what} hold", "value": 100 * share, "unit": "%"}
+            held = {
+                "name": f"tournament {nights}: {what} inside the interval",
+                "value": 100 * share,
+                "unit": "%",
+            }
             # Places are whole numbers: a range of them holds more often than it must.
             yield {**held, "at_least": 93, **({} if what == "places" else {"at_most": 97})}
 
@@ -46,7 +50,7 @@ def _comparisons() -> Figures:
         ends = [simulation.comparison(lot, chances, chances) for _ in range(COMPARISONS)]
         wrong = 100 * fmean(verdict in ("better", "worse") for verdict, _ in ends)
         yield {
-            "name": f"equal, {name}: called different",
+            "name": f"equal, {name}: reported as different",
             "value": wrong,
             "unit": "%",
             "at_most": 5,
@@ -55,6 +59,11 @@ def _comparisons() -> Figures:
     for score, chances in ((60, (8, 5, 2)), (70, (17, 2, 1))):
         ends = [simulation.comparison(lot, EVEN, chances) for _ in range(COMPARISONS)]
         found, matches = 100 * fmean(v == "better" for v, _ in ends), [n for _, n in ends]
-        yield {"name": f"scores {score} %: found", "value": found, "unit": "%", "at_least": 93}
+        yield {
+            "name": f"scores {score}%: reported as better",
+            "value": found,
+            "unit": "%",
+            "at_least": 93,
+        }
         yield {"name": "… matches", "value": fmean(matches)}
-        yield {"name": "… in 19 of 20 at most", "value": quantiles(matches, n=20)[-1]}
+        yield {"name": "… matches, 95th percentile", "value": quantiles(matches, n=20)[-1]}

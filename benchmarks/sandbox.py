@@ -122,7 +122,7 @@ def _opening() -> Measurement:
         wasm.Guest(image, seed=b"seed", write=lambda stream, data: None).close()
 
     found = statistics.median(_timed(open_and_close) for _ in range(20))
-    return _found("a guest of a loaded image", 1e3 * found, "ms", at_most=OPEN)
+    return _found("start of a guest, image loaded", 1e3 * found, "ms", at_most=OPEN)
 
 
 def _start(board: Layout) -> Measurement:
@@ -171,7 +171,7 @@ def _memory() -> Measurement:
         [sys.executable, "-c", _RESIDENT], capture_output=True, text=True, check=True
     )
     grown = int(done.stdout) / 1e6
-    return _found("memory of a match beside the image", grown, "MB", at_most=MEMORY)
+    return _found("memory of a match, without the image", grown, "MB", at_most=MEMORY)
 
 
 # -- whole games

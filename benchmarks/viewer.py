@@ -63,13 +63,18 @@ def run() -> Iterator[dict[str, Any]]:
     with _opened(page_of(film)) as page:
         page.wait_for_function(f"() => {_SHOWN}")
         shown = min(_reloaded(page) for _ in range(5))
-        yield {"name": "until it is shown", "value": shown, "unit": "ms", "at_most": SHOWN}
+        yield {
+            "name": "time until the match is shown",
+            "value": shown,
+            "unit": "ms",
+            "at_most": SHOWN,
+        }
         longest = page.evaluate(_JUMPS)
         yield {"name": "longest of 60 jumps", "value": longest, "unit": "ms", "at_most": JUMP}
         played = page.evaluate(_PLAYING)
-        pictures = {"name": "pictures a second at 1x", "value": played["pictures"]}
+        pictures = {"name": "frames per second at 1x", "value": played["pictures"]}
         yield {**pictures, "at_least": FRAMES}
-        yield {"name": "moves left out at 1x", "value": played["left_out"], "at_most": 0}
+        yield {"name": "moves skipped at 1x", "value": played["left_out"], "at_most": 0}
 
 
 def _reloaded(page: Page) -> float:

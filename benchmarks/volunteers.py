@@ -85,7 +85,7 @@ class _Load:
             median = figures["latency"]["scheduler"]["median"]
             yield _found(f"scheduler RPC, {queued} workunits queued", median, "ms")
         growth = (long["web"] + long["database"]) / (short["web"] + short["database"])
-        yield _found("its CPU time, long queue / short queue", growth, "x", at_most=GROWTH)
+        yield _found("scheduler CPU time, long queue / short queue", growth, "x", at_most=GROWTH)
 
     def _peak(self) -> Iterator[Measurement]:
         figures = self._closed(side_by_side=SIDE_BY_SIDE, seconds=WINDOWS * SECONDS)

@@ -68,7 +68,7 @@ def run() -> Iterator[Measurement]:
 def _numbers(text: str) -> list[int]:
     words = text.split()
     if not words or not all(word.isascii() and word.isdigit() and int(word) for word in words):
-        sys.exit(f'CLIENTS is numbers of clients, such as "{NUMBERS}", not "{text}".')
+        sys.exit(f'CLIENTS must be numbers such as "{NUMBERS}", not "{text}".')
     return [int(word) for word in words]
 
 

@@ -58,9 +58,9 @@ def night() -> Figures:
         for mail in NoticeMail.objects.all():
             timed("mails", work.run)("notices", mail.pk)
     jobs = spent.pop("jobs") - spent["errors"]
-    name = "a night: reminders, start, notices, totals, mails"
+    name = "overhead of a scheduled tournament"
     yield {"name": name, "value": spent.total(), "unit": "s of CPU", "at_most": 5.0}
-    yield {"name": "… writing down its 1 770 jobs, as ever", "value": jobs, "unit": "s of CPU"}
+    yield {"name": "… storing its 1,770 jobs", "value": jobs, "unit": "s of CPU"}
 
 
 def field() -> Figures:
@@ -108,10 +108,10 @@ def _uploads() -> Figures:
         while other.poll() is None:
             times.append(upload())
         jobs = json.load(other.stdout)[0]["jobs"]
-    name = f"slowest upload while {jobs} jobs are made"
+    name = f"slowest upload while {jobs} jobs are created"
     yield {"name": name, "value": max(times[1:]), "unit": "s", "at_most": 1.0}
     yield {
-        "name": "… an upload otherwise",
+        "name": "… an upload on an idle site",
         "value": median(upload() for _ in range(5)),
         "unit": "s",
     }

@@ -98,9 +98,9 @@ def events_of(core: State) -> Iterator[str]:
 def _problems(core: State, facade: GameState, agent: int, seed: str, move: int) -> Iterator[str]:
     """Where core and facade differ, or the core breaks a law of the game."""
     if sum(carried_and_returned(core)) + core.food.bit_count() != core.layout.total_food:
-        yield "a dot was lost or made"
+        yield "food was lost or created"
     if any(core.layout.is_wall(player.x, player.y) for player in core.agents):
-        yield "an agent stands in a wall"
+        yield "an agent is inside a wall"
     if facade.getLegalActions(agent) != legal_actions(core, agent):
         yield "core and facade allow different actions"
     agents_view = shown(facade, facade.deepCopy() if move % 2 else None)
