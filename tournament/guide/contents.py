@@ -1,24 +1,55 @@
-"""Which texts of docs/ the guide has, and for whom."""
+"""The guide's table of contents: the pages in docs/, grouped by reader."""
 
 from __future__ import annotations
 
+from enum import StrEnum
 from functools import cache
 
 from django.conf import settings
 
 FOLDER = settings.PAGES / "docs"
-FOR_AUTHORS = ("students", "recipes", "api", "agents")
-SHELVES = {
-    "Write an agent": (*FOR_AUTHORS, "ratings"),
-    "Run tournaments": ("instructors", "term", "operators", "machines", "volunteers"),
-    "Look behind it": ("pymw", "sandbox", "figures", "developers"),
+
+
+class Reader(StrEnum):
+    """The audience of a page. The value is the heading above that audience's pages."""
+
+    STUDENT = "For students"
+    INSTRUCTOR = "For instructors"
+    OPERATOR = "For operators"
+    VOLUNTEER = "For volunteers"
+    DEVELOPER = "For developers"
+
+
+PAGES = {
+    Reader.STUDENT: (
+        "getting-started",
+        "submitting",
+        "rules",
+        "api",
+        "recipes",
+        "troubleshooting",
+        "ratings",
+        "faq",
+    ),
+    Reader.INSTRUCTOR: ("course-setup", "tournaments", "grading"),
+    Reader.OPERATOR: (
+        "installation",
+        "settings",
+        "single-sign-on",
+        "machines",
+        "validation",
+        "maintenance",
+        "upgrading",
+    ),
+    Reader.VOLUNTEER: ("volunteers",),
+    Reader.DEVELOPER: ("pymw", "pymw-migration", "benchmarks", "sandbox", "developers"),
 }
-"""For whom -> the names of their texts, the one to begin with first."""
-NAMES = tuple(name for names in SHELVES.values() for name in names)
+"""Page names in reading order."""
+NAMES = tuple(name for names in PAGES.values() for name in names)
 
 
 @cache
 def title(name: str) -> str:
-    """What a text calls itself, in its first line."""
+    """Return the page's title, which is its first line."""
     with (FOLDER / f"{name}.md").open(encoding="utf-8") as text:
         return text.readline().removeprefix("# ").strip()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING
 
-from tournament.guide.contents import FOLDER, NAMES, SHELVES
+from tournament.guide.contents import FOLDER, NAMES, PAGES, Reader
 
 if TYPE_CHECKING:
     from tournament.guide.text import Text
@@ -22,6 +22,6 @@ def text(name: str) -> Text:
 
 
 @cache
-def shelves() -> dict[str, list[tuple[str, Text]]]:
+def shelves() -> dict[Reader, list[tuple[str, Text]]]:
     """The whole guide: for whom -> names and texts."""
-    return {reader: [(name, text(name)) for name in names] for reader, names in SHELVES.items()}
+    return {reader: [(name, text(name)) for name in names] for reader, names in PAGES.items()}

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from itertools import dropwhile, takewhile
+from itertools import takewhile
 
 from django.utils.safestring import SafeString
 
@@ -39,7 +39,10 @@ class Text:
 
     def chapter(self, anchor: str) -> SafeString:
         """One section with those below it, for a page that shows no more than that."""
-        rest = dropwhile(lambda section: section.anchor != anchor, self.sections)
-        first = next(rest)
-        below = takewhile(lambda section: section.level > first.level, rest)
-        return SafeString("".join(section.html for section in (first, *below)))
+        first = next(section for section in self.sections if section.anchor == anchor)
+        return SafeString("".join(section.html for section in (first, *self.subsections(first))))
+
+    def subsections(self, parent: Section) -> list[Section]:
+        """Return the sections that are nested in `parent`."""
+        following = self.sections[self.sections.index(parent) + 1 :]
+        return list(takewhile(lambda section: section.level > parent.level, following))

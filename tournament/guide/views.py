@@ -6,15 +6,18 @@ from functools import cache
 
 from django.conf import settings
 from django.http import Http404, HttpRequest, HttpResponse
-from django.shortcuts import render
+from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
 from django.views.decorators.http import require_safe
 
 from pacman_engine.teams.unzip import megabytes
+from tournament.accounts.permissions import Resource, may
 from tournament.agents.services.teams import MAX_MEMBERS
 from tournament.guide import shelf
-from tournament.guide.search import answers
+from tournament.guide.contents import Reader
+from tournament.guide.redirects import MOVED_PAGES, moved_sections
+from tournament.guide.search import ranking
 
 LONGEST_QUESTION = 500
 
@@ -24,7 +27,7 @@ def index(request: HttpRequest) -> HttpResponse:
     """The way in: the game at a glance, all texts, and what this site sets itself."""
     context = {
         "all_texts": _all_texts(),
-        "board": shelf.text("agents").chapter("the-board"),
+        "board": shelf.text("rules").chapter("the-board"),
         "max_members": MAX_MEMBERS,
         "largest": megabytes(settings.UPLOAD_MAX_BYTES),
         "per_hour": settings.UPLOADS_PER_HOUR,
@@ -40,12 +43,19 @@ def _all_texts() -> SafeString:
 
 @require_safe
 def text(request: HttpRequest, name: str) -> HttpResponse:
-    """One text of docs/."""
+    """Show one page of docs/, or redirect from its former name."""
+    if name in MOVED_PAGES:
+        return redirect("guide:text", MOVED_PAGES[name], permanent=True)
     try:
         found = shelf.text(name)
     except KeyError:
         raise Http404("The guide has no such page.") from None
-    context = {"text": found, "name": name, "shelves": shelf.shelves()}
+    context = {
+        "text": found,
+        "name": name,
+        "shelves": shelf.shelves(),
+        "moved": moved_sections(name),
+    }
     return render(request, "guide/text.html", context)
 
 
@@ -53,5 +63,7 @@ def text(request: HttpRequest, name: str) -> HttpResponse:
 def search(request: HttpRequest) -> HttpResponse:
     """Where the guide answers a question."""
     question = request.GET.get("q", "").strip()[:LONGEST_QUESTION]
-    context = {"question": question, "results": answers(question) if question else []}
+    visitor = Reader.INSTRUCTOR if may(request, Resource.STAFF) else Reader.STUDENT
+    query, results = ranking.search(question, visitor)
+    context = {"question": question, "query": query, "results": results}
     return render(request, "guide/search.html", context)

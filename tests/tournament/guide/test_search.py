@@ -1,16 +1,23 @@
-"""The search of the guide finds what people mean, however they write it."""
+"""The guide's search answers questions that are asked in the reader's own words."""
 
 from __future__ import annotations
 
-from typing import Any
+import re
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from tournament.guide.search import answers
+from tournament.guide.contents import Reader
+from tournament.guide.search import index
+from tournament.guide.search.ranking import search
 
 
-def places(question: str) -> list[str]:
-    return [f"{one.name}#{one.section.anchor}" for one in answers(question)]
+def links(question, visitor=Reader.STUDENT):
+    return [result.location.link for result in search(question, visitor)[1]]
+
+
+def first_excerpt(question):
+    return re.sub("</?mark>", "", search(question)[1][0].passage)
 
 
 @pytest.mark.parametrize(
@@ -23,47 +30,101 @@ def places(question: str) -> list[str]:
         "getLegalAction",
     ],
 )
-def test_a_name_is_found_in_every_spelling(question: str) -> None:
-    assert "api#the-state-of-the-game" in places(question)[:5]
+def test_a_method_is_found_in_every_naming_style(question):
+    assert links(question)[0].startswith("api.md")
+    assert first_excerpt(question).startswith("getLegalActions")
 
 
 @pytest.mark.parametrize(
-    ("question", "place"),
+    ("question", "link"),
     [
-        ("capsule", "api#the-state-of-the-game"),
-        ("where does my agent start?", "agents#the-board"),
-        ("numpy", "agents#numpy"),
-        ("memory limit", "agents#limits"),
-        ("illegal actoin", "students#common-faults-and-their-cures"),
-        ("SITE_URL", "operators#environment"),
+        ("how do I submit", "submitting.md#submit-your-agent"),
+        ("add teammate", "submitting.md#add-a-teammate"),
+        ("infinite loop", "troubleshooting.md#timeouts-and-infinite-loops"),
+        ("how does scoring work", "rules.md#scoring-and-winning"),
+        ("run locally", "getting-started.md#run-matches-locally"),
+        ("forgot password", "submitting.md#reset-a-forgotten-password"),
+        ("minimax", "recipes.md#simulate-moves-for-minimax-expectimax-or-mcts"),
+        ("where does my agent start?", "rules.md#the-board"),
+        ("numpy", "rules.md#numpy"),
+        ("memory limit", "rules.md#limits"),
+        ("illegal actoin", "troubleshooting.md#common-errors"),
+        ("SITE_URL", "settings.md#web-server"),
         (
             "AttributeError: 'NoneType' object has no attribute 'pos'",
-            "students#common-faults-and-their-cures",
+            "troubleshooting.md#common-errors",
         ),
     ],
 )
-def test_a_question_is_answered_first(question: str, place: str) -> None:
-    assert place in places(question)[:2]
-
-
-def test_the_words_found_are_marked_and_all_else_is_text() -> None:
-    (first, *_) = answers("PriorityQueue")
-    assert "<mark>PriorityQueue</mark>" in first.passage
-    assert not any(
-        "<" in one.passage.replace("<mark>", "").replace("</mark>", "") for one in answers("<")
-    )
+def test_the_first_result_answers_the_question(question, link):
+    assert links(question)[0] == link
 
 
 @pytest.mark.parametrize(
-    "question", ["", '"', "the", "a* OR (", "NEAR(", "\0", "ß" * 500, "food* getFoo"]
+    ("question", "synonymous"),
+    [
+        ("submit my agent", "uploading my bot"),
+        ("submit my agent", "hand in my agent"),
+        ("capsule", "power pellets"),
+        ("how is the rating computed", "how is the Elo computed"),
+    ],
 )
-def test_nothing_that_is_typed_breaks_it(question: str) -> None:
-    assert isinstance(answers(question), list)
+def test_synonyms_find_the_same_section(question, synonymous):
+    assert links(question)[0] == links(synonymous)[0]
 
 
 @pytest.mark.django_db
-def test_the_page_shows_results_and_says_when_there_are_none(anonymous: Any) -> None:
+def test_pages_for_the_visitors_role_come_first(anonymous, client_of, ada, bob):
+    def first_page(client):
+        page = client.get("/guide/search/", {"q": "extension"}).text
+        return re.search(r'<h2><a href="/guide/([\w-]+)/', page)[1]
+
+    assert first_page(anonymous) == first_page(client_of(bob)) == "submitting"
+    assert first_page(client_of(ada)) == "tournaments"
+
+
+def test_example_questions_belong_to_sections_that_exist():
+    sections = {location.link for location in index.locations()}
+    assert index.example_questions().keys() - sections == set()
+
+
+def test_matches_are_marked_and_the_rest_of_an_excerpt_is_escaped():
+    assert "<mark>PriorityQueue</mark>" in search("PriorityQueue")[1][0].passage
+    excerpt = first_excerpt("git merge conflict markers")
+    assert "&lt;" in excerpt
+    assert "<" not in excerpt
+
+
+@pytest.mark.parametrize(
+    "question",
+    ["", '"', "the", "a* OR (", "NEAR(", "\0", "ß" * 500, "food* getFoo", "_ __", "²", "提交", "İ"],
+)
+def test_any_text_is_a_valid_question(question):
+    assert isinstance(links(question), list)
+
+
+def test_threads_can_search_at_the_same_time():
+    with ThreadPoolExecutor(4) as pool:
+        results = list(pool.map(links, ["time limit"] * 16))
+    assert results == [links("time limit")] * 16
+
+
+@pytest.mark.django_db
+def test_the_page_reports_corrected_and_unknown_words(anonymous):
+    def page(question):
+        return anonymous.get("/guide/search/", {"q": question}).text
+
+    assert 'data-corrected="leaderboard"' in page("leaderbord")
+    assert "data-unknown" in page("leaderboard qqqqqq")
+    assert not re.search(
+        "data-corrected|data-unknown", page("why isn't my team on the leaderboard")
+    )
+
+
+@pytest.mark.django_db
+def test_the_page_lists_results_only_if_there_are_any(anonymous):
     text = anonymous.get("/guide/search/", {"q": "getFood"}).text
-    assert 'href="/guide/api/#your-agent"' in text
+    assert 'href="/guide/api/#' in text
     assert 'value="getFood"' in text
-    assert "none of these words" in anonymous.get("/guide/search/", {"q": "qqqqqq"}).text
+    assert 'class="answers"' in text
+    assert 'class="answers"' not in anonymous.get("/guide/search/", {"q": "qqqqqq"}).text
