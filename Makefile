@@ -1,11 +1,11 @@
 # `make` lists the targets. All set-up lands in .venv/, var/ and, where needed, system packages.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help demo up check test test-db test-all lint bench soak worker pins
+.PHONY: help demo up check test test-db test-all lint bench soak worker pins screenshots
 PYTHON_BIN := .venv/bin/python
 
 help: ## Show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-8s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 demo: ## Play a sample tournament, then serve the site on 127.0.0.1:8000 (SERVE=0 to skip serving)
 	@scripts/setup.sh run
@@ -48,6 +48,10 @@ soak: ## Run the long consistency tests (default sizes: GAMES=10000 REPEATS=100 
 worker: ## Build the volunteer app for all supported platforms
 	@scripts/setup.sh run
 	@$(PYTHON_BIN) packaging/worker/build_native.py
+
+screenshots: ## Refresh the README's screenshots from a new demo site
+	@scripts/setup.sh test
+	@$(PYTHON_BIN) -m scripts.screenshots
 
 pins: ## Update pinned packages to their latest patch releases (except the sandbox's packages)
 	@scripts/setup.sh check

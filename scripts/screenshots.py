@@ -1,0 +1,73 @@
+"""Refresh the README's screenshots in docs/images/. Run it with `make screenshots`.
+
+The script plays the demo tournament on a temporary site and opens its pages in headless Chromium.
+"""
+
+from __future__ import annotations
+
+import io
+import shutil
+import tempfile
+from pathlib import Path
+
+from PIL import Image
+from playwright.sync_api import Page, sync_playwright
+
+from pacman_engine.runtime import images_folder
+from tests.stack import ROOT, Site
+
+OUTPUT = ROOT / "docs" / "images"
+TIMEOUT_MS = 120_000
+# Prints the session key of the student whose team crashes, so that no password is needed.
+SIGN_IN = """
+from django.test import Client
+from tournament.accounts.models import User
+from tournament.agents.models import Membership
+client = Client()
+client.force_login(User.objects.get(pk=Membership.objects.get(team__name="Crasher").user_id))
+print(client.session.session_key)
+"""
+
+
+def main() -> None:
+    """Play the demo, then save each screenshot."""
+    with tempfile.TemporaryDirectory() as folder:
+        site = Site(Path(folder), IMAGES_DIR=str(images_folder()), DEBUG="1")
+        print("Playing the demo tournament. This takes a few minutes.", flush=True)
+        site.run("manage.py", "demo", "--no-serve")
+        session = site.run("manage.py", "shell", "--command", SIGN_IN).split()[-1]
+        chromium = shutil.which("chromium-headless-shell") or shutil.which("chromium")
+        with site, sync_playwright() as playwright:
+            site.wait_for(lambda: site.value("SELECT COUNT(*) FROM ratings_teamrating"), "ratings")
+            with playwright.chromium.launch(executable_path=chromium) as browser:
+                page = browser.new_page(base_url=site.url, viewport={"width": 1180, "height": 780})
+                page.set_default_timeout(TIMEOUT_MS)
+                page.context.add_cookies([{"name": "sessionid", "value": session, "url": site.url}])
+                capture_pages(page, site.value("SELECT slug FROM tournaments_tournament"))
+
+
+def capture_pages(page: Page, tournament: str) -> None:
+    """Save the four pages that the README shows."""
+    for name, url in {
+        "my-team": "/my-team/",
+        "cross-table": f"/tournaments/{tournament}/cross-table/",
+        "leaderboard": "/leaderboard/",
+    }.items():
+        page.goto(url)
+        save(page, name)
+    page.goto("/play/")
+    page.get_by_role("button", name="Run").first.click()
+    page.locator(".play-outcome").wait_for()
+    save(page, "play")
+
+
+def save(page: Page, name: str) -> None:
+    """Save the visible part of the page as a PNG with a palette, which keeps the file small."""
+    path = OUTPUT / f"{name}.png"
+    with Image.open(io.BytesIO(page.screenshot(animations="disabled"))) as image:
+        image.convert("RGB").quantize(method=Image.Quantize.FASTOCTREE).save(path, optimize=True)
+    print(f"Saved {path.relative_to(ROOT)}")
+
+
+if __name__ == "__main__":
+    main()
