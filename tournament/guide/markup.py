@@ -54,7 +54,7 @@ def _lead_on_the_site(tokens: Sequence[Token]) -> None:
             child.attrs = {"href": address(link)}
             after.content = words(link, after.content)
             if not child.attrs["href"]:
-                child.tag, child.attrs = "span", {"title": f"{link}, a file of the project"}
+                child.tag, child.attrs = "span", {"title": f"{link} in the source repository"}
             tag = child.tag
         elif child.type == "link_close":
             child.tag = tag

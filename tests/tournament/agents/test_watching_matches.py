@@ -64,7 +64,7 @@ def test_the_notes_lead_from_a_hint_into_the_guide(bobs_team: Any, bob: Any, mem
     fault = {**FAULT, "hint": "The list can be empty: …"}
     agent = with_first_match(ready_agent(bobs_team, bob), "EEE", fault=fault)
     notes = json.loads(member.get(f"/agents/{agent.pk}/matches/1/notes-red.json").content)
-    assert notes["fault"]["more"] == "/guide/recipes/#nothing-left-to-choose-from"
+    assert notes["fault"]["more"] == "/guide/recipes/#handle-an-empty-list"
 
 
 def test_a_match_stands_beside_the_same_match_of_another_version(

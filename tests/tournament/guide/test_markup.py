@@ -22,12 +22,12 @@ def test_anchors_are_those_of_github() -> None:
 @pytest.mark.parametrize(
     ("link", "tag"),
     [
-        ("agents.md#limits", '<a href="/guide/agents/#limits">'),
-        ("students.md", '<a href="/guide/students/">'),
+        ("rules.md#limits", '<a href="/guide/rules/#limits">'),
+        ("getting-started.md", '<a href="/guide/getting-started/">'),
         ("#limits", '<a href="#limits">'),
         ("https://boinc.berkeley.edu", '<a href="https://boinc.berkeley.edu">'),
-        ("../CONTRIBUTING.md", '<span title="../CONTRIBUTING.md, a file of the project">'),
-        ("images/board.svg", '<span title="images/board.svg, a file of the project">'),
+        ("../CONTRIBUTING.md", '<span title="../CONTRIBUTING.md in the source repository">'),
+        ("images/board.svg", '<span title="images/board.svg in the source repository">'),
     ],
 )
 def test_links_lead_to_pages_of_the_site_and_other_files_are_named(link: str, tag: str) -> None:

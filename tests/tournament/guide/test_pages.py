@@ -45,7 +45,7 @@ def test_every_link_between_its_pages_leads_to_what_is_there(address: str) -> No
 
 
 def test_pictures_are_served() -> None:
-    pictures = re.findall(r'<img src="/static/([^"]+)"', page("/guide/agents/"))
+    pictures = re.findall(r'<img src="/static/([^"]+)"', page("/guide/rules/"))
     assert pictures
     assert all(finders.find(picture) for picture in pictures)
 
@@ -59,8 +59,8 @@ def test_a_text_is_read_once(anonymous: Any, monkeypatch: pytest.MonkeyPatch) ->
 def test_what_this_site_sets_itself_is_told(anonymous: Any, settings: Any) -> None:
     settings.UPLOAD_MAX_BYTES, settings.UPLOADS_PER_HOUR = 7_000_000, 3
     text = anonymous.get("/guide/").text
-    assert "at most 7.0 MB" in text
-    assert "3 an hour" in text
+    assert "7.0 MB" in text
+    assert "3 per hour" in text
 
 
 def test_the_first_page_leads_to_what_one_needs_at_home() -> None:

@@ -23,6 +23,7 @@ PAGES = {
     "play": ("", "/play/"),
     "guide": ("", "/guide/"),
     "guide-text": ("", "/guide/api/"),
+    "guide-search": ("", "/guide/search/?q=submitt+my+agent+qqqqqq"),
     "runtime": ("", "/runtime/"),
     "sign-up": ("", "/accounts/sign-up/"),
     "sign-in": ("", "/accounts/sign-in/"),
@@ -125,14 +126,16 @@ def test_the_keyboard_reaches_the_content_first_and_shows_where_it_is(open_page:
     visit(page, "/leaderboard/")
     page.keyboard.press("Tab")
     focused = page.locator(":focus")
-    expect(focused).to_have_text("Skip to the content")
+    expect(focused).to_have_attribute("href", "#main")
     expect(focused).to_be_in_viewport()
 
 
 def test_a_signed_out_visitor_sees_no_logs(open_page: OpenPage, site: Site):
-    page = open_page()
+    member, page = open_page("bob"), open_page()
+    visit(member, "/jobs/1/")
+    expect(member.locator(".job-logs")).to_be_visible()
     visit(page, "/jobs/1/")
-    assert page.get_by_text("Logs of").count() == 0
+    assert page.locator(".job-logs").count() == 0
     page.goto("/agents/2/")
     assert "/accounts/sign-in/" in page.url
 
@@ -149,13 +152,13 @@ def test_a_layout_is_shown_while_it_is_drawn(open_page: OpenPage):
     visit(page, "/layouts/new/")
     board = load_layout("glowworm").text.replace(".", " ", 1)
     file = {"name": "Dim.lay", "mimeType": "", "buffer": board.encode("utf-16")}
-    page.get_by_label("A .lay file").set_input_files(file)
-    expect(page.get_by_label("The layout")).to_have_value(board)
+    page.locator("main input[type=file]").set_input_files(file)
+    expect(page.locator("main textarea")).to_have_value(board)
     expect(page.get_by_label("Name")).to_have_value("Dim")
     looks = page.locator("[data-looks]")
-    expect(looks).to_contain_text("The halves are not equal")
-    page.get_by_label("The layout").fill(board.replace("o", "#"))
-    expect(looks).to_contain_text("Write % for a wall")
+    expect(looks).to_contain_text("not symmetric")
+    page.locator("main textarea").fill(board.replace("o", "#"))
+    expect(looks).to_contain_text("%")
     expect(looks.locator(".layout-unknown")).to_be_visible()
 
 
@@ -213,7 +216,7 @@ def test_ticking_two_teams_compares_them(open_page: OpenPage):
     visit(page, "/leaderboard/")
     page.get_by_label("Compare Night Owls").check()
     page.get_by_label("Compare Late Risers").click()
-    expect(page.get_by_role("heading", name="Their own matches")).to_be_visible()
+    expect(page.get_by_role("heading", name="Head-to-head")).to_be_visible()
 
 
 def test_signing_out_ends_the_session(open_page: OpenPage):
@@ -223,3 +226,19 @@ def test_signing_out_ends_the_session(open_page: OpenPage):
     page.get_by_role("button", name="Sign out").click()
     visit(page, "/leaderboard/")
     expect(page.get_by_role("link", name="Sign in").first).to_be_visible()
+
+
+@pytest.mark.parametrize(
+    ("old", "heading"),
+    [
+        ("/guide/agents/#limits", "#limits"),
+        ("/guide/agents/#spellings", "#naming-styles"),
+        ("/guide/term/#grades", "#create-a-grading-scheme"),
+    ],
+)
+def test_an_old_link_to_the_guide_opens_the_section_where_it_is_now(
+    open_page: OpenPage, old: str, heading: str
+):
+    page = open_page()
+    page.goto(old, wait_until="commit")
+    expect(page.locator(heading)).to_be_in_viewport()
