@@ -92,7 +92,7 @@ def test_the_recipes_work_in_an_agent(names: dict[str, Any]) -> None:
     assert results["step_home"] in state.getLegalActions(agent.index)
     assert results["nearest_food"] in names["food"].asList()
     assert all(results["guesses"].values())
-    seen = results["with_all_enemies"]
+    seen = results["with_all_opponents"]
     assert all(seen.getLegalActions(enemy) for enemy in agent.getOpponents(state))
 
 
