@@ -9,7 +9,7 @@ from pathlib import Path
 from pacman_engine.agents import team_names
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.earlier_teams import earlier_teams
-from pacman_engine.teams.archive import ArchiveError, TeamArchive, find_team, read_archive
+from pacman_engine.teams.archive import ArchiveError, TeamArchive, find_team, our_team, read_archive
 
 MAX_FILES = 10_000
 MAX_BYTES = 50_000_000
@@ -40,6 +40,8 @@ def archive_of(
 
 def _checked(side: str, sha256: str, given: str, main: str) -> TeamArchive:
     team = find_team(given, main)
+    if given in team_names() and team.sha256 == our_team(given).sha256:
+        team = next((old for old in earlier_teams(given) if old.sha256 == sha256), team)
     if team.sha256 != sha256:
         raise OtherArchive(
             f"The match was played by a different {side} team: {given} has the SHA-256 "
@@ -79,5 +81,5 @@ def _team_in(path: Path, sha256: str) -> TeamArchive | None:
 
 
 def _own(sha256: str) -> TeamArchive | None:
-    teams = chain(map(find_team, team_names()), earlier_teams())
+    teams = chain(map(our_team, team_names()), earlier_teams())
     return next((team for team in teams if team.sha256 == sha256), None)

@@ -8,14 +8,14 @@ import shutil
 
 import pytest
 
-from pacman_engine.agents import team_path
+from pacman_engine.agents import team_names, team_path
 from pacman_engine.digests import digest, evidence_digest
 from pacman_engine.earlier_teams import earlier_teams
 from pacman_engine.fuel import fuel_document
 from pacman_engine.replay import LETTERS, ReplayError, play_through, resimulate
 from pacman_engine.rules import legal_actions
 from pacman_engine.runtime import WASMTIME_VERSION, current_image
-from pacman_engine.teams.archive import find_team
+from pacman_engine.teams.archive import find_team, our_team
 from tests.pacman_engine.commands import run
 
 SHORT = ["--layout", "glowworm", "--length", "40", "--seed", "abc"]
@@ -145,6 +145,30 @@ def test_a_built_in_team_of_an_earlier_release_is_still_found(tmp_path):
     (tmp_path / "old.zip").write_bytes(earlier.to_zip())
     played(tmp_path, teams=["--red", "old.zip", "--blue", "greedy"])
     assert again("--sandbox", "none", "r.json") == 0
+    assert again("--sandbox", "none", "--red", "wanderer", "r.json") == 0
+    assert again("--sandbox", "none", "--red", "baseline", "r.json") == 1
+
+
+RELEASED = {
+    "baseline": "78cb2edf 768caa27",
+    "capsule_hunter": "7705cb12 86f74797",
+    "crasher": "09889f77 23c71162",
+    "greedy": "91fd1bae da8c8914",
+    "homebound": "0dc753c8 9eb6c7ab",
+    "pathfinder": "d7831c0f 8db034ca",
+    "rulebreaker": "81ca1938 07818940",
+    "sentinels": "71868369 121ce652",
+    "sleeper": "b87c3770 420c7527",
+    "tactician": "bc3aa40b d6747c7e",
+    "wanderer": "a305818e 16822b4e",
+}
+
+
+def test_every_released_version_of_a_built_in_team_is_still_available():
+    """After editing a built-in team, archive the old version and add the new one to this list."""
+    for name in team_names():
+        known = {team.sha256[:8] for team in (our_team(name), *earlier_teams(name))}
+        assert known == set(RELEASED[name].split()), name
 
 
 def test_the_options_of_the_teams_count(tmp_path):
