@@ -8,6 +8,7 @@ from threading import Lock
 from typing import Any
 
 from pacman_engine.match_log import LogDoc
+from pacman_engine.teams.fault_messages import readable_stderr
 
 FORMAT = "pacman-check/2"
 STEPS = ("load", "create_team", "moves", "self", "baseline")
@@ -80,7 +81,7 @@ class Reporter:
         """Keep what the team has printed; it is shown with the next change."""
         with self._lock:
             if self._open:
-                self._report.update(stdout=log["stdout"], stderr=log["stderr"])
+                self._report.update(stdout=log["stdout"], stderr=readable_stderr(log["stderr"]))
 
     def warn(self, sentence: str) -> None:
         """Add a warning, once; it is shown with the next change."""

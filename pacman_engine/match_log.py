@@ -6,7 +6,7 @@ from typing import Any
 
 from pacman_engine.teams.captured import OUTPUT_BYTES
 from pacman_engine.teams.driver import Output, TeamFault
-from pacman_engine.teams.fault_messages import readable_fault
+from pacman_engine.teams.fault_messages import readable_fault, readable_stderr
 from pacman_engine.teams.hints import hint_for
 from pymw_bridge.interpreter.captured import Captured
 
@@ -22,10 +22,11 @@ def stored_log(log: LogDoc, *, by_call: bool) -> LogDoc:
 
 
 def opened_log(log: LogDoc) -> LogDoc:
-    """Return a stored log for display, with its whole output and a readable fault message."""
+    """Return a stored log for display, with its whole output and readable sandbox messages."""
     log = {**log, "fault": readable_fault(log.get("fault"))}
     if "calls" not in log:
-        return {**log, "calls": []}
+        return {**log, "stderr": readable_stderr(log["stderr"]), "calls": []}
+    log["calls"] = [{**call, "stderr": readable_stderr(call["stderr"])} for call in log["calls"]]
     streams = {name: Captured(OUTPUT_BYTES) for name in ("stdout", "stderr")}
     for call in log["calls"]:
         for name, stream in streams.items():

@@ -74,7 +74,8 @@ def _print_report(report: dict[str, Any]) -> None:
     for step in report["steps"]:
         score = f", score {step['score']:+d}" if step["score"] is not None else ""
         detail = f" ({shown(step['detail'])}{score})" if step["detail"] else ""
-        print(f"{step['state']:8}{_TITLES[step['name']]}{detail} {step['seconds']:.1f} s")
+        seconds = "" if step["state"] == "skipped" else f"{step['seconds']:.1f} s"
+        print(f"{step['state']:8}{seconds:>7}  {_TITLES[step['name']]}{detail}")
     for warning in report["warnings"]:
         print(f"Note: {shown(warning)}")
     if report["fault"]:

@@ -47,7 +47,7 @@ def build_parser() -> argparse.ArgumentParser:
         "input, or something required is missing.",
     )
     parser.add_argument("--version", action="version", version=f"engine {ENGINE_VERSION}")
-    commands = parser.add_subparsers(metavar="command", required=True)
+    commands = parser.add_subparsers(metavar="COMMAND", required=True)
     _add_new(commands)
     _add_play(commands)
     _add_check(commands)
@@ -90,7 +90,7 @@ def _add_play(commands: Commands) -> None:
     parser = _command(commands, "play", "Play one match between two teams.", _later("play"))
     for side in ("red", "blue"):
         parser.add_argument(
-            f"--{side}", required=True, metavar="T", help=f"the {side} team: {_TEAM}"
+            f"--{side}", required=True, metavar="TEAM", help=f"the {side} team: {_TEAM}"
         )
         _add_main(parser, f"--{side}-main")
         parser.add_argument(
@@ -111,7 +111,7 @@ def _add_play(commands: Commands) -> None:
     )
     parser.add_argument(
         "--seed",
-        metavar="S",
+        metavar="SEED",
         help="random seed; determines who moves first, the noise in distance readings and the "
         "agents' random numbers",
     )
@@ -197,7 +197,7 @@ def _add_check(commands: Commands) -> None:
         "rejected."
     )
     parser = _command(commands, "check", text, _later("check"))
-    parser.add_argument("team", metavar="T", help=_TEAM)
+    parser.add_argument("team", metavar="TEAM", help=_TEAM)
     _add_main(parser, "--main")
     parser.add_argument(
         "--layout",
@@ -225,7 +225,7 @@ def _add_compare(commands: Commands) -> None:
     parser.add_argument(
         "--against",
         action="append",
-        metavar="T,T",
+        metavar="TEAM,TEAM",
         help=f"the opponents that both versions play (default: {','.join(OPPONENTS)})",
     )
     parser.add_argument(
@@ -235,7 +235,7 @@ def _add_compare(commands: Commands) -> None:
         help="layout names or files (default: all built-in layouts)",
     )
     parser.add_argument(
-        "--seed", metavar="S", help="random seed; the same seed gives the same matches"
+        "--seed", metavar="SEED", help="random seed; the same seed gives the same matches"
     )
     _add_rules(parser)
     parser.add_argument(
@@ -316,7 +316,7 @@ def _add_verify(commands: Commands) -> None:
         "in the replay",
     )
     for side in ("red", "blue"):
-        parser.add_argument(f"--{side}", metavar="T", help=f"the {side} team: {_TEAM}")
+        parser.add_argument(f"--{side}", metavar="TEAM", help=f"the {side} team: {_TEAM}")
         _add_main(parser, f"--{side}-main")
     parser.add_argument(
         "--archives", metavar="DIR", help="a folder of team archives, which are matched by SHA-256"
@@ -339,7 +339,9 @@ def _add_lists(commands: Commands) -> None:
     parser = _command(commands, "layouts", text, _later("lists", "layouts"))
     parser.add_argument("what", nargs="*", metavar="FILE", help="a layout file to check")
     parser = _command(commands, "teams", "List the built-in teams.", _later("lists", "teams"))
-    parser.add_argument("what", nargs="?", choices=("list",), default="list")
+    parser.add_argument(
+        "what", nargs="?", choices=("list",), default="list", help="the default action"
+    )
 
 
 def _length(text: str) -> int:

@@ -7,7 +7,7 @@ from typing import Any
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.fuel import seconds_of
-from pacman_engine.teams.fault_messages import readable_message
+from pacman_engine.teams.fault_messages import readable_message, readable_stderr
 from pacman_engine.trial_words import traceback_entries
 
 _SHOWN_OUTPUT = 2_000
@@ -16,7 +16,7 @@ _WORDS = {
     FaultKind.CRASH: "crashed at move {move}",
     FaultKind.ILLEGAL: "chose an illegal action at move {move}",
     FaultKind.MOVE_TIME: "timed out at move {move}",
-    FaultKind.WARNINGS: "got one time warning too many at move {move}",
+    FaultKind.WARNINGS: "got too many time warnings at move {move}",
     FaultKind.TOTAL_TIME: "used up its total time at move {move}",
     FaultKind.MEMORY: "ran out of memory at move {move}",
     FaultKind.EXIT: "ended its process at move {move}",
@@ -55,9 +55,9 @@ def _what(fault: Mapping[str, Any]) -> str:
 
 def print_output(team: str, log: Mapping[str, Any]) -> None:
     """The end of what a team has printed on each stream, if it has."""
-    for name in ("stdout", "stderr"):
-        if log[name]:
-            print(f"\n{shown(team)} {name}:\n{shown(log[name][-_SHOWN_OUTPUT:].rstrip())}")
+    for name, text in (("stdout", log["stdout"]), ("stderr", readable_stderr(log["stderr"]))):
+        if text:
+            print(f"\n{shown(team)} {name}:\n{shown(text[-_SHOWN_OUTPUT:].rstrip())}")
 
 
 def print_times(team: str, log: Mapping[str, Any], fuel: Mapping[str, int] | None = None) -> None:
@@ -73,9 +73,14 @@ def print_times(team: str, log: Mapping[str, Any], fuel: Mapping[str, int] | Non
         )
     else:
         total, largest = seconds_of(fuel["total"]), seconds_of(fuel["largest"])
+        slowest = (
+            f"The slowest move was move {fuel['largest_move']}, which took {largest:.2g} s."
+            if fuel["largest_move"] >= 0
+            else "The team completed no moves."
+        )
         print(
             f"\n{shown(team)}: {total:.3g} reference seconds in total, including start-up. "
-            f"The slowest move was move {fuel['largest_move']}, which took {largest:.2g} s."
+            f"{slowest}"
         )
     for slow in log["warnings"]:
         print(

@@ -53,7 +53,7 @@ def play_trial(
 
 
 def _print_match(match: dict[str, Any]) -> None:
-    print(f"played  {title(match)} ({outcome(match)}) {match['seconds']:.1f} s", flush=True)
+    print(f"played  {match['seconds']:5.1f} s  {title(match)} ({outcome(match)})", flush=True)
     for warning in match["warnings"]:
         print(f"Warning: {shown(warning)}", flush=True)
 

@@ -2,7 +2,8 @@
 
 A fault's message is part of the result that hosts must agree on, and those hosts may run different
 releases. The recorded wording therefore cannot change, and is translated here for display. Messages
-of the agent's own exceptions are shown as they are.
+of the agent's own exceptions are shown as they are. The same applies to the messages that the
+sandbox writes to an agent's stderr.
 """
 
 from __future__ import annotations
@@ -42,6 +43,9 @@ _READABLE = {
     r"It asked for what the sandbox does not have: writing characters that are no bytes\.": (
         "The agent wrote invalid data to its output."
     ),
+    r"It asked for what the sandbox does not have: waiting on a clock of the system\.": (
+        "The agent tried to wait on a system clock, which the sandbox does not allow."
+    ),
     r"It asked for what the sandbox does not have: (.*)\.": (
         r"The agent made a request that the sandbox does not allow: \1."
     ),
@@ -62,7 +66,34 @@ _READABLE = {
     r"It made more than (\d+) files or folders, or wrote more than (\d+) MB\.": (
         r"The agent created more than \1 files or folders, or wrote more than \2 MB."
     ),
+    r"SystemExit: (SIG\w+) came, and no handler was set for it": (
+        r"SystemExit: the agent received \1, but has no handler for this signal"
+    ),
+    # From older runtime images, which running tournaments keep using.
+    r"MemoryError: there is no memory left for this\.": "MemoryError: the agent ran out of memory.",
+    r"An exception was raised that cannot be described\.": (
+        "The agent raised an exception whose details could not be read."
+    ),
 }
+# A replacement must not be longer than the original, because the size of output is limited.
+_ABOUT_THREADS = {
+    "this thread waits for an agent that stands still: nothing runs beside an agent": (
+        "this thread waited too long: threads do not run in parallel in the sandbox"
+    ),
+    "this call was ended at the time-out of an earlier wait: nothing runs beside an agent": (
+        "this call was stopped when an earlier wait timed out: threads do not run in parallel"
+    ),
+    "was ended when its time was over: nothing runs beside an agent in the sandbox": (
+        "was stopped at its timeout: threads do not run in parallel in the sandbox"
+    ),
+}
+
+
+def readable_stderr(text: str) -> str:
+    """Return an agent's stderr with readable versions of the sandbox's messages about threads."""
+    for recorded, readable in _ABOUT_THREADS.items():
+        text = text.replace(recorded, readable)
+    return text
 
 
 def readable_message(message: str) -> str:
@@ -70,7 +101,7 @@ def readable_message(message: str) -> str:
     for recorded, readable in _READABLE.items():
         if found := re.fullmatch(recorded, message):
             return found.expand(readable)
-    return message
+    return readable_stderr(message)
 
 
 @overload

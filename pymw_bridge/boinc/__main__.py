@@ -84,6 +84,7 @@ def _parser() -> argparse.ArgumentParser:
     status = kinds.add_parser(
         "status", parents=[where], help="show statistics, app versions and the last client contact"
     )
+    status.description = "Show the project's statistics, app versions and last client contact."
     status.set_defaults(run=commands.status)
     _add_check(
         kinds.add_parser("check", help="check a project that runs the official BOINC server")
@@ -112,6 +113,7 @@ def _add_check(parser: argparse.ArgumentParser) -> None:
 
 def _add_serve(parser: argparse.ArgumentParser) -> None:
     parser.set_defaults(run=commands.serve)
+    parser.description = "Serve the project until you press Ctrl-C. The first run creates it."
     parser.add_argument(
         "--host", help="IP address or host name to listen on (default: taken from the project URL)"
     )
@@ -127,6 +129,7 @@ def _add_serve(parser: argparse.ArgumentParser) -> None:
 
 
 def _add_device(parser: argparse.ArgumentParser, where: argparse.ArgumentParser) -> None:
+    parser.description = "Manage the computers that may attach. Each has its own account key."
     kinds = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
     add = kinds.add_parser("add", parents=[where], help="add a device and print its account key")
     add.set_defaults(run=commands.add_device)
@@ -145,6 +148,7 @@ def _add_device(parser: argparse.ArgumentParser, where: argparse.ArgumentParser)
 
 def _add_release(parser: argparse.ArgumentParser) -> None:
     parser.set_defaults(run=commands.release)
+    parser.description = "Sign and publish the volunteer app, which clients download and run."
     parser.add_argument(
         "worker",
         metavar="WORKER",
@@ -161,7 +165,9 @@ def _add_release(parser: argparse.ArgumentParser) -> None:
     )
     parser.add_argument("--app", default="pymw", help="BOINC app name (default: %(default)s)")
     parser.add_argument(
-        "--friendly-name", help="app name shown in BOINC Manager (default: same as --app)"
+        "--friendly-name",
+        metavar="NAME",
+        help="app name shown in BOINC Manager (default: same as --app)",
     )
 
 

@@ -45,9 +45,10 @@ def _parser() -> argparse.ArgumentParser:
     )
     kinds = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
     worker = kinds.add_parser("worker", help="compute tasks on this machine until you press Ctrl-C")
+    worker.description = "Compute PyMW tasks on this machine until you press Ctrl-C."
     worker.add_argument(
         "--broker",
-        metavar="ADDRESS",
+        metavar="URL",
         help="broker URL, such as redis://:password@host:6379/0 (default: $CELERY_BROKER_URL;"
         " prefer the variable, because other users of this machine can read command-line"
         " arguments)",
@@ -56,7 +57,7 @@ def _parser() -> argparse.ArgumentParser:
         "--processes",
         type=_whole_number,
         default=os.cpu_count() or 1,
-        help="number of tasks to run at once (default: %(default)s, one per core)",
+        help="number of tasks to run at once (default: one per CPU core)",
     )
     worker.add_argument(
         "--entry",

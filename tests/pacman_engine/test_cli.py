@@ -299,7 +299,7 @@ def test_layouts_and_teams_are_listed(capsys):
         (["play", "--red", "greedy", "--blue", "greedy", "--json", "."], "folder"),
         (["play", *BOTH, "--image", "x", "--sandbox", "none"], "--sandbox wasm"),
         (["play", *BOTH, "--image", "x"], "image x was not found"),
-        (["play", *BOTH, "--image", "text.txt"], "runtime image"),
+        (["play", *BOTH, "--image", "text.txt"], "not a WebAssembly"),
         (["play", *BOTH, "--red-opts", "a=" + "x" * 10_000], "characters"),
         (["play", "--red", "greedy", "--blue", "greedy", "--rng", "shared"], "--sandbox none"),
         (["play", "--red", "greedy", "--blue", "greedy", "--seed", ""], "seed"),

@@ -18,6 +18,7 @@ import pytest
 
 from pacman_engine.cli import main
 from pacman_engine.cli.board_text import LINES_AROUND, BoardText
+from pacman_engine.cli.report import print_times
 from pacman_engine.layout import Layout, layout_names, load_layout
 from pacman_engine.rules import MODERN
 from pacman_engine.state import State
@@ -291,3 +292,8 @@ def test_an_interrupt_ends_it_without_a_traceback(terminal):
     shown.process.send_signal(signal.SIGINT)
     assert shown.ended() == 130
     assert "Traceback" not in shown.text
+
+
+def test_a_team_without_moves_has_no_slowest_move(capsys):
+    print_times("red", {"warnings": []}, {"total": 10**7, "largest": 0, "largest_move": -1})
+    assert "no moves" in capsys.readouterr().out

@@ -24,7 +24,9 @@ from pacman_engine.teams.archive import TeamArchive
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.bystanders import Bystander
 from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.fault_messages import readable_stderr
 from pacman_engine.teams.hints import hint_for
+from pymw_bridge.interpreter.inside.turns import BESIDE
 
 DOCS = Path(__file__).parents[3] / "docs"
 PAGES = ("getting-started.md", "api.md", "recipes.md", "rules.md", "troubleshooting.md")
@@ -97,7 +99,8 @@ def test_every_fault_of_the_guide_is_known_with_a_hint() -> None:
     table = page.partition("| Error message |")[2].partition("\n\n")[0]
     messages = re.findall(r"^\| `(.*?)` \|", table, flags=re.MULTILINE)
     assert len(messages) >= 20
-    for message in messages:
+    for shown in messages:
+        message = shown.replace(readable_stderr(BESIDE), BESIDE)  # hints match the recorded text
         error = message.partition(":")[0]
         kind = FaultKind.CRASH
         if "Illegal" in message:

@@ -142,7 +142,7 @@ def test_a_team_that_is_slow_but_within_the_rules_is_not_rejected_for_it(monkeyp
     moves = report["steps"][2]
     assert moves["state"] == "passed"
     assert 2 <= int(moves["detail"].split()[0]) < 8
-    assert any("slowest move" in warning for warning in report["warnings"])
+    assert any(re.search(r"slowest move .* than 1 s", note) for note in report["warnings"])
 
 
 def test_slow_moves_are_told_once_for_every_step_that_had_some(runtime_image):

@@ -8,13 +8,17 @@ from __future__ import annotations
 
 import pytest
 
+from pacman_engine.cli.report import print_output
 from pacman_engine.clock import Clock, Overtime
 from pacman_engine.faults import FaultKind
 from pacman_engine.match_log import TeamLog, opened_log, stored_log
 from pacman_engine.teams.calls import too_slow
-from pacman_engine.teams.fault_messages import readable_message
+from pacman_engine.teams.driver import Output
+from pacman_engine.teams.fault_messages import readable_message, readable_stderr
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.replies import fault_in
+from pymw_bridge.interpreter.inside.threads import TOO_LONG
+from pymw_bridge.interpreter.inside.turns import BESIDE, ENDED
 from pymw_bridge.interpreter.verdicts import Ending, verdict
 
 
@@ -84,3 +88,35 @@ def test_a_log_is_stored_as_recorded_and_opened_as_readable() -> None:
     stored = stored_log(log.document(), by_call=True)
     assert opened_log(stored)["fault"]["message"].startswith("Timed out")
     assert stored["fault"]["message"] == fault.message
+
+
+@pytest.mark.parametrize("recorded", [BESIDE, ENDED, TOO_LONG])
+def test_a_message_about_threads_is_readable_as_a_fault_and_in_stderr(
+    recorded: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    readable = readable_stderr(recorded)
+    assert "in parallel" in readable
+    assert len(readable) <= len(recorded)
+    assert readable_message(f"RuntimeError: {recorded}") == f"RuntimeError: {readable}"
+
+    log = TeamLog()
+    call = {"stdout": "", "stderr": recorded, "truncated": False}
+    log.printed(Output("", recorded, False, (call,)))
+    for by_call in (False, True):
+        stored = stored_log(log.document(), by_call=by_call)
+        assert opened_log(stored)["stderr"] == readable
+        assert recorded in str(stored)
+    print_output("red", log.document())
+    assert readable in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("recorded", "fact"),
+    [
+        ("SystemExit: SIGALRM came, and no handler was set for it", "received SIGALRM"),
+        ("MemoryError: there is no memory left for this.", "out of memory"),
+        (trap("", "waiting on a clock of the system"), "system clock"),
+    ],
+)
+def test_other_messages_of_the_sandbox_have_a_readable_version(recorded: str, fact: str) -> None:
+    assert fact in readable_message(recorded)

@@ -90,7 +90,7 @@ GIVEN_UP = {
     "AttributeError: module 'os' has no attribute 'getcwdu'": "os.getcwd()",
     "AttributeError: 'array.array' object has no attribute 'tostring'": "tobytes()",
     "AttributeError: 'Thread' object has no attribute 'isAlive'": "is_alive()",
-    "AttributeError: 'generator' object has no attribute 'next'": "next(",
+    "AttributeError: 'generator' object has no attribute 'next'": "next(iterator)",
     "NameError: name 'reload' is not defined. Did you mean: 'x'?": "importlib.reload()",
     "TypeError: Random.shuffle() takes 2 positional arguments but 3 were given": "random.shuffle",
 }

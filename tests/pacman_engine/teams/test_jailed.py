@@ -194,7 +194,7 @@ def test_an_agent_that_only_misbehaves_later_loses_only_then(play):
 def test_a_process_that_is_killed_from_outside_is_the_hosts_fault(play):
     team = play.ready(attacker("return 'Stop'"))
     os.kill(team.cell.process.number, signal.SIGKILL)
-    with pytest.raises(HostFault, match="killed"):
+    with pytest.raises(HostFault, match="killed by another program"):
         team.act(0, observation(), PLENTY)
 
 
