@@ -15,10 +15,11 @@ from tests.tournament.tournaments.contest import LAYOUTS
 from tournament.agents.models import Check, Membership
 from tournament.agents.refusals import Refusal
 from tournament.agents.services.checks import HAD_NUMPY
+from tournament.privacy.deletion import delete_person
 from tournament.series.models import Series
 from tournament.standings.selectors import leaderboard
 from tournament.tournaments import controls
-from tournament.tournaments.models import HIDDEN, Tournament
+from tournament.tournaments.models import HIDDEN, AuditEvent, Tournament
 from tournament.tournaments.planning import extensions
 from tournament.tournaments.planning.drafts import create_tournament
 from tournament.tournaments.planning.field import Reason, field_of
@@ -36,7 +37,10 @@ def cup(clock, rivals):
 
 def extend(cup, team, by=None):
     until = by and timezone.now() + by
-    return extensions.extend(tournament=cup, team=team, until=until, reason="had flu", actor=None)
+    outcome = extensions.extend(
+        tournament=cup, team=team, until=until, reason="had flu", actor=None
+    )
+    return outcome.message
 
 
 def test_an_extension_is_for_one_team_and_its_reason_too(cup, rivals, clock, client_of, bob, eve):
@@ -138,3 +142,25 @@ def test_volunteers_get_no_agents_while_somebody_can_still_use_them(cup, clock, 
         series = Series.objects.create(course=cup.course, at="02:00", next_at=timezone.now() + DAY)
         Tournament.objects.update(series=series)
     assert terms_of([task])[0].reach == Reach.TRUSTED
+
+
+def test_only_a_refused_entry_is_shown_as_an_error(cup, rivals, clock, client_of, ada):
+    def levels(team, until):
+        given = {"team": team.pk, "until": until, "reason": "could not enter the lab"}
+        page = client_of(ada).post("/tournaments/cup/extensions/", given, follow=True)
+        return [message.level_tag for message in page.context["messages"]]
+
+    assert levels(rivals[0], f"{timezone.now() + 3 * DAY:%Y-%m-%dT%H:%M}") == ["success"]
+    clock.shift(DAY)
+    play_out()
+    (late,) = make_teams(1)
+    late.agents.update(state="rejected")
+    assert levels(late, "") == ["error"]
+
+
+def test_deleting_an_account_removes_the_reason_from_the_activity_log(cup, rivals, bob):
+    extend(cup, rivals[0], DAY)
+    mentions = AuditEvent.objects.filter(sentence__contains="had flu")
+    assert mentions.exists()
+    delete_person(user=bob)
+    assert not mentions.exists()

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import secrets
 from collections import Counter
+from dataclasses import dataclass
 from datetime import datetime
 
 from django.db import transaction
@@ -33,12 +34,18 @@ from tournament.tournaments.planning.start import note_participants
 from tournament.tournaments.playing.holding import obstacle
 from tournament.tournaments.states import STARTED_STATES, TournamentState
 
-REFUSED = "could not enter"
+
+@dataclass(frozen=True)
+class Outcome:
+    """The result of granting or settling an extension."""
+
+    message: str
+    is_refused: bool = False  # the team's submission could not enter the tournament
 
 
 def extend(
     *, tournament: Tournament, team: Team, until: datetime | None, reason: str, actor: Actor
-) -> str:
+) -> Outcome:
     """Lets the team hand in until then, or until now; returns what follows. Raises Refusal."""
     now = timezone.now()
     until = until or now
@@ -54,7 +61,7 @@ def extend(
         # `privacy.deletion` finds these entries by their first words.
         sentence = f"{team} has an extension until {ends}. Reason: {reason}"
         _announce(extension, "extend", sentence, actor)
-    return (settle(extension) if row.started_at and until <= now else "") or sentence
+    return (settle(extension) if row.started_at and until <= now else None) or Outcome(sentence)
 
 
 @transaction.atomic
@@ -76,8 +83,8 @@ def ended() -> QuerySet[Extension]:
     )
 
 
-def settle(extension: Extension) -> str:
-    """Enters the version that plays at its end; returns what came of it, "" if it has to wait."""
+def settle(extension: Extension) -> Outcome | None:
+    """Enter the team's active submission. Return None if the extension cannot be settled yet."""
     stored = (extension.tournament.course_id, deadlines.end_of(extension.until))
     seen = in_flight.stored_count(*stored, team=extension.team_id)
     place = place_after(extension)
@@ -85,15 +92,15 @@ def settle(extension: Extension) -> str:
     lacks_numpy = agent is not None and _lacks_numpy(extension.tournament, agent)
     if lacks_numpy and missing_numpy():
         await_numpy()
-        return ""
+        return None
     if place.is_awaited:
-        return ""
+        return None
     with controls.changing(extension.tournament) as row:
         same = row.extensions.filter(pk=extension.pk, until=extension.until, outcome="")
         if not same.exists() or row.state not in STARTED_STATES:
-            return ""
+            return None
         if in_flight.stored_count(*stored, team=extension.team_id) != seen:
-            return ""
+            return None
         refused = False
         try:
             if agent is None:
@@ -101,7 +108,7 @@ def settle(extension: Extension) -> str:
             image = pins_for(row.backend, [agent]).image if lacks_numpy else ""
             outcome = _enter(row, agent, image, on_time=extension.reason == in_flight.REASON)
         except Refusal as refusal:
-            outcome = f"{place.team} {REFUSED}: {refusal}"[:MAX_SENTENCE]
+            outcome = f"{place.team} could not enter: {refusal}"[:MAX_SENTENCE]
             refused = True
         same.update(outcome=outcome)
         key = _announce(extension, "enter", outcome, None)
@@ -109,7 +116,7 @@ def settle(extension: Extension) -> str:
             in_flight.notify_instructors(row, key, outcome)
     if row.unpaired:
         add_jobs(row)
-    return outcome
+    return Outcome(outcome, refused)
 
 
 def _check(tournament: Tournament, team: Team, until: datetime) -> None:

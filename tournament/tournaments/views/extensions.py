@@ -24,11 +24,13 @@ def index(request: SignedInRequest, slug: str) -> HttpResponse:
     form = ExtensionForm(request.POST or None, tournament=tournament)
     if form.is_valid():
         try:
-            said = extensions.extend(tournament=tournament, actor=request.user, **form.cleaned_data)
+            outcome = extensions.extend(
+                tournament=tournament, actor=request.user, **form.cleaned_data
+            )
         except Refusal as refusal:
             form.add_error(None, str(refusal))
         else:
-            (messages.error if extensions.REFUSED in said else messages.success)(request, said)
+            (messages.error if outcome.is_refused else messages.success)(request, outcome.message)
             return redirect("tournaments:extensions", slug)
     published = tournament.entries.filter(team__is_baseline=False, agent__published=True)
     context = {
