@@ -17,10 +17,10 @@ from pacman_engine.play_again import first_difference
 from tournament.background import work
 from tournament.files import store
 from tournament.notices.services import News, tell_teams
+from tournament.plurals import counted
 from tournament.tournaments.models import Match
 from tournament.tournaments.playing import holding
 from tournament.tournaments.playing.dispatch import Played, Pymw, submit
-from tournament.tournaments.words import counted
 
 from .models import MAX_TEXT, Contest
 

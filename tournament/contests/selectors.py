@@ -29,6 +29,7 @@ def needs(course: Course) -> list[Need]:
         Need(
             f"{one.team} has disputed a match. {one.answer}",
             reverse("replays:match", args=[vars(one)["match"]]),
+            link="View dispute",
         )
         for one in found
     ]

@@ -24,6 +24,7 @@ from .models import Contest
 from .selectors import contests_of, undecided
 
 MOST_OPEN = 3
+# Stored in `Job.annulled` and compared later, so a new wording needs a data migration.
 ALL_ANNULLED = "all three matches are annulled."
 
 
@@ -43,7 +44,7 @@ def contest(*, match: Match, team: Team | None, reason: str, actor: controls.Act
     if known := contests_of(match).filter(team=team).first():
         if work.retry(known):
             return
-        raise Refusal("A re-run has already been requested. Its result is shown below the match.")
+        raise Refusal("A re-run has already been requested. Its result is shown above the replay.")
     if team is not None:
         _check_quota(team)
     who = f"{team} disputed" if team else "Requested a re-run of"

@@ -9,10 +9,9 @@ from decimal import Decimal
 from functools import cached_property
 from typing import Any
 
-from django.template.defaultfilters import pluralize
-
 from tournament.courses.models import Enrolment
 from tournament.number_fields import format_number, parse_number
+from tournament.plurals import counted
 from tournament.tournaments.people import enrolled
 
 from . import moodle, selectors
@@ -111,7 +110,7 @@ class Export:
         elif holds_text(existing):
             yield f"This column contains text such as “{existing[0]}”. Check that it takes points."
         if left_out := len(self.rows) - len(self.filled):
-            yield f"{_count(left_out, 'row')} will be left out. The table below gives the reasons."
+            yield f"{counted(left_out, 'row')} will be left out. The table below gives the reasons."
 
     def _duplicate_warnings(self) -> Iterator[str]:
         sheet = self.sheet
@@ -143,7 +142,11 @@ class Export:
             yield (
                 f"The column's maximum is {format_number(stated)}, but grades are scaled to"
                 f" {maximum}."
-                + (f" {name} will count {_count(above, 'grade')} as extra credit." if above else "")
+                + (
+                    f" {name} will count {counted(above, 'grade')} as extra credit."
+                    if above
+                    else ""
+                )
             )
         elif not self.sheet.has_maximum(self.column):
             yield from self._unstated_maximum_warnings()
@@ -184,7 +187,7 @@ class Export:
                 f" import will replace them. To keep them, choose “{Feedback.NONE.label}”."
             )
         elif self.feedback is Feedback.REPLACE and self.comments:
-            yield f"{_count(self.comments, 'existing comment')} will be replaced."
+            yield f"{counted(self.comments, 'existing comment')} will be replaced."
 
 
 def prepare_export(grading: Grading, sheet: Sheet, answers: Mapping[str, Any]) -> Export:
@@ -215,7 +218,3 @@ def prepare_export(grading: Grading, sheet: Sheet, answers: Mapping[str, Any]) -
         rows=rows,
         missing=[one.person for one in grades if one.person not in listed],
     )
-
-
-def _count(number: int, noun: str) -> str:
-    return f"{number} {noun}{pluralize(number)}"

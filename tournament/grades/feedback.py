@@ -24,7 +24,7 @@ _SCORE = r"[\d.]{1,12} of [\d.]{1,12}"
 _RANK = r"\d{1,4}(st|nd|rd|th) of \d+"
 _STAGE = "( in the group stage(, counting removed opponents as wins)?)?"
 _CURRENT_WORDING = (
-    rf"(Participation|Baselines beaten|Rank|Tournament points): {_SCORE}\. The team"
+    rf"(Participation|Baselines beaten|Rank|Tournament points): {_SCORE} marks?\. The team"
     rf" (played with submission v\d+|ranked {_RANK}|won {_SCORE} possible points{_STAGE}"
     rf"|beat {_SCORE} baselines? with at least \d+% confidence on the layouts played"
     r"( \(.{0,2000}?%\))?)\. ?"

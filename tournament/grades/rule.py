@@ -82,7 +82,8 @@ def _sum(parts: list[Part]) -> tuple[Decimal, str]:
         if worth:
             value = rounded(worth * share)
             total += value
-            lines.append(f"{label}: {value.normalize():f} of {Decimal(worth).normalize():f}. {why}")
+            score = f"{value.normalize():f} of {Decimal(worth).normalize():f}"
+            lines.append(f"{label}: {score} mark{pluralize(worth)}. {why}")
     return total, "\n".join(lines)
 
 

@@ -7,6 +7,8 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from tournament.plurals import counted
+
 from .headings import IDENTIFYING, NAMES, PERSONAL, Meaning
 from .phrases import parse
 from .questions import Questions, examples
@@ -212,7 +214,11 @@ def _with_alternative_addresses(rows: dict[int, list[Person]], questions: Questi
     found = []
     for lines in batches:
         cells = examples(" ".join(c.split()) for one in rows[lines[0]] for c in one.values())
-        others = f" {len(lines) - 1} more lines are similar." if len(lines) > 1 else ""
+        others = (
+            f" The same applies to {counted(len(lines) - 1, 'other line')}."
+            if len(lines) > 1
+            else ""
+        )
         answer = questions.ask(
             f"several-{lines[0]}",
             f"line {lines[0]}",

@@ -53,7 +53,3 @@ def examples(texts: Iterable[object]) -> str:
     distinct = [*dict.fromkeys(map(str, texts))]
     more = f" and {len(distinct) - _EXAMPLES} more" if len(distinct) > _EXAMPLES else ""
     return ", ".join(distinct[:_EXAMPLES]) + more
-
-
-def count_people(number: int) -> str:
-    return "1 person" if number == 1 else f"{number} people"

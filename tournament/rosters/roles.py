@@ -7,9 +7,11 @@ from collections import Counter
 from collections.abc import Collection, Sequence
 from enum import StrEnum
 
+from tournament.plurals import counted
+
 from .headings import NAMES, Meaning, key, meaning_of, word_set, words
 from .phrases import ENROLMENT_WORDS, FLAGS, PARTNERS, SECTION_WORDS, TEAM_WORDS
-from .questions import Question, Questions, count_people, examples, field_name
+from .questions import Question, Questions, examples, field_name
 from .table import Table
 
 
@@ -194,7 +196,7 @@ def treatments(
                 label,
                 _CHOICES,
                 answer,
-                help=f"{count_people(count)} · {column}",
+                help=f"{counted(count, 'person', 'people')} · {column}",
                 is_value=True,
                 is_doubtful=is_doubtful,
             )

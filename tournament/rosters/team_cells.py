@@ -9,10 +9,11 @@ from dataclasses import dataclass
 from itertools import pairwise
 
 from tournament.accounts.names import same_name_key
+from tournament.plurals import counted
 
 from .headings import IDENTIFYING, Meaning, is_total, key, words
 from .phrases import SECTION_WORDS, TEAM_WORDS
-from .questions import Questions, count_people, examples, field_name
+from .questions import Questions, examples, field_name
 from .roles import is_exclusion
 from .table import Table
 
@@ -257,7 +258,8 @@ def _confirm_team(team: str, sizes: Counter[str], questions: Questions) -> bool:
     answer = questions.ask(
         field_name("placeholder", name),
         f"the team “{team}”",
-        f"The team cell says “{team}” for {count_people(sizes[name])}. Is that a team?",
+        f"“{team}” is listed as the team of {counted(sizes[name], 'person', 'people')}."
+        " Is it a team name?",
         {"no": "No, it means no team", "team": "Yes, it is a team name"},
         "team" if counts_from_zero else "no",
     )

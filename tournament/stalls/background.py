@@ -13,9 +13,10 @@ from tournament.background import work
 from tournament.background.backlog import Backlog, unfinished
 from tournament.background.mail import Mail
 from tournament.background.work import WorkState
+from tournament.plurals import counted
 from tournament.tournaments.models import QueueSweep
 
-from .stall import FOR_INSTRUCTORS, Stall, age, counted, elapsed, latest
+from .stall import FOR_INSTRUCTORS, Stall, age, elapsed, latest
 
 TAKE_TIMEOUT = timedelta(minutes=1)
 """How long due work may wait while no worker does anything at all."""

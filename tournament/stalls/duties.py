@@ -12,6 +12,7 @@ from django.utils import timezone
 from tournament.background.work import WorkState
 from tournament.contests.models import Contest
 from tournament.courses.models import Course
+from tournament.plurals import counted
 from tournament.practice.models import Practice, PracticeState
 from tournament.practice.selectors import running_tournaments
 from tournament.tournaments.models import AuditEvent
@@ -19,7 +20,7 @@ from tournament.tournaments.planning import extensions
 from tournament.tournaments.planning.start import PATIENCE as CHECK_TIMEOUT
 from tournament.tournaments.selectors import HELD
 
-from .stall import counted, latest
+from .stall import latest
 from .tournaments import PROGRESS_TIMEOUT, SLOW_FACTOR, START_TIMEOUT, longest_match, queue_progress
 
 _STOPPING_ACTIONS = ("finish", "pause", "cancel", HELD)

@@ -38,7 +38,3 @@ def elapsed(moment: datetime) -> str:
 
 def latest(moment: datetime, *others: datetime | None) -> datetime:
     return max([moment, *filter(None, others)])
-
-
-def counted(number: int, noun: str) -> str:
-    return f"{number} {noun}{'' if number == 1 else 's'}"

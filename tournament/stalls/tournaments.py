@@ -12,6 +12,7 @@ from django.urls import reverse
 from pacman_engine.teams.limits import TimeLimits
 from tournament.agents.models import Check
 from tournament.background.lab import LAB
+from tournament.plurals import counted
 from tournament.tournaments.models import ComputedBy, Job, Tournament
 from tournament.tournaments.planning.estimate import MATCHES_PER_JOB
 from tournament.tournaments.planning.field import awaited
@@ -19,7 +20,7 @@ from tournament.tournaments.states import OPEN_JOB_STATES, JobState
 from tournament.tournaments.who_computes import REASSIGNED, volunteers_help, who_computes
 from tournament.volunteers.page_selectors.availability import hosts_holding
 
-from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, Stall, age, counted, elapsed, latest
+from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, Stall, age, elapsed, latest
 
 PROGRESS_TIMEOUT = timedelta(minutes=10)
 """How long the master may go without any progress on work that is due."""
@@ -99,7 +100,7 @@ def _explained(tournament: Tournament, since: datetime) -> Stall:
             f"{sentence} {cause}",
             f"{reverse('tournaments:settings', args=[tournament.slug])}#hosts",
             advice="Reissue the jobs under Volunteers > Queue, or play the rest on this server.",
-            link="Choose machines",
+            link="Change who may compute matches",
             hint="An instructor can reissue the jobs under Volunteers > Queue, or move them to "
             "this server in the tournament's settings. Also look for errors in the master's log.",
         )

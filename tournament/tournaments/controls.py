@@ -19,6 +19,7 @@ from tournament.accounts.models import User
 from tournament.agents.refusals import Refusal
 from tournament.agents.services import publishing
 from tournament.notices.results import tell_of_job, tell_places
+from tournament.plurals import counted
 from tournament.replays.services import draw_all
 from tournament.standings.keeping import keep_totals
 from tournament.tournaments.audit import record
@@ -44,7 +45,6 @@ from tournament.tournaments.states import (
     TournamentState,
 )
 from tournament.tournaments.transitions import IllegalTransition, move, move_all
-from tournament.tournaments.words import counted
 
 Actor = User | None
 

@@ -403,7 +403,7 @@ def _can_be_chosen(standing: Standing) -> bool:
 
 
 def _layout_label(layout: Layout) -> str:
-    return f"{layout.name} ({layout.width} x {layout.height})"
+    return f"{layout.name} ({layout.width}\N{MULTIPLICATION SIGN}{layout.height})"
 
 
 class TakeOutForm(forms.Form):
@@ -417,7 +417,7 @@ class TakeOutForm(forms.Form):
 
 
 class ExtensionForm(forms.Form):
-    until = MomentField("New deadline", "Leave blank to use the team's current submission.")
+    until = MomentField("New deadline", "Leave blank to enter the team's active submission now.")
     reason = ReasonField(help_text="Visible to the team and the staff.")
 
     def __init__(self, *args: Any, tournament: Tournament) -> None:

@@ -44,7 +44,8 @@ class Progress:
 
     @property
     def eta(self) -> str:
-        return about(self.estimate)
+        time = about(self.estimate)
+        return f"{time} left" if time else ""
 
 
 def progress(tournament: Tournament) -> Progress:

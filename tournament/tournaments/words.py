@@ -35,11 +35,6 @@ def end_words(end: str) -> str:
     return ENDS.get(end, end)
 
 
-def counted(number: int, noun: str) -> str:
-    """Return the number with its noun, such as "1 pairing" or "3 pairings"."""
-    return f"{number} {noun}{'' if number == 1 else 's'}"
-
-
 def duration(seconds: float) -> str:
     """A duration in the unit a person would choose: 40 s, 6 min, 2 h 10 min."""
     if seconds < 90:

@@ -35,7 +35,7 @@ _NO_KEY = (
 )
 _NOT_ADMITTED = (
     "This computer is attached, but it will not receive work until an instructor approves you as"
-    " a volunteer. Ask an instructor for approval, then update the project."
+    " a volunteer. Ask an instructor for approval."
 )
 _TOO_MANY_HOSTS = (
     "Too many new computers were attached to your account today. Computers that are already"

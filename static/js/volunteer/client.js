@@ -65,7 +65,7 @@ export class Client {
     const body = request({ ...account, host, computer, cores, wanted, jobs, isLeaving: isStopped });
     const read = async (answer) => readReply(await answer.text());
     const reply = await asked(account.scheduler, read, { method: "POST", body, keepalive: isStopped }).catch(() => null);
-    if (!this.isStopped) this.words = reply ? reply.words.replace(", then update the project", "") : AWAY;
+    if (!this.isStopped) this.words = reply ? reply.words : AWAY;
     if (reply) this.hear(reply);
     this.changed();
     return reply;

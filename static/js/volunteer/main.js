@@ -26,6 +26,7 @@ function show() {
   });
   part("given").hidden = false;
   write("jobs", String(given.jobs));
+  write("jobs-label", given.jobs === 1 ? "completed job" : "completed jobs");
   write("time", given.seconds < 100 ? `${Math.round(given.seconds)} s` : `${Math.round(given.seconds / 60)} min`);
   write("credit", given.credit.toFixed(2));
   if (!isOn()) keepAwake();

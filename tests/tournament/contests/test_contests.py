@@ -120,6 +120,8 @@ def test_a_job_is_what_its_matches_count_as_and_rulings_can_be_taken_back(matche
     assert decide(matches[1], "annulled") == ("draw", 0, 0, 0)
     decide(matches[2], "annulled")
     assert leaderboard()[0].tally.jobs == 0
+    # Existing databases contain this text, and the code recognises it.
+    assert Job.objects.get().annulled == "all three matches are annulled."
     assert [decide(match, "") for match in matches][-1] == ("second", 0, 3, -6)
     assert leaderboard()[0].tally.points == 3
 

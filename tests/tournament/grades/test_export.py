@@ -149,14 +149,14 @@ def test_the_explanation_of_an_earlier_export_is_not_taken_for_a_comment(grading
 @pytest.mark.parametrize(
     "explanation",
     [
-        "Participation: 10 of 10. The team played with submission v12.",
-        "Baselines beaten: 20 of 40. The team beat 1 of 2 baselines with at least 90% confidence on"
-        " the layouts played (Boss (2026): 98%, Greedy: 4%).",
-        "Baselines beaten: 0 of 40. The team beat 0 of 0 baselines with at least 90% confidence on"
-        " the layouts played.",
-        "Rank: 15 of 30. The team ranked 2nd of 3. Total: 15.00 of 30, scaled to 5.00 of 10.",
-        "Tournament points: 13.33 of 20. The team won 6 of 9 possible points in the group stage,"
-        " counting removed opponents as wins.",
+        "Participation: 10 of 10 marks. The team played with submission v12.",
+        "Baselines beaten: 20 of 40 marks. The team beat 1 of 2 baselines with at least 90%"
+        " confidence on the layouts played (Boss (2026): 98%, Greedy: 4%).",
+        "Baselines beaten: 0 of 40 marks. The team beat 0 of 0 baselines with at least 90%"
+        " confidence on the layouts played.",
+        "Rank: 15 of 30 marks. The team ranked 2nd of 3. Total: 15.00 of 30, scaled to 5.00 of 10.",
+        "Tournament points: 13.33 of 20 marks. The team won 6 of 9 possible points in the group"
+        " stage, counting removed opponents as wins.",
         "The team was disqualified.",
         ABSENT,
         # Earlier releases wrote these, and they are still in instructors' gradebooks.
@@ -169,7 +169,7 @@ def test_the_explanation_of_an_earlier_export_is_not_taken_for_a_comment(grading
     ],
 )
 def test_current_and_earlier_wordings_of_an_explanation_are_recognised(explanation):
-    comment = "Participation: 8 of 10. The team worked well."
+    comment = "Participation: 8 of 10 marks. The team worked well."
     assert teachers_comment(f"{comment}\n{explanation}", "Another reason") == comment
 
 

@@ -43,11 +43,11 @@ def test_each_grade_has_its_reason_and_goes_to_the_team_as_it_was(grading, eve, 
     Membership.objects.filter(user=eve).update(user=vic)
     assert values(grading) == {"bob": 100, "eve": 78.33}
     assert grades_of(grading)[1].reason.splitlines() == [
-        "Participation: 10 of 10. The team played with submission v1.",
-        "Baselines beaten: 40 of 40. The team beat 1 of 1 baseline with at least 90% confidence on"
-        " the layouts played (Baseline 003: 98%).",
-        "Rank: 15 of 30. The team ranked 2nd of 3.",
-        "Tournament points: 13.33 of 20. The team won 6 of 9 possible points.",
+        "Participation: 10 of 10 marks. The team played with submission v1.",
+        "Baselines beaten: 40 of 40 marks. The team beat 1 of 1 baseline with at least 90%"
+        " confidence on the layouts played (Baseline 003: 98%).",
+        "Rank: 15 of 30 marks. The team ranked 2nd of 3.",
+        "Tournament points: 13.33 of 20 marks. The team won 6 of 9 possible points.",
     ]
 
 

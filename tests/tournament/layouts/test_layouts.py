@@ -117,7 +117,7 @@ def test_a_tournament_is_played_on_the_layouts_of_the_course(
     for team in (bobs_team, eves_team):
         give_agent(team)
     url = reverse("tournaments:create")
-    assert "Old yard (10 x 5)" in client_of(ada).get(url).content.decode()
+    assert "Old yard (10\N{MULTIPLICATION SIGN}5)" in client_of(ada).get(url).content.decode()
     tournament = make_tournament(layouts=["Old yard", "meadow"])
     start_tournament(tournament=tournament, actor=ada)
     matches = tournament.jobs.get().spec["matches"]

@@ -74,6 +74,9 @@ def test_an_upload_that_is_still_being_read_at_the_start_plays(
     assert version_in(cup, owls) == 1
     assert told(ada)
     assert told(ada) == told(bob)
+    # Existing databases contain this text, and the code recognises it.
+    reason = "Submitted on time; the server was still receiving it at the start."
+    assert cup.extensions.get().reason == reason
     play_out()
     assert version_in(cup, owls) == 2
     assert [entry.byes for entry in cup.entries.all()] == [[], []]

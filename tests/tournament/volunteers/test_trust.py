@@ -12,6 +12,7 @@ from pymw_bridge.boinc.judging.daemon import Daemon
 from pymw_bridge.boinc.judging.judge import DocumentJudge
 from pymw_bridge.boinc.states import ErrorMask, Outcome, Reach, ServerState, ValidateState
 from tests.tournament.season import season
+from tournament.privacy.deletion import delete_person
 from tournament.tournaments.controls import cancel, requeue
 from tournament.tournaments.models import AuditEvent, Job
 from tournament.volunteers.boinc_store import DjangoStore
@@ -233,3 +234,13 @@ def test_who_is_not_trusted_any_more_loses_the_jobs_of_trusted_hosts(host, ada):
     hosts.untrust(host=host, actor=ada)
     going_on = Result.objects.filter(server_state=ServerState.IN_PROGRESS)
     assert list(going_on) == [public]
+
+
+def test_deleting_an_account_removes_its_hosts_name_from_the_activity_log(ada, bob, jobs):
+    host = make_host(bob, "bobs-laptop")
+    compute(make_workunit(jobs[0].task_key), host, canonical=True)
+    hosts.distrust(host=host, reason="It lied.", actor=ada)
+    mentions = AuditEvent.objects.filter(sentence__contains="bobs-laptop")
+    assert mentions.exists()
+    delete_person(user=bob)
+    assert not mentions.exists()

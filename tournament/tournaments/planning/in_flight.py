@@ -28,6 +28,7 @@ from tournament.tournaments.models import Extension, Tournament
 from tournament.tournaments.planning.field import may_take_part
 from tournament.tournaments.states import COMING_STATES, TournamentState
 
+# Stored in `Extension.reason` and compared later, so a new wording needs a data migration.
 REASON = "Submitted on time; the server was still receiving it at the start."
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from tournament.agents.refusals import Refusal
 from tournament.background.backends import Standing
+from tournament.plurals import counted
 from tournament.tournaments.models import Backend
 from tournament.tournaments.planning.schedule import (
     MAX_JOBS,
@@ -66,5 +67,5 @@ def too_many(teams: int, rounds: int) -> str:
             f" Choose Swiss or groups, which allow up to {MAX_TEAMS} teams."
         )
     most = MAX_JOBS // job_count(teams, 1)
-    rounds_words = "1 round" if most == 1 else f"{most} rounds"
+    rounds_words = counted(most, "round")
     return f"{teams} teams can play at most {rounds_words}, not {rounds}. Choose fewer rounds."

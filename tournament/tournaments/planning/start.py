@@ -20,6 +20,7 @@ from django.utils import timezone
 from pymw_bridge.interpreter.errors import InterpreterError
 from tournament.accounts.models import User
 from tournament.agents.models import Agent, Membership
+from tournament.plurals import counted
 from tournament.requests.punctuality import arrived
 from tournament.tournaments import controls, deadlines
 from tournament.tournaments.audit import GIVEN_UP, record
@@ -34,7 +35,6 @@ from tournament.tournaments.planning.refusals import TOO_FEW, CannotStart, Chang
 from tournament.tournaments.planning.specs import layouts_of
 from tournament.tournaments.states import TournamentState
 from tournament.tournaments.transitions import IllegalTransition, move, refuse_move
-from tournament.tournaments.words import counted
 
 log = logging.getLogger(__name__)
 

@@ -26,6 +26,7 @@ from django.db import (
 from pymw_bridge.interpreter.wasm import WALL_FACTOR
 from tournament.background.surroundings import trouble_elsewhere
 from tournament.files import store
+from tournament.plurals import counted
 from tournament.tournaments import seat
 from tournament.tournaments.controls import finish_if_complete
 from tournament.tournaments.models import Job
@@ -34,7 +35,6 @@ from tournament.tournaments.playing import claims, holding
 from tournament.tournaments.playing.assimilate import Claim, assimilate, give_back
 from tournament.tournaments.playing.beginner import Beginner
 from tournament.tournaments.selectors import completed_tournaments
-from tournament.tournaments.words import counted
 
 log = logging.getLogger(__name__)
 

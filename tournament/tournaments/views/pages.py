@@ -16,6 +16,7 @@ from django.views.decorators.http import require_safe
 from tournament.accounts.permissions import Resource, may, require, requires
 from tournament.courses.addresses import course_of, part_of
 from tournament.files.downloads import download
+from tournament.plurals import counted
 from tournament.series.dates import rule_words
 from tournament.series.feed import address_of
 from tournament.stalls import hosts, report
@@ -38,7 +39,7 @@ from tournament.tournaments.who_computes import (
     volunteers_help,
     who_computes,
 )
-from tournament.tournaments.words import counted, duration
+from tournament.tournaments.words import duration
 
 PER_PAGE = 50
 OF_A_PLAN = 25
@@ -221,9 +222,9 @@ def _since(tournament: Tournament) -> datetime | None:
 def _lead(tournament: Tournament, teams: int) -> str:
     """What it is, in one line."""
     parts = [
-        f"{teams} teams" if teams else "",
+        counted(teams, "team") if teams else "",
         "" if tournament.system == System.ROUND_ROBIN else tournament.get_system_display(),
-        f"{tournament.rounds} rounds" if tournament.rounds > 1 else "1 round",
+        counted(tournament.rounds, "round"),
         f"{tournament.rules} rules",
         f"{tournament.length} moves per match",
         LEADS[who_computes(tournament)] if choices_here() else "",

@@ -10,6 +10,7 @@ from pymw_bridge.boinc.rows import Workunit
 from tournament.accounts.models import User
 from tournament.database.locks import hold
 from tournament.database.transactions import atomically
+from tournament.plurals import counted
 from tournament.tournaments.controls import play_afresh
 from tournament.tournaments.models import Job, Tournament
 from tournament.tournaments.states import OPEN_JOB_STATES, JobState
@@ -86,15 +87,13 @@ def after_distrust(
     give_up_results(host=host.pk)
     jobs = _jobs({workunit.key for workunit in unconfirmed})
     again = [job for job in jobs if _play_again(job, host, actor)]
-    sentence = f"Distrusted {host}: {reason.rstrip('.')}. {_played_again(len(again))}"
+    sentence = f"Distrusted {host}: {reason.rstrip('.')}. {describe_reruns(len(again))}"
     record(action="distrust", sentence=sentence, actor=actor, host=host)
     return len(again)
 
 
-def _played_again(jobs: int) -> str:
-    if jobs == 1:
-        return "1 job will be played again."
-    return f"{jobs or 'No'} jobs will be played again."
+def describe_reruns(jobs: int) -> str:
+    return f"{counted(jobs, 'job') if jobs else 'No jobs'} will be played again."
 
 
 def restore(*, host: Host, actor: Actor) -> None:

@@ -14,6 +14,7 @@ from django.views.decorators.http import require_safe
 from tournament.accounts.permissions import Resource, may, requires
 from tournament.accounts.requests import SignedInRequest
 from tournament.courses.addresses import course_of
+from tournament.plurals import counted
 from tournament.tournaments.words import duration
 
 from ..models import Host
@@ -117,4 +118,4 @@ def _nothing(host: Host) -> str:
 def _lead(host: Host) -> str:
     if host.is_server:
         return "This is the site's own server. It settles results that volunteers cannot confirm."
-    return f"{host.os_name or 'A computer'} with {host.ncpus} core{'' if host.ncpus == 1 else 's'}"
+    return f"{host.os_name or 'A computer'} with {counted(host.ncpus, 'core')}"

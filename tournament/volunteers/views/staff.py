@@ -172,8 +172,8 @@ def distrust(request: SignedInRequest, pk: int) -> HttpResponse:
         messages.error(request, "Enter a reason for distrusting this host. Its owner will see it.")
         return redirect("volunteers:host", pk)
     again = trusting.distrust(host=host, reason=form.cleaned_data["reason"], actor=request.user)
-    jobs = f"{again or 'No'} job{'' if again == 1 else 's'} will be played again"
-    messages.success(request, f"{host} is now distrusted, and its results no longer count. {jobs}.")
+    jobs = trusting.describe_reruns(again)
+    messages.success(request, f"{host} is now distrusted, and its results no longer count. {jobs}")
     return redirect("volunteers:host", pk)
 
 

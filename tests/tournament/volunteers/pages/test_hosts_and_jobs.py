@@ -203,5 +203,5 @@ def test_attempts_of_an_earlier_generation_are_not_shown(scene, anonymous, text_
 def test_a_job_that_no_host_was_meant_to_get_looks_as_ever(scene, anonymous, text_of):
     forget_workunits()
     page = text_of(anonymous, scene.waiting.get_absolute_url())
-    assert "waiting for a free worker" in page
+    assert "This pairing is queued" in page
     assert WHEREABOUTS not in page

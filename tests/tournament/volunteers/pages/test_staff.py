@@ -39,7 +39,7 @@ def test_people_who_wait_stand_first_and_are_admitted_by_a_click(
 
 def test_all_people_who_are_shown_as_waiting_are_admitted_at_once(scene, teacher, text_of, address):
     page = text_of(teacher, f"{STAFF}?show=waiting")
-    assert "Approve all 2 " in page
+    assert "Approve 2 waiting" in page
     shown = re.findall(r'name="people" value="([\d,]+)"', page)
     assert sorted(shown[0].split(",")) == sorted([str(scene.kim.pk), str(scene.zoe.pk)])
     scene.zoe.delete()  # who left meanwhile, and what is no number, is passed over

@@ -141,7 +141,7 @@ def test_only_those_who_agreed_are_named_in_public(scene, anonymous, client_of, 
 
 
 def test_whoever_gave_something_reads_their_place_in_the_table(scene, client_of, bob, vic, text_of):
-    words = "<dt>Rank</dt><dd>2 among"
+    words = '<dt>Rank</dt><dd><a href="/volunteer/everybody/">#2<'
     assert words in text_of(client_of(bob), "/volunteer/")
     make_volunteer(vic)
     assert "<dt>Rank</dt>" not in text_of(client_of(vic), "/volunteer/")
