@@ -5,12 +5,10 @@ The script plays the demo tournament on a temporary site and opens its pages in 
 
 from __future__ import annotations
 
-import io
 import shutil
 import tempfile
 from pathlib import Path
 
-from PIL import Image
 from playwright.sync_api import Page, sync_playwright
 
 from pacman_engine.runtime import images_folder
@@ -21,10 +19,9 @@ TIMEOUT_MS = 120_000
 # Prints the session key of the student whose team crashes, so that no password is needed.
 SIGN_IN = """
 from django.test import Client
-from tournament.accounts.models import User
 from tournament.agents.models import Membership
 client = Client()
-client.force_login(User.objects.get(pk=Membership.objects.get(team__name="Crasher").user_id))
+client.force_login(Membership.objects.get(team__name="Crasher").user)
 print(client.session.session_key)
 """
 
@@ -62,10 +59,9 @@ def capture_pages(page: Page, tournament: str) -> None:
 
 
 def save(page: Page, name: str) -> None:
-    """Save the visible part of the page as a PNG with a palette, which keeps the file small."""
+    """Save the visible part of the page."""
     path = OUTPUT / f"{name}.png"
-    with Image.open(io.BytesIO(page.screenshot(animations="disabled"))) as image:
-        image.convert("RGB").quantize(method=Image.Quantize.FASTOCTREE).save(path, optimize=True)
+    page.screenshot(path=path, animations="disabled")
     print(f"Saved {path.relative_to(ROOT)}")
 
 
