@@ -25,6 +25,8 @@ from tournament.volunteers.models import ProjectEvent, Result, Volunteer
 from tournament.volunteers.services.give_up import give_up_results
 
 NOBODY = "a deleted person"
+# The part of a dispute's entry in the activity log that comes before the reason.
+_DISPUTE_SUMMARY = re.compile(r".*? match \d of \S+\.(?= )")
 
 
 def delete_person(*, user: User) -> str:
@@ -109,6 +111,7 @@ def _forget_teams(user: User) -> dict[Team, str]:
     alone = list(Team.objects.filter(pk__in=theirs).exclude(Q(pk__in=members) | Q(pk__in=played)))
     names = tuple(team.name for team in alone)
     _forget_reasons(alone)
+    _erase_dispute_reasons(user, alone)
     heirs = {agent.team for agent in _copies(user) if agent.team.name.startswith(names)}
     for team in (*alone, *heirs):
         mark = secrets.token_hex(3)
@@ -129,6 +132,22 @@ def _forget_reasons(teams: list[Team]) -> None:
         events = AuditEvent.objects.filter(tournament__course=team.course_id, action="extend")
         said = f"{team} has an extension"
         events.filter(sentence__startswith=said).update(sentence=f"{said}.")
+
+
+def _erase_dispute_reasons(user: User, teams: list[Team]) -> None:
+    """Erase the reasons for these teams' disputes from the activity log."""
+    for team in teams:
+        events = AuditEvent.objects.filter(tournament__course=team.course_id, action="contest")
+        # Entries from earlier releases say "contests".
+        by_name = Q(sentence__startswith=f"{team} disputed match ") | Q(
+            sentence__startswith=f"{team} contests match "
+        )
+        # The team may have had another name when the entry was written.
+        by_user = Q(actor=user) & (Q(job__first__team=team) | Q(job__second__team=team))
+        for event in events.filter(by_name | by_user):
+            if summary := _DISPUTE_SUMMARY.match(event.sentence):
+                event.sentence = summary[0]
+                event.save(update_fields=["sentence"])
 
 
 def _copies(user: User) -> QuerySet[Agent]:
