@@ -13,6 +13,7 @@ from django.utils.cache import get_conditional_response, patch_cache_control
 from pacman_engine.faults import Side
 from pacman_engine.film import FILM_FORMAT, NOTES_FORMAT, as_json, film_of, notes_of
 from pacman_engine.replay import Replay, ReplayError, parse_replay
+from tournament import __version__
 from tournament.agents.models import Agent
 from tournament.files import store
 from tournament.guide.hint_places import place_of
@@ -71,7 +72,8 @@ def _replay(name: str) -> Replay:
 
 def _send(request: HttpRequest, name: str, make: Callable[[], bytes]) -> HttpResponseBase:
     """The document of this name, made only for a browser that does not have it yet."""
-    etag = f'"{name}"'
+    # The documents contain text, which a release can reword without changing their format.
+    etag = f'"{name}-{__version__}"'
     response = get_conditional_response(request, etag)
     if response is None:
         try:

@@ -66,6 +66,13 @@ def test_the_film_is_that_of_the_replay_and_sent_once(match, anonymous):
     assert (again.status_code, again.content) == (304, b"")
 
 
+def test_the_playback_is_sent_again_after_an_upgrade(match, anonymous, monkeypatch):
+    url = reverse("replays:film", args=[match.pk])
+    etag = anonymous.get(url)["ETag"]
+    monkeypatch.setattr("tournament.replays.watching.__version__", "99.0.0")
+    assert anonymous.get(url, headers={"If-None-Match": etag}).status_code == 200
+
+
 def test_a_member_reads_what_the_own_agents_printed(match, people):
     notes = people[M].get(reverse("replays:notes", args=[match.pk, "blue"]))
     assert [(call["agent"], call["stdout"]) for call in notes.json()["calls"]] == [(1, "of bob")]
