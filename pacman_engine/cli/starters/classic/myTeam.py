@@ -1,31 +1,44 @@
-"""Starter team: one agent collects the opponent's food while the other defends yours.
+"""Starter team: one agent collects food while the other defends.
 
-Both agents work the same way: `chooseTarget` picks a cell to go to, and `chooseAction` takes
-one step along the shortest path to it. To try your own strategy, start by editing `chooseTarget`.
+Both agents work the same way: `chooseTarget` picks a cell to go
+to, and `chooseAction` takes one step along the shortest path to
+it. To try your own strategy, start by editing `chooseTarget`.
 """
 
 from captureAgents import CaptureAgent
 from game import Actions
 
-FULL_BAG = 4  # the attacker heads home once it is carrying this much food
-DANGER = 2  # a cell is unsafe if a ghost is fewer than this many steps away
+# The attacker heads home once it is carrying this much food.
+FULL_BAG = 4
+# A cell is unsafe if a ghost is fewer than this many steps away.
+DANGER = 2
 
 
 def createTeam(firstIndex, secondIndex, isRed):
-    """Return your two agents. Their indices are 0 and 2 if you are red, or 1 and 3 if blue."""
+    """Return your two agents.
+
+    Their indices are 0 and 2 if you are red, or 1 and 3 if blue.
+    """
     return [Attacker(firstIndex), Defender(secondIndex)]
 
 
 class Walker(CaptureAgent):
-    """Base class for both agents: walks towards a target while avoiding ghosts."""
+    """Base class: walks towards a target while avoiding ghosts."""
 
     def registerInitialState(self, gameState):
-        """Called once before the first move. Do any slow set-up here (the limit is 15 seconds)."""
-        CaptureAgent.registerInitialState(self, gameState)  # sets up getMazeDistance
+        """Called once before the first move.
+
+        Do any slow set-up here (the limit is 15 seconds).
+        """
+        # The base class sets up getMazeDistance.
+        CaptureAgent.registerInitialState(self, gameState)
         self.border = self.findBorder(gameState)
 
     def chooseAction(self, gameState):
-        """Called on every turn. Return one of the legal actions within 1 second."""
+        """Called on every turn.
+
+        Return one of the legal actions within 1 second.
+        """
         here = gameState.getAgentPosition(self.index)
         target = self.chooseTarget(gameState, here)
 
@@ -36,15 +49,16 @@ class Walker(CaptureAgent):
         return min(gameState.getLegalActions(self.index), key=cost)
 
     def chooseTarget(self, gameState, here):
-        """Return the (x, y) cell to move towards. It must not be a wall."""
+        """Return the (x, y) cell to move towards (never a wall)."""
         raise NotImplementedError
 
     def isDangerous(self, gameState, cell):
-        """Return True if a visible ghost could catch us in this cell."""
+        """Return True if a visible ghost can catch us in `cell`."""
         if gameState.isRed(cell) == self.red:
             return False  # ghosts cannot catch us on our own half
         for enemy in self.getOpponents(gameState):
-            position = gameState.getAgentPosition(enemy)  # None if the enemy is out of sight
+            # The position is None if the enemy is out of sight.
+            position = gameState.getAgentPosition(enemy)
             state = gameState.getAgentState(enemy)
             if position is None or state.isPacman or state.scaredTimer > 1:
                 continue
@@ -53,24 +67,28 @@ class Walker(CaptureAgent):
         return False
 
     def findBorder(self, gameState):
-        """Return the open cells on our side of the border. Food scores when we carry it there."""
+        """Return the open cells on our side of the border.
+
+        Food scores when we carry it there.
+        """
         middle = gameState.data.layout.width // 2
         x = middle - 1 if self.red else middle
         return [cell for cell in gameState.getWalls().asList(False) if cell[0] == x]
 
     def nearest(self, here, cells):
-        """Return the cell in `cells` that is the fewest steps away from `here`."""
+        """Return the cell in `cells` that is closest to `here`."""
         return min(cells, key=lambda cell: self.getMazeDistance(here, cell))
 
 
 class Attacker(Walker):
-    """Eats the nearest food, and returns home to score once it is carrying enough."""
+    """Eats the nearest food, and carries it home to score."""
 
     def chooseTarget(self, gameState, here):
         dots = self.getFood(gameState).asList()
         home = self.nearest(here, self.border)
         carried = gameState.getAgentState(self.index).numCarrying
-        ownMovesLeft = gameState.data.timeleft // 4  # the four agents take turns
+        # The four agents take turns.
+        ownMovesLeft = gameState.data.timeleft // 4
         late = ownMovesLeft < self.getMazeDistance(here, home) + 5
         if carried >= FULL_BAG or len(dots) <= 2 or (carried and late):
             return home
@@ -78,7 +96,7 @@ class Attacker(Walker):
 
 
 class Defender(Walker):
-    """Chases visible invaders. Otherwise, waits at the middle of the border."""
+    """Chases visible invaders, or else waits on the border."""
 
     def chooseTarget(self, gameState, here):
         invaders = [

@@ -1,31 +1,44 @@
-"""Starter team: one agent collects the opponent's food while the other defends yours.
+"""Starter team: one agent collects food while the other defends.
 
-Both agents work the same way: `choose_target` picks a cell to go to, and `choose_action` takes
-one step along the shortest path to it. To try your own strategy, start by editing `choose_target`.
+Both agents work the same way: `choose_target` picks a cell to go
+to, and `choose_action` takes one step along the shortest path to
+it. To try your own strategy, start by editing `choose_target`.
 """
 
 from contest.capture_agents import CaptureAgent
 from contest.game import Actions
 
-FULL_BAG = 4  # the attacker heads home once it is carrying this much food
-DANGER = 2  # a cell is unsafe if a ghost is fewer than this many steps away
+# The attacker heads home once it is carrying this much food.
+FULL_BAG = 4
+# A cell is unsafe if a ghost is fewer than this many steps away.
+DANGER = 2
 
 
 def create_team(first_index, second_index, is_red):
-    """Return your two agents. Their indices are 0 and 2 if you are red, or 1 and 3 if blue."""
+    """Return your two agents.
+
+    Their indices are 0 and 2 if you are red, or 1 and 3 if blue.
+    """
     return [Attacker(first_index), Defender(second_index)]
 
 
 class Walker(CaptureAgent):
-    """Base class for both agents: walks towards a target while avoiding ghosts."""
+    """Base class: walks towards a target while avoiding ghosts."""
 
     def register_initial_state(self, game_state):
-        """Called once before the first move. Do any slow set-up here (the limit is 15 seconds)."""
-        CaptureAgent.register_initial_state(self, game_state)  # sets up get_maze_distance
+        """Called once before the first move.
+
+        Do any slow set-up here (the limit is 15 seconds).
+        """
+        # The base class sets up get_maze_distance.
+        CaptureAgent.register_initial_state(self, game_state)
         self.border = self.find_border(game_state)
 
     def choose_action(self, game_state):
-        """Called on every turn. Return one of the legal actions within 1 second."""
+        """Called on every turn.
+
+        Return one of the legal actions within 1 second.
+        """
         here = game_state.get_agent_position(self.index)
         target = self.choose_target(game_state, here)
 
@@ -36,15 +49,16 @@ class Walker(CaptureAgent):
         return min(game_state.get_legal_actions(self.index), key=cost)
 
     def choose_target(self, game_state, here):
-        """Return the (x, y) cell to move towards. It must not be a wall."""
+        """Return the (x, y) cell to move towards (never a wall)."""
         raise NotImplementedError
 
     def is_dangerous(self, game_state, cell):
-        """Return True if a visible ghost could catch us in this cell."""
+        """Return True if a visible ghost can catch us in `cell`."""
         if game_state.is_red(cell) == self.red:
             return False  # ghosts cannot catch us on our own half
         for enemy in self.get_opponents(game_state):
-            position = game_state.get_agent_position(enemy)  # None if the enemy is out of sight
+            # The position is None if the enemy is out of sight.
+            position = game_state.get_agent_position(enemy)
             state = game_state.get_agent_state(enemy)
             if position is None or state.is_pacman or state.scared_timer > 1:
                 continue
@@ -53,24 +67,28 @@ class Walker(CaptureAgent):
         return False
 
     def find_border(self, game_state):
-        """Return the open cells on our side of the border. Food scores when we carry it there."""
+        """Return the open cells on our side of the border.
+
+        Food scores when we carry it there.
+        """
         middle = game_state.data.layout.width // 2
         x = middle - 1 if self.red else middle
         return [cell for cell in game_state.get_walls().as_list(False) if cell[0] == x]
 
     def nearest(self, here, cells):
-        """Return the cell in `cells` that is the fewest steps away from `here`."""
+        """Return the cell in `cells` that is closest to `here`."""
         return min(cells, key=lambda cell: self.get_maze_distance(here, cell))
 
 
 class Attacker(Walker):
-    """Eats the nearest food, and returns home to score once it is carrying enough."""
+    """Eats the nearest food, and carries it home to score."""
 
     def choose_target(self, game_state, here):
         dots = self.get_food(game_state).as_list()
         home = self.nearest(here, self.border)
         carried = game_state.get_agent_state(self.index).num_carrying
-        own_moves_left = game_state.data.timeleft // 4  # the four agents take turns
+        # The four agents take turns.
+        own_moves_left = game_state.data.timeleft // 4
         late = own_moves_left < self.get_maze_distance(here, home) + 5
         if carried >= FULL_BAG or len(dots) <= 2 or (carried and late):
             return home
@@ -78,7 +96,7 @@ class Attacker(Walker):
 
 
 class Defender(Walker):
-    """Chases visible invaders. Otherwise, waits at the middle of the border."""
+    """Chases visible invaders, or else waits on the border."""
 
     def choose_target(self, game_state, here):
         invaders = [
