@@ -83,15 +83,19 @@ def change_name(request: SignedInRequest) -> HttpResponse:
 def change_password(request: SignedInRequest) -> HttpResponse:
     form = PasswordChangeForm(request.user, request.POST or None)
     form.fields["old_password"].label = "Current password"
-    form.fields[
-        "new_password1"
-    ].help_text = "Use at least 8 characters, and avoid passwords that are easy to guess."
-    form.fields["new_password2"].label = "Confirm new password"
+    _label_new_password(form)
     if request.method == "POST" and form.is_valid():
         update_session_auth_hash(request, form.save())
         messages.success(request, "Your password has been changed.")
         return redirect("accounts:account")
     return render(request, "accounts/change_password.html", {"form": form}, status=_status(form))
+
+
+def _label_new_password(form: Form) -> None:
+    """Give the forms that change and reset a password the same wording."""
+    first, second = form.fields["new_password1"], form.fields["new_password2"]
+    first.help_text = "Use at least 8 characters, and avoid passwords that are easy to guess."
+    second.label, second.help_text = "Confirm new password", ""
 
 
 def _status(form: Form) -> int:
@@ -123,6 +127,7 @@ class Reset(auth.PasswordResetView):
     def get_form(self, form_class: type[Form] | None = None) -> Form:
         form = super().get_form(form_class)
         form.request = self.request
+        form.fields["email"].label = "Email address"
         return form
 
 
@@ -133,6 +138,11 @@ class ResetSent(auth.PasswordResetDoneView):
 class ResetConfirm(auth.PasswordResetConfirmView):
     template_name = "accounts/reset_confirm.html"
     success_url = reverse_lazy("accounts:sign_in")
+
+    def get_form(self, form_class: type[Form] | None = None) -> Form:
+        form = super().get_form(form_class)
+        _label_new_password(form)
+        return form
 
     def form_valid(self, form: Any) -> HttpResponse:
         messages.success(self.request, "Your password has been reset. You can now sign in.")

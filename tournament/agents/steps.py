@@ -16,8 +16,8 @@ TITLES = {
     "baseline": "Play against the baseline",
 }
 SHORT = {
-    "load": "load",
-    "create_team": "team",
+    "load": "load files",
+    "create_team": "create team",
     "moves": "8 moves",
     "self": "vs itself",
     "baseline": "vs baseline",

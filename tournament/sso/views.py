@@ -62,7 +62,8 @@ def arrived(request: HttpRequest, claims: Claims, target: str | None) -> HttpRes
         return redirect("accounts:connect")
     if user.last_login is None:
         messages.success(
-            request, f"Your public username is {user}. You can change it on your account page."
+            request,
+            f"Other people see you as {user}. You can set a display name on your account page.",
         )
     if warning := _roster_warning(claims, user):
         messages.warning(request, warning)

@@ -42,7 +42,7 @@ export class Notebook {
     const all = sum(agents[number].seconds.slice(0, turn + 1));
     const bar = element("meter", { min: 0, max: limits.move, high: limits.warning, optimum: 0, value: seconds });
     bar.setAttribute("aria-label", "Time used for this move");
-    time.replaceChildren(bar, element("span", {}, `This move: ${told(seconds)} of ${limits.move} s. Total: ${told(all)} of ${limits.total} s.`));
+    time.replaceChildren(bar, element("span", {}, `This move: ${told(seconds)} of ${limits.move} s`), element("span", {}, `Total: ${told(all)} of ${limits.total} s`));
   }
 
   fault(number, frame) {

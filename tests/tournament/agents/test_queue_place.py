@@ -87,4 +87,4 @@ def test_no_time_is_promised_where_no_worker_is_seen_or_nothing_is_known(queue, 
     Check.objects.update(created_at=timezone.now() - timedelta(minutes=5))
     assert place_of(Check.objects.get(pk=queue[2].pk)) is None
     page = client_of(queue[2].agent.uploaded_by).get(f"/agents/{queue[2].agent_id}/").text
-    assert "waiting for a free background worker" in page
+    assert "waiting for the server" in page
