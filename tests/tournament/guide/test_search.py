@@ -73,6 +73,39 @@ def test_synonyms_find_the_same_section(question, synonymous):
     assert links(question)[0] == links(synonymous)[0]
 
 
+@pytest.mark.parametrize("name", ["getFood", "getOpponents", "getWalls", "numCarrying"])
+def test_a_question_about_an_identifier_shows_its_row_in_the_api_reference(name):
+    assert first_excerpt(f"what does {name} return").startswith(f"{name} · ")
+
+
+@pytest.mark.parametrize("word", ["elo", "scoring", "forfeits", "baseline", "sandbox"])
+def test_one_word_finds_the_students_section_about_that_word(word):
+    location = search(word)[1][0].location
+    assert location.reader == Reader.STUDENT
+    assert word in location.section.title.lower()
+
+
+def test_question_words_tell_similar_questions_apart():
+    assert links("where do we see our grades")[0] == "submitting.md#see-your-grade"
+    assert links("when do we get our grades")[0] == "faq.md#why-is-my-grade-missing-or-wrong"
+
+
+def test_a_question_that_repeats_a_title_shows_the_first_steps_of_that_section():
+    assert first_excerpt("submit agent").startswith("Open My team. Upload")
+
+
+@pytest.mark.parametrize(
+    ("word", "corrections"),
+    [("pasword", {"pasword": "password"}), ("filename", {"filename": "file name"}), ("corth", {})],
+)
+def test_typos_and_compounds_are_corrected_but_other_words_are_not(word, corrections):
+    assert search(word)[0].corrections == corrections
+
+
+def test_a_name_with_inner_capitals_is_found_in_lower_case():
+    assert links("ipad")[0] == links("iPad")[0] == "getting-started.md#supported-browsers"
+
+
 @pytest.mark.django_db
 def test_pages_for_the_visitors_role_come_first(anonymous, client_of, ada, bob):
     def first_page(client):

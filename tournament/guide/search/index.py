@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 import sqlite3
 import threading
 import tomllib
+from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -23,14 +25,16 @@ from tournament.guide.text import Section, Text
 
 _SCHEMA = """
 CREATE VIRTUAL TABLE passages USING fts5(
-    location UNINDEXED, title, subject, passage, names, tokenize = 'porter unicode61');
+    subject, passage, names, tokenize = 'porter unicode61');
 CREATE VIRTUAL TABLE headings USING fts5(
     location UNINDEXED, heading, tokenize = 'porter unicode61');
 CREATE VIRTUAL TABLE synonyms USING fts5(
     synonym_group UNINDEXED, length UNINDEXED, phrase, tokenize = 'porter unicode61');
 """
 _OPEN, _CLOSE = "\x02", "\x03"
-_SNIPPET_WORDS = 48
+_SNIPPET_WORDS = 64
+_MIN_EXCERPT_WORDS = 30
+_CELL_SEPARATOR = " · "
 _lock = threading.Lock()
 
 
@@ -48,6 +52,29 @@ class Location:
         """The section as a link in the docs: `page.md#anchor`."""
         return f"{self.name}.md#{self.section.anchor}"
 
+    @property
+    def questions(self) -> list[str]:
+        """The example questions that the section answers."""
+        return example_questions().get(self.link, [])
+
+
+@dataclass(frozen=True)
+class Passage:
+    """A paragraph, list item, table row or code sample."""
+
+    location: int
+    text: str
+
+    @property
+    def subject(self) -> str:
+        """The first cell of a table row, or "" for any other passage."""
+        return self.text.partition(_CELL_SEPARATOR)[0] if _CELL_SEPARATOR in self.text else ""
+
+    @property
+    def is_code(self) -> bool:
+        """Whether this is a code sample. No other passage contains line breaks."""
+        return "\n" in self.text
+
 
 @cache
 def locations() -> list[Location]:
@@ -60,25 +87,44 @@ def locations() -> list[Location]:
     ]
 
 
-def find(expression: str, columns: str) -> list[tuple[int, int]]:
-    """Return (location, passage ID) for each passage whose `columns` match an FTS5 query."""
-    return _execute(
-        "SELECT location, rowid FROM passages WHERE passages MATCH ?",
-        f"{{{columns}}}: ({expression})",
-    )
+@cache
+def passages() -> list[Passage]:
+    """Return every passage of the guide. A passage's ID is its position here."""
+    return [
+        Passage(number, text)
+        for number, location in enumerate(locations())
+        # A heading without text of its own is described by the headings below it.
+        for text in location.section.passages or (_subheadings(location),)
+    ]
+
+
+def find(expression: str, columns: str) -> list[int]:
+    """Return the ID of each passage whose `columns` match an FTS5 query."""
+    query = f"{{{columns}}}: ({expression})"
+    return [row for (row,) in _execute("SELECT rowid FROM passages WHERE passages MATCH ?", query)]
 
 
 def find_headings(expression: str) -> list[tuple[int, str]]:
     """Return (location, heading) for each heading that matches a query.
 
-    The example questions of a section count as its headings.
+    The example questions of a section, and the identifiers that its tables define, count as its
+    headings.
     """
     return _execute("SELECT location, heading FROM headings WHERE headings MATCH ?", expression)
 
 
+def unmatched_words(expression: str) -> dict[str, str]:
+    """Map each heading that matches an FTS5 query to what remains of it without the matches."""
+    rows = _execute(
+        "SELECT heading, highlight(headings, 1, ?, ?) FROM headings WHERE headings MATCH ?",
+        *(_OPEN, _CLOSE, expression),
+    )
+    return {heading: re.sub(f"{_OPEN}.*?{_CLOSE}", " ", marked) for heading, marked in rows}
+
+
 def first_passage(location: int) -> int:
     """Return the ID of a section's first passage."""
-    return _first_passages()[location]
+    return bisect_left(passages(), location, key=lambda passage: passage.location)
 
 
 @cache
@@ -103,14 +149,20 @@ def synonyms_of(phrase: str) -> list[str]:
     return [synonym for (group,) in groups for synonym in SYNONYMS[group]]
 
 
-def snippet(passage_id: int, expression: str) -> SafeString:
-    """Return an excerpt of a passage as HTML, with the matches of an FTS5 query marked."""
-    ((excerpt,),) = _execute(
-        "SELECT snippet(passages, 3, ?, ?, ' … ', ?) FROM passages "
-        "WHERE passages MATCH ? AND rowid = ?",
-        *(_OPEN, _CLOSE, _SNIPPET_WORDS, expression, passage_id),
-    ) or _execute("SELECT passage FROM passages WHERE rowid = ?", passage_id)
-    html = str(escape(excerpt.replace(SEAM, ""))).replace(_CLOSE + _OPEN, "")
+def excerpt(passage_id: int, expression: str) -> SafeString:
+    """Return an excerpt of a passage as HTML, with the matches of an FTS5 query marked.
+
+    A short passage, such as the first step of a list, continues with the passages after it. A
+    table row is complete in itself.
+    """
+    first, text = passages()[passage_id], _snippet(passage_id, expression)
+    for number, passage in enumerate(passages()[passage_id + 1 :], passage_id + 1):
+        complete = first.subject or len(text.split()) >= _MIN_EXCERPT_WORDS
+        if complete or passage.location != first.location:
+            break
+        text += " … " if passage.subject else " "
+        text += _snippet(number, expression)
+    html = str(escape(text.replace(SEAM, ""))).replace(_CLOSE + _OPEN, "")
     return SafeString(html.replace(_OPEN, "<mark>").replace(_CLOSE, "</mark>"))
 
 
@@ -123,6 +175,18 @@ def vocabulary() -> dict[str, str]:
     return {word.lower(): word for word, _ in reversed(counts.most_common())}
 
 
+def _snippet(passage_id: int, expression: str) -> str:
+    found = _execute(
+        "SELECT snippet(passages, 1, ?, ?, ' … ', ?) FROM passages "
+        "WHERE passages MATCH ? AND rowid = ?",
+        *(_OPEN, _CLOSE, _SNIPPET_WORDS, expression, passage_id),
+    )
+    if found:
+        return str(found[0][0])
+    beginning = passages()[passage_id].text.split()
+    return " ".join(beginning[:_SNIPPET_WORDS]) + (" …" if beginning[_SNIPPET_WORDS:] else "")
+
+
 def _execute(statement: str, *parameters: object) -> list[Any]:
     with _lock:  # request threads share one connection
         return _connection().execute(statement, parameters).fetchall()
@@ -132,7 +196,10 @@ def _execute(statement: str, *parameters: object) -> list[Any]:
 def _connection() -> sqlite3.Connection:
     connection = sqlite3.connect(":memory:", check_same_thread=False)
     connection.executescript(_SCHEMA)
-    connection.executemany("INSERT INTO passages VALUES (?, ?, ?, ?, ?)", _passage_rows())
+    connection.executemany(
+        "INSERT INTO passages (rowid, subject, passage, names) VALUES (?, ?, ?, ?)",
+        _passage_rows(),
+    )
     connection.executemany("INSERT INTO headings VALUES (?, ?)", _heading_rows())
     connection.executemany(
         "INSERT INTO synonyms VALUES (?, ?, ?)",
@@ -146,26 +213,22 @@ def _connection() -> sqlite3.Connection:
     return connection
 
 
-@cache
-def _first_passages() -> dict[int, int]:
-    return dict(_execute("SELECT location, MIN(rowid) FROM passages GROUP BY location"))
-
-
 def _heading_rows() -> Iterator[tuple[int, str]]:
     for number, location in enumerate(locations()):
-        for heading in (location.section.title, *example_questions().get(location.link, ())):
+        for heading in (location.section.title, *location.questions):
             yield number, parted(heading)
+    for passage in passages():
+        # A row defines the identifiers that precede any parameters or error message.
+        for name in joined(re.split("[(:]", passage.subject)[0]).split():
+            yield passage.location, name
 
 
-def _passage_rows() -> Iterator[tuple[int, str, str, str, str]]:
-    for number, location in enumerate(locations()):
-        # A heading without text of its own is described by the headings below it.
-        for passage in location.section.passages or (_subheadings(location),):
-            # The subject of a table row is its first cell.
-            subject = passage.partition(" · ")[0] if " · " in passage else ""
-            text = parted(" ".join(passage.split()))
-            subject = f"{parted(subject)} {joined(subject)}"
-            yield number, location.text.title, subject, text, joined(passage)
+def _passage_rows() -> Iterator[tuple[int, str, str, str]]:
+    for number, passage in enumerate(passages()):
+        if not locations()[passage.location].section.passages:
+            continue  # A list of subheadings would compete with the subsections themselves.
+        subject = f"{parted(passage.subject)} {joined(passage.subject)}"
+        yield number, subject, parted(" ".join(passage.text.split())), joined(passage.text)
 
 
 def _subheadings(location: Location) -> str:

@@ -10,15 +10,25 @@ SEAM = "\N{ZERO WIDTH SPACE}"
 """The invisible separator that is inserted between the words of a camelCase identifier."""
 STOP_WORDS = frozenset(
     _WORD.findall(
-        "a about after again all also am an and any anyone are aren arent as at be because been "
-        "but by can cannot cant could d did didn didnt do does doesn doesnt don dont for from get "
-        "gets getting got had happen happens has have how i if im in into is isn isnt it its ive "
-        "just know ll m many may me mean means mine much my need no not of on or our out please "
-        "possible re s should so some still t than that the their them then there they this to "
-        "too up us use using ve want was way we were what whats when where which who why will "
-        "with won wont work works would you your "
+        "a able about actually after again all allowed also always am an and any anybody anyone "
+        "anything anyway anywhere are aren arent as at available basically be because been but by "
+        "can cannot cant could couldn couldnt d did didn didnt do does doesn doesnt don dont each "
+        "either else ever exactly fine for from get gets getting give gives going got had happen "
+        "happens has hasn hasnt have haven havent he hello her hey hi him his how i idk if im in "
+        "instead into is isn isnt it its ive just kind know like ll lol look looking looks m many "
+        "matter may maybe me mean means might mine much must my need no not now of ok okay on ones "
+        "or our ours out per permitted please pls plz possible quite re really s said say says she "
+        "should shouldn shouldnt so some somebody somehow someone something somewhere specific "
+        "still stuff supported supposed sure t tell than thanks that the their them then there "
+        "these they thing things think this those thought through to too trying u up ur us use "
+        "using ve very via vs want was wasn wasnt way we went were what whats when where whether "
+        "which who why will with won wont work works would wouldn wouldnt wtf yet you your "
     )
 )
+QUESTION_WORDS = frozenset(
+    _WORD.findall("allowed can get happens many mean much not per when where who why")
+)
+"""Stop words that tell similar questions apart: "where is my grade", "when do I get my grade"."""
 
 
 def words(text: str) -> list[str]:
