@@ -10,11 +10,18 @@ function isElsewhere(time) {
   return there !== -new Date(time.dateTime).getTimezoneOffset();
 }
 
+// Formats a duration in two units, omitting the smaller one if it is zero: "in 4 days 3 h", "in 4 days".
+function inTwoUnits(large, largeUnit, small, smallUnit) {
+  return `in ${large} ${largeUnit}${small ? ` ${small} ${smallUnit}` : ""}`;
+}
+
 function leftWords(seconds) {
   const [days, hours, minutes] = [seconds / 86400, seconds / 3600, seconds / 60].map(Math.floor);
   if (seconds <= 0) return "closed";
-  if (days >= 2) return `in ${days} days ${hours % 24} h`;
-  return hours ? `in ${hours} h ${minutes % 60} min` : `in ${minutes} min ${Math.floor(seconds % 60)} s`;
+  if (days >= 2) return inTwoUnits(days, "days", hours % 24, "h");
+  if (hours) return inTwoUnits(hours, "h", minutes % 60, "min");
+  if (minutes) return inTwoUnits(minutes, "min", Math.floor(seconds % 60), "s");
+  return `in ${Math.max(1, Math.floor(seconds))} s`;
 }
 
 function countDown(element, end) {

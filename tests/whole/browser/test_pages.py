@@ -211,6 +211,22 @@ def test_a_deadline_counts_down_whatever_the_visitors_clock_says(stranger: Page)
         page.clock.fast_forward("01:00:00")
 
 
+def test_the_countdown_omits_a_unit_that_is_zero(stranger: Page):
+    page = stranger
+    page.clock.install(time=0)
+    visit(page, "/leaderboard/")
+    page.clock.pause_at(3600)
+    expected = {345_660: "in 4 days", 7205: "in 2 h", 120: "in 2 min", 45: "in 45 s"}
+    page.locator("main").evaluate(
+        """(main, seconds) => {
+        main.innerHTML = seconds.map((left) => `<b role="timer" data-left="${left}"></b>`).join("");
+        main.dispatchEvent(new CustomEvent("live:changed", {bubbles: true, detail: {old: main}}));
+    }""",
+        list(expected),
+    )
+    expect(page.get_by_role("timer")).to_have_text(list(expected.values()))
+
+
 def test_ticking_two_teams_compares_them(open_page: OpenPage):
     page = open_page()
     visit(page, "/leaderboard/")
