@@ -41,8 +41,8 @@ class MergeForm(forms.Form):
         Team.objects.none(),
         label="Merge into",
         empty_label="Choose a team",
-        help_text="All members move to the selected team. Submissions and results stay with this"
-        " team, where the staff can still see them.",
+        help_text="All members move to the selected team. Submissions and results are not moved,"
+        " and the staff can still see them on this page.",
     )
 
     def __init__(self, *args: Any, team: Team) -> None:
@@ -84,7 +84,7 @@ class BaselineForm(TeamForm):
         limits = Limits(upload_bytes=settings.UPLOAD_MAX_BYTES)
         if bool(shipped) == bool(file):
             most = megabytes(limits.upload_bytes)
-            raise ValidationError(f"Choose either a sample team or a file of up to {most}.")
+            raise ValidationError(f"Either choose a sample team or upload a file (up to {most}).")
         try:
             archive = read_upload(file.read(), file.name, limits) if file else our_team(shipped)
         except ArchiveError as error:

@@ -100,7 +100,7 @@ class LendingForm(forms.Form):
     comparison_matches = IntegerField(
         label="Maximum matches per comparison",
         help_text=f"Detecting a small difference takes about {USUAL_MATCHES} matches."
-        " Showing that two submissions are equal can take twice as many.",
+        " Confirming that two submissions are equally strong can take twice as many.",
         min_value=20,
         max_value=2 * MOST_PAIRS,
     )

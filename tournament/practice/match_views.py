@@ -66,7 +66,7 @@ def notes(request: HttpRequest, pk: int, number: int, side: str) -> HttpResponse
         if one == side:
             require(request.user, Resource.LOGS, team)
             return send_notes(request, found.replay_sha256, one, logs, 0)
-    raise Http404("This side has no debug log.")
+    raise Http404("There is no debug log for this team in this match.")
 
 
 @gzip_page

@@ -54,7 +54,9 @@ class Quota:
         if not self.course.practice_matches:
             return "Practice on the server is turned off for this course."
         if any(one.is_open and one.old_id is None for one in self.asked):
-            return "Your team already has practice in progress. Stop it or wait until it finishes."
+            return (
+                "Your team is already playing practice matches. Stop them or wait until they end."
+            )
         if matches > self.matches_left:
             return (
                 f"You asked for {matches} matches, but your team has {self.matches_left} left. "

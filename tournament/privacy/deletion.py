@@ -53,7 +53,9 @@ def _delete(pk: int) -> str:
     hold(Course.objects.all())
     user = User.objects.filter(pk=pk).first()
     if user is None:
-        raise Refusal("This account has just changed or been deleted. Reload the page.")
+        raise Refusal(
+            "This account was changed or deleted after you opened the page. Reload the page."
+        )
     for person in user.enrolments.filter(course__archived_at=None):
         check_change(person, CourseRole.STUDENT, None)
     _forget_computers(user)

@@ -22,8 +22,8 @@ from .places import matches_to_decide, range_words
 
 LATEST = 12
 NO_VERSION = "No submission has passed its check"
-NOT_PLAYED = "No finished, rated tournament with public results yet"
-TAKEN_OUT = "Removed from their tournaments"
+NOT_PLAYED = "Waiting for their first published results from a rated tournament"
+TAKEN_OUT = "Removed from the tournaments that they entered"
 
 
 @dataclass(frozen=True)

@@ -73,9 +73,12 @@ def oidc_rules(issuer: str) -> dict[str, list[str]]:
     elif host_of(issuer) == GOOGLE and "hd" not in rules:
         domains = env.names("REGISTRATION_DOMAINS") or ["uni.example"]
         pairs = ",".join(f"hd={domain.removeprefix('@')}" for domain in domains)
-        advice = f"Name your Google Workspace domains, for example {setting}={pairs}."
+        advice = f"Restrict sign-in to your Google Workspace domains, such as {setting}={pairs}."
     elif not rules:
-        advice = f"Set {setting}=NAME=VALUE to a claim that only your university's members have."
+        advice = (
+            f"Set {setting} to a claim that only members of your university have, "
+            "in the form NAME=VALUE."
+        )
     else:
         return rules
     raise ImproperlyConfigured(

@@ -54,7 +54,9 @@ def arrived(request: HttpRequest, claims: Claims, target: str | None) -> HttpRes
     """Raises Refusal."""
     target = target or settings.LOGIN_REDIRECT_URL
     if claims.email_problem:
-        log.warning("Single sign-on without an email address: %s", claims.email_problem)
+        log.warning(
+            "Single sign-on did not provide a usable email address: %s", claims.email_problem
+        )
     connects = request.user.is_authenticated and services.owner_of(claims) != request.user
     user = None if connects else services.sign_in(claims)
     if user is None:

@@ -33,7 +33,7 @@ export const lacksNumpy = (fault) => !given.images.numpy && /No module named 'nu
 export function faultCard(fault, go) {
   const card = element("div", { className: "card fault" }, element("p", { className: "fault-message" }, fault.message));
   const { text, href } = readHint(fault.hint);
-  const hint = lacksNumpy(fault) ? `You can use numpy on this page only when the server has it. ${given.withoutNumpy}` : text;
+  const hint = lacksNumpy(fault) ? `numpy works on this page only after the server has set it up. ${given.withoutNumpy}` : text;
   if (hint) {
     const more = element("a", { href, target: "_blank", className: "nowrap" }, "Learn more");
     card.append(element("p", { className: "hint" }, element("strong", {}, "Hint:"), ` ${hint} `, more));

@@ -63,6 +63,6 @@ export class HandIn {
     bar.hidden = true;
     if (location) return this.sent(location);
     if (link) await this.visit(this.dialog.dataset.team);
-    this.trouble.textContent = link ? "Your code was not submitted because your sign-in or your team has changed. Please try again." : words;
+    this.trouble.textContent = link ? "Your code was not submitted because your sign-in session or your team has changed since you opened this page. Please try again." : words;
   }
 }

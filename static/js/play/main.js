@@ -111,8 +111,8 @@ const check = () => doing("Checking…", async (work) => {
   }
   if (found.layout_fault) {
     report(team, { ...found, fault: found.layout_fault });
-    say("Your code failed on every real layout that was tried, and was not submitted.", "bad");
-    return anyway("Your code failed on every real layout that was tried.");
+    say("Your code was not submitted because it failed on every real layout that was tried.", "bad");
+    return anyway("Your code failed on every real layout that was tried. It passed only on a test layout with no inner walls.");
   }
   say("Your code passed the check.", "good");
   handIn.open(team, `Your code passed the check${team === forfeited ? ", but it forfeited its last match because of an error" : ""}.`, sent);

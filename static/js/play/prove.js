@@ -14,7 +14,7 @@ async function prove(address, work) {
   if (difference) return [verdict("bad", "Verification failed: your browser got a different result."), element("p", {}, `${difference} Please tell an instructor.`)];
   const moves = `${replay.moves.length} move${replay.moves.length === 1 ? "" : "s"}`;
   const [headline, more, digest] = reason
-    ? [`Verified against the rules: ${moves}, same digest.`, `${reason} The agents were therefore not re-run. Every move was legal and the score is correct, but this does not prove that these agents chose the moves.`, replay.digest]
+    ? [`Verified against the rules: ${moves}, same digest.`, `${reason} For that reason, only the recorded moves were checked, without running the agents again. Every move was legal and the score is correct, but this does not prove that these agents chose the moves.`, replay.digest]
     : [`Verified: same ${moves}, same digest.`, "Both teams were re-run in your browser. They made the same moves and used the same number of instructions for each move.", replay.evidence.evidence_digest];
   return [verdict("good", headline), element("p", {}, more), element("p", { className: "mono soft" }, digest)];
 }

@@ -200,7 +200,7 @@ def test_an_error_of_ours_is_tried_three_times_then_somebody_can_ask_again(
 def test_a_finished_check_is_not_run_again(agent: Agent, client_of: Any, bob: User) -> None:
     checked(agent, READY)
     page = client_of(bob).post(f"/agents/{agent.pk}/again/", follow=True).text
-    assert "only after a server error" in page
+    assert "only if it failed because of a server error" in page
     with pytest.raises(checks.Refusal):
         check_again(agent=agent)
 

@@ -79,7 +79,7 @@ def test_one_click_lets_the_newest_play_again(owls, member):
 
 def test_an_upload_after_the_choice_plays_as_soon_as_it_is_ready(owls, member, bob):
     choose(member, owls, 1)
-    assert "A new submission will replace it" in member.get("/my-team/").text
+    assert "will become active instead" in member.get("/my-team/").text
     fourth = uploaded(owls, bob)
     assert "v1 stays active until" in member.get("/my-team/").text
     checked(fourth, READY)

@@ -102,7 +102,7 @@ def test_a_crash_at_the_sixtieth_move_is_on_the_page_and_the_version_stays_ready
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
     assert WARNING in page
     assert "This submission passed its check" in page
-    assert "Trial matches run when the server is idle: 1 of 4 played" in page
+    assert "Trial matches run when the server is idle. 1 of 4 played" in page
     assert FAULT_HEADING.search(page)
     assert "pacman-engine play --red myteam --blue baseline --layout citadel --seed 1" in page
     assert Page(page).faults == []
@@ -175,7 +175,9 @@ def test_everything_else_goes_first(
     work.run(KIND, trial.pk)
     trial.refresh_from_db()
     assert (played, trial.state, trial.attempt) == ([], "queued", 0)
-    assert f"Waiting for {words}." in client_of(bob).get(f"/agents/{trial.agent_id}/").text
+    assert (
+        f"Waiting for {words} to finish." in client_of(bob).get(f"/agents/{trial.agent_id}/").text
+    )
     end()
     assert due(Trial.objects.all()).exists()
     work.run(KIND, trial.pk)

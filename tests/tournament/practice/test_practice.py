@@ -153,7 +153,7 @@ def test_results_are_written_in_their_order_and_once_whichever_master_brings_the
 def test_a_team_has_one_at_a_time_and_its_share_of_a_day(machine, ask, clock, client_of, bob, eve):
     Course.objects.update(practice_matches=4)
     ask(bob, boards=["glowworm", "citadel"])
-    assert "already has practice in progress" in ask(bob)
+    assert "already playing practice matches" in ask(bob)
     client_of(bob).post(f"{Practice.objects.get().get_absolute_url()}stop/")
     ask(bob)
     machine.play_all()

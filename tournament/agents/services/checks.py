@@ -123,7 +123,8 @@ def check_again(*, agent: Agent) -> None:
         check = Check.objects.select_for_update().get(agent=agent)
         if not work.retry(check):
             raise Refusal(
-                "A check can be repeated only after a server error. Submit again for a new check."
+                "A check can be run again only if it failed because of a server error."
+                " To get a new check, submit your code again."
             )
         queue(check)
 

@@ -22,7 +22,10 @@ from . import teams
 
 MAX_OPEN = 10
 MAX_PER_DAY = 30
-CLOSED = "This invitation has expired, been revoked or been answered. Ask the team for a new one."
+CLOSED = (
+    "This invitation is no longer valid. It has expired, or it was revoked or already answered."
+    " Ask the team for a new one."
+)
 
 
 @transaction.atomic

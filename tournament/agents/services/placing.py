@@ -56,7 +56,10 @@ def move(*, course: Course, user: User, to: Team | str | None) -> None:
 
     def change() -> None:
         if not people(lock(course)).filter(user=user).exists():
-            raise Refusal("This person has just registered or left the course. Reload the page.")
+            raise Refusal(
+                "Nothing was changed, because this person created an account or left the course"
+                " after you opened the page. Reload the page."
+            )
         place(course, {user: teams.new_teams(course, [to])[0] if isinstance(to, str) else to})
 
     atomically(change)

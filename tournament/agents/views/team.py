@@ -45,7 +45,7 @@ from .outcomes import told
 
 MY_TEAM = "You need an account to create or join a team, submit agents and see your results."
 UNTIL = (
-    "Your next submission will replace it as soon as it passes its check."
+    "The next submission that passes its check will become active instead."
     " Tournaments that have started or are past their deadline are not affected."
 )
 HELD = "invitation"
