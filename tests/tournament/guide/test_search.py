@@ -48,6 +48,12 @@ def test_a_method_is_found_in_every_naming_style(question):
         ("where does my agent start?", "rules.md#the-board"),
         ("numpy", "rules.md#numpy"),
         ("memory limit", "rules.md#limits"),
+        ("leaderboard", "ratings.md#read-the-leaderboard"),
+        ("submit", "submitting.md#submit-your-agent"),
+        ("is saving the same as submitting", "faq.md#is-saving-a-draft-the-same-as-submitting"),
+        ("submit from the cli", "faq.md#can-i-submit-from-the-terminal"),
+        ("do power pellets stack", "faq.md#what-does-a-capsule-power-pellet-do"),
+        ("KeyError: (3, 5)", "faq.md#what-causes-a-keyerror"),
         ("illegal actoin", "troubleshooting.md#common-errors"),
         ("SITE_URL", "settings.md#web-server"),
         (

@@ -47,8 +47,8 @@ position, location, coordinates, pos
 action, move
 illegal, invalid
 noisy, noise, sonar
-visible, sight, see, invisible, unseen, fog
-defend, defence, defense, defensive, defender
+visible, sight, see, saw, invisible, unseen, fog
+defend, defence, defense, defensive, defender, patrol
 attack, offence, offense, offensive, attacker
 pathfinding, shortest path, bfs, astar, dijkstra, dfs, ucs, path finding, path planning,
     breadth first
@@ -71,8 +71,8 @@ print, output, stdout, console, logging
 random, randomness, seed, deterministic
 thread, multithreading, multiprocessing, parallel
 network, internet, socket, web request, http request
-save, store, persist, remember
-multiple, several, more than one
+save, store, persist, remember, unsaved
+multiple, several, more than one, lots of
 locally, local, offline, own computer, my computer, laptop, own machine, my machine, at home
 terminal, command line, cli, shell, powershell, cmd
 install, set up, setup
@@ -87,7 +87,7 @@ plagiarism, similarity, cheating, moss, plagiarize, collusion, academic integrit
 matplotlib, networkx, opencv, seaborn, pygame, tqdm, pandas
 chatgpt, gpt, copilot, claude, gemini, llm, llms, ai, generative ai
 shortcut, hotkey, key binding, keybinding, keybind
-graphics, gui, headless, window
+graphics, gui, headless
 confirmation, verification, activation
 schedule, timetable
 site, website, portal, web page
@@ -131,7 +131,7 @@ change, edit, modify
 choose, select, pick, specify
 gpu, cuda
 eat, ate, eaten, consume, collect
-end, finish, terminate
+end, finish
 often, frequently, frequency
 myself, itself, ourselves, mirror match
 move, turn
@@ -157,6 +157,15 @@ learning platform, lms, canvas, moodle, blackboard
 single sign on, sso, saml, oidc, shibboleth, azure ad, entra, okta
 setting, configuration, config, environment variable
 upgrade, update
+chase, hunt, intercept, pursue
+rerun, re run, run again, reproduce
+backup, back up
+knockout, bracket, playoff, elimination
+rate limit, cooldown, quota
+second capsule, another capsule, two capsules
+stand still, stay still, stay put, skip a turn
+stand still, not move, doesnt move, wont move, isnt moving, doesn t move, won t move
+truncated, cut off
 """
 
 SYNONYMS = tuple(
