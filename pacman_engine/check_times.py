@@ -57,7 +57,8 @@ def warnings(found: dict[str, Any] | None, limits: TimeLimits) -> Iterator[str]:
     if slowest_start > NEAR * limits.startup:
         yield (
             f"An agent took {slowest_start:.1f} s to start, and the limit is {limits.startup:g} "
-            "s. Do less work at start-up, because exceeding the limit forfeits the match."
+            "s. Do less work at start-up, because a team that exceeds the limit forfeits the "
+            "match."
         )
     if found["largest"] > NEAR * limits.warning:
         yield (

@@ -148,10 +148,14 @@ class Comparison:
             return f"{self.new} is {self.verdict} than {self.old} on these layouts."
         if self._is_exhausted:
             return (
-                "Undecided, because these teams keep repeating the same matches. Use more layouts."
+                "The comparison is undecided, because these teams keep playing identical "
+                "matches. Use more layouts."
             )
         if self.is_over:
-            return f"Still undecided at the limit of {2 * len(self.pairs)} matches."
+            return (
+                "The comparison is still undecided after reaching the limit of "
+                f"{2 * len(self.pairs)} matches."
+            )
         return f"Is {self.new} better than {self.old}? Not decided yet."
 
     def _records(self) -> Iterator[str]:
@@ -168,11 +172,14 @@ class Comparison:
             ends = Counter(result.half_points for pair in self.pairs for result in pair)
             for end, did, wanted in ((2, "won", "stronger"), (0, "lost", "weaker")):
                 if ends[end] >= _LOPSIDED * ends.total():
-                    yield f"Both {did} nearly every match. Try {wanted} opponents."
+                    yield f"Both versions {did} nearly every match. Try {wanted} opponents."
             if all(old == new for old, new in self.pairs):
-                yield "Both made exactly the same moves in every match."
+                yield "Both versions made exactly the same moves in every match."
             low, high = (round(50 + 100 * way) for way in (-MATTERS, MATTERS))
-            yield f"A score between {low}% and {high}% counts as no meaningful difference."
+            yield (
+                f"If the score is between {low}% and {high}%, the two versions are considered "
+                "equally strong."
+            )
 
     def _plot(self) -> dict[str, Any]:
         """The points of an SVG polygon and polyline in a field of 100 by 100, 100 % at the top."""

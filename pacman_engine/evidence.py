@@ -93,7 +93,9 @@ def untrue(evidence: Evidence, replay: Mapping[str, Any]) -> Iterator[str]:
     if runtime["engine_version"] != replay["engine_version"]:
         yield "The evidence and the replay record different engine versions."
     if (backend == METERED_BACKEND) != bool(runtime["image"] and runtime["wasmtime"]):
-        yield "The runtime in the evidence does not match its backend."
+        yield (
+            "The runtime details in the evidence do not match the backend that the evidence names."
+        )
     told = list(inconsistencies(fuel, backend=backend, moves=len(replay["moves"]), starter=starter))
     if not told and fuel is not None:
         limits = TimeLimits.parse(evidence["limits"])

@@ -75,7 +75,7 @@ def job_spec(
     for what cannot be played.
     """
     if not 1 <= length <= MAX_LENGTH:
-        raise ValueError(f"The length must be 1 to {MAX_LENGTH} moves.")
+        raise ValueError(f"The match length must be between 1 and {MAX_LENGTH} moves.")
     if backend not in BACKENDS:
         raise ValueError(f"Unknown backend {backend!r}.")
     lots = Lots(secret, tournament, job)
@@ -177,14 +177,16 @@ def _check_spec(spec: Mapping[str, Any]) -> None:
     except ValueError as error:
         raise JobError(f"The job cannot be played: {error}") from error
     if not 1 <= spec["length"] <= MAX_LENGTH:
-        raise JobError(f"The job's match length must be 1 to {MAX_LENGTH} moves.")
+        raise JobError(f"The job's match length must be between 1 and {MAX_LENGTH} moves.")
     _check_seats(spec)
 
 
 def _check_seats(spec: Mapping[str, Any]) -> None:
     for number, match in enumerate(spec["matches"], start=1):
         if not (match["number"] == number and {match["red"], match["starter"]} <= {0, 1}):
-            raise JobError(f"Match {number} of the job has an invalid number, side or starter.")
+            raise JobError(
+                f"Match {number} of the job has an invalid match number, side or starting team."
+            )
         if not (match["seed"] and match["seed"].isprintable()):
             raise JobError(f"The seed of match {number} must be printable text.")
     if not all(_are_options(team["options"]) for team in spec["teams"]):
@@ -200,7 +202,7 @@ def _openers(spec: Mapping[str, Any]) -> list[Opener]:
     try:
         image = image_for(spec["backend"], spec["engine_version"], spec["runtime"])
     except RuntimeMissing as error:
-        raise JobError(f"The job cannot be played here. {error}") from error
+        raise JobError(f"The job cannot be played on this machine. {error}") from error
     return [opener(spec["backend"], _archive(team), image) for team in spec["teams"]]
 
 

@@ -209,7 +209,7 @@ def _check_characters(rows: list[str]) -> None:
 
 def _check_shape(rows: list[str]) -> None:
     if not rows:
-        raise LayoutError("The layout is empty. Draw one, using % for walls.")
+        raise LayoutError("The layout is empty. Draw a layout, using % for walls.")
     lengths = [len(row) for row in rows]
     width, height = Counter(lengths).most_common(1)[0][0], len(rows)
     for number, length in enumerate(lengths, start=1):

@@ -71,7 +71,7 @@ def image_for(
     if backend != METERED_BACKEND:
         if any(runtime.values()):
             raise RuntimeMissing(
-                f"A runtime is specified, but the {backend} backend does not use one."
+                f"A runtime image is specified, but the {backend} backend does not use one."
             )
         return None
     from pacman_engine.runtime import WASMTIME_VERSION
@@ -79,16 +79,16 @@ def image_for(
     wanted, ours = runtime["wasmtime"], WASMTIME_VERSION
     if not wanted or wanted != ours:
         raise RuntimeMissing(
-            f"The match needs the fuel table of wasmtime {wanted[:20]!r}, but this engine uses "
-            f"{ours!r}."
+            f"The match needs wasmtime version {wanted[:20]!r}, but this engine uses {ours!r}. "
+            "Different versions may measure computing time differently."
         )
     if not is_sha256(runtime["image"]):  # what came from outside must name no file of ours
         raise RuntimeMissing("The match does not specify a runtime image by its SHA-256.")
     image = given or named_image(runtime["image"])
     if image.sha256 != runtime["image"]:
         raise RuntimeMissing(
-            f"The match needs the runtime image {runtime['image']}, but {image.path} is "
-            f"{image.sha256}."
+            f"The match needs the runtime image {runtime['image']}, but {image.path} has the "
+            f"SHA-256 {image.sha256}."
         )
     if version_of(image) != version:
         raise RuntimeMissing(

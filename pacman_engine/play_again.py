@@ -111,17 +111,20 @@ def _differences(told: Replay, played: Replay) -> Iterator[str]:
     for agent in range(AGENTS if one and other else 0):
         if one["startup"][agent] != other["startup"][agent]:
             yield (
-                f"Agent {agent} used {other['startup'][agent]} fuel for its start-up, but the "
-                f"replay records {one['startup'][agent]}."
+                f"Agent {agent} used {other['startup'][agent]} units of fuel to start up in the "
+                f"re-run, but the replay records {one['startup'][agent]}."
             )
     for number, (was, now) in enumerate(zip(told["moves"], played["moves"], strict=False)):
         agent = (told["starter"] + number) % AGENTS
         if was != now:
-            yield f"Move {number} (agent {agent}) is {now}, but the replay records {was}."
+            yield (
+                f"Move {number} (agent {agent}) is {now} in the re-run, but the replay records "
+                f"{was}."
+            )
         if one and other and one["moves"][number] != other["moves"][number]:
             yield (
-                f"Move {number} (agent {agent}) used {other['moves'][number]} fuel, but the "
-                f"replay records {one['moves'][number]}."
+                f"Move {number} (agent {agent}) used {other['moves'][number]} units of fuel in "
+                f"the re-run, but the replay records {one['moves'][number]}."
             )
     yield from _different_ends(told, played)
 

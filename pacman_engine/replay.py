@@ -203,16 +203,18 @@ def _check_format(found: object) -> None:
 
 def _check_limits(replay: Replay) -> None:
     if not 1 <= replay["length"] <= MAX_LENGTH:
-        raise ReplayError(f"The replay's length must be 1 to {MAX_LENGTH}.")
+        raise ReplayError(f"The replay's length must be between 1 and {MAX_LENGTH} moves.")
     if replay["starter"] not in (0, 1):
-        raise ReplayError("The replay's starter must be 0 or 1.")
+        raise ReplayError("The replay's starter (the agent that moves first) must be 0 or 1.")
     if len(replay["moves"]) > replay["length"] or set(replay["moves"]) - set(ACTIONS):
         raise ReplayError(
-            "The replay's moves must consist of the characters NSEW- and must not exceed its "
-            "length."
+            "The replay's moves must each be N, S, E, W or -, and there must not be more moves "
+            "than the match length allows."
         )
     if len(replay["faults"]) > 2 or replay["end"] not in set(End):
-        raise ReplayError("The replay has an unknown end or too many faults.")
+        raise ReplayError(
+            "The replay gives an unknown reason for the end of the match, or lists too many faults."
+        )
     if any(len(replay[field]) > MAX_NAME for field in ("red", "blue", "layout_name", "seed")):
         raise ReplayError(f"A name in the replay is longer than {MAX_NAME} characters.")
     if abs(replay["score"]) > MAX_LENGTH:
@@ -270,7 +272,9 @@ def play_through(replay: Mapping[str, Any]) -> Iterator[State]:
     yield state
     for number, letter in enumerate(replay["moves"]):
         if state.over and ours:
-            raise ReplayError(f"Move {number} comes after the match was won.")
+            raise ReplayError(
+                f"The replay contains move {number}, but the match had already been won by then."
+            )
         agent = (replay["starter"] + number) % AGENTS
         try:
             state = state if state.over else successor(state, agent, ACTIONS[letter])
@@ -311,7 +315,10 @@ def _check_end(end: End, state: State, moves: int, replay: Mapping[str, Any]) ->
         End.VOID: guilty == set(Side) and moves == 0,
     }
     if not fits[end]:
-        raise ReplayError(f"The match cannot have ended as {str(end)!r} after {moves} moves.")
+        raise ReplayError(
+            f"The replay says that the match ended as {str(end)!r}, which is not possible after "
+            f"these {moves} moves."
+        )
 
 
 def _check_fault(fault: Fault, state: State, moves: int, replay: Mapping[str, Any]) -> None:
@@ -324,7 +331,10 @@ def _check_fault(fault: Fault, state: State, moves: int, replay: Mapping[str, An
     else:
         fits = not ended and fault.agent == (replay["starter"] + moves) % AGENTS
     if fault.move != moves or not fits:
-        raise ReplayError(f"A {str(fault.kind)!r} fault cannot occur after move {moves}.")
+        raise ReplayError(
+            f"The replay records a {str(fault.kind)!r} fault, which cannot occur after move "
+            f"{moves}."
+        )
 
 
 def verify(replay: Mapping[str, Any]) -> list[str]:

@@ -65,9 +65,9 @@ def _in_job(spec: Doc, result: Doc) -> Iterator[str]:
             yield f"The result's {field} does not match the job."
     outcome = job_outcome(result["matches"])
     if result["outcome"] != outcome:
-        yield "The outcome does not follow from the matches."
+        yield "The job's outcome is inconsistent with the results of its matches."
     if result["representative"] != representative(result["matches"], outcome):
-        yield "The representative match does not follow from the match results."
+        yield "The match chosen to represent the job is inconsistent with the match results."
 
 
 def _in_match(spec: Doc, match_spec: Doc, match: Doc) -> Iterator[str]:

@@ -24,7 +24,7 @@ _DOES = {
     FaultKind.ILLEGAL: "An agent chose an illegal action",
     FaultKind.MOVE_TIME: "An agent timed out",
     FaultKind.WARNINGS: "An agent made too many slow moves",
-    FaultKind.TOTAL_TIME: "An agent ran out of total time",
+    FaultKind.TOTAL_TIME: "An agent used up its total time for the match",
     FaultKind.MEMORY: "An agent ran out of memory",
     FaultKind.EXIT: "An agent exited unexpectedly",
     FaultKind.REPLY: "An agent sent an unreadable reply",

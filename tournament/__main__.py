@@ -8,16 +8,19 @@ import sys
 from typing import NoReturn
 
 _ADVICE = {
-    "is locked|Lock wait timeout": "Another program, such as a backup or a shell with an open "
-    "transaction, holds a lock. Stop that program or try again "
-    "later.",
+    "is locked|Lock wait timeout": (
+        "Another program, such as a backup or a shell with an open transaction, has locked the "
+        "database. Stop that program or try again later."
+    ),
     "is full|disk I/O": "Check the database's disk for free space and errors.",
     "unable to open|readonly": "Check that this user can write to the database file and its "
     "directory.",
     "no such (table|column)|Unknown column": "Run `manage.py migrate`.",
-    "TLS|SSL": "Add ?ssl-ca=/path/ca.pem to DATABASE_URL, where ca.pem is the certificate "
-    "authority that signed the server's certificate. To encrypt without verifying "
-    "the certificate, add ?ssl_mode=REQUIRED instead.",
+    "TLS|SSL": (
+        "Add ?ssl-ca=/path/ca.pem to DATABASE_URL, where ca.pem is the certificate of the CA "
+        "that signed the server's certificate. To encrypt without verifying the certificate, add "
+        "?ssl_mode=REQUIRED instead."
+    ),
 }
 
 

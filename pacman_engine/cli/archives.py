@@ -32,8 +32,8 @@ def archive_of(
     found = found or _own(sha256)
     if found is None:
         raise UsageError(
-            f"Cannot find the {side} team's archive (SHA-256 {sha256}). Pass the team with "
-            f"--{side}, or a folder that contains the archive with --archives."
+            f"Cannot find the {side} team's archive (SHA-256 {sha256}). Use --{side} to specify "
+            "the team, or --archives to specify a folder that contains the archive."
         )
     return found
 
@@ -44,7 +44,7 @@ def _checked(side: str, sha256: str, given: str, main: str) -> TeamArchive:
         team = next((old for old in earlier_teams(given) if old.sha256 == sha256), team)
     if team.sha256 != sha256:
         raise OtherArchive(
-            f"The match was played by a different {side} team: {given} has the SHA-256 "
+            f"{given} is not the {side} team that played this match. It has the SHA-256 "
             f"{team.sha256}, but the replay records {sha256}."
         )
     return team
@@ -54,7 +54,8 @@ def _in_folder(sha256: str, folder: Path) -> TeamArchive | None:
     """The archive in a folder, whatever its name is there; only zips are looked at."""
     if not folder.is_dir():
         raise UsageError(
-            f"The folder {folder} does not exist. Pass --archives a folder of team archives."
+            f"The folder {folder} does not exist. Set --archives to a folder that contains team "
+            "archives."
         )
     paths = sorted(path for path in folder.glob("*.zip") if path.is_file())
     if len(paths) > MAX_FILES:

@@ -277,7 +277,8 @@ def _add_replays(commands: Commands) -> None:
     )
     _add_view(commands)
     text = (
-        "Compare this engine with recordings of the original engines. Exits with 1 on a mismatch."
+        "Check that this engine reproduces matches recorded with the original Pacman engines. "
+        "Exits with 1 on a mismatch."
     )
     parser = _command(commands, "conform", text, _later("replays", "conform"))
     parser.add_argument("files", nargs="+", metavar="FILE", help="a recording")

@@ -116,7 +116,7 @@ def _check_options(options: argparse.Namespace) -> None:
 def check_seed(seed: str | None, longest: int = MAX_NAME) -> None:
     """UsageError unless a replay can hold it."""
     if seed is not None and not (_is_text(seed) and len(seed) <= longest):
-        raise UsageError(f"The seed must have 1 to {longest} printable characters.")
+        raise UsageError(f"The seed must consist of 1 to {longest} printable characters.")
 
 
 def _is_text(value: str) -> bool:

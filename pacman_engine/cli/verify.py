@@ -100,11 +100,13 @@ def _check_sandbox(options: argparse.Namespace, backend: str) -> None:
     """A document from elsewhere must not talk this machine into running agents unprotected."""
     if options.sandbox not in (None, backend):
         raise UsageError(
-            f"The match was played with --sandbox {backend}. Remove your --sandbox option."
+            f"This match was played with --sandbox {backend}, so it must be verified with the "
+            "same sandbox. Remove your --sandbox option."
         )
     if backend == _UNSAFE and options.sandbox != backend:
         raise UsageError(
-            "The match was played without a sandbox. If you trust both teams, add --sandbox none."
+            "This match was played without a sandbox, so it must be verified without one. If you "
+            "trust both teams' code, add --sandbox none."
         )
     require_backend(backend)
 

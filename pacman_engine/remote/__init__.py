@@ -19,7 +19,12 @@ def refusal(args: list[Any], kwargs: dict[str, Any]) -> str:
         return "A job takes exactly one argument, its spec."
     backend = args[0].get("backend")
     return (
-        "" if backend == "wasm" else f"This host runs teams only in wasm, not in {backend!r:.40}."
+        ""
+        if backend == "wasm"
+        else (
+            "This host runs teams only with the wasm backend, but the job asks for "
+            f"{backend!r:.40}."
+        )
     )
 
 

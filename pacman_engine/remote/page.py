@@ -110,7 +110,11 @@ def _prove(question: Document, slot: Slot) -> Document:
         return {"difference": None}
     teams = [parse_archive(slot.read(side)) for side in ("red", "blue")]
     if [team.sha256 for team in teams] != replay["evidence"]["archives"]:
-        return {"difference": "The code that the site sent is not the code recorded in the replay."}
+        return {
+            "difference": (
+                "The code downloaded from the site does not match the code that played this match."
+            )
+        }
     image = find_image(replay["evidence"]["runtime"]["image"])
     played = play_again(replay, teams, image, progress=slot.progress)
     return {"difference": first_difference(replay, played)}

@@ -58,8 +58,8 @@ def _require_native() -> None:
 def _require_system(name: str, system: str, here: bool) -> None:
     if not here:
         raise BackendUnavailable(
-            f"The {name} backend needs {system}. Leave out --sandbox to use the default backend, "
-            "wasm."
+            f"The {name} backend needs {system}. To use the default backend (wasm), leave out "
+            "--sandbox."
         )
 
 

@@ -9,15 +9,15 @@ from pacman_engine.teams.hint_codes import Hint, HintCode
 
 _ENEMY_OUT_OF_SIGHT = Hint(
     HintCode.ENEMY_OUT_OF_SIGHT,
-    "Your code used a value that is None, probably the position of an enemy that is out of sight. "
-    "Check that getAgentPosition(i) is not None before you use it. To simulate the moves of a "
-    "hidden enemy, first give it an estimated position.",
+    "Your code used a value that is None, probably the position of an opponent that is out of "
+    "sight. Check that getAgentPosition(i) is not None before you use it. To simulate the "
+    "moves of a hidden opponent, first give it an estimated position.",
 )
 DAMAGED_PICKLE = Hint(
     HintCode.DAMAGED_PICKLE,
-    "The data file is damaged. Either Git or another program changed its line endings, or the file "
-    "was not closed after it was written. Copy the original file again. If you use Git, add the "
-    "line `*.pkl binary` to .gitattributes.",
+    "The data file is damaged. Git or another program may have changed its line endings, or "
+    "the file may not have been closed after it was written. Copy the original file again. If "
+    "you use Git, add the line `*.pkl binary` to .gitattributes.",
 )
 BREAKPOINT = Hint(
     HintCode.BREAKPOINT,
@@ -38,16 +38,16 @@ _BY_MESSAGE = (
           "grid[position].")),
     (r"(not supported between|unsupported operand).*'NoneType'|argument must be .*not 'NoneType'",
      Hint(HintCode.NONE_VALUE,
-          "One of these values is None. getAgentPosition(i) returns None for an enemy that is out "
-          "of sight, so check for None and skip that enemy. A function that ends without a return "
-          "statement also returns None.")),
+          "One of these values is None. getAgentPosition(i) returns None for an opponent that "
+          "is out of sight, so check for None and skip that opponent. A function that ends "
+          "without a return statement also returns None.")),
     (r"(not supported between|unsupported operand).*'(builtin_function_or_)?(method|function)'",
      Hint(HintCode.FUNCTION_NOT_CALLED,
           "One of these values is a function that was never called. Add () after its name.")),
     (r"'NoneType' object has no attribute '(append|extend|sort|add|remove|insert|update|pop)'",
      Hint(HintCode.METHOD_RETURNS_NONE,
-          "Methods that change a list or a set return None. Write `items.append(x)`, not "
-          "`items = items.append(x)`.")),
+          "Methods such as append, sort and add change a list or set in place and return None. "
+          "Write `items.append(x)`, not `items = items.append(x)`.")),
     (r"'set' object is not subscriptable",
      Hint(HintCode.SET_INDEX,
           "A set has no order, so you cannot index it or pass it to random.choice. Turn it into a "
@@ -62,8 +62,8 @@ _BY_MESSAGE = (
      _ENEMY_OUT_OF_SIGHT),
     (r"'NoneType' object has no attribute 'get_?[dD]istance'",
      Hint(HintCode.DISTANCES_NOT_READY,
-          "Maze distances have not been set up. Make CaptureAgent.registerInitialState(self, "
-          "gameState) the first line of your own registerInitialState.")),
+          "Maze distances have not been set up. Call CaptureAgent.registerInitialState(self, "
+          "gameState) on the first line of your own registerInitialState.")),
     (r"'NoneType' object has no attribute '(get|is|data)",
      Hint(HintCode.NO_PREVIOUS_OBSERVATION,
           "getPreviousObservation() returns None on an agent's first move. Check for None before "
@@ -75,8 +75,9 @@ _BY_MESSAGE = (
     (r"(min|max)\(\) (arg is an empty sequence|iterable argument is empty)"
      r"|Cannot choose from an empty sequence",
      Hint(HintCode.EMPTY_LIST,
-          "The list is empty. This can happen when no food or capsules are left, or when no enemy "
-          "is in sight. Check for an empty list first, or pass default=... to min or max.")),
+          "The list is empty. This can happen when no food or capsules are left, or when no "
+          "opponent is in sight. Check for an empty list first, or pass default=... to min or "
+          "max.")),
     (r"'PriorityQueue' object has no attribute '(put|get|empty|qsize)'",
      Hint(HintCode.WRONG_PRIORITY_QUEUE,
           "util.PriorityQueue has the methods push(item, priority), pop(), update() and isEmpty(). "
@@ -101,8 +102,9 @@ _BY_MESSAGE = (
     (r"(?i)'GameState' object has no attribute '(get_?(pacman|ghost|num_?food|food'|capsules')"
      r"|(generate|get_?legal)_?pacman|is_?(win|lose)')",
      Hint(HintCode.SINGLE_PLAYER_API,
-          "This method belongs to the single-player Pacman projects and does not exist in capture "
-          "the flag. The API reference lists the methods that gameState has here.")),
+          "This method belongs to the single-player Pacman projects and does not exist in "
+          "capture the flag. See the API reference for the methods that you can call on "
+          "gameState.")),
     (r"can't start new thread|Operation not permitted|Resource temporarily unavailable"
      r"|no (network|processes) in the sandbox|nothing (can end this wait|runs beside an agent)"
      r"|module 'os' has no attribute '(fork|exec|spawn|posix_spawn|kill)"
@@ -124,9 +126,10 @@ _BY_MESSAGE = (
     (r"^SystemExit",
      Hint(HintCode.MISSING_METHOD,
           "Either your code called sys.exit(), or a method such as chooseAction is missing or "
-          "misspelt in your agent's class, which calls util.raiseNotDefined(). Name the method "
-          "chooseAction if your file defines createTeam, and choose_action if it defines "
-          "create_team.")),
+          "misspelt in your agent's class. The default method then calls "
+          "util.raiseNotDefined(), which exits. If your file defines createTeam, name the "
+          "method chooseAction. If your file defines create_team, name the method "
+          "choose_action.")),
     (r"^(FileNotFoundError|OSError|PermissionError).*'([A-Za-z]:|\.?\\|[^']*\\\\)",
      Hint(HintCode.WINDOWS_PATH,
           "This Windows path does not exist where your agent runs. Put the file next to your main "
@@ -165,8 +168,8 @@ _BY_MESSAGE = (
           "with str(key) when you save and with ast.literal_eval(key) when you load.")),
     (r"^FileNotFoundError",
      Hint(HintCode.FILE_NOT_FOUND,
-          "Check that the file is in your zip. Paths start from the folder that contains your main "
-          "file, so use a relative path such as 'weights.json'.")),
+          "Check that the file is in your zip. Paths are relative to the folder that contains "
+          "your main file, so use a path such as 'weights.json'.")),
     (r"^PermissionError",
      Hint(HintCode.FILE_NOT_ALLOWED,
           "Agents can read and write files only in their own folder. Use a relative path such as "

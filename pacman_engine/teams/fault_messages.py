@@ -58,7 +58,9 @@ _READABLE = {
     r"It sent a reply that is no action\.": "The agent's reply to the referee was not an action.",
     r"It sent a reply that the referee cannot read\.": _UNREADABLE,
     r"It sent what is no reply.*": _UNREADABLE,
-    r"It sent something on the reply pipe .*": "The agent sent the referee unexpected data.",
+    r"It sent something on the reply pipe .*": (
+        "The agent sent data that the referee had not asked for."
+    ),
     r"It sent a reply that is not JSON\.": _UNREADABLE,
     r"It sent a reply of (\d+) bytes, where (\d+) are allowed\.": (
         r"The agent sent the referee a reply of \1 bytes. The limit is \2 bytes."

@@ -22,7 +22,7 @@ from pacman_engine.teams.removed import removed_hint
 _SLOW_START = Hint(
     HintCode.SLOW_START,
     "Do less work in createTeam and registerInitialState, and check them for an infinite loop. "
-    "They share one time limit with loading your code.",
+    "Loading your code and running these two functions all count towards the same time limit.",
 )
 _BY_KIND = {
     FaultKind.CREATE_TEAM: Hint(
@@ -42,8 +42,8 @@ _BY_KIND = {
     ),
     FaultKind.TOTAL_TIME: Hint(
         HintCode.TOTAL_TIMEOUT,
-        "Spend less time on each move. There is also a limit on the total time of all an agent's "
-        "moves in a match.",
+        "Spend less time on each move. Besides the limit for a single move, there is a limit on "
+        "the total time that an agent can use in a match.",
     ),
     FaultKind.MEMORY: Hint(
         HintCode.OUT_OF_MEMORY,
@@ -74,8 +74,8 @@ _WRONG_PARAMETERS = Hint(
 )
 _SLOW_LOAD = Hint(
     HintCode.SLOW_LOAD,
-    "Code outside functions runs when your file is loaded. Check that code for an infinite loop or "
-    "a long wait. Move slow work into registerInitialState, and make it faster.",
+    "Code outside functions runs when your file is loaded. Check that code for an infinite loop "
+    "or a long wait. Move any slow work into registerInitialState and speed it up.",
 )
 _SOURCE_TOO_LARGE = Hint(
     HintCode.SOURCE_TOO_LARGE,
@@ -152,8 +152,8 @@ def _saved_elsewhere(fault: TeamFault) -> Hint | None:
 def _pickle_needs(name: str) -> Hint:
     return Hint(
         HintCode.PICKLE_NEEDS_CODE,
-        f"The data file was saved by a program that had {name}, and cannot be loaded without it. "
-        "Add that code to your zip under the same name, or save only plain lists and dictionaries.",
+        f"The data file refers to {name} and cannot be loaded without it. Add that code to your "
+        "zip under the same name, or save the file again using only plain lists and dictionaries.",
     )
 
 
@@ -166,7 +166,8 @@ def _namesake(fault: TeamFault) -> Hint | None:
     return Hint(
         HintCode.STANDARD_LIBRARY_NAME,
         f"Python's standard module {module} does not define this name, so check the spelling. If "
-        f"you meant your own file {module}.py, rename that file.",
+        f"you meant to import your own file {module}.py, rename that file, because its name "
+        "clashes with the standard module.",
     )
 
 

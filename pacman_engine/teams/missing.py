@@ -16,9 +16,9 @@ _AVAILABLE = (
 )
 _OWN_FILE = "If the module is your own code, put it next to your main file in the zip."
 _TABLES = (
-    "Save trained weights and tables in files that json or numpy can read. If you need the "
-    "module only for training or plotting, import it inside the function that uses it. You can "
-    "also ask your instructor whether your course runs native tournaments, which can have more "
+    "If you need the module only for training or plotting, import it inside the function that "
+    "uses it. Save trained weights and tables in files that json or numpy can read. You can also "
+    "ask your instructor whether your course runs native tournaments, which can have more "
     "packages."
 )
 _NUMPY = (
@@ -82,12 +82,12 @@ def lacks_in_sandbox(modules: list[str]) -> str:
     """Where a team can play that lacks only these modules, as a sentence."""
     if modules == ["numpy"]:
         return (
-            "This submission needs numpy, but this runtime image was built without numpy. The "
-            "submission can play only in a runtime image that includes numpy."
+            "This submission needs numpy, but this runtime image was built without it. The "
+            "submission can play only with an image that includes numpy."
         )
     return (
         "This submission can play only in native tournaments, because the sandbox does not have "
-        f"{_listed(modules)}."
+        f"{_listed(modules)}. Native tournaments use the server's own Python instead."
     )
 
 

@@ -103,5 +103,6 @@ def parse_archive(data: bytes) -> TeamArchive:
 
 def _not_canonical() -> ArchiveError:
     return ArchiveError(
-        "not_canonical", "This zip file is not in the format in which submissions are stored."
+        "not_canonical",
+        "This zip file is not in the format that the site uses to store submissions.",
     )

@@ -84,7 +84,9 @@ def _parser() -> argparse.ArgumentParser:
     status = kinds.add_parser(
         "status", parents=[where], help="show statistics, app versions and the last client contact"
     )
-    status.description = "Show the project's statistics, app versions and last client contact."
+    status.description = (
+        "Show the project's statistics, its app versions and when a client last contacted it."
+    )
     status.set_defaults(run=commands.status)
     _add_check(
         kinds.add_parser("check", help="check a project that runs the official BOINC server")
@@ -129,7 +131,10 @@ def _add_serve(parser: argparse.ArgumentParser) -> None:
 
 
 def _add_device(parser: argparse.ArgumentParser, where: argparse.ArgumentParser) -> None:
-    parser.description = "Manage the computers that may attach. Each has its own account key."
+    parser.description = (
+        "Manage the computers that may attach to the project. Each computer has its own account "
+        "key."
+    )
     kinds = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
     add = kinds.add_parser("add", parents=[where], help="add a device and print its account key")
     add.set_defaults(run=commands.add_device)

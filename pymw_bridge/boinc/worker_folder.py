@@ -79,8 +79,8 @@ class WorkerFolder:
         if place.is_dir():
             if platform is not None:
                 raise UnusableFolder(
-                    "Do not use --platform with a folder. A folder is published for every"
-                    " platform it contains."
+                    "Do not use --platform with a folder. When you publish a folder, the apps "
+                    "for all the platforms in it are published."
                 )
             return cls.read(place)
         platform = platform or ONE_FILE

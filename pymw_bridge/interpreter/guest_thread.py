@@ -139,9 +139,9 @@ def _attend(thread: _GuestThread) -> Any:
             deadline = thread.deadline  # once: the other thread may clear it at any moment
             if deadline is not None and thread.now() >= deadline:
                 raise WallClock(
-                    "A call in the sandbox took far longer than expected for its computing"
-                    " budget. This machine may be overloaded or faulty, or it may have been"
-                    " suspended."
+                    "Code in the sandbox took far longer than expected, given its computing "
+                    "limit. This machine may be overloaded or faulty, or it may have been "
+                    "suspended."
                 ) from None
             continue
         if kind == "result":

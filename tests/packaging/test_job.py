@@ -90,7 +90,7 @@ def test_teams_play_in_the_sandbox_or_not_at_all(machine: Serving) -> None:
     machine.task(WorkunitDocument("pacman_engine.job:play_job", args=[spec]))
     status, errors = machine.run()
     assert status == 206
-    assert "only in wasm, not in 'none'" in errors
+    assert "wasm backend, but the job asks for 'none'" in errors
 
 
 def test_what_the_service_forbids_is_forbidden_in_this_test(machine: Serving) -> None:

@@ -65,13 +65,15 @@ def until_over(pair_of):
 def test_matches_that_are_always_the_same_count_once_and_decide_nothing():
     found = until_over(lambda _: (Result(-1, False, "a"), Result(1, False, "b")))
     assert (found["verdict"], found["matches"]) == (None, 28)
-    assert "repeating the same matches" in found["headline"]
+    assert "identical matches" in found["headline"]
 
 
 def test_whoever_beats_weak_opponents_with_both_versions_is_told_so():
     found = until_over(lambda moves: (Result(1, False, moves), Result(9, False, moves)))
     assert "no meaningful difference between v7 and v6" in found["headline"]
-    assert any("Both won" in line and "stronger opponents" in line for line in found["lines"])
+    assert any(
+        "Both versions won" in line and "stronger opponents" in line for line in found["lines"]
+    )
     assert found["margin"] > 0
 
 

@@ -96,7 +96,7 @@ def test_the_first_move_that_the_agents_did_not_make_is_named(tmp_path, capsys, 
     assert run("verify", forged) == 0  # it is a legal match: only the agents can tell
     assert again(*sandbox_named(sandbox), forged) == 1
     agent = (replay["starter"] + 39) % 4
-    assert f"Move 39 (agent {agent}) is {replay['moves'][-1]}, but the replay" in (
+    assert f"Move 39 (agent {agent}) is {replay['moves'][-1]} in the re-run, but the replay" in (
         capsys.readouterr().out
     )
 
@@ -266,7 +266,10 @@ def test_fuel_that_no_agent_used_is_found_at_its_move(tmp_path, capsys, replay):
     assert run("verify", forged) == 0
     assert again(forged) == 1
     agent = (replay["starter"] + 17) % 4
-    said = f"Move 17 (agent {agent}) used {was} fuel, but the replay records {was + 1}."
+    said = (
+        f"Move 17 (agent {agent}) used {was} units of fuel in the re-run, "
+        f"but the replay records {was + 1}."
+    )
     assert said in capsys.readouterr().out
 
 

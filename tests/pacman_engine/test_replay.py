@@ -220,4 +220,4 @@ def test_two_teams_that_fail_to_load_leave_a_void_match():
     assert verify(replay) == []
     assert resimulate(replay).winner is Winner.DRAW
     one_sided = replay | {"faults": replay["faults"][:1] * 2}
-    assert "cannot have ended" in verify(one_sided)[0]
+    assert "not possible after" in verify(one_sided)[0]

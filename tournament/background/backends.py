@@ -17,7 +17,8 @@ from pymw_bridge.interpreter.releases import MENDED_UNTIL, RELEASE
 
 BUILD = "python -m pacman_engine image build"
 _NOT_TRUSTED = (
-    "Running agents natively is disabled on this server. To enable it, set NATIVE_TRUSTED=1."
+    "Running agents natively (outside the WebAssembly sandbox) is disabled on this server. To "
+    "enable it, set NATIVE_TRUSTED=1."
 )
 _NOT_LIGHTLY = (
     "Running agents without a sandbox is disabled on this server. To enable it, set "
@@ -116,8 +117,8 @@ def missing_numpy() -> str:
         return f"numpy could not be set up on this server. {found.text}"
     if found.phase == Phase.MISSING:
         return (
-            "Agents can import numpy. Checking the first submission that uses numpy takes a few "
-            "extra minutes while the server sets it up."
+            "Agents can import numpy. The first submission that uses numpy takes a few extra "
+            "minutes to check, because the server has to set up numpy."
         )
     return f"The server is setting up numpy, which takes a few minutes. Status: {found.text}."
 

@@ -37,9 +37,9 @@ def demo_accounts_in_danger(host: str | None = None) -> str:
     if not present:
         return ""
     return (
-        "This site has active demo accounts, which are only allowed on 127.0.0.1 with DEBUG=1. "
-        "Use another database, or deactivate the accounts with `manage.py demo "
-        "--close-accounts`."
+        "This site has active demo accounts, which are allowed only when the site runs on "
+        "127.0.0.1 with DEBUG=1. Use another database, or deactivate the accounts with "
+        "`manage.py demo --close-accounts`."
     )
 
 
@@ -90,8 +90,9 @@ def check_connections(databases: Sequence[str] | None = None, **kwargs: Any) -> 
         Warning(
             f"The database allows {room.allowed} connections, but the site needs {room.needed} "
             f"with WEB_PROCESSES={settings.WEB_PROCESSES}. Pages may be slow to load.",
-            hint=f"Set max_connections={room.needed} on the database server and raise any limit "
-            "on the site's database user to match, or lower WEB_PROCESSES.",
+            hint=f"Set max_connections={room.needed} on the database server. If the site's "
+            "database user has its own connection limit, raise that limit too. Alternatively, "
+            "lower WEB_PROCESSES.",
             id="tournament.W010",
         )
     ]
@@ -108,7 +109,8 @@ def check_images(databases: Sequence[str] | None = None, **kwargs: Any) -> list[
         return []
     return [
         Warning(
-            f"The runtime image {image} is missing. It is needed to finish {', '.join(names)}.",
+            f"The runtime image {image} is missing. These tournaments cannot finish without it: "
+            f"{', '.join(names)}.",
             hint=BRING_IMAGE,
             id="tournament.W011",
         )
@@ -132,8 +134,8 @@ def check_var(**kwargs: Any) -> list[CheckMessage]:
         return [
             Error(
                 f"The data directory {settings.VAR} is accessible to other users of this machine.",
-                hint="It contains the secret key, the database and students' code. Run: chmod "
-                f"700 {settings.VAR}",
+                hint="The data directory contains the secret key, the database and students' "
+                f"code. Run: chmod 700 {settings.VAR}",
                 id="tournament.E003",
             )
         ]

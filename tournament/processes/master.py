@@ -55,7 +55,10 @@ def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = Fa
                 duties=(Timetable(), Replayer(pymw), practiser),
             )
             log.info(
-                "Master started (interface: %s, workers: %s)", settings.PYMW_INTERFACE, workers
+                "Master process started and ready to schedule matches (PyMW interface: %s, "
+                "workers: %s)",
+                settings.PYMW_INTERFACE,
+                workers,
             )
             dispatcher.run(stop, until_idle=until_idle)
     finally:
@@ -112,4 +115,7 @@ def _leave(owner: str) -> None:
     try:
         seat.leave(owner)
     except OperationalError:
-        log.warning("Could not release the master lock; it will expire automatically")
+        log.warning(
+            "Could not release the lock that prevents a second master process from running. The "
+            "lock will expire automatically."
+        )

@@ -49,5 +49,5 @@ def _sweep(everything: bool) -> bool:
     finally:
         connections.close_all()
     if sent:
-        log.info("Pending or interrupted tasks sent to the workers: %s", sent)
+        log.info("Sent pending or interrupted tasks to the background workers: %s", sent)
     return True

@@ -70,8 +70,8 @@ def held_up(copies: Sequence[str], app: str) -> str:
         )
     if "In progress" in copies:
         return (
-            "A host has received the task but has not reported a result yet. Run the check again"
-            " with a larger --job value."
+            "A host has received the task but has not reported a result yet. To wait longer, run "
+            "the check again with a larger --job value."
         )
     return (
         "No host has picked up the task. Check that an attached host is requesting work, that the"

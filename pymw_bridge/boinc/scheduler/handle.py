@@ -47,9 +47,9 @@ _TOO_OLD = (
 )
 _NO_GPU = "This project has work for CPUs only, not for GPUs."
 _SWAP_LIMIT = (
-    "A job needed more swap space than BOINC is allowed to use on your computer, so another"
-    " computer will run it. To run such jobs, add swap space, raise 'Page/swap file: use at most'"
-    " or upgrade BOINC."
+    "A job needed more swap space than BOINC is allowed to use on your computer, so another "
+    "computer will run it. To run such jobs, add swap space, increase the BOINC preference "
+    "'Page/swap file: use at most', or upgrade BOINC."
 )
 _BUSY = "The project is busy. Your client will try again automatically in a minute or two."
 _KEY_CHANGED = (

@@ -97,7 +97,7 @@ def test_a_zip_is_opened_as_an_upload_is():
 def test_an_honest_match_is_proved_by_its_own_agents_only():
     replay = play()["replay"]
     assert prove(replay) is None
-    assert "not the code recorded in the replay" in prove(replay, red=TEAM)
+    assert "does not match the code that played" in prove(replay, red=TEAM)
 
 
 @pytest.mark.parametrize("agents", [False, True])

@@ -66,7 +66,7 @@ def test_the_traceback_is_there_for_who_asks_for_it(tmp_path):
 @pytest.mark.parametrize(
     ("reason", "words"),
     [
-        ("database is locked", "holds a lock"),
+        ("database is locked", "has locked the database"),
         ("attempt to write a readonly database", "can write"),
         ("TLS/SSL error: self-signed certificate in certificate chain", "ssl-ca=.*ssl_mode="),
     ],

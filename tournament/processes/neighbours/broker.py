@@ -19,8 +19,8 @@ def findings() -> list[CheckMessage]:
         return [
             Warning(
                 f"Cannot connect to the message broker: {error}",
-                hint="Check CELERY_BROKER_URL and that the broker is running. Submissions will "
-                "not be checked until the broker is reachable.",
+                hint="Check that CELERY_BROKER_URL is correct and that the broker is running. "
+                "Submissions will not be checked until the broker is reachable.",
                 id="tournament.W020",
             )
         ]

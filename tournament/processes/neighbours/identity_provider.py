@@ -48,7 +48,7 @@ def _oidc(app: Mapping[str, Any]) -> Iterator[CheckMessage]:
     except (OSError, ValueError, TypeError) as error:
         yield Warning(
             f"Cannot read the OpenID provider's discovery document: {error}",
-            hint="Check OIDC_ISSUER, and that this server can reach the provider.",
+            hint="Check that OIDC_ISSUER is correct and that this server can reach the provider.",
             id="tournament.W050",
         )
         return
@@ -61,9 +61,9 @@ def _oidc(app: Mapping[str, Any]) -> Iterator[CheckMessage]:
         )
     yield from _credentials(app, discovery)
     hint = (
-        "The site's log gives the reason for each affected sign-in. If the provider does not "
-        "send email_verified and users cannot change their own email address there, set "
-        "OIDC_TRUST_EMAIL=1."
+        "The site's log explains why each of these sign-ins had no verified email address. If "
+        "the provider does not send the email_verified claim, and does not let users change "
+        "their own email address, set OIDC_TRUST_EMAIL=1."
     )
     yield from _missing_addresses(discovery["issuer"], hint)
 
@@ -103,8 +103,8 @@ def _saml(saml: Mapping[str, Any]) -> Iterator[CheckMessage]:
     except (OSError, idp_metadata.MetadataError) as error:
         yield Warning(
             f"Cannot use the SAML provider's metadata: {error}",
-            hint="Check SAML_METADATA_URL and SAML_ENTITY_ID, and that this server can reach "
-            "the provider.",
+            hint="Check that SAML_METADATA_URL and SAML_ENTITY_ID are correct and that this "
+            "server can reach the provider.",
             id="tournament.W053",
         )
         return
@@ -116,8 +116,9 @@ def _saml(saml: Mapping[str, Any]) -> Iterator[CheckMessage]:
             id="tournament.W054",
         )
     hint = (
-        "Ask the university to release the mail attribute, or set SAML_EMAIL. The site's log "
-        "lists the attributes that it received."
+        "Ask the university to send the `mail` attribute at sign-in, or set SAML_EMAIL to the "
+        "attribute that contains the email address. The site's log lists the attributes that "
+        "were received."
     )
     yield from _missing_addresses(saml["idp"]["entity_id"], hint)
 
@@ -163,8 +164,9 @@ def _missing_addresses(provider: str, hint: str) -> Iterator[CheckMessage]:
         return
     if missing := addresses.count(""):
         yield Warning(
-            f"No verified email address for {missing} of {len(addresses)} recent users of "
-            f"{provider}. These users cannot be matched to a roster by email address.",
+            f"The site received no verified email address for {missing} of {len(addresses)} "
+            f"recent users of {provider}. These users cannot be matched to a roster by email "
+            "address.",
             hint=hint,
             id="tournament.W057",
         )

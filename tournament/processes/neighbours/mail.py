@@ -36,8 +36,8 @@ def _undelivered(kind: work.Kind) -> list[CheckMessage]:
         return []
     return [
         Warning(
-            f"Delayed, rejected or unconfirmed {kind.words}: {mails.count()}."
-            f" Latest reply: {latest.error}",
+            f"Some {kind.words} were delayed, rejected or not confirmed by the mail server "
+            f"({mails.count()} in total). Latest error: {latest.error}",
             hint="Course staff can resend or dismiss these emails at /instructor/emails/.",
             id="tournament.W041",
         )
@@ -80,4 +80,7 @@ def _hint(error: Exception) -> str:
         return "This port does not use implicit TLS. Unset EMAIL_USE_SSL, or set EMAIL_PORT=465."
     if settings.EMAIL_PORT == 465 and settings.EMAIL_USE_TLS:
         return "Port 465 uses implicit TLS, not STARTTLS. Unset EMAIL_USE_TLS."
-    return "Check EMAIL_HOST and EMAIL_PORT, and that no firewall is blocking the connection."
+    return (
+        "Check that EMAIL_HOST and EMAIL_PORT are correct and that no firewall is blocking the "
+        "connection."
+    )

@@ -142,7 +142,8 @@ def _wrong_address(seen: dict[str, Any], port: str) -> Iterator[CheckMessage]:
     if wrong:
         yield Warning(
             "The site cannot determine visitors' IP addresses, so the limit on failed sign-ins "
-            "may lock out everyone or be bypassed.",
+            "will not work properly. It may lock everyone out, or an attacker may be able to "
+            "bypass it.",
             hint=hint,
             id="tournament.W025",
         )

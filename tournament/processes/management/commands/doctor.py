@@ -26,8 +26,8 @@ LOST = """\
 
 class Command(BaseCommand):
     help = (
-        "Check the site for configuration problems and stalled work, and suggest a fix for "
-        "each. Exits with status 1 if there are errors."
+        "Check the site for configuration problems and stalled work, and suggest how to fix "
+        "them. Exits with status 1 if there are errors."
     )
     requires_system_checks: list[str] = []
 
@@ -82,8 +82,8 @@ class Command(BaseCommand):
         again = make_again()
         self.stdout.write(
             f"Queued {again.jobs} job{pluralize(again.jobs)} and {again.pictures} "
-            f"GIF{pluralize(again.pictures)}. The master and a background worker must be running "
-            "to process the queue."
+            f"GIF{pluralize(again.pictures)}. To process the queue, both `manage.py master` and "
+            "`manage.py worker` must be running."
         )
         if again.left:
             self.stdout.write(

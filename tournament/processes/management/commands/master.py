@@ -18,8 +18,8 @@ MAX_WORKERS = 256
 
 class Command(BaseCommand):
     help = (
-        "Run the master, which schedules tournament and practice matches and records their "
-        "results. Only one master can run at a time."
+        "Run the master, the process that schedules tournament and practice matches and records "
+        "their results. Only one master can run at a time."
     )
 
     def add_arguments(self, parser: CommandParser) -> None:
