@@ -67,7 +67,10 @@ class Replayer:
         why = (
             holding.obstacle(job.spec)
             if match
-            else "Its pairing has been requeued since the request."
+            else (
+                "The pairing was requeued after this re-run was requested, so the match no longer"
+                " exists."
+            )
         )
         if match and not why:
             # Hosts get only what has the name of a job.
@@ -77,7 +80,9 @@ class Replayer:
                 task = submit(self._pymw, spec, f"{spec['job']}#{secrets.token_hex(4)}")
                 self._flight = _Flight(contest, match, told, task)
                 return True
-        work.fail(contest, why or "One of its files is missing from the server.", for_good=True)
+        work.fail(
+            contest, why or "A file that the match needs is missing from the server.", for_good=True
+        )
         return True
 
 
@@ -96,7 +101,10 @@ def _answer(flight: _Flight) -> None:
         work.fail(contest, "A server error occurred.")
         return
     end = "error" if flight.told["faults"] else "score"
-    answer = f"The re-run was identical: same {counted(match.moves, 'move')}, same {end}."
+    answer = (
+        f"The re-run was identical to the original, with the same {counted(match.moves, 'move')}"
+        f" and the same {end}."
+    )
     if difference:
         answer = f"The re-run differed from the original match. {difference}"
         if job.spec["backend"] != METERED_BACKEND:

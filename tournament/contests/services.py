@@ -93,8 +93,8 @@ def rule(*, match: Match, ruling: str, reason: str, actor: controls.Actor) -> No
 def _check_quota(team: Team) -> None:
     if undecided().filter(team=team).count() >= MOST_OPEN:
         raise Refusal(
-            f"Your team already has {MOST_OPEN} open disputes. Accept the result of one, or wait"
-            " for a ruling."
+            f"Your team already has {MOST_OPEN} open disputes. Before you open another, close one"
+            " by accepting its result, or wait for an instructor's ruling."
         )
 
 

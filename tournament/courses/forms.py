@@ -26,8 +26,9 @@ def _zones() -> dict[str, str]:
 class CourseForm(forms.Form):
     name = forms.CharField(max_length=200, help_text="Include the term, as in “AI, winter 2027”.")
     time_zone = forms.CharField(
-        help_text="Used for deadlines and scheduled tournaments. Enter a name such as Europe/Berlin"
-        f" or New York, or leave blank to use the site's time zone ({settings.TIME_ZONE}).",
+        help_text="Used for deadlines and scheduled tournaments. Enter a time zone or city, such"
+        " as Europe/Berlin or New York. Leave blank to use the site's time zone"
+        f" ({settings.TIME_ZONE}).",
         required=False,
     )
     anyone_joins = forms.BooleanField(

@@ -75,8 +75,8 @@ class Export:
         given, written = (rounded(share * most) for most in (self.scheme_total, self.out_of))
         unit = "%" if self.as_percent else f" of {format_number(self.out_of)}"
         return (
-            f"Grades are scaled: {format_number(given)} of {format_number(self.scheme_total)}"
-            f" becomes {format_number(written)}{unit}."
+            f"Grades are scaled. For example, {format_number(given)} of"
+            f" {format_number(self.scheme_total)} becomes {format_number(written)}{unit}."
         )
 
     @property
@@ -98,7 +98,10 @@ class Export:
 
     def _column_warnings(self) -> Iterator[str]:
         if self.column != NEW and may_be_total(self.sheet, self.column):
-            yield "If this column is a category total, the import overrides Moodle's calculation."
+            yield (
+                "If this column is a category total, importing the file overrides the total that"
+                " Moodle calculates."
+            )
         if self.column == NEW:
             yield from self._duplicate_warnings()
         existing = [one for one in self.sheet.existing(self.column) if one.lower() not in _STATUSES]
@@ -108,7 +111,10 @@ class Export:
                 " or count these points. Check its type before you import."
             )
         elif holds_text(existing):
-            yield f"This column contains text such as “{existing[0]}”. Check that it takes points."
+            yield (
+                f"This column contains text such as “{existing[0]}”. Check that the column accepts"
+                " numeric grades."
+            )
         if left_out := len(self.rows) - len(self.filled):
             yield f"{counted(left_out, 'row')} will be left out. The table below gives the reasons."
 
@@ -117,10 +123,11 @@ class Export:
         others = (at for at in range(len(sheet.header)) if at not in sheet.kept)
         if not (same := [at for at in others if has_title(sheet, at, self.title)]):
             return
-        advice = "Choose the existing column, or rename the grading scheme."
+        advice = "To avoid this, choose the existing column or rename the grading scheme."
         if sheet.platform is MOODLE and not set(same) & set(sheet.items):
             advice = (
-                "To fill in the existing item, export again with the grade display type “Real”."
+                "To fill in the existing grade item, export the gradebook from Moodle again with"
+                " the grade display type “Real”."
             )
         yield (
             f"The gradebook already has “{sheet.header[same[0]]}”. The import may overwrite that"
@@ -156,8 +163,9 @@ class Export:
         if self.column == NEW and platform is MOODLE:
             if self.maximum != moodle.DEFAULT_MAXIMUM:
                 yield (
-                    f"An item that the import creates has a maximum of {moodle.DEFAULT_MAXIMUM}."
-                    f" Create the item with a maximum of {maximum} in Moodle before you import."
+                    "If Moodle creates the grade item during the import, it sets a maximum of"
+                    f" {moodle.DEFAULT_MAXIMUM}. Before you import, create the item yourself with"
+                    f" a maximum of {maximum}."
                 )
         else:
             yield f"These grades are correct only if the maximum in {platform.name} is {maximum}."

@@ -68,7 +68,7 @@ def cannot_keep_comments(sheet: Sheet, column: int) -> str:
     comments = [] if at is None else [cells[at] for _, cells in sheet.people if raw_cell(cells, at)]
     if sheet.is_workbook and any(len(comment) >= LONGEST for comment in comments):
         return (
-            f"Only the first {LONGEST} characters of a comment are read from a workbook. To add the"
-            " explanations, upload the export as a CSV file."
+            f"The site cannot read comments longer than {LONGEST} characters from a workbook. To"
+            " add the grade explanations, upload the export as a CSV file."
         )
     return ""

@@ -134,8 +134,8 @@ class _Hindrances:
         for at in self._ids:
             if _DAMAGED.fullmatch(cell := text_in(cells, at)):
                 return (
-                    f"A spreadsheet program has changed “{header[at]}” to {cell}. Export the file"
-                    " again, and upload it without opening it."
+                    f"A spreadsheet program has changed the value in the “{header[at]}” column to"
+                    f" {cell}. Export the file again, and upload it without opening it."
                 )
             if not cell and at in self._keys:
                 return f"“{header[at]}” is empty, so {platform.name} cannot identify this person."

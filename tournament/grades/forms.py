@@ -45,22 +45,29 @@ class GradingForm(forms.Form):
     use_required_attribute = False  # a part may be left blank
 
     name = forms.CharField(max_length=60)
-    for_baselines = _part("Baselines beaten", "Divided equally among the chosen baselines.")
-    for_place = _part("Rank", "From full marks for first place down to 0 for last place.")
-    for_points = _part("Tournament points", "In proportion to the points that the team won.")
+    for_baselines = _part(
+        "Baselines beaten", "Each chosen baseline that a team beats earns an equal share."
+    )
+    for_place = _part(
+        "Rank", "Marks decrease with rank, from full marks for first place to 0 for last place."
+    )
+    for_points = _part(
+        "Tournament points",
+        "Marks are proportional to the points that the team won in the tournament.",
+    )
     for_playing = _part("Participation", "Full marks for every team that took part.")
     confidence = IntegerField(
         label="Required confidence (%)",
-        help_text="A baseline counts as beaten if the results show, with at least this confidence,"
-        " that the team is stronger on the layouts played.",
+        help_text="How certain it must be that a team is stronger than a baseline, on the layouts"
+        " played, for the baseline to count as beaten.",
         min_value=50,
         max_value=99,
     )
     nights = IntegerField(
         label="Number of scheduled tournaments to include",
         help_text="Enter 1 to use only this tournament, or more to include earlier ones in the"
-        " series. More matches with the same submission make the comparison with baselines more"
-        " reliable.",
+        " series. The more matches a submission has played, the more reliably it can be"
+        " compared with the baselines.",
         min_value=1,
         max_value=MOST_NIGHTS,
     )
@@ -103,7 +110,9 @@ class GradingForm(forms.Form):
     def clean(self) -> None:
         data = self.cleaned_data
         if not self.errors and not any(map(data.get, PARTS)):
-            self.add_error("for_points", "Give at least one part more than 0 points.")
+            self.add_error(
+                "for_points", "At least one part of the grade must be worth more than 0 points."
+            )
         if data.get("for_baselines") and not data.get("baselines"):
             self.add_error("baselines", "Choose at least one baseline.")
 

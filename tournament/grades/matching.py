@@ -52,17 +52,22 @@ class People:
         if not found:
             return None, "Nobody in this course has this email address, login or student number."
         if len(found) > 1:
-            return None, f"This row could be {' or '.join(sorted(map(str, found)))}."
+            names = " or ".join(sorted(map(str, found)))
+            return None, f"This row matches more than one person. It could be {names}."
         (person,) = found
         if listed:
             return person, ""
         if reformatted:
             text, original = reformatted[person]
             return person, (
-                f"Matched {text} to {original} on the roster. If a spreadsheet changed the number"
-                " in this file, your platform may not recognise it."
+                f"The number {text} in this file was matched to {original} on the roster. If a"
+                " spreadsheet program changed the number, your learning platform may not"
+                " recognise it."
             )
-        return person, f"Matched to the account {person.user.username}, not to a roster entry."
+        return person, (
+            "This row matches no roster entry, so it was matched to the account"
+            f" {person.user.username}."
+        )
 
 
 def has_title(sheet: Sheet, column: int, title: str) -> bool:

@@ -66,7 +66,7 @@ def obstacle(grading: Grading) -> str:
         if tournament.state != TournamentState.FINISHED:
             return f"{tournament} has not finished."
         if tournament.jobs.filter(state=JobState.UNDECIDED).exists():
-            return f"A pairing in {tournament} needs a decision."
+            return f"A pairing in {tournament} could not be completed and needs a decision."
     if grading.tournament.withholds:
         return f"The results of {grading.tournament} are not public, and grades would reveal them."
     playing = grading.tournament.entries.filter(team__in=grading.baselines, state=EntryState.ACTIVE)
@@ -100,7 +100,11 @@ def doubt_about_files(grading: Grading) -> str:
     if not grading.published_at:
         return f"These grades have not been published. {obstacle(grading)}"
     differ = preview_of(grading).changes
-    return "The file has the published grades, without the unpublished changes." if differ else ""
+    return (
+        "The file contains the grades as they were published. Later changes are not included."
+        if differ
+        else ""
+    )
 
 
 def rows_of(grading: Grading) -> list[dict[str, Any]]:

@@ -27,10 +27,10 @@ _LOOKS = {
 _PARTICIPANT = r"[^\d@]{5,}[ /]\D*\d+"  # Moodle's "Participant 7701"
 _NO_NAME = re.compile("^(course|section|account).*|^(major|program|programme|notes?|comments?)$")
 _BETTER_EXPORTS = {
-    ("sisloginid", "section"): "Canvas gradebooks have no email addresses. The Class Roster report"
-    " in Canvas's course analytics has them.",
-    ("courseid", "userid"): "This looks like the enrollments file of a Canvas SIS export. Its"
-    " users file has names and email addresses.",
+    ("sisloginid", "section"): "Canvas gradebooks have no email addresses. To get them, export"
+    " the Class Roster report from Canvas's course analytics.",
+    ("courseid", "userid"): "This looks like the enrollments file of a Canvas SIS export. For"
+    " names and email addresses, use the users file from the same export.",
 }
 
 
@@ -83,8 +83,8 @@ def doubts(table: Table, meanings: Sequence[Meaning]) -> list[str]:
     if Meaning.EMAIL not in meanings and not any("@" in "".join(row) for _, row in table.rows):
         if not NAMES.intersection(meanings):
             found.append(
-                "This list has no names and no email addresses, so its people will appear only as"
-                " IDs and cannot be invited. If you can, export a list that includes both."
+                "This list has no names or email addresses, so the people on it will be shown by"
+                " ID only and cannot be invited. If you can, export a list that includes both."
             )
         keys = set(map(key, table.header))
         found += [hint for needed, hint in _BETTER_EXPORTS.items() if keys.issuperset(needed)]
@@ -93,18 +93,21 @@ def doubts(table: Table, meanings: Sequence[Meaning]) -> list[str]:
         has_teams = set(_TEAMS).intersection(meanings)
         if not meaning and (is_named_team or (not has_teams and _may_be_teams(table, at))):
             label = f"“{heading}”" if heading else at + 1
-            found.append(f"Column {label} is ignored. If it contains teams, set it to Team.")
+            found.append(
+                f"Column {label} is ignored. If it contains team names, choose Team for it under"
+                " Columns."
+            )
         is_group = key(heading).endswith(("group", "gruppe"))
         if meaning == Meaning.SECTION and is_group and not has_teams:
             found.append(
-                f"Column “{heading}” is read as class sections. If it contains teams, set it to"
-                " Team."
+                f"Column “{heading}” is read as class sections. If it contains team names, choose"
+                " Team for it under Columns."
             )
         is_choice = meaning in (Meaning.ROLE, Meaning.STATUS)
         if is_choice and len({row[at] for _, row in table.rows}) > MAX_VALUES:
             found.append(
-                f"Column “{heading}” has more than {MAX_VALUES} different values. People whose"
-                " value is not listed on this page are imported as students."
+                f"Column “{heading}” has more than {MAX_VALUES} different values, so this page"
+                " does not list them all. Anyone with an unlisted value is imported as a student."
             )
     return found
 

@@ -32,7 +32,7 @@ class ListForm(forms.Form):
     )
     text = forms.CharField(
         label="Or paste the list",
-        help_text="You can paste cells from a spreadsheet or the recipients of an email.",
+        help_text="You can paste spreadsheet cells, or the list of recipients from an email.",
         required=False,
         strip=False,
         widget=forms.Textarea(attrs={"rows": 6, "wrap": "off", "spellcheck": "false"}),

@@ -106,7 +106,7 @@ def _separate_sections(
         {
             "separate": "Each section has its own teams, such as"
             f" “{with_suffix(names[first[0]], first[0].section)}”",
-            "together": "The same name means the same team, across sections",
+            "together": "People with the same team name form one team, even in different sections",
         },
         _section_default(shared, len(members), previous),
     )

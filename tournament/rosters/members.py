@@ -189,7 +189,9 @@ def _ask_about_members(
 ) -> str:
     choices = {"teams": "Import everyone; people in the same row form a team"}
     if titles:
-        choices["columns"] = f"Import everyone; the teams are side by side: {examples(titles)}"
+        choices["columns"] = (
+            f"Import everyone; use the column headings as team names: {examples(titles)}"
+        )
     if Meaning.TEAM not in meanings:
         choices["everyone"] = "Import everyone, without teams"
     choices["first"] = "Import only the first person in each row"
@@ -224,8 +226,8 @@ def _with_alternative_addresses(rows: dict[int, list[Person]], questions: Questi
             f"line {lines[0]}",
             f"Line {lines[0]} has one name but several email addresses or IDs: {cells}.{others}",
             {
-                "one": "One person: use the first email address or ID",
-                "several": "Several people: import everyone",
+                "one": "They belong to one person: use the first email address or ID",
+                "several": "They belong to several people: import everyone",
             },
         )
         found += lines if answer != "several" else []

@@ -19,8 +19,8 @@ from tournament.database.transactions import atomically
 from .plan import Plan, Step
 
 OTHER = (
-    "Nothing was imported, because your choices or someone else's changes to the course"
-    " have altered the preview. Review it, then import again."
+    "Nothing was imported, because the preview was out of date. Either you changed an option or"
+    " someone else changed the course. Review the new preview, then import again."
 )
 PLACEHOLDER = "invited member"
 

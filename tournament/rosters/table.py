@@ -38,9 +38,10 @@ TOO_LARGE = f"The list is larger than {MOST_BYTES // 10**6} MB. Remove any unnee
 _TOO_LONG = f"The list has more than {MOST_LINES} lines. Split it and import each part in turn."
 _NO_TABLE = "This file cannot be read as a table. Save it as CSV or .xlsx, without a password."
 _TOO_MANY_CELLS = (
-    f"A workbook may have at most {workbook.MOST_CELLS:,} cells, and a list at most {MOST_LINES}"
-    " lines. Look for stray cells far below or to the right of the list (Ctrl+End finds the last"
-    " one), or copy the list into a new file."
+    f"A workbook may have at most {workbook.MOST_CELLS:,} cells, and a list may have at most"
+    f" {MOST_LINES} lines. This file exceeds a limit, possibly because of stray cells far from the"
+    " list. Press Ctrl+End in the spreadsheet to find the last cell, or copy the list into a new"
+    " file."
 )
 _WORKBOOKS = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
 _HEAD = 50  # lines that tell how all are written

@@ -167,7 +167,10 @@ def _fill_down(cells: list[TeamCell], meanings: Sequence[Meaning], questions: Qu
         f"line {first[1].line}",
         f"Some teams are named only once, with empty team cells below. For example, line"
         f" {first[0].line} has “{first[0].team}” and line {first[1].line} has no team.",
-        {"fill": "An empty cell means the team above", "no": "An empty cell means no team"},
+        {
+            "fill": "If a team cell is empty, use the team from the previous row",
+            "no": "If a team cell is empty, import the person without a team",
+        },
         default,
     )
     if answer == "fill":
@@ -194,8 +197,11 @@ def _use_heading_rows(cells: list[TeamCell], table: Table, questions: Questions)
     answer = questions.ask(
         "heading-rows",
         f"line {min(headings)}",
-        f"Some lines have only a name: {examples(headings.values())}. Are these teams?",
-        {"fill": "Yes, each is the team of the people below it", "no": "No, ignore these lines"},
+        f"Some lines have only a name: {examples(headings.values())}. Are these team names?",
+        {
+            "fill": "Yes, put the people listed below each name in that team",
+            "no": "No, ignore these lines",
+        },
         "fill" if are_teams else "",
     )
     if answer == "fill":
@@ -260,7 +266,7 @@ def _confirm_team(team: str, sizes: Counter[str], questions: Questions) -> bool:
         f"the team “{team}”",
         f"“{team}” is listed as the team of {counted(sizes[name], 'person', 'people')}."
         " Is it a team name?",
-        {"no": "No, it means no team", "team": "Yes, it is a team name"},
+        {"no": "No, it means that the person has no team", "team": "Yes, it is a team name"},
         "team" if counts_from_zero else "no",
     )
     return answer == "team"

@@ -33,7 +33,8 @@ class SeriesForm(TournamentForm):
     """That of a tournament, with dates in the place of its deadline."""
 
     name = forms.CharField(
-        max_length=MAX_NAME, help_text="Each run is named after the series, followed by its date."
+        max_length=MAX_NAME,
+        help_text="Each scheduled tournament gets this name, followed by its date.",
     )
     at = forms.TimeField(
         label="Time",
@@ -71,7 +72,7 @@ class SeriesForm(TournamentForm):
             kwargs["initial"] = _initial(series)
         super().__init__(*args, course=course, **kwargs)
         del self.fields["submissions_close_at"], self.fields["starts_itself"]
-        self.fields["at"].help_text = f"The deadline of each run. Time zone: {course.zone}."
+        self.fields["at"].help_text = f"The deadline for each tournament. Time zone: {course.zone}."
 
     def clean_name(self) -> str:
         name = clean_title(self.cleaned_data["name"], longest=MAX_NAME)

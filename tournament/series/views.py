@@ -55,9 +55,9 @@ def _kept(series: Series) -> str:
     if not runs:
         return ""
     return (
-        f"These runs are kept even if the series ends or skips their date: {'; '.join(runs)}."
-        " A run is kept if it has its own deadline, an extension or a grading scheme. You can"
-        " cancel a run on its own page."
+        f"These runs are kept even if you end the series or skip their dates: {'; '.join(runs)}."
+        " Each has its own deadline, an extension or a grading scheme. To cancel one of them,"
+        " open its page."
     )
 
 
@@ -68,14 +68,15 @@ def _before_saving(series: Series) -> str:
     if not names:
         return _kept(series)
     return (
-        f"The settings of {get_text_list(names, 'and')} were changed individually. If the series"
-        f" ends or skips the date, that run is deleted with its settings. {_kept(series)}"
+        f"The settings of {get_text_list(names, 'and')} were changed individually. If you end the"
+        " series or skip the date of such a run, the run is deleted along with its settings."
+        f" {_kept(series)}"
     )
 
 
 def _own(series: Series) -> str:
     names = get_text_list([f"“{one}”" for one in services.own_settings(series)], "and")
-    return f"Your individual changes to {names} were kept." if names else ""
+    return f"The changes that you made separately to {names} were kept." if names else ""
 
 
 @require_safe

@@ -142,8 +142,8 @@ def _not_finished(queue: _Queue) -> Stall | None:
         f"The background worker is busy, but one queue has made no progress for {elapsed(since)} "
         f"({queue}).",
         advice="Ask the site's operator to check the background worker and restart it.",
-        hint="Look for errors in the worker's log and check the numpy status above, then restart "
-        "the worker: manage.py worker",
+        hint="Look for errors in the background worker's log, and check whether this report shows"
+        " a problem with numpy. Then restart the worker: manage.py worker",
     )
 
 

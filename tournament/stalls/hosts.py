@@ -24,10 +24,13 @@ _EXPLANATIONS = {
         "no published version of the volunteer app can run its jobs",
         "Ask the site's operator to publish the volunteer app",
     ),
-    Shortage.NO_HOST: ("no approved volunteer has a host online", "Bring a host online"),
+    Shortage.NO_HOST: (
+        "no approved volunteer has a host online",
+        "Ask a volunteer to connect a computer",
+    ),
     Shortage.NO_TRUSTED_HOST: (
         "only trusted hosts are allowed, and no trusted host is online",
-        "Trust a host, allow all volunteers",
+        "Mark a host as trusted, allow all volunteers",
     ),
     Shortage.CONFLICT_OF_INTEREST: (
         "every online host belongs to someone whose team is in the remaining pairings",

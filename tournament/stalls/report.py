@@ -119,7 +119,9 @@ def _duty_stalls(due: Iterable[Duty]) -> list[Stall]:
 
 def _no_master(waiting: list[str]) -> Stall:
     return Stall(
-        f"The master process is not running. This is holding up: {', '.join(waiting)}.",
-        advice="Ask the site's operator to start the master. Work will then resume automatically.",
-        hint="Start the master, or restart it if it is stuck: manage.py master",
+        "The master process, which runs tournaments, is not running. This is holding up:"
+        f" {', '.join(waiting)}.",
+        advice="Ask the site's operator to start the master process. Work will then resume"
+        " automatically.",
+        hint="Start the master process, or restart it if it is stuck: manage.py master",
     )

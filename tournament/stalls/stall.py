@@ -10,8 +10,12 @@ from django.utils import timezone
 from tournament.tournaments.selectors import Need
 from tournament.tournaments.words import duration
 
-ASK_TO_RESTART_MASTER = "Ask the site's operator to check the master process and restart it."
-RESTART_MASTER = "Look for errors in the master's log, then restart it: manage.py master"
+ASK_TO_RESTART_MASTER = (
+    "Ask the site's operator to check the master process, which runs tournaments, and restart it."
+)
+RESTART_MASTER = (
+    "Look for errors in the log of the master process, then restart the process: manage.py master"
+)
 FOR_INSTRUCTORS = "An instructor can resolve this from the course's overview page."
 
 

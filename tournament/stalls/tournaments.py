@@ -99,10 +99,12 @@ def _explained(tournament: Tournament, since: datetime) -> Stall:
         return Stall(
             f"{sentence} {cause}",
             f"{reverse('tournaments:settings', args=[tournament.slug])}#hosts",
-            advice="Reissue the jobs under Volunteers > Queue, or play the rest on this server.",
+            advice="Reissue the jobs under Volunteers > Queue, or play the remaining pairings"
+            " on this server.",
             link="Change who may compute matches",
-            hint="An instructor can reissue the jobs under Volunteers > Queue, or move them to "
-            "this server in the tournament's settings. Also look for errors in the master's log.",
+            hint="An instructor can reissue the jobs under Volunteers > Queue, or move them to"
+            " this server in the tournament's settings. Also look for errors in the output"
+            " of manage.py master.",
         )
     failed = tournament.jobs.filter(state__in=OPEN_JOB_STATES).exclude(reason="")
     reason = failed.values_list("reason", flat=True).first()
@@ -133,8 +135,8 @@ def not_started(tournament: Tournament, since: datetime) -> Stall | None:
     return Stall(
         f"The tournament should have started {elapsed(since)} ago.",
         tournament.get_absolute_url(),
-        advice="Open the tournament and start it manually. If that fails, ask the site's operator "
-        "to check the master process.",
+        advice="Open the tournament and start it manually. If that fails, ask the site's operator"
+        " to check the master process, which runs tournaments.",
         link="Open tournament",
         hint=RESTART_MASTER,
     )

@@ -147,7 +147,7 @@ def refuse_during_extension(tournaments: QuerySet[Tournament]) -> None:
         ends = format_moment(last.until, last.tournament.course.zone)
         raise ExtensionActive(
             f"Nothing was published: {last.team} can submit to {last.tournament} until {ends} and"
-            " could copy the code. Publish after that, or revoke the extension."
+            " could copy the code. Wait until the team's extension ends, or revoke it."
         )
 
 

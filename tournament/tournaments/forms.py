@@ -144,14 +144,14 @@ class TournamentForm(ResultsForm):
     )
     length = number_fields.IntegerField(
         label="Moves per match",
-        help_text="The total for all four agents.",
+        help_text="The total number of moves, counting all four agents.",
         min_value=MIN_LENGTH,
         max_value=MAX_LENGTH,
         initial=1200,
     )
     rounds = number_fields.IntegerField(
-        help_text="How often each pair of teams meets. For Swiss, the number of opponents per"
-        " team.",
+        help_text="How many times each pair of teams meets. In the Swiss format, this is the"
+        " number of opponents that each team plays.",
         min_value=1,
         max_value=MAX_ROUNDS,
         initial=1,
@@ -164,17 +164,29 @@ class TournamentForm(ResultsForm):
     )
     computed_by = forms.ChoiceField(
         label="Who may compute matches",
-        help_text="Applies to the sandbox only. Other tournaments always run on this server.",
+        help_text="Applies only to tournaments that use the sandbox. Other tournaments always"
+        " run on this server.",
         choices=[],
         initial=ComputedBy.DEADLINE,
         widget=forms.RadioSelect,
     )
     startup = _seconds(
-        "startup", "Start-up limit (seconds)", "For loading and initialising an agent.", 120
+        "startup",
+        "Start-up limit (seconds)",
+        "The time allowed for loading and initialising an agent.",
+        120,
     )
-    move = _seconds("move", "Move limit (seconds)", "A slower move forfeits the match.", 60)
+    move = _seconds(
+        "move",
+        "Move limit (seconds)",
+        "An agent that takes longer for one move forfeits the match.",
+        60,
+    )
     warning = _seconds(
-        "warning", "Warning threshold (seconds)", "A slower move gets a warning.", 60
+        "warning",
+        "Warning threshold (seconds)",
+        "An agent that takes longer for one move gets a warning.",
+        60,
     )
     warnings = number_fields.IntegerField(
         label="Warning limit",
@@ -184,7 +196,10 @@ class TournamentForm(ResultsForm):
         help_text="An agent with this many warnings forfeits the match.",
     )
     total = _seconds(
-        "total", "Total limit (seconds)", "For all of an agent's moves in a match.", 3600
+        "total",
+        "Total limit (seconds)",
+        "The time allowed for all of an agent's moves in a match.",
+        3600,
     )
     counts = forms.BooleanField(
         label="Count towards the leaderboard",
@@ -417,7 +432,10 @@ class TakeOutForm(forms.Form):
 
 
 class ExtensionForm(forms.Form):
-    until = MomentField("New deadline", "Leave blank to enter the team's active submission now.")
+    until = MomentField(
+        "New deadline",
+        "Leave blank to add the team to the tournament now, with its active submission.",
+    )
     reason = ReasonField(help_text="Visible to the team and the staff.")
 
     def __init__(self, *args: Any, tournament: Tournament) -> None:

@@ -18,7 +18,8 @@ class ResultsForm(forms.Form):
     results = forms.ChoiceField(
         choices={
             "public": "Public: everyone sees results as they come in",
-            "frozen": "Frozen: only staff see results that come in after a set time",
+            "frozen": "Frozen: everyone sees results up to a set time, and only staff see"
+            " later ones",
             "hidden": "Hidden: only staff see results",
         },
         initial="public",
@@ -36,7 +37,11 @@ class ResultsForm(forms.Form):
         until = {"frozen": frozen_at, "hidden": HIDDEN}.get(data.get("results", ""))
         data["shown"] = {"shown_until": until, "public_at": until and data.get("public_at")}
         if until and data.get("public_at") and data["public_at"] <= max(until, now):
-            self.add_error("public_at", "Choose a time in the future and after any freeze.")
+            self.add_error(
+                "public_at",
+                "Choose a time in the future. If you freeze the results, it must also be later"
+                " than the freeze time.",
+            )
         return data
 
 

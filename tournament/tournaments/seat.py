@@ -30,8 +30,8 @@ def take(*, interface: str, workers: int) -> str:
         seat = MasterSeat.row(lock=True)
         if is_held(seat):
             raise SeatTaken(
-                f"Another master is running ({_who(seat.owner)}). Only one master can run at a"
-                " time, so stop it first."
+                f"Another master is running ({_who(seat.owner)}). Only one `manage.py master`"
+                " process can run at a time, so stop the other one first."
             )
         seat.owner, seat.interface, seat.workers = owner, interface, workers
         seat.taken_at, seat.lease_until = now, now + LEASE

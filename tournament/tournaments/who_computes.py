@@ -16,14 +16,16 @@ STILL_PRIVATE = Q(series__next_at__isnull=False) | Q(extensions__outcome="") | ~
 REASSIGNED = "reassign"
 """The action in the activity log when an instructor changes who may compute."""
 CHOICES = {
-    ComputedBy.DEADLINE: "Trusted hosts until the deadline, then all volunteers. Without a"
-    " deadline, only trusted hosts are used",
+    ComputedBy.DEADLINE: "Trusted hosts until the deadline, then all volunteers. If the"
+    " tournament has no deadline, only trusted hosts are used",
     ComputedBy.TRUSTED: "Trusted hosts: this server and volunteers' computers that an instructor"
     " has marked as trusted",
-    ComputedBy.VOLUNTEERS: "All volunteers: the most computing power. Volunteers can read the"
-    " code that their computers run, but never get their own team's matches",
-    ComputedBy.PROJECT: "Hosts of another BOINC project: its members can read and keep all"
-    " submitted code from the first match on, and may compute their own team's matches",
+    ComputedBy.VOLUNTEERS: "All volunteers: provides the most computing power. Volunteers can"
+    " read the code that their computers run, but are never sent their own"
+    " team's matches",
+    ComputedBy.PROJECT: "Hosts of another BOINC project: as soon as matches start, that project's"
+    " members can read and keep all submitted code. They may also compute"
+    " their own team's matches",
     ComputedBy.SERVER: "This server only: submitted code never leaves this server",
 }
 LEADS = {

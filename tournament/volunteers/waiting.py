@@ -76,17 +76,26 @@ def why_it_waits(workunit: Waiting, present: Sequence[Present], *, master: bool)
     if workunit.has_failed:
         return ""
     if workunit.has_result:
-        return "" if master else "Finished, but not saved because the master is not running"
+        return (
+            ""
+            if master
+            else "Finished, but not saved because the site's master process is not running"
+        )
     if workunit.being_checked:
         if master:
             return "A result is being validated"
-        return "A result has arrived, but cannot be validated because the master is not running"
+        return (
+            "A result has arrived, but cannot be validated because the site's master process is"
+            " not running"
+        )
     if any(attempt.phase == Phase.COMPUTING for attempt in workunit.attempts):
         return _under_way(workunit)
     unsent = [attempt for attempt in workunit.attempts if attempt.phase == Phase.UNSENT]
     if not unsent:
         return (
-            "Waiting for the master to process this job" if master else "The master is not running"
+            "Waiting for this server to process the job"
+            if master
+            else "The site's master process is not running"
         )
     if all(attempt.for_trusted for attempt in unsent):
         return _for_trusted(present, master)
@@ -105,8 +114,14 @@ def _for_trusted(present: Sequence[Present], master: bool) -> str:
     if master:
         return "Waiting for confirmation by this server or a trusted host"
     if any(host.trusted for host in present):
-        return "Waiting for confirmation by a trusted host, because the master is not running"
-    return "Needs confirmation, but no trusted host is online and the master is not running"
+        return (
+            "Waiting for confirmation by a trusted host, because the site's master process is not"
+            " running"
+        )
+    return (
+        "The result cannot be confirmed, because no trusted host is online and the site's master"
+        " process is not running"
+    )
 
 
 def shortage(workunit: Waiting, present: Sequence[Present]) -> Shortage | None:
@@ -160,7 +175,7 @@ def _for_another_owner(workunit: Waiting, owners: set[int]) -> str:
         return (
             "Waiting for another volunteer, because everyone online has already computed this job"
         )
-    return "Waiting for another volunteer, or for a retry by one whose earlier attempt failed"
+    return "Waiting for another volunteer, or for a volunteer whose attempt failed to retry the job"
 
 
 def _all_busy(hosts: int) -> str:

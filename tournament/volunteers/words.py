@@ -80,11 +80,12 @@ def trust_words(host: Host, *, admitted: bool) -> str:
     enough = settings.VOLUNTEER_RELIABLE_AFTER
     if right < enough:
         return (
-            "An instructor has marked this computer as trusted. Its results still need "
-            f"confirmation until {enough} in a row have been valid ({right} so far)."
+            "An instructor has marked this computer as trusted. Its results still need"
+            f" confirmation until it has returned {enough} valid results in a row ({right} so"
+            " far)."
         )
     return (
-        f"This computer is trusted and has a streak of {right} valid result{pluralize(right)}, so "
-        "most of its results are accepted immediately. The rest are spot-checked, and only those "
-        "are counted as confirmed."
+        f"This computer is trusted and has a streak of {right} valid result{pluralize(right)}, so"
+        " most of its results are accepted immediately. The rest are checked by another computer."
+        " Only the checked results count as confirmed jobs."
     )

@@ -73,7 +73,7 @@ def test_a_whole_term_runs_by_itself(clock, course, ada, bob, eve, client_of, ru
     match = Match.objects.get(number=1)
     student.post(f"/matches/{match.pk}/contest/", {"reason": "It works at home"})
     play(workers=1)
-    assert told(bob)[-1].endswith(f"identical: same {match.moves} moves, same error.")
+    assert told(bob)[-1].endswith(f"with the same {match.moves} moves and the same error.")
 
     rule = {"name": "Midterm", "for_place": 0, "for_points": 60, "for_playing": 40}
     page = staff.post(f"{nights[29].get_absolute_url()}grades/", rule, follow=True)

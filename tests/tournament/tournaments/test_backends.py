@@ -89,7 +89,7 @@ def test_an_agent_that_plays_only_natively_is_left_out_and_counted(client_of, ad
     tournament = draft_of([*teams, native_only])
     assert [agent.team for agent in field_of(tournament)] == teams
     page = client_of(ada).get(tournament.get_absolute_url()).text
-    assert "1 team has submitted code that needs a package" in page
+    assert "1 team has submitted code that needs a Python package" in page
 
 
 def test_an_older_version_that_can_play_stands_in_for_it():
@@ -105,7 +105,7 @@ def test_a_native_tournament_takes_all(client_of, ada, trusted, native_only):
     tournament = draft_of([*teams, native_only], backend="native")
     assert len(field_of(tournament)) == 2
     page = client_of(ada).get(tournament.get_absolute_url()).text
-    assert "needs a package" not in page
+    assert "needs a Python package" not in page
     assert "native only" in page
 
 
@@ -114,7 +114,7 @@ def test_the_form_counts_agents_that_need_a_native_tournament(client_of, ada, bo
     give_agent(eves_team)
     Agent.objects.update(native_only=True)
     words = client_of(ada).get(CREATE).text
-    assert "2 teams have submitted code that needs a package" in words
+    assert "2 teams have submitted code that needs a Python package" in words
     assert "most recent compatible submission" in words
 
 

@@ -162,7 +162,7 @@ def begin_decided() -> None:
             _give_up(
                 tournament,
                 f"A server error occurred ({type(error).__name__}). The site's operator can find"
-                " the details in the master's log.",
+                " the details in the master process's log.",
             )
 
 
@@ -194,7 +194,7 @@ def _wait(tournament: Tournament, plan: Plan, actor: Actor) -> Tournament:
         draft = _unchanged(tournament)
         move(draft, TournamentState.STARTING, start_asked_at=arrived())
         names = ", ".join(str(place.other) for place in plan.awaited)
-        sentence = f"Requested the start. Waiting for the checks of {names}."
+        sentence = f"Asked to start the tournament. Waiting for the checks of {names}."
         record(tournament=draft, actor=actor, action="wait", sentence=sentence)
     return draft
 

@@ -56,7 +56,8 @@ WALL_PER_SECOND = {"wasm": float(WALL_FACTOR)}
 
 AGENT_MISSING = (
     "A submission is missing from the server's file store. Ask the site's operator to restore it"
-    " from a backup, then resume the tournament. The doctor command lists the missing files."
+    " from a backup, then resume the tournament. The operator can list the missing files with the"
+    " doctor command."
 )
 
 
@@ -192,7 +193,10 @@ class Dispatcher:
         try:
             claims.give_up(owner=self._owner)
         except OperationalError:
-            log.warning("Could not requeue the running jobs; the next master will recover them")
+            log.warning(
+                "Could not requeue the running jobs; they will be requeued when `manage.py"
+                " master` next starts"
+            )
 
     def _step_safely(self) -> None:
         close_old_connections()
@@ -319,11 +323,16 @@ class Dispatcher:
 
     def _keep_house(self) -> None:
         if not seat.hold(self._owner):
-            raise Stopped("Another master has taken over, so this master is stopping.")
+            raise Stopped(
+                "Another master process (manage.py master) has taken over, so this one is stopping."
+            )
         claims.keep(owner=self._owner, jobs=self._flights)
         lost = claims.recover(owner=self._owner)
         if lost:
-            log.warning("Requeued %s left by a master that has stopped", counted(lost, "job"))
+            log.warning(
+                "Requeued %s that an earlier `manage.py master` process did not finish",
+                counted(lost, "job"),
+            )
 
     def _show_progress(self) -> None:
         changed = {

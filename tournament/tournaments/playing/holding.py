@@ -42,7 +42,8 @@ def _other_version(spec: Mapping[str, Any]) -> str:
         if spec.get(what) != ours and not known:
             name = what.replace("_", " ")
             return (
-                f"The tournament started with {name} {spec.get(what)}, but this server has {ours}."
+                "This server cannot play the tournament's matches. The tournament started with"
+                f" {name} {spec.get(what)}, but this server has {ours}."
             )
     return ""
 

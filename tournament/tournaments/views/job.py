@@ -123,7 +123,7 @@ def _film(job: Job, gif: Gif) -> dict[str, str]:
         "gif_url": reverse("replays:gif", args=[gif.sha256]),
         "still_url": reverse("replays:still", args=[gif.still_sha256]),
         "alt": f"Animation of match {number}, {pair}",
-        "caption": f"Match {number}, which best reflects the result of the pairing.",
+        "caption": f"Match {number} is shown because it best reflects the overall result.",
     }
 
 

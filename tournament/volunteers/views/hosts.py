@@ -117,5 +117,8 @@ def _nothing(host: Host) -> str:
 
 def _lead(host: Host) -> str:
     if host.is_server:
-        return "This is the site's own server. It settles results that volunteers cannot confirm."
+        return (
+            "This is the site's own server. When volunteers' computers cannot confirm a result,"
+            " the server plays the matches itself."
+        )
     return f"{host.os_name or 'A computer'} with {counted(host.ncpus, 'core')}"

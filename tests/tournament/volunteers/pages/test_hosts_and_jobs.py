@@ -57,7 +57,7 @@ def test_trust_is_explained_as_it_grows(ada, bob, settings):
     words = trust_words(host, admitted=True)
     assert "another volunteer's computer" in words
     host.trusted, host.consecutive_valid = True, 4
-    assert "10 in a row have been valid (4 so far)" in trust_words(host, admitted=True)
+    assert "10 valid results in a row (4 so far)" in trust_words(host, admitted=True)
     host.consecutive_valid = 10
     assert "accepted immediately" in trust_words(host, admitted=True)
     assert "approved its owner" in trust_words(host, admitted=False)

@@ -113,7 +113,7 @@ def test_hosts_are_listed_by_what_is_asked_for(scene, teacher, text_of):
 def test_the_queue_says_why_a_job_waits(scene, teacher, text_of):
     page = text_of(teacher, f"{STAFF}queue/")
     assert "Another host is confirming" in page
-    assert "confirmation by a trusted host, because the master is not running" in page
+    assert "confirmation by a trusted host, because the site&#x27;s master process is not" in page
     assert "laptop, 37%, due" in page
     assert "master process is not running" in page
     assert "2 h 30 min" in page

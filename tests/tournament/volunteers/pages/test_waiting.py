@@ -69,12 +69,12 @@ def test_nothing_is_waited_for_while_a_host_computes_it():
 
 @pytest.mark.parametrize("state", ["being_checked", "has_result"])
 def test_what_only_a_master_can_do_waits_for_one(state):
-    assert "master is not running" in why([], master=False, **{state: True})
+    assert "master process is not running" in why([], master=False, **{state: True})
 
 
 def test_a_workunit_between_two_results_waits_for_the_master():
-    assert why([Attempt(Phase.MISSED, owner=7)]).startswith("Waiting for the master")
-    assert why([], master=False) == "The master is not running"
+    assert why([Attempt(Phase.MISSED, owner=7)]).startswith("Waiting for this server to")
+    assert why([], master=False) == "The site's master process is not running"
 
 
 def test_a_finished_or_failed_workunit_waits_for_nothing():

@@ -76,7 +76,7 @@ def test_only_the_sandbox_leaves_the_server(backend, settings):
 def test_an_official_project_gets_only_what_an_instructor_gave_it(settings, client_of, ada):
     settings.PYMW_INTERFACE = "official"
     page = client_of(ada).get("/tournaments/new/").content.decode()
-    assert "its members can read" in page
+    assert "members can read and keep" in page
     assert TournamentForm()["computed_by"].value() == ComputedBy.SERVER
     for choice in ComputedBy:
         cup = Tournament(backend="wasm", computed_by=choice)
