@@ -77,7 +77,7 @@ LOOKS = {
     "away": Look("soft", "clock", "Offline", lasts=True),
     "trusted": Look("good", "check", "Trusted"),
     "ordinary": Look("soft", "dash", "Standard"),
-    "distrusted": Look("bad", "stop", "Distrusted"),
+    "distrusted": Look("bad", "stop", "Blocked"),
     "admitted": Look("good", "check", "Approved"),
     "unadmitted": Look("warn", "clock", "Awaiting approval"),
 }

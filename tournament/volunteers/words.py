@@ -69,7 +69,7 @@ def trust_words(host: Host, *, admitted: bool) -> str:
         return "Results computed by this server are accepted without confirmation."
     if host.distrusted:
         return (
-            "This computer is distrusted, so it receives no work and its results no longer count. "
+            "This computer is blocked, so it receives no work and its results no longer count. "
             f"Reason: {host.distrusted}"
         )
     if not admitted:

@@ -73,7 +73,7 @@ def _try_output(project: str, key: str) -> int:
         except ServerAway as problem:
             print(f"The project is not responding: {problem}. Try again later.")
             return TO_CHANGE
-    print("The project kept the output.")
+    print("Test passed: the task's output is still on the project's server.")
     return 0
 
 

@@ -73,7 +73,7 @@ def needs(course: AnyCourse = FIRST) -> list[Need]:
 HOST_FILTERS = {
     "here": "Online",
     "trusted": "Trusted",
-    "distrusted": "Distrusted",
+    "distrusted": "Blocked",
 }
 
 

@@ -36,7 +36,7 @@ def trust(*, host: Host, actor: Actor) -> None:
     def change() -> None:
         row = _locked(host)
         if row.distrusted:
-            raise CannotTrust(f"{row} is distrusted. Restore it first.")
+            raise CannotTrust(f"{row} is blocked. Restore it first.")
         if not row.trusted:
             _save(row, trusted=True)
             record(action="trust", sentence=f"Marked {row} as trusted.", actor=actor, host=row)
@@ -69,8 +69,8 @@ def distrust(*, host: Host, reason: str, actor: Actor) -> int:
     def change() -> int:
         row = _locked(host)
         if row.is_server:
-            raise CannotTrust("You cannot distrust the site's own server.")
-        why = reason or "An instructor distrusted this host."
+            raise CannotTrust("You cannot block the site's own server.")
+        why = reason or "An instructor blocked this host."
         store.distrust_host(row.pk, reason=why)
         Host.objects.filter(pk=row.pk).update(consecutive_valid=0)
         unconfirmed = store.unconfirmed_without(row.pk)
@@ -87,7 +87,7 @@ def after_distrust(
     give_up_results(host=host.pk)
     jobs = _jobs({workunit.key for workunit in unconfirmed})
     again = [job for job in jobs if _play_again(job, host, actor)]
-    sentence = f"Distrusted {host}: {reason.rstrip('.')}. {describe_reruns(len(again))}"
+    sentence = f"Blocked {host}: {reason.rstrip('.')}. {describe_reruns(len(again))}"
     record(action="distrust", sentence=sentence, actor=actor, host=host)
     return len(again)
 
@@ -124,7 +124,7 @@ def _jobs(task_keys: set[str]) -> list[Job]:
 
 def _play_again(job: Job, host: Host, actor: Actor) -> bool:
     # privacy.deletion finds the host's name in stored events by the words "had computed" after it.
-    why = f"{host} had computed this pairing and is now distrusted."
+    why = f"{host} had computed this pairing and is now blocked."
     try:
         play_afresh(job=job, actor=actor, why=why)
     except IllegalTransition:  # its tournament was cancelled: nothing is played any more

@@ -119,7 +119,7 @@ def test_what_only_a_liar_computed_is_played_again(project, master):
     master.until(finished(cup), host, other)
     assert Job.objects.get().hosts == [other.hostid]
     sentences = list(AuditEvent.objects.values_list("sentence", flat=True))
-    assert any("is now distrusted" in sentence for sentence in sentences)
+    assert any("is now blocked" in sentence for sentence in sentences)
     assert any("identical matches" in sentence for sentence in sentences)
 
 
