@@ -69,7 +69,7 @@ def no_host(tournament: Tournament, *, only_urgent: bool = False) -> Stall | Non
         f"No host can play this tournament, because {reason}.",
         f"{reverse(page, args=[tournament.slug])}#hosts",
         advice=advice + takes_over,
-        link="Change who may compute matches",
+        link="Change where matches may run",
         hint=f"An instructor can fix this on the tournament's page. {advice}{takes_over}",
         is_error=is_running and not takes_over,
     )

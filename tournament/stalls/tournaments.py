@@ -101,7 +101,7 @@ def _explained(tournament: Tournament, since: datetime) -> Stall:
             f"{reverse('tournaments:settings', args=[tournament.slug])}#hosts",
             advice="Reissue the jobs under Volunteers > Queue, or play the remaining pairings"
             " on this server.",
-            link="Change who may compute matches",
+            link="Change where matches may run",
             hint="An instructor can reissue the jobs under Volunteers > Queue, or move them to"
             " this server in the tournament's settings. Also look for errors in the output"
             " of manage.py master.",

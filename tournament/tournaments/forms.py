@@ -163,7 +163,7 @@ class TournamentForm(ResultsForm):
         error_messages={"invalid_choice": "This option is not available on this server."},
     )
     computed_by = forms.ChoiceField(
-        label="Who may compute matches",
+        label="Where matches may run",
         help_text="Applies only to tournaments that use the sandbox. Other tournaments always"
         " run on this server.",
         choices=[],

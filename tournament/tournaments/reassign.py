@@ -36,5 +36,5 @@ def reassign(*, tournament: Tournament, actor: Actor, computed_by: ComputedBy) -
     hold(jobs)
     move_all(jobs, [JobState.RUNNING], JobState.WAITING, **STOPPED)
     jobs.update(generation=F("generation") + 1)
-    sentence = f"Changed who may compute matches to “{computed_by.label}”."
+    sentence = f"Changed where matches may run to “{computed_by.label}”."
     record(tournament=row, actor=actor, action=REASSIGNED, sentence=sentence)

@@ -68,7 +68,7 @@ def test_a_mended_agent_begins_as_a_guess_and_owes_nothing_after_a_night(rivals,
     assert leaderboard()[0].tally.average < leaderboard()[1].tally.average
     page = text(client_of(bob), "/my-team/")
     assert re.search(
-        r"v2 \+\d+: 99% chance that it is stronger than v1 .* No more forfeits.*36 forfeits", page
+        r"v2 \+\d+: 99% chance that it is stronger than v1 .* has no forfeits.*36 forfeits", page
     )
     choose(agent=owls.agents.get(version=1), user=bob)
     rate()
