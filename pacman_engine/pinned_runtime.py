@@ -79,8 +79,8 @@ def image_for(
     wanted, ours = runtime["wasmtime"], WASMTIME_VERSION
     if not wanted or wanted != ours:
         raise RuntimeMissing(
-            f"The match needs wasmtime version {wanted[:20]!r}, but this engine uses {ours!r}. "
-            "Different versions may measure computing time differently."
+            f"The match needs fuel table {wanted[:20]!r}, but this engine uses {ours!r}. "
+            "A fuel table defines how much computing time each instruction costs."
         )
     if not is_sha256(runtime["image"]):  # what came from outside must name no file of ours
         raise RuntimeMissing("The match does not specify a runtime image by its SHA-256.")

@@ -242,7 +242,7 @@ def test_there_is_one_number_of_fuel_for_each_move_where_fuel_is_counted(counted
     ("runtime", "said"),
     [
         ({"image": IMAGE, "wasmtime": "1.2.3"}, "1.2.3"),
-        ({"image": IMAGE, "wasmtime": ""}, "wasmtime version"),
+        ({"image": IMAGE, "wasmtime": ""}, "fuel table"),
         ({"image": "", "wasmtime": "here"}, "image"),
         ({"image": "f" * 12, "wasmtime": "here"}, "image"),
         ({"image": "/etc/passwd", "wasmtime": "here"}, "image"),

@@ -43,7 +43,7 @@ def test_a_dot_that_vanishes_is_noticed(monkeypatch):
     monkeypatch.setattr(games, "successor", greedy)
     monkeypatch.setattr(games, "shown", lambda *_: None)
     monkeypatch.setattr(games, "known", lambda *_: None)
-    assert any("a dot was lost" in text for text in soak_game(0).mismatches)
+    assert any("food was lost" in text for text in soak_game(0).mismatches)
 
 
 def test_an_agent_api_that_allows_other_actions_is_noticed(monkeypatch):

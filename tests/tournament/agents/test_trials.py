@@ -119,7 +119,7 @@ def test_matches_are_played_one_after_the_other_and_each_once(
     for number in range(4):
         for path in (f"/agents/{trial.agent_id}/", "/my-team/"):
             page = client.get(path).text
-            assert f"idle: {number} of 4 played" in page
+            assert f"idle. {number} of 4 played" in page
             assert "data-live" in page
         work.run(KIND, trial.pk)
     trial.refresh_from_db()

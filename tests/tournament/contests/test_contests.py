@@ -63,7 +63,7 @@ def test_a_contest_outlives_its_master_and_names_the_first_difference(
     master.step()
     machine.task.set_result({"matches": [{"replay": REPLAY | {"moves": "NW"}}]})
     assert (master.step(), master.step()) == (True, False)
-    assert re.search(r"differed .* Move 1 .*agent 1.* is W, .* S\.", told(eve)[-1])
+    assert re.search(r"differed .* Move 1 .*agent 1.* is W .* S\.", told(eve)[-1])
     assert "&lt;b&gt;Odd" in client_of(ada).get(page).text
     assert (
         "Odd" not in client_of(vic).get(page).text + client_of(vic).get(f"{page}contest/live/").text

@@ -49,7 +49,7 @@ def rewritten(tournament, **changes):
         ({"runtime": GONE}, "runtime image abab"),
         (
             {"runtime": {"image": "ab" * 32, "wasmtime": "49.0.0"}},
-            "wasmtime version '49.0.0'",
+            "fuel table '49.0.0'",
         ),
     ],
 )

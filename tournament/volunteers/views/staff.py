@@ -169,7 +169,9 @@ def distrust(request: SignedInRequest, pk: int) -> HttpResponse:
     host = _host(request, pk)
     form = ReasonForm(request.POST)
     if not form.is_valid():
-        messages.error(request, "Enter a reason for blocking this host. The host's owner will see the reason.")
+        messages.error(
+            request, "Enter a reason for blocking this host. The host's owner will see the reason."
+        )
         return redirect("volunteers:host", pk)
     again = trusting.distrust(host=host, reason=form.cleaned_data["reason"], actor=request.user)
     jobs = trusting.describe_reruns(again)
