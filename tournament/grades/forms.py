@@ -73,7 +73,7 @@ class GradingForm(forms.Form):
     )
     absent_get_zero = forms.BooleanField(
         label="Students who did not take part get 0",
-        help_text="Otherwise, these students get no grade. This includes members of withdrawn teams.",
+        help_text="Otherwise, these students get no grade. This includes withdrawn teams.",
         required=False,
     )
 
