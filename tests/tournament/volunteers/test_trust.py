@@ -123,7 +123,7 @@ def test_jobs_that_too_few_others_confirm_are_played_again(ada, bob, eve, host, 
     assert again.tournament.state == "running"
     event = AuditEvent.objects.get(action="requeue")
     assert (event.actor, event.job) == (ada, again)
-    assert "distrusted" in event.sentence
+    assert "blocked" in event.sentence
     assert ". 1 job " in ProjectEvent.objects.get().sentence
 
 
