@@ -24,9 +24,9 @@ _SYNONYM = 0.85
 _CODE_SAMPLE = 0.5
 _IDENTIFIER = 1.5
 _NOT_IN_HEADING = 0.7
-"""How much a term counts towards a section's coverage if none of the headings contains it."""
+"""The weight of a term that is in a section's text but not in its heading or example questions."""
 _POPULARITY = 0.08
-"""The exponent by which a section's number of example questions raises its score."""
+"""Sections with more example questions rank slightly higher. This is the exponent of that boost."""
 _READER_WEIGHTS = {
     Reader.STUDENT: {Reader.STUDENT: 1.0, Reader.INSTRUCTOR: 0.55, Reader.VOLUNTEER: 0.55},
     Reader.INSTRUCTOR: {Reader.INSTRUCTOR: 1.0, Reader.OPERATOR: 0.85, Reader.STUDENT: 0.5},
