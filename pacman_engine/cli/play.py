@@ -15,10 +15,15 @@ from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.home_folder import HomeFolder, check_keeps
 from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.logs_file import Logs, write_logs
-from pacman_engine.cli.report import print_fault, print_output, print_times
+from pacman_engine.cli.report import (
+    print_fault,
+    print_forfeits,
+    print_output,
+    print_summary,
+    print_times,
+)
 from pacman_engine.cli.screen import Screen
 from pacman_engine.cli.sides import names_of, options_for
-from pacman_engine.cli.summary import print_forfeits, print_summary
 from pacman_engine.cli.terminal import STARTING, Progress
 from pacman_engine.cli.watch import show_replay
 from pacman_engine.evidence import MAX_OPTIONS, Evidence, are_options, build_evidence

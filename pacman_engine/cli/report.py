@@ -1,4 +1,7 @@
-"""Faults in words, for people."""
+"""Faults in words, for people.
+
+What a match came to, in two lines.
+"""
 
 from __future__ import annotations
 
@@ -7,8 +10,9 @@ from typing import Any
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.fuel import seconds_of
+from pacman_engine.replay import Replay, Winner
 from pacman_engine.teams.fault_messages import readable_message, readable_stderr
-from pacman_engine.trial_words import traceback_entries
+from pacman_engine.trial_words import counted, traceback_entries
 
 _SHOWN_OUTPUT = 2_000
 _WORDS = {
@@ -87,3 +91,30 @@ def print_times(team: str, log: Mapping[str, Any], fuel: Mapping[str, int] | Non
             f"  Time warning for agent {slow['agent']}: "
             f"move {slow['move']} took {slow['seconds']:.2f} s."
         )
+
+
+_ENDS = {
+    "returned": "enough food was brought home",
+    "length": "move limit reached",
+    "fault": "by forfeit",
+    "void": "neither team could be loaded",
+}
+
+
+def print_summary(replay: Replay) -> None:
+    """Say who played where, who won, and how it ended."""
+    red, blue, board, seed = (replay[name] for name in ("red", "blue", "layout_name", "seed"))
+    print(shown(f"{red} (red) vs {blue} (blue) on {board}, {replay['rules']} rules, seed {seed}"))
+    winner = Winner.by_score(replay["score"])
+    moves = f"after {counted(len(replay['moves']), 'move')} ({_ENDS[replay['end']]})"
+    if winner is Winner.DRAW:
+        print(f"Draw {moves}.")
+    else:
+        print(shown(f"{replay[str(winner)]} ({winner}) wins by {abs(replay['score'])} {moves}."))
+
+
+def print_forfeits(replay: Replay) -> None:
+    """Say which team forfeited, for all that a replay knows of it."""
+    for fault in replay["faults"]:
+        place = f"agent {fault['agent']}, move {fault['move']}"
+        print(f"The {fault['team']} team forfeits: {fault['kind']} ({place}).")

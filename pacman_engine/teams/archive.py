@@ -10,9 +10,8 @@ from pathlib import Path
 
 from pacman_engine.agents import team_names, team_path
 from pacman_engine.teams import needed
-from pacman_engine.teams.choice import named_file, playing_file
+from pacman_engine.teams.choice import makes_team, named_file, playing_file
 from pacman_engine.teams.contents import cleaned, contents
-from pacman_engine.teams.factory import makes_team
 from pacman_engine.teams.junk import is_junk_folder
 from pacman_engine.teams.refusal import ArchiveError, shown
 from pacman_engine.teams.source_text import readable

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
-from pacman_engine.teams.factory import main_file
+from pacman_engine.teams.choice import main_file
 from pacman_engine.teams.member_names import check_clashes, check_name
 from pacman_engine.teams.python2 import python2_lines
 from pacman_engine.teams.refusal import ArchiveError

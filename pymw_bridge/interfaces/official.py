@@ -10,10 +10,9 @@ from typing import Any
 from pymw_bridge.boinc.official.access import advice, client_of, enter
 from pymw_bridge.boinc.official.collecting import Collector
 from pymw_bridge.boinc.official.enlisting import Enlister
-from pymw_bridge.boinc.official.following import Follower
+from pymw_bridge.boinc.official.following import Follower, Pace
 from pymw_bridge.boinc.official.ledger import Ledger
 from pymw_bridge.boinc.official.opinions import Examine, Opinions, Votes, examine
-from pymw_bridge.boinc.official.pace import Pace
 from pymw_bridge.boinc.official.replies import BrokenReply, Refused, ServerAway
 from pymw_bridge.boinc.official.stranded import Stranded
 from pymw_bridge.boinc.tasks.enlisting import TermsOf, default_terms

@@ -3,25 +3,21 @@
     require(request.user, Resource.LOGS, agent.team)
 
 Anonymous visitors who lack a right are sent to the sign-in page, everybody else gets a 403.
+
+What somebody is in each course of the site.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from dataclasses import dataclass
 from enum import StrEnum
-from functools import wraps
 from typing import TYPE_CHECKING
 
 from django.core.exceptions import PermissionDenied
-from django.http import HttpRequest
-from django.http.response import HttpResponseBase
+from django.db.models import OuterRef, Subquery
 
-from tournament.agents.models import Team
-from tournament.courses.addresses import course_of
-from tournament.courses.models import Course
-from tournament.courses.roles import Part, parts_of
-
-from .purposes import Purpose, purpose
+from tournament.agents.models import Membership, Team
+from tournament.courses.models import Course, Enrolment
 
 if TYPE_CHECKING:
     from django.contrib.auth.models import AnonymousUser
@@ -90,14 +86,6 @@ CHANGES = frozenset({Resource.UPLOAD, Resource.TEAMS, Resource.MANAGE})
 """In an archived course these are for nobody."""
 
 
-PURPOSES = {
-    Resource.ACCOUNT: "You need an account to see this page.",
-    Resource.STAFF: "This page is for instructors and teaching assistants.",
-    Resource.MANAGE: "This page is for instructors.",
-}
-"""What visitors read who are asked to sign in, unless a view says more."""
-
-
 class SignInNeeded(Exception):
     """The visitor must sign in before anything can be said about their rights."""
 
@@ -111,11 +99,6 @@ def allowed(user: Person, resource: Resource, where: Where = None) -> bool:
     if resource in CHANGES and where and _part(user, where).course.archived_at:
         return False
     return not TABLE[resource].isdisjoint(audiences(user, where))
-
-
-def may(request: HttpRequest, resource: Resource) -> bool:
-    """The same of a request's sender, in the course that it is about."""
-    return allowed(request.user, resource, course_of(request))
 
 
 def audiences(user: Person, where: Where = None) -> frozenset[Audience]:
@@ -149,22 +132,28 @@ def require(user: Person, resource: Resource, where: Where = None) -> None:
     raise PermissionDenied(f"{user} does not have access to {resource}")
 
 
-View = Callable[..., HttpResponseBase]
+if TYPE_CHECKING:
+    pass
 
 
-def requires(resource: Resource, told: Purpose = "") -> Callable[[View], View]:
-    """Decorator for views whose right does not depend on a team.
+@dataclass(frozen=True)
+class Part:
+    """`role` is empty for whoever is not in the course; `team` is a key."""
 
-    `told` says what one signs in for who wants to go there (see `purposes`).
-    """
+    course: Course
+    role: str
+    team: int | None
 
-    def decorate(view: View) -> View:
-        @wraps(view)
-        def guarded(request: HttpRequest, *args: object, **kwargs: object) -> HttpResponseBase:
-            by_course = not TABLE[resource] >= SIGNED_IN
-            require(request.user, resource, course_of(request) if by_course else None)
-            return view(request, *args, **kwargs)
 
-        return purpose(told or PURPOSES.get(resource, ""))(guarded)
-
-    return decorate
+def parts_of(user: Person) -> dict[int, Part]:
+    """By the key of the course, the oldest first. One query for a request."""
+    found: dict[int, Part] | None = getattr(user, "_parts", None)
+    if found is None:
+        own = {"course": OuterRef("pk"), "user": user.pk or 0}
+        courses = Course.objects.annotate(
+            role=Subquery(Enrolment.objects.filter(has_left=False, **own).values("role")),
+            team=Subquery(Membership.objects.filter(**own).values("team")),
+        )
+        found = {one.pk: Part(one, one.role or "", one.team) for one in courses}
+        user._parts = found  # type: ignore[union-attr]
+    return found

@@ -14,12 +14,12 @@ from django.urls import reverse_lazy
 from django.utils.http import url_has_allowed_host_and_scheme
 from django.views.decorators.http import require_http_methods, require_safe
 
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.purposes import SignedInRequest
 
 from . import services, throttle
 from .forms import EmailForm, NameForm, ResetForm, SignInForm, SignUpForm
-from .permissions import Resource, requires
-from .purposes import purpose_of
+from .permissions import Resource
+from .purposes import purpose_of, requires
 
 OWN = "Sign in to change your name, email address or password."
 

@@ -144,3 +144,8 @@ def check_counts() -> dict[str, int]:
         waiting=Count("pk", filter=Q(state=WorkState.QUEUED)),
         running=Count("pk", filter=Q(state=WorkState.RUNNING)),
     )
+
+
+def lock_team(pk: int) -> Team:
+    """The team with its row locked until the end of the transaction: one change at a time."""
+    return Team.objects.select_for_update().get(pk=pk)

@@ -18,8 +18,8 @@ from tournament.background import work
 from tournament.files import store
 from tournament.notices.services import News, tell_teams
 from tournament.plurals import counted
+from tournament.tournaments.blockers import obstacle
 from tournament.tournaments.models import Match
-from tournament.tournaments.playing import holding
 from tournament.tournaments.playing.dispatch import Played, Pymw, submit
 
 from .models import MAX_TEXT, Contest
@@ -65,7 +65,7 @@ class Replayer:
         job = contest.job
         match = job.matches.filter(evidence_digest=contest.evidence_digest).first()
         why = (
-            holding.obstacle(job.spec)
+            obstacle(job.spec)
             if match
             else (
                 "The pairing was requeued after this re-run was requested, so the match no longer"

@@ -6,8 +6,8 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_POST, require_safe
 
-from tournament.accounts.permissions import Resource, allowed, may, require, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource, allowed, require
+from tournament.accounts.purposes import SignedInRequest, may, requires
 from tournament.agents.models import Team
 from tournament.agents.views.outcomes import cleaned, told
 from tournament.courses.addresses import course_of

@@ -16,8 +16,9 @@ from django.conf import settings
 from django.http import HttpRequest
 from django.urls import include, path
 
+from tournament.accounts.permissions import Part, parts_of
+
 from .models import Course
-from .roles import Part, parts_of
 
 COOKIE = "course"
 _PREFIX = re.compile(r"/courses/([-\w]+)(/.*)", re.ASCII | re.DOTALL)

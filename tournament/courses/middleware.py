@@ -11,8 +11,9 @@ from django.shortcuts import redirect
 from django.urls import set_urlconf
 from django.utils import timezone
 
+from tournament.accounts.permissions import parts_of
+
 from .addresses import COOKIE, course_of, named, split, urlconf_of
-from .roles import parts_of
 from .services.enrolling import ARCHIVED
 
 _CLOSED_IN_ARCHIVES = {

@@ -11,8 +11,7 @@ from typing import Any
 
 from django.db import connections
 
-from tournament.database.pool import Pool
-from tournament.database.room import ALLOWED, Room
+from tournament.database.pool import ALLOWED, Pool, Room
 
 pool: Pool | None = None
 Application = Callable[[dict[str, Any], Any], Iterable[bytes]]

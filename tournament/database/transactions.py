@@ -1,10 +1,14 @@
-"""Transactions that the database may end because of a lock."""
+"""Transactions that the database may end because of a lock.
+
+Reading many rows as they are at one moment.
+"""
 
 from __future__ import annotations
 
 import random
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import TypeVar
 
 from django.db import OperationalError, connection, transaction
@@ -37,3 +41,31 @@ def atomically(work: Callable[[], T]) -> T:
 def _is_lock(error: Exception) -> bool:
     code = error.args[0] if error.args else 0
     return code in _LOCK_CODES or "is locked" in str(error)
+
+
+BEGIN = {
+    # Django's own transactions would keep everybody else from writing, see DATABASES.
+    "sqlite": ["BEGIN DEFERRED"],
+    "mysql": [
+        "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ",
+        "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY",
+    ],
+}
+
+
+@contextmanager
+def snapshot() -> Iterator[None]:
+    """Whatever is read inside is of the same moment, and nobody waits for it. Write nothing.
+
+    Inside a transaction it is a part of that.
+    """
+    if connection.in_atomic_block:
+        yield
+        return
+    with connection.cursor() as cursor:
+        for statement in BEGIN[connection.vendor]:
+            cursor.execute(statement)
+        try:
+            yield
+        finally:
+            cursor.execute("ROLLBACK")

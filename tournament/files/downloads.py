@@ -12,7 +12,7 @@ from django.http import FileResponse, HttpRequest
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
 
-from tournament.database.snapshot import snapshot
+from tournament.database.transactions import snapshot
 from tournament.requests.slots import DOWNLOADING, Crowded, Held, limit_silence, slots
 
 COME_BACK = 60  # seconds

@@ -15,8 +15,8 @@ from django.utils.text import slugify
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.accounts.permissions import Resource, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import SignedInRequest, requires
 from tournament.agents.views.outcomes import cleaned, told
 from tournament.courses.addresses import course_of
 from tournament.files.downloads import download

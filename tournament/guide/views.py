@@ -12,7 +12,8 @@ from django.utils.safestring import SafeString
 from django.views.decorators.http import require_safe
 
 from pacman_engine.teams.unzip import megabytes
-from tournament.accounts.permissions import Resource, may
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import may
 from tournament.agents.services.teams import MAX_MEMBERS
 from tournament.guide import shelf
 from tournament.guide.contents import Reader

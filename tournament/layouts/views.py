@@ -15,8 +15,8 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from pacman_engine.layout import Layout
-from tournament.accounts.permissions import Resource, may, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import SignedInRequest, may, requires
 from tournament.courses.addresses import course_of
 from tournament.layouts import services
 from tournament.layouts.drawing import Drawing

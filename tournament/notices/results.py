@@ -15,7 +15,7 @@ from tournament.standings.counting import COUNTED_FAULTS
 from tournament.standings.models import EntryTotals
 from tournament.tournaments.models import Fault, Job, Match, Participant, Tournament
 from tournament.tournaments.states import TournamentState
-from tournament.tournaments.words import fault_words
+from tournament.tournaments.who_computes import fault_words
 
 from .models import Notice
 from .services import News, tell, tell_teams

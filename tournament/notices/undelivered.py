@@ -13,8 +13,8 @@ from django.urls import reverse
 
 from tournament.accounts import mail as password_resets
 from tournament.accounts.models import PasswordResetMail
-from tournament.agents import mail as team_invitations
 from tournament.agents.models import TeamInvitationMail
+from tournament.agents.services import invitations as team_invitations
 from tournament.background import work
 from tournament.background.mail import UNDELIVERED, Mail, send_again
 from tournament.background.work import WorkState

@@ -11,9 +11,9 @@ from django.urls import reverse
 from django.utils.functional import SimpleLazyObject
 
 from tournament import __version__
-from tournament.accounts.permissions import Resource, may
+from tournament.accounts.permissions import Resource, parts_of
+from tournament.accounts.purposes import may
 from tournament.courses.addresses import course_of, part_of
-from tournament.courses.roles import parts_of
 from tournament.tournaments.progress import live_strip
 
 SHEETS = [

@@ -11,15 +11,17 @@ from django.templatetags.static import static
 from django.urls import reverse
 from django.views.decorators.http import require_safe
 
-from tournament.accounts.permissions import Resource, may
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import may
 from tournament.agents import selectors as agents
 from tournament.agents.views.team import held_invitation, outcome_context, status_context
 from tournament.courses.addresses import course_of
 from tournament.courses.needs import needs_of
 from tournament.notices.selectors import unread
+from tournament.ratings.leaderboard import leaderboard
 from tournament.replays.selectors import latest_gif
 from tournament.stalls.background import failures
-from tournament.standings.selectors import entries_of, history, leaderboard
+from tournament.standings.selectors import entries_of, history
 from tournament.tournaments import progress
 from tournament.tournaments import selectors as tournaments
 from tournament.tournaments.cups import open_cups

@@ -18,7 +18,8 @@ from pymw_bridge.boinc.transfer.compressed import compress, compressed
 from pymw_bridge.interpreter.constants import WASMTIME
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.releases import RELEASE
-from tournament.accounts.permissions import Resource, requires
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import requires
 from tournament.background.backends import BUILD, current_image_or_none, missing_numpy
 from tournament.files.downloads import download as send
 from tournament.files.images import store

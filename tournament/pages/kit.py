@@ -20,7 +20,8 @@ from django.urls import reverse
 from django.views.decorators.http import require_safe
 
 from tournament import __version__
-from tournament.accounts.permissions import Resource, requires
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import requires
 from tournament.background.backends import missing_numpy
 from tournament.files.downloads import download as send_file
 

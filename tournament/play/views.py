@@ -11,11 +11,11 @@ from pacman_engine.agents import BASELINE, good_team_names
 from pacman_engine.cli.new import STYLES, starter
 from pacman_engine.comparison import OPPONENTS, USUAL_MATCHES
 from pacman_engine.layout import DEFAULT_LAYOUT
-from tournament.accounts.permissions import Resource, require, requires
-from tournament.accounts.purposes import purpose
+from tournament.accounts.permissions import Resource, require
+from tournament.accounts.purposes import purpose, requires
 from tournament.agents.forms import UploadForm
 from tournament.agents.models import Agent
-from tournament.agents.steps import TITLES
+from tournament.agents.queue_place import TITLES
 from tournament.agents.views.matches import FOR_THE_TEAM
 from tournament.background.backends import missing_numpy
 from tournament.courses.addresses import course_of, part_of

@@ -21,7 +21,7 @@ from tournament.tournaments.planning.estimate import DEFAULT_SECONDS_PER_MOVE, w
 from tournament.tournaments.progress import progress
 from tournament.tournaments.seat import current_master
 from tournament.tournaments.states import TournamentState
-from tournament.tournaments.words import duration
+from tournament.tournaments.who_computes import duration
 
 from . import opponents
 from .models import PUBLIC, Practice, PracticeMatch, PracticeState

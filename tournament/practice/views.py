@@ -12,9 +12,8 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 
 from pacman_engine.comparison import USUAL_MATCHES
 from pacman_engine.layout import Layout
-from tournament.accounts.permissions import Resource, allowed, is_member, may, require, requires
-from tournament.accounts.purposes import purpose
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource, allowed, is_member, require
+from tournament.accounts.purposes import SignedInRequest, may, purpose, requires
 from tournament.agents.models import Team
 from tournament.agents.refusals import Refusal
 from tournament.agents.selectors import team_of

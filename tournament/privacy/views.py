@@ -11,8 +11,8 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_safe
 
 from tournament.accounts.forms import DeleteForm
-from tournament.accounts.permissions import Resource, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import SignedInRequest, requires
 from tournament.agents.refusals import Refusal
 from tournament.files.downloads import download, file_of
 

@@ -8,4 +8,7 @@ class ProcessesConfig(AppConfig):
     label = "processes"
 
     def ready(self) -> None:
-        from tournament.processes import checks  # noqa: F401 - registers the system checks
+        from tournament.processes import checks, startup  # noqa: F401 - `checks` registers itself
+
+        startup.register_work()
+        startup.connect_signals()

@@ -16,7 +16,7 @@ from django.db import DatabaseError, connection
 from tournament.background.backends import lines as backend_lines
 from tournament.background.backends import standing
 from tournament.background.lab import LAB
-from tournament.database.room import ALLOWED, Room
+from tournament.database.pool import ALLOWED, Room
 from tournament.files.images import BRING_IMAGE, store
 from tournament.processes.bind import is_loopback
 from tournament.processes.database_version import NEWER, WHAT_TO_DO, unknown_migrations

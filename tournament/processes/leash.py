@@ -1,4 +1,7 @@
-"""Child processes that never outlive their parent (Linux)."""
+"""Child processes that never outlive their parent (Linux).
+
+How a process of the site starts another command of it.
+"""
 
 from __future__ import annotations
 
@@ -6,8 +9,11 @@ import ctypes
 import os
 import signal
 import subprocess
+import sys
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
+
+from django.conf import settings
 
 _PR_SET_PDEATHSIG = 1
 _prctl = ctypes.CDLL(None, use_errno=True).prctl
@@ -56,3 +62,11 @@ def end_group(child: subprocess.Popen[bytes], signal_number: int) -> None:
         os.killpg(child.pid, signal_number)
     except (ProcessLookupError, PermissionError):
         return
+
+
+def manage(*words: str) -> list[str]:
+    """The command line of `manage.py WORDS`, in a checkout or of an installed package."""
+    script = settings.BASE_DIR / "manage.py"
+    # -P: a folder that is called like the package may lie where the site was started.
+    program = [str(script)] if script.is_file() else ["-P", "-m", "tournament"]
+    return [sys.executable, "-u", *program, *words]

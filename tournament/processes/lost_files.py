@@ -14,9 +14,9 @@ from tournament.files import store
 from tournament.practice.models import PracticeMatch
 from tournament.replays.models import Gif
 from tournament.replays.services import draw_again
+from tournament.tournaments.blockers import obstacle
 from tournament.tournaments.controls import requeue
 from tournament.tournaments.models import Job, Match
-from tournament.tournaments.playing.holding import obstacle
 from tournament.tournaments.states import JobState, TournamentState
 from tournament.volunteers.models import AppFile
 

@@ -22,8 +22,11 @@ from tournament.tournaments import seat
 from tournament.tournaments.playing.dispatch import Dispatcher, Stopped
 from tournament.tournaments.playing.validate import Validator
 from tournament.tournaments.who_computes import TO_PROJECT
-from tournament.volunteers.matches.computed import computed_by
-from tournament.volunteers.matches.interface import VOLUNTEER_INTERFACES, volunteer_interface
+from tournament.volunteers.matches.interface import (
+    VOLUNTEER_INTERFACES,
+    computed_by,
+    volunteer_interface,
+)
 from tournament.volunteers.matches.official import official_interface
 
 log = logging.getLogger(__name__)

@@ -10,12 +10,13 @@ from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
 
 from pacman_engine.faults import Side
-from tournament.accounts.permissions import Resource, allowed, is_member, require, requires
+from tournament.accounts.permissions import Resource, allowed, is_member, require
+from tournament.accounts.purposes import requires
 from tournament.contests.views import section_of
 from tournament.files.policy import with_sandbox
 from tournament.tournaments.models import Entry, Match
 from tournament.tournaments.views.access import match_for
-from tournament.tournaments.words import end_words
+from tournament.tournaments.who_computes import end_words
 
 from .watching import Viewer, send_film, send_notes, send_proof
 

@@ -9,7 +9,8 @@ from django.shortcuts import get_list_or_404, get_object_or_404, redirect
 from django.utils.text import slugify
 from django.views.decorators.http import require_POST, require_safe
 
-from tournament.accounts.permissions import Resource, requires
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import requires
 from tournament.files import store
 from tournament.tournaments.models import Match
 from tournament.tournaments.views.access import match_for

@@ -10,8 +10,8 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
-from tournament.accounts.permissions import Resource, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import SignedInRequest, requires
 from tournament.agents.refusals import Refusal
 from tournament.courses.addresses import course_of
 

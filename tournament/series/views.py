@@ -7,8 +7,8 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.utils.text import get_text_list
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.accounts.permissions import Resource, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import SignedInRequest, requires
 from tournament.agents.views.outcomes import told
 from tournament.courses.addresses import course_of
 from tournament.tournaments.deadlines import format_moment

@@ -9,7 +9,8 @@ from django.shortcuts import get_object_or_404, render
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_safe
 
-from tournament.accounts.permissions import Resource, requires
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import requires
 from tournament.files.downloads import download, file_of
 from tournament.tournaments.models import Entry
 from tournament.tournaments.views.access import find

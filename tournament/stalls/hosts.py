@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.states import TournamentState
-from tournament.tournaments.words import duration
+from tournament.tournaments.who_computes import duration
 from tournament.volunteers.page_selectors.availability import shortage_of
 from tournament.volunteers.waiting import Shortage
 

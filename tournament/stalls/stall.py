@@ -8,7 +8,7 @@ from datetime import datetime, timedelta
 from django.utils import timezone
 
 from tournament.tournaments.selectors import Need
-from tournament.tournaments.words import duration
+from tournament.tournaments.who_computes import duration
 
 ASK_TO_RESTART_MASTER = (
     "Ask the site's operator to check the master process, which runs tournaments, and restart it."

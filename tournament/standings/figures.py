@@ -8,7 +8,7 @@ from django.core.paginator import Paginator
 
 from tournament.courses.models import FIRST, AnyCourse
 from tournament.tournaments.models import Tournament
-from tournament.tournaments.words import duration, end_words, fault_words
+from tournament.tournaments.who_computes import duration, end_words, fault_words
 
 from .statistics import statistics
 

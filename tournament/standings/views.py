@@ -4,13 +4,14 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
-from tournament.accounts.permissions import Resource, requires
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import requires
 from tournament.courses.addresses import course_of
 from tournament.ratings import selectors as ratings
+from tournament.ratings.leaderboard import leaderboard
 from tournament.ratings.plots import Axis
 
 from .figures import figures
-from .selectors import leaderboard
 
 
 @require_safe

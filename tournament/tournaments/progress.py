@@ -10,7 +10,7 @@ from tournament.courses.models import FIRST, AnyCourse
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.planning.estimate import MATCHES_PER_JOB, Estimate, remaining
 from tournament.tournaments.states import JobState, TournamentState
-from tournament.tournaments.words import about
+from tournament.tournaments.who_computes import about
 
 
 @dataclass(frozen=True)

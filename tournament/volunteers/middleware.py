@@ -3,6 +3,8 @@
 Clients have no session and no cookie, show nothing in a browser and authenticate each request by
 what is in it. So their addresses are answered before sessions, CSRF tokens and page headers, which
 also saves time: a project of a thousand hosts answers many requests a second.
+
+How long the body of a request says it is.
 """
 
 from __future__ import annotations
@@ -57,3 +59,17 @@ def is_of_clients(path: str) -> bool:
 def plain(text: str, *, status: int) -> HttpResponse:
     """A sentence for whoever reads a client's log."""
     return HttpResponse(f"{text}\n", status=status, content_type="text/plain; charset=utf-8")
+
+
+_MOST_DIGITS = 15
+
+
+def declared_length(request: HttpRequest) -> int | None:
+    """Bytes; None if the request does not say it in decimal digits.
+
+    Lengths of more than 15 digits are one and the same: 10^15, more than anybody takes.
+    """
+    text = request.META.get("CONTENT_LENGTH") or ""
+    if not (text.isascii() and text.isdigit()):
+        return None
+    return int(text) if len(text) <= _MOST_DIGITS else 10**_MOST_DIGITS

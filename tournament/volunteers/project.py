@@ -20,8 +20,7 @@ from .boinc_store import DjangoStore
 from .keyring import keyring
 from .keys import project_secret
 from .models import TAB, AppVersion, Host
-from .presence import here
-from .selectors import admitted
+from .selectors import admitted, here
 
 PREFIX = "/boinc/"
 APP_NAME, FRIENDLY_NAME = "pacman", "Pacman matches"

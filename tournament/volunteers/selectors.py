@@ -1,9 +1,14 @@
-"""Whose hosts get work."""
+"""Whose hosts get work.
+
+Which hosts are here: clients with or without work call every VOLUNTEER_POLL seconds.
+"""
 
 from __future__ import annotations
 
+import time
 from typing import Any
 
+from django.conf import settings
 from django.db.models import Q, QuerySet
 
 from tournament.accounts.models import Role
@@ -46,3 +51,21 @@ def batches_for(user: int) -> frozenset[str]:
 def foreign_batches(course: AnyCourse) -> QuerySet[Tournament, Any]:
     """The slugs of the other courses' tournaments, as a subquery."""
     return Tournament.objects.exclude(course=course).values("slug")
+
+
+SHORTEST = 300.0
+"""A host is away after so many seconds without a call, or after four calls that did not come."""
+
+
+def is_here(last_rpc: float) -> bool:
+    """Whether a host that called last at that time (seconds since the epoch) is here."""
+    return last_rpc > _limit()
+
+
+def here() -> Q:
+    """Condition on hosts that are here."""
+    return Q(last_rpc__gt=_limit())
+
+
+def _limit() -> float:
+    return time.time() - max(SHORTEST, 4.0 * settings.VOLUNTEER_POLL)

@@ -14,8 +14,7 @@ from pathlib import Path
 
 from pymw_bridge.boinc.judging.agreement import Electorate
 from pymw_bridge.boinc.judging.conclusion import conclude
-from pymw_bridge.boinc.judging.examination import Examiner
-from pymw_bridge.boinc.judging.judge import Finding, Judge
+from pymw_bridge.boinc.judging.judge import Examiner, Finding, Judge
 from pymw_bridge.boinc.judging.lifecycle import Transition, is_viable, transition
 from pymw_bridge.boinc.judging.trust import SERVER_OWNER, Mark
 from pymw_bridge.boinc.rows import InputFile, Result, Workunit

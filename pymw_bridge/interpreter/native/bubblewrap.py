@@ -18,7 +18,7 @@ from dataclasses import dataclass
 from glob import glob
 from pathlib import Path
 
-from pymw_bridge.interpreter.native import libraries
+from pymw_bridge.interpreter.native import limits
 
 HOME, PROGRAMS, PACKAGES = "/home", "/program", "/packages"
 NOBODY = "65534"
@@ -51,11 +51,11 @@ def command(room: Room, info: int) -> list[str]:
     It writes the number of the process to the descriptor ``info``.
     """
     python = os.path.realpath(sys.executable)
-    readable = [*libraries.SHARED, *libraries.standard_folders(), python, *_own_library()]
+    readable = [*limits.SHARED, *limits.standard_folders(), python, *_own_library()]
     return [
         *_shell(),
         *("--info-fd", str(info)),
-        *_folders([*readable, *libraries.DEVICES, f"{PROGRAMS}/x"]),
+        *_folders([*readable, *limits.DEVICES, f"{PROGRAMS}/x"]),
         *_read_only(readable),
         *_hidden(),
         *_devices(),
@@ -120,21 +120,21 @@ def _own_library() -> list[str]:
     path = os.path.join(
         str(sysconfig.get_config_var("LIBDIR")), str(sysconfig.get_config_var("INSTSONAME"))
     )
-    return [path] if os.path.exists(path) and not path.startswith(libraries.SHARED) else []
+    return [path] if os.path.exists(path) and not path.startswith(limits.SHARED) else []
 
 
 def _hidden() -> Iterator[str]:
     """Nothing is where packages are installed: those of the machine are not the guest's."""
     library = os.path.dirname(os.__file__)
     patterns = [f"{library}/*-packages"]
-    patterns += [p for p in _OTHER_PACKAGES if p.startswith((*libraries.SHARED, library))]
+    patterns += [p for p in _OTHER_PACKAGES if p.startswith((*limits.SHARED, library))]
     for path in sorted({path for pattern in patterns for path in glob(pattern)}):
         if os.path.isdir(path) and not os.path.islink(path):
             yield from ("--tmpfs", path, "--remount-ro", path)
 
 
 def _devices() -> Iterator[str]:
-    for path in libraries.DEVICES:
+    for path in limits.DEVICES:
         yield from ("--dev-bind", path, path)
 
 

@@ -17,7 +17,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from pymw_bridge.interpreter.native import allowed_calls, landlock, libraries, seccomp
+from pymw_bridge.interpreter.native import allowed_calls, landlock, limits, seccomp
 from pymw_bridge.interpreter.native.limits import ProcessLimits
 
 _SET_DEATH_SIGNAL, _SET_DUMPABLE, _NO_NEW_PRIVILEGES = 1, 4, 38
@@ -60,7 +60,7 @@ def _enter(walls: Walls) -> None:
         _limit(walls.limits)
     if walls.user is not None:
         if "namespaces" not in walls.layers:
-            _keep_open(filter(None, [*libraries.standard_folders(), walls.packages]))
+            _keep_open(filter(None, [*limits.standard_folders(), walls.packages]))
         _become(walls.user)
     if sys.platform == "linux":
         _settle(walls.parent)
@@ -80,10 +80,10 @@ def _ruleset(walls: Walls) -> int:
 
 def _allowed(walls: Walls) -> Iterator[landlock.Allowed]:
     yield landlock.Allowed(walls.folder, landlock.PRIVATE)
-    readable = (*libraries.standard_folders(), *libraries.SHARED, *filter(None, [walls.packages]))
+    readable = (*limits.standard_folders(), *limits.SHARED, *filter(None, [walls.packages]))
     for path in readable:
         yield landlock.Allowed(path, landlock.READ)
-    for path in libraries.DEVICES:
+    for path in limits.DEVICES:
         yield landlock.Allowed(path, landlock.READ | landlock.WRITE_FILE)
 
 

@@ -12,11 +12,10 @@ from pacman_engine.cli.report import print_output
 from pacman_engine.clock import Clock, Overtime
 from pacman_engine.faults import FaultKind
 from pacman_engine.match_log import TeamLog, opened_log, stored_log
-from pacman_engine.teams.calls import too_slow
+from pacman_engine.teams.calls import fault_in, too_slow
 from pacman_engine.teams.driver import Output
 from pacman_engine.teams.fault_messages import readable_message, readable_stderr
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.teams.replies import fault_in
 from pymw_bridge.interpreter.inside.threads import TOO_LONG
 from pymw_bridge.interpreter.inside.turns import BESIDE, ENDED
 from pymw_bridge.interpreter.verdicts import Ending, verdict

@@ -12,6 +12,7 @@ from pacman_engine.observation import match_noise, observe
 from pacman_engine.rules import MODERN, Rules, legal_actions, successor
 from pacman_engine.state import State
 from pacman_engine.teams.backends import require_backend
+from pacman_engine.teams.calls import action_in, fault_in
 from pacman_engine.teams.driver import BackendUnavailable, TeamFault
 from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.teams.messages import (
@@ -21,7 +22,6 @@ from pacman_engine.teams.messages import (
     read_state,
     state_message,
 )
-from pacman_engine.teams.replies import action_in, fault_in
 from pymw_bridge.interpreter.captured import Captured
 from pymw_bridge.interpreter.native.frames import BadFrame, FrameBuffer, pack
 

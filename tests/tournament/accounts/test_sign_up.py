@@ -9,8 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from tournament.accounts.models import Role, User
-from tournament.accounts.names import MAX_USERNAME, clean_title, clean_username
-from tournament.accounts.unseen import all_seen
+from tournament.accounts.names import MAX_USERNAME, all_seen, clean_title, clean_username
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 GOOD = {"username": "zoe", "email": "zoe@uni.example", "password": "correct horse battery"}

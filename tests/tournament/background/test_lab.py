@@ -25,7 +25,7 @@ from tests.tournament.agents.uploads import READY, uploaded
 from tournament.agents.services import checks
 from tournament.background import lab, work
 from tournament.processes.checks import check_lab
-from tournament.replays.runner import _drawn
+from tournament.replays.services import _drawn
 
 
 @pytest.fixture

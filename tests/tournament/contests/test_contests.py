@@ -14,8 +14,8 @@ from tournament.contests.models import Contest
 from tournament.contests.playing import Replayer
 from tournament.contests.services import rule
 from tournament.files import store
+from tournament.ratings.leaderboard import leaderboard
 from tournament.replays.models import Gif
-from tournament.standings.selectors import leaderboard
 from tournament.tournaments import controls
 from tournament.tournaments.models import Job, Match
 from tournament.volunteers.matches.terms import terms_of

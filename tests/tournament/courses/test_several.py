@@ -24,7 +24,8 @@ from tournament.agents.models import Agent, Team
 from tournament.courses.models import Course
 from tournament.courses.services.courses import archive
 from tournament.courses.services.enrolling import ARCHIVED, appoint
-from tournament.standings.selectors import leaderboard, standings
+from tournament.ratings.leaderboard import leaderboard
+from tournament.standings.selectors import standings
 from tournament.standings.statistics import statistics
 from tournament.tournaments.planning.field import field_of
 from tournament.volunteers.models import Result

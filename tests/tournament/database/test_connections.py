@@ -15,8 +15,7 @@ from tests.tournament.threads import at_once
 from tournament.accounts.models import User
 from tournament.database import pool as pools
 from tournament.database import sharing
-from tournament.database.pool import Pool, patiently
-from tournament.database.room import LEAST, Room
+from tournament.database.pool import LEAST, Pool, Room, patiently
 
 pytestmark = pytest.mark.database
 

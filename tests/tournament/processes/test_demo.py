@@ -8,7 +8,7 @@ import pytest
 
 from pacman_engine.teams.archive import read_upload
 from tournament.processes.demo import entrants
-from tournament.processes.demo.bar import Bar
+from tournament.processes.demo.watch import Bar
 
 
 @pytest.mark.parametrize("name", entrants.entrant_names())

@@ -14,9 +14,9 @@ from tournament.agents.services.choosing import choose
 from tournament.background import work
 from tournament.contests.services import rule
 from tournament.ratings import asking
+from tournament.ratings.leaderboard import leaderboard
 from tournament.ratings.models import Refresh, TeamRating, TournamentRating, VersionRating
 from tournament.ratings.selectors import NO_VERSION, NOT_PLAYED, TAKEN_OUT
-from tournament.standings.selectors import leaderboard
 from tournament.tournaments import controls
 from tournament.tournaments.models import HIDDEN, Match, Tournament
 

@@ -13,10 +13,11 @@ from hypothesis import strategies as st
 from tests.tournament.season import enter, finish, keep, make_teams, make_tournament, season
 from tests.tournament.standings.by_hand import tallies
 from tournament.courses.models import FIRST
+from tournament.ratings.leaderboard import leaderboard
 from tournament.standings.keeping import keep_missing
 from tournament.standings.models import EntryTotals, SiteTotals, TeamTotals, TournamentTotals
 from tournament.standings.points import Played, Tally
-from tournament.standings.selectors import head_to_head, leaderboard, standings
+from tournament.standings.selectors import head_to_head, standings
 from tournament.standings.statistics import Statistics, count_matches, statistics
 from tournament.tournaments import controls
 from tournament.tournaments.models import Entry, Job, Tournament

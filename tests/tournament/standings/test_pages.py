@@ -8,7 +8,7 @@ from tests.tournament.season import enter, finish, keep, make_teams, make_tourna
 from tests.tournament.term import rate
 from tournament.agents.models import Membership, Team
 from tournament.agents.views.team import SHOWN_SEASONS
-from tournament.standings.selectors import leaderboard
+from tournament.ratings.leaderboard import leaderboard
 from tournament.tournaments.models import Match
 from tournament.tournaments.states import TournamentState
 

@@ -13,9 +13,10 @@ from tests.tournament.season import (
     season,
 )
 from tests.tournament.standings.by_hand import tallies
+from tournament.ratings.leaderboard import leaderboard
 from tournament.standings.cross_table import BLOCK, blocks, cross_table
 from tournament.standings.points import Played
-from tournament.standings.selectors import entries_of, head_to_head, history, leaderboard, standings
+from tournament.standings.selectors import entries_of, head_to_head, history, standings
 from tournament.standings.statistics import Statistics, statistics
 from tournament.tournaments.models import Job
 from tournament.tournaments.states import EntryState, JobState, JobWinner, TournamentState

@@ -18,7 +18,7 @@ from hypothesis import strategies as st
 
 from tests.tournament.season import enter, finish, make_teams, make_tournament, season
 from tournament.agents.models import Team
-from tournament.database.snapshot import snapshot
+from tournament.database.transactions import snapshot
 from tournament.files import downloads
 from tournament.requests.slots import Slots
 from tournament.tournaments import exports

@@ -16,8 +16,8 @@ from tournament.agents.models import Check, Membership
 from tournament.agents.refusals import Refusal
 from tournament.agents.services.checks import HAD_NUMPY
 from tournament.privacy.deletion import delete_person
+from tournament.ratings.leaderboard import leaderboard
 from tournament.series.models import Series
-from tournament.standings.selectors import leaderboard
 from tournament.tournaments import controls
 from tournament.tournaments.models import HIDDEN, AuditEvent, Tournament
 from tournament.tournaments.planning import extensions

@@ -9,7 +9,7 @@ from tests.tournament.season import enter, finish, make_teams, make_tournament, 
 from tournament.tournaments import progress, seat, selectors
 from tournament.tournaments.models import Job, Tournament
 from tournament.tournaments.states import JobState, TournamentState
-from tournament.tournaments.words import about, duration
+from tournament.tournaments.who_computes import about, duration
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 

@@ -13,8 +13,8 @@ from tests.tournament.season import make_teams
 from tests.tournament.term import DAY, HOUR, play_jobs, play_out, rate, tick, told
 from tests.tournament.tournaments.contest import started
 from tournament.files import store
+from tournament.ratings.leaderboard import leaderboard
 from tournament.replays.models import Gif
-from tournament.standings.selectors import leaderboard
 from tournament.tournaments import controls
 from tournament.tournaments.models import HIDDEN
 

@@ -12,7 +12,7 @@ from tournament.accounts.names import same_name_key
 from tournament.courses.models import Course
 from tournament.courses.services.enrolling import lock
 from tournament.files import store
-from tournament.standings.selectors import leaderboard
+from tournament.ratings.leaderboard import leaderboard
 from tournament.tournaments.models import Entry
 
 from ..models import MAX_TEAM_NAME, Agent, Team

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from tournament.accounts.models import User
+from tournament.agents.selectors import lock_team
 from tournament.ratings import asking
 from tournament.tournaments.planning.in_flight import submitting
 
@@ -10,7 +11,6 @@ from ..models import Agent, Choice
 from ..refusals import Refusal
 from ..selectors import latest_ready_agent
 from ..states import AgentState
-from . import teams
 
 
 def choose(*, agent: Agent, user: User) -> None:
@@ -24,7 +24,7 @@ def choose(*, agent: Agent, user: User) -> None:
             f"v{agent.version} cannot be made active because it has not passed its check."
         )
     with submitting(agent.team) as arrival:
-        team = teams.lock(agent.team_id)
+        team = lock_team(agent.team_id)
         is_newest = latest_ready_agent(team) == agent
         Choice.objects.create(
             team=team, agent=None if is_newest else agent, chosen_by=user, chosen_at=arrival

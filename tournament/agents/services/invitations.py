@@ -1,24 +1,49 @@
-"""Invitations into a team: sent to a user name, or as a link to an e-mail address."""
+"""Invitations into a team: sent to a user name, or as a link to an e-mail address.
+
+The email that invites somebody to join a team.
+"""
 
 from __future__ import annotations
 
 from datetime import timedelta
 
 from django.core.exceptions import ValidationError
+from django.core.mail import EmailMessage
 from django.core.validators import validate_email
 from django.db import transaction
+from django.template.loader import render_to_string
 from django.utils import timezone
 
 from tournament.accounts.models import User
 from tournament.accounts.names import clean_email
+from tournament.agents.selectors import lock_team
+from tournament.background.mail import send_now
 from tournament.courses.models import Course
 from tournament.database.transactions import atomically
 
-from ..mail import send_invitation
-from ..models import INVITATION_LIFE, Invitation, Membership, Team
+from ..models import INVITATION_LIFE, Invitation, Membership, Team, TeamInvitationMail
 from ..refusals import Refusal
 from ..states import INVITATION_TRANSITIONS, InvitationState
 from . import teams
+
+KIND = "team-invitations"
+
+
+def send_invitation(invitation: Invitation) -> None:
+    """Queue the email, and try to send it as soon as the transaction commits."""
+    if invitation.address:
+        mail = TeamInvitationMail.objects.create(invitation=invitation)
+        transaction.on_commit(lambda: send_now(KIND, mail), robust=True)
+
+
+def compose(mail: TeamInvitationMail) -> EmailMessage | None:
+    invitation = Invitation.objects.filter(pk=mail.invitation_id).first()
+    if invitation is None or not invitation.is_open or not invitation.address:
+        return None
+    text = render_to_string("agents/invitation_mail.txt", {"invitation": invitation})
+    subject = f"Join {invitation.team} in the Pacman tournament"
+    return EmailMessage(subject, text, to=[invitation.address])
+
 
 MAX_OPEN = 10
 MAX_PER_DAY = 30
@@ -32,7 +57,7 @@ CLOSED = (
 def invite(*, team: Team, by: User, who: str) -> Invitation:
     """Invites a user name or an e-mail address; mail goes out after the commit. Raises Refusal."""
     teams.lock_for_students(team.course_id)
-    team = teams.lock(team.pk)
+    team = lock_team(team.pk)
     _check_room(team)
     who = who.strip().lower()
     invitation = _to_address(team, who) if "@" in who else _to_person(team, who)
@@ -58,14 +83,14 @@ def accept(*, invitation: Invitation, user: User) -> Team:
 @transaction.atomic
 def decline(*, invitation: Invitation, user: User) -> None:
     """Says no; raises Refusal."""
-    teams.lock(invitation.team_id)
+    lock_team(invitation.team_id)
     _move(_open(invitation, user), InvitationState.DECLINED)
 
 
 @transaction.atomic
 def revoke(*, invitation: Invitation) -> None:
     """Takes an open invitation back; raises Refusal. The caller has checked who asks."""
-    teams.lock(invitation.team_id)
+    lock_team(invitation.team_id)
     _move(Invitation.objects.get(pk=invitation.pk), InvitationState.REVOKED)
 
 

@@ -11,6 +11,7 @@ from django.utils import timezone
 from tournament.accounts.models import User
 from tournament.accounts.names import clean_title, free_slug, same_name_key
 from tournament.accounts.permissions import Resource, allowed
+from tournament.agents.selectors import lock_team
 from tournament.courses.models import FIRST, AnyCourse, Course
 from tournament.courses.services import enrolling
 from tournament.volunteers.services.give_up import hold_hosts
@@ -65,7 +66,7 @@ def rename(*, team: Team, name: str) -> None:
     others = enrolling.lock(team.course_id).teams.exclude(pk=team.pk)
     if others.filter(name_key=same_name_key(name)).exists():
         raise Refusal(TAKEN)
-    row = lock(team.pk)
+    row = lock_team(team.pk)
     row.name, row.former_key = name, row.former_key or row.name_key
     row.save()
 
@@ -75,7 +76,7 @@ def join(*, team: Team, user: User) -> Membership:
     course = lock_for_students(team.course_id)
     hold_hosts(user=user)
     keep_from_own_jobs(user=user, team=team)
-    team = lock(team.pk)
+    team = lock_team(team.pk)
     _let_in(user, course)
     if team.memberships.count() >= MAX_MEMBERS:
         raise Refusal(f"{team} is full. A team can have up to {MAX_MEMBERS} members.")
@@ -92,7 +93,7 @@ def leave(*, user: User, course: AnyCourse = FIRST) -> Team:
     membership = Membership.objects.filter(user=user, course=lock_for_students(course)).first()
     if membership is None:
         raise Refusal("You are not in a team.")
-    team = lock(membership.team_id)
+    team = lock_team(membership.team_id)
     User.objects.select_for_update().get(pk=user.pk)
     _take_out(membership)
     if not team.memberships.exists():
@@ -106,16 +107,11 @@ def remove(*, member: Membership, by: User) -> None:
     """Takes somebody else out; the team's lead and staff may. Raises Refusal."""
     is_staff = allowed(by, Resource.TEAMS, member.team)
     (enrolling.lock if is_staff else lock_for_students)(member.course_id)
-    lock(member.team_id)
+    lock_team(member.team_id)
     leads = Membership.objects.filter(team_id=member.team_id, user=by, is_lead=True).exists()
     if not (leads or is_staff):
         raise Refusal("Only the team lead can remove members.")
     _take_out(member)
-
-
-def lock(pk: int) -> Team:
-    """The team with its row locked until the end of the transaction: one change at a time."""
-    return Team.objects.select_for_update().get(pk=pk)
 
 
 def lock_for_students(course: AnyCourse) -> Course:

@@ -14,6 +14,7 @@ from django.utils import timezone
 
 from pacman_engine.teams.archive import Limits, TeamArchive, read_upload
 from tournament.accounts.models import User
+from tournament.agents.selectors import lock_team
 from tournament.background.work import WorkState
 from tournament.files import store
 from tournament.requests.punctuality import arrived
@@ -22,7 +23,6 @@ from tournament.tournaments.planning.in_flight import submitting
 from ..models import Agent, Check, Team
 from ..refusals import Refusal
 from ..states import AgentState
-from . import teams
 from .checks import queue
 
 MOST_NOTES = 5
@@ -47,7 +47,7 @@ def add_version(*, team: Team, user: User | None, filename: str, archive: TeamAr
     content = archive.to_zip()
     sha256 = store.put(content)
     with transaction.atomic(), submitting(team) if user else nullcontext(arrived()) as arrival:
-        teams.lock(team.pk)
+        lock_team(team.pk)
         check_quota(team)
         agent = Agent.objects.create(
             team=team,

@@ -6,7 +6,8 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from tournament.accounts.permissions import Resource, require, requires
+from tournament.accounts.permissions import Resource, require
+from tournament.accounts.purposes import requires
 from tournament.courses.addresses import course_of
 
 from ..condition import failing

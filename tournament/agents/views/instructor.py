@@ -14,7 +14,8 @@ from django.template.defaultfilters import pluralize
 from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_POST, require_safe
 
-from tournament.accounts.permissions import Resource, may, requires
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import may, requires
 from tournament.background import work
 from tournament.background.backlog import backlogs
 from tournament.courses.addresses import course_of

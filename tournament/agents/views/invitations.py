@@ -8,9 +8,8 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST
 
-from tournament.accounts.permissions import Resource, require, requires
-from tournament.accounts.purposes import purpose
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource, require
+from tournament.accounts.purposes import SignedInRequest, purpose, requires
 from tournament.background.work import WorkState
 from tournament.courses.addresses import course_of
 

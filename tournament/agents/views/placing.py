@@ -8,7 +8,8 @@ from django.shortcuts import get_object_or_404, redirect
 from django.template.defaultfilters import pluralize
 from django.views.decorators.http import require_POST
 
-from tournament.accounts.permissions import Resource, requires
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import requires
 from tournament.courses.addresses import course_of
 
 from ..forms import LotForm, MemberForm, MergeForm, TeamForm

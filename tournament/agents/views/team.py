@@ -12,22 +12,17 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.accounts.permissions import Resource, allowed, may, require, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource, allowed, require
+from tournament.accounts.purposes import SignedInRequest, may, requires
+from tournament.agents.queue_place import steps_of
 from tournament.courses.addresses import course_of, part_of
 from tournament.courses.selectors import places_for
 from tournament.courses.services.enrolling import ARCHIVED, why_not_in
 from tournament.notices.selectors import unread
 from tournament.ratings import plots
+from tournament.ratings.leaderboard import LeaderboardLine, leaderboard
 from tournament.ratings.selectors import latest_versions
-from tournament.standings.selectors import (
-    LeaderboardLine,
-    Season,
-    entries_of,
-    head_to_head,
-    history,
-    leaderboard,
-)
+from tournament.standings.selectors import Season, entries_of, head_to_head, history
 from tournament.tournaments.cups import cups_of, too_late
 from tournament.tournaments.selectors import recent_jobs
 
@@ -39,7 +34,6 @@ from ..queue_place import place_of
 from ..refusals import Refusal
 from ..services import choosing, teams
 from ..services.uploads import open_checks
-from ..steps import steps_of
 from ..whole_matches import whole_matches
 from .outcomes import told
 

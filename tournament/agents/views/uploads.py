@@ -13,9 +13,9 @@ from django.utils.http import content_disposition_header
 from django.views.decorators.http import require_POST, require_safe
 
 from pacman_engine.teams.archive import ArchiveError
-from tournament.accounts.permissions import Resource, require, requires
-from tournament.accounts.purposes import purpose
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource, require
+from tournament.accounts.purposes import SignedInRequest, purpose, requires
+from tournament.agents.queue_place import steps_of
 from tournament.courses.addresses import course_of, part_of
 from tournament.files import store
 from tournament.tournaments.controls import refuse_during_extension
@@ -32,7 +32,6 @@ from ..refusals import Refusal
 from ..services import publishing
 from ..services.checks import check_again
 from ..services.uploads import upload
-from ..steps import steps_of
 from ..whole_matches import whole_matches
 from .matches import FOR_THE_TEAM
 from .outcomes import told

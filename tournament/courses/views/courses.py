@@ -12,8 +12,8 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from tournament.accounts.permissions import PURPOSES, Resource, allowed, may, require, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource, allowed, parts_of, require
+from tournament.accounts.purposes import PURPOSES, SignedInRequest, may, requires
 from tournament.agents.refusals import Refusal
 from tournament.agents.views.outcomes import cleaned, told
 from tournament.practice.forms import LendingForm
@@ -21,7 +21,6 @@ from tournament.practice.forms import LendingForm
 from ..addresses import course_of, urlconf_of
 from ..archiving import archive_warnings
 from ..forms import CourseForm, NewCourseForm
-from ..roles import parts_of
 from ..services import courses
 
 

@@ -12,9 +12,8 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_POST
 
 from tournament.accounts.forms import SignUpForm
-from tournament.accounts.permissions import Resource, requires
-from tournament.accounts.purposes import purpose
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import SignedInRequest, purpose, requires
 from tournament.agents.views.outcomes import told
 
 from ..addresses import course_of, urlconf_of

@@ -11,8 +11,8 @@ from django.template.defaultfilters import pluralize
 from django.utils.http import urlencode
 from django.views.decorators.http import require_POST, require_safe
 
-from tournament.accounts.permissions import Resource, require, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource, require
+from tournament.accounts.purposes import SignedInRequest, requires
 from tournament.accounts.services import find_person
 from tournament.agents.services import placing
 from tournament.agents.views.outcomes import cleaned, told

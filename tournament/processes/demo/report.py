@@ -1,14 +1,23 @@
-"""What the demo prints: its accounts, and how the tournament ended."""
+"""What the demo prints: its accounts, and how the tournament ended.
+
+What the demo says of how its results can be proved.
+"""
 
 from __future__ import annotations
 
+import hashlib
+import shlex
+import sys
 from collections.abc import Iterable
 
+from pacman_engine.agents import good_team_names
 from tournament.agents.models import Agent
 from tournament.agents.states import AgentState
+from tournament.files import store
+from tournament.processes.demo import entrants
 from tournament.processes.demo.people import Login
 from tournament.standings.selectors import standings
-from tournament.tournaments.models import Match, Tournament
+from tournament.tournaments.models import Backend, Match, Tournament
 
 
 def logins(accounts: Iterable[Login]) -> str:
@@ -49,3 +58,45 @@ def pace(tournament: Tournament) -> str:
         return f"Played {played} matches."
     seconds = max(0.1, (tournament.finished_at - tournament.started_at).total_seconds())
     return f"Played {played} matches in {seconds:.0f} s ({60 * played / seconds:.0f} per minute)."
+
+
+def lines(tournament: Tournament) -> list[str]:
+    """Where the matches were played, their fingerprint, and a command that proves one of them."""
+    if tournament.backend != Backend.WASM:
+        return [
+            f"The matches used the {tournament.backend} backend, so results may vary between runs."
+        ]
+    played = [
+        f"The matches ran in the sandbox with runtime image {tournament.image[:12]}.",
+        "With the same version and image, the demo gives identical results on any machine.",
+        f"Fingerprint of all results: {fingerprint(tournament)}",
+    ]
+    match = _example(tournament)
+    if match is None:
+        return played
+    return [*played, "To verify one of the matches, run:", f"  {_command(match)}"]
+
+
+def fingerprint(tournament: Tournament) -> str:
+    """SHA-256 over the digests and evidence digests of all matches, in the order of the jobs."""
+    matches = Match.objects.filter(job__tournament=tournament).order_by("job__pk", "number")
+    rows = matches.values_list("job__key", "number", "digest", "evidence_digest")
+    text = "".join(f"{key} {number} {digest} {proof}\n" for key, number, digest, proof in rows)
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+def _example(tournament: Tournament) -> Match | None:
+    """A match of two sample teams as they are: the command line has their archives."""
+    ours = [entrants.archive_of(name).sha256 for name in good_team_names()]
+    matches = Match.objects.filter(
+        job__tournament=tournament,
+        job__first__agent__sha256__in=ours,
+        job__second__agent__sha256__in=ours,
+    )
+    return matches.order_by("job__pk", "number").first()
+
+
+def _command(match: Match) -> str:
+    replay = store.path(match.replay_sha256)
+    words = [sys.executable, "-m", "pacman_engine", "verify", "--replay-agents", str(replay)]
+    return shlex.join(words)

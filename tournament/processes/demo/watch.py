@@ -1,4 +1,7 @@
-"""Watching the demo's work until it is done, with a bar for each part of it."""
+"""Watching the demo's work until it is done, with a bar for each part of it.
+
+A progress bar: redrawn in place on a terminal, a line for every tenth elsewhere.
+"""
 
 from __future__ import annotations
 
@@ -7,10 +10,39 @@ from collections.abc import Callable
 from typing import TextIO
 
 from tournament.processes.demo import contest, entrants
-from tournament.processes.demo.bar import Bar
 from tournament.processes.demo.stack import Stack
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.progress import progress
+
+WIDTH = 30
+
+
+class Bar:
+    """Shows one thing's progress; `end()` leaves its last state standing."""
+
+    def __init__(self, stream: TextIO, label: str) -> None:
+        self._stream = stream
+        self._label = label
+        self._in_place = stream.isatty()
+        self._tenth = -1
+
+    def show(self, share: float, note: str) -> None:
+        """Show a share from 0 to 1 with a short note."""
+        if self._in_place:
+            self._stream.write(f"\r\033[K{self._line(share, note)}")
+        elif int(share * 10) > self._tenth:
+            self._tenth = int(share * 10)
+            self._stream.write(f"{self._line(share, note)}\n")
+        self._stream.flush()
+
+    def end(self) -> None:
+        if self._in_place:
+            self._stream.write("\n")
+
+    def _line(self, share: float, note: str) -> str:
+        full = round(share * WIDTH)
+        return f"{self._label:<9} {'#' * full}{'.' * (WIDTH - full)} {100 * share:3.0f}%  {note}"
+
 
 LOOK_EVERY = 0.5
 PATIENCE = 300.0

@@ -22,6 +22,7 @@ from tournament.background.backends import await_numpy, missing_numpy
 from tournament.notices.services import News, tell_teams
 from tournament.tournaments import controls, deadlines
 from tournament.tournaments.audit import MAX_SENTENCE, record
+from tournament.tournaments.blockers import obstacle
 from tournament.tournaments.controls import Actor
 from tournament.tournaments.models import Backend, Entry, Extension, Tournament
 from tournament.tournaments.planning import in_flight
@@ -31,7 +32,6 @@ from tournament.tournaments.planning.pins import pins_for
 from tournament.tournaments.planning.schedule import System
 from tournament.tournaments.planning.specs import layouts_of, spec_of
 from tournament.tournaments.planning.start import note_participants
-from tournament.tournaments.playing.holding import obstacle
 from tournament.tournaments.states import STARTED_STATES, TournamentState
 
 

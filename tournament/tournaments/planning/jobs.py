@@ -9,10 +9,10 @@ from django.db import OperationalError, transaction
 from django.db.models import Exists, OuterRef, QuerySet
 
 from pacman_engine.layout import Layout
+from tournament.tournaments.blockers import pause
 from tournament.tournaments.models import Entry, Job, Tournament
 from tournament.tournaments.planning.pairing import Meeting, Pairer, Step
 from tournament.tournaments.planning.specs import layouts_of, spec_of
-from tournament.tournaments.playing.holding import pause
 from tournament.tournaments.states import OPEN_JOB_STATES, JobState, TournamentState
 
 log = logging.getLogger(__name__)

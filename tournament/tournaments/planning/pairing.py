@@ -14,10 +14,10 @@ from django.utils import timezone
 
 from pacman_engine.lots import Lots
 from tournament.agents.models import Team
+from tournament.ratings.leaderboard import leaderboard
 from tournament.ratings.strengths import UNKNOWN, Fit
 from tournament.ratings.sums import sums_of_jobs
 from tournament.standings import counting, systems
-from tournament.standings.selectors import leaderboard
 from tournament.tournaments.models import Entry, Tournament
 from tournament.tournaments.planning import swiss
 from tournament.tournaments.planning.schedule import System, round_robin

@@ -28,6 +28,7 @@ from tournament.background.surroundings import trouble_elsewhere
 from tournament.files import store
 from tournament.plurals import counted
 from tournament.tournaments import seat
+from tournament.tournaments.blockers import obstacle
 from tournament.tournaments.controls import finish_if_complete
 from tournament.tournaments.models import Job
 from tournament.tournaments.planning.start import will_begin
@@ -309,9 +310,9 @@ class Dispatcher:
         if former is not None:  # it was put back, and claimed again, within this step
             former.task.cancel()
         claim = Claim.of(job)
-        obstacle = holding.obstacle(job.spec)
-        if obstacle:
-            holding.hold(claim=claim, reason=obstacle)
+        reason = obstacle(job.spec)
+        if reason:
+            holding.hold(claim=claim, reason=reason)
             return
         try:
             task = submit(self._pymw, job.spec, claim.task_key)

@@ -7,7 +7,8 @@ from typing import NoReturn
 from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest
 
-from tournament.accounts.permissions import Resource, allowed, may
+from tournament.accounts.permissions import Resource, allowed
+from tournament.accounts.purposes import may
 from tournament.tournaments.models import Job, Match, Tournament
 from tournament.tournaments.selectors import job_with_matches
 

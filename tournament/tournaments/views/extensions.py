@@ -7,8 +7,8 @@ from django.http import HttpResponse
 from django.shortcuts import get_object_or_404, redirect
 from django.views.decorators.http import require_http_methods, require_POST
 
-from tournament.accounts.permissions import Resource, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import SignedInRequest, requires
 from tournament.agents.refusals import Refusal
 from tournament.agents.views.outcomes import told
 from tournament.tournaments.forms import ExtensionForm

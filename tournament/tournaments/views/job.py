@@ -13,7 +13,8 @@ from django.urls import reverse
 from django.views.decorators.http import require_safe
 
 from pacman_engine.match_log import opened_log
-from tournament.accounts.permissions import Resource, allowed, may, requires
+from tournament.accounts.permissions import Resource, allowed
+from tournament.accounts.purposes import may, requires
 from tournament.agents.plain_text import plain_document
 from tournament.files import store
 from tournament.replays.models import Gif
@@ -22,7 +23,7 @@ from tournament.tournaments.models import Entry, Job, Match
 from tournament.tournaments.states import JobWinner
 from tournament.tournaments.time_use import TimePlot, TimeUse, time_plot
 from tournament.tournaments.views.access import job_for
-from tournament.tournaments.words import duration, end_words, fault_words
+from tournament.tournaments.who_computes import duration, end_words, fault_words
 from tournament.volunteers.page_selectors.of_job import Player, Visitor, players, whereabouts
 
 

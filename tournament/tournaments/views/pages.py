@@ -13,7 +13,8 @@ from django.urls import reverse
 from django.utils.cache import patch_cache_control
 from django.views.decorators.http import require_safe
 
-from tournament.accounts.permissions import Resource, may, require, requires
+from tournament.accounts.permissions import Resource, require
+from tournament.accounts.purposes import may, requires
 from tournament.courses.addresses import course_of, part_of
 from tournament.files.downloads import download
 from tournament.plurals import counted
@@ -36,10 +37,10 @@ from tournament.tournaments.who_computes import (
     LEADS,
     alternatives,
     choices_here,
+    duration,
     volunteers_help,
     who_computes,
 )
-from tournament.tournaments.words import duration
 
 PER_PAGE = 50
 OF_A_PLAN = 25

@@ -17,8 +17,7 @@ from django.utils.safestring import SafeString, mark_safe
 
 from tournament.ratings.selectors import within_luck
 from tournament.requests.remembered import remembered
-from tournament.standings.cell_words import rows_in_words
-from tournament.standings.cross_table import cross_table
+from tournament.standings.cross_table import cross_table, rows_in_words
 from tournament.standings.selectors import standings, tables
 from tournament.tournaments.models import Tournament
 from tournament.tournaments.people import participants

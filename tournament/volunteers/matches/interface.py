@@ -1,4 +1,7 @@
-"""The PyMW interface that brings jobs to hosts, and to this server what is not for hosts."""
+"""The PyMW interface that brings jobs to hosts, and to this server what is not for hosts.
+
+Which hosts computed what counts.
+"""
 
 from __future__ import annotations
 
@@ -8,8 +11,8 @@ from pathlib import Path
 
 from django.conf import settings
 
+from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.functions.image import function_image
-from pymw_bridge.boinc.rows import InputFile, Workunit
 from pymw_bridge.boinc.tasks.resources import Resources
 from pymw_bridge.boinc.tasks.terms import Terms
 from pymw_bridge.boinc.transfer.uploads import discard
@@ -20,11 +23,12 @@ from tournament.files import images
 from tournament.tournaments.playing.validate import Validator
 from tournament.volunteers import project
 from tournament.volunteers.boinc_store import DjangoStore
-from tournament.volunteers.models import Host
+from tournament.volunteers.models import Host, Result, Workunit
 from tournament.volunteers.project import APP_NAME
 from tournament.volunteers.selectors import admitted
 from tournament.volunteers.services.hosts import after_distrust
 from tournament.volunteers.services.workunits import cancel_unwanted
+from tournament.volunteers.states import ValidateState
 
 from .judge import MatchJudge
 from .terms import terms_of
@@ -70,7 +74,7 @@ def resources(judge: MatchJudge) -> Resources:
     )
 
 
-def _on_distrust(host: int, reason: str, unconfirmed: list[Workunit]) -> None:
+def _on_distrust(host: int, reason: str, unconfirmed: list[rows.Workunit]) -> None:
     after_distrust(host=Host.objects.get(pk=host), reason=reason, unconfirmed=unconfirmed)
 
 
@@ -79,7 +83,17 @@ def _admitted(owners: Collection[int]) -> set[int]:
     return set(people.values_list("pk", flat=True))
 
 
-def _delete(file: InputFile | Path) -> None:
+def _delete(file: rows.InputFile | Path) -> None:
     """Outputs have been assimilated; input files are the site's own, kept by their content."""
     if isinstance(file, Path):
         discard(file)
+
+
+def computed_by(task_key: str) -> list[int]:
+    """The numbers of the hosts that agree on the canonical result of a task; empty if no host
+    computed it but the server's own master."""
+    workunit = Workunit.objects.filter(key=task_key).exclude(canonical=0).order_by("-pk").first()
+    if workunit is None:
+        return []
+    valid = Result.objects.filter(workunit=workunit, validate_state=ValidateState.VALID)
+    return sorted(valid.values_list("host", flat=True))

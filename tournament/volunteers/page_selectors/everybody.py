@@ -6,9 +6,10 @@ from dataclasses import dataclass
 
 from django.db.models import Count, F, Q, QuerySet, Sum
 
+from tournament.volunteers.selectors import here
+
 from ..attaching import Platform
 from ..models import AppVersion, Host, Volunteer
-from ..presence import here
 from ..selectors import admitted
 
 

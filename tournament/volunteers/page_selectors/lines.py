@@ -8,7 +8,7 @@ from datetime import datetime
 
 from tournament.templatetags.pieces import moment
 from tournament.tournaments.models import Job
-from tournament.tournaments.words import duration
+from tournament.tournaments.who_computes import duration
 
 from ..models import Result
 from ..phases import Phase, phase_of

@@ -10,10 +10,10 @@ from django.db.models import Count, Q, QuerySet, Sum
 from tournament.accounts.models import User
 from tournament.courses.models import FIRST, AnyCourse
 from tournament.templatetags.pieces import moment
+from tournament.volunteers.selectors import is_here
 
 from ..models import Device, Host, Result, Volunteer
 from ..phases import Phase, in_phase
-from ..presence import is_here
 from ..selectors import admitted_to
 from ..states import ServerState, ValidateState
 from ..words import trust_words

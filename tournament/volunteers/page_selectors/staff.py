@@ -17,10 +17,10 @@ from tournament.tournaments.models import Job
 from tournament.tournaments.seat import current_master
 from tournament.tournaments.selectors import Need
 from tournament.tournaments.who_computes import volunteers_help
+from tournament.volunteers.selectors import here
 
 from ..models import Device, Host, ProjectEvent, Result, Volunteer, Workunit
 from ..phases import Phase, in_phase, phase_of
-from ..presence import here
 from ..project import playable_apps
 from ..selectors import admitted_to, foreign_batches, known_to
 from ..states import AssimilateState, Reach, ServerState

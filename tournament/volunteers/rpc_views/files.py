@@ -13,9 +13,8 @@ from pymw_bridge.boinc.protocol.upload import UploadReply, UploadStatus, write_u
 from pymw_bridge.boinc.transfer.downloads import Download, Part, part_of
 from tournament.replays.views import FOR_EVER
 from tournament.requests.slots import SENDING, TAKING, Crowded, Held, slots
-from tournament.volunteers.middleware import plain
+from tournament.volunteers.middleware import declared_length, plain
 from tournament.volunteers.project import downloads, uploads
-from tournament.volunteers.rpc_views.length import declared_length
 
 PIECE = 65_536
 # So many bytes the system takes at once: whoever reads them slowly holds no thread.

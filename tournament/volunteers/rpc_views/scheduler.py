@@ -11,9 +11,8 @@ from pymw_bridge.boinc.scheduler import handle, put_off
 from tournament.accounts.throttle import place
 from tournament.requests.slots import SENDING, Crowded, slots
 from tournament.volunteers.boinc_store import DjangoStore
-from tournament.volunteers.middleware import plain
+from tournament.volunteers.middleware import declared_length, plain
 from tournament.volunteers.project import downloads, project_settings, uploads
-from tournament.volunteers.rpc_views.length import declared_length
 
 MAX_REQUEST = 8_000_000  # 64 reports at a time, each with up to 64 kB that the program wrote
 SLOWEST = 20.0  # seconds in which a request must have arrived

@@ -11,11 +11,11 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
-from tournament.accounts.permissions import Resource, may, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import SignedInRequest, may, requires
 from tournament.courses.addresses import course_of
 from tournament.plurals import counted
-from tournament.tournaments.words import duration
+from tournament.tournaments.who_computes import duration
 
 from ..models import Host
 from ..page_selectors import mine

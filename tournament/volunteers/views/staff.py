@@ -16,11 +16,11 @@ from django.template.defaultfilters import pluralize
 from django.urls import reverse
 from django.views.decorators.http import require_POST, require_safe
 
-from tournament.accounts.permissions import Resource, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import SignedInRequest, requires
 from tournament.courses.addresses import course_of
 from tournament.tournaments.seat import current_master
-from tournament.tournaments.words import duration
+from tournament.tournaments.who_computes import duration
 
 from ..forms import ReasonForm
 from ..models import Host, Volunteer

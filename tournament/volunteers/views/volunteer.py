@@ -13,8 +13,8 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_POST, require_safe
 
 from pymw_bridge.interpreter.constants import MEMORY
-from tournament.accounts.permissions import Resource, requires
-from tournament.accounts.requests import SignedInRequest
+from tournament.accounts.permissions import Resource
+from tournament.accounts.purposes import SignedInRequest, requires
 from tournament.courses.addresses import course_of
 from tournament.files.policy import with_sandbox
 from tournament.tournaments.who_computes import volunteers_help

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pymw_bridge.boinc.__main__ import main
-from pymw_bridge.boinc.official import command
+from pymw_bridge.boinc.official import checkup
 from pymw_bridge.boinc.official.checkup import held_up
 from tests.patience import PLENTY
 from tests.pymw_bridge.boinc.interface.conftest import wait_until
@@ -69,8 +69,8 @@ def without_image(monkeypatch, tmp_path):
     def make(project, app):
         return an_interface(project, tmp_path, app=app)
 
-    monkeypatch.setattr(command, "OfficialInterface", make)
-    monkeypatch.setattr(command, "_KEPT", 0)
+    monkeypatch.setattr(checkup, "OfficialInterface", make)
+    monkeypatch.setattr(checkup, "_KEPT", 0)
 
 
 def test_a_host_that_computes_a_task_proves_all_the_rest(project, check, without_image):

@@ -18,7 +18,7 @@ from pymw_bridge import (
 )
 from pymw_bridge.boinc.documents import pack_output
 from pymw_bridge.boinc.judging.judge import Finding
-from pymw_bridge.boinc.official import pace, stock
+from pymw_bridge.boinc.official import following, stock
 from pymw_bridge.boinc.tasks.terms import Terms
 from pymw_bridge.codec import ResultDocument
 from tests.patience import PLENTY
@@ -324,8 +324,8 @@ def test_a_later_batch_spoils_no_job_of_an_earlier_one(project, make_master):
 
 def test_the_next_question_waits_as_long_as_the_last_one_took(monkeypatch):
     moments = iter([100.0, 109.0, 109.0])
-    monkeypatch.setattr(pace, "time", SimpleNamespace(monotonic=moments.__next__))
-    slow = pace.Pace(2.0)
+    monkeypatch.setattr(following, "time", SimpleNamespace(monotonic=moments.__next__))
+    slow = following.Pace(2.0)
     slow.look(lambda: True)
     assert slow.rest == 9.0
 

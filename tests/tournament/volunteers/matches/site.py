@@ -18,8 +18,7 @@ from tournament.tournaments.playing.dispatch import Dispatcher
 from tournament.tournaments.playing.validate import Validator
 from tournament.volunteers import keys, project
 from tournament.volunteers.boinc_store import DjangoStore
-from tournament.volunteers.matches.computed import computed_by
-from tournament.volunteers.matches.interface import volunteer_interface
+from tournament.volunteers.matches.interface import computed_by, volunteer_interface
 from tournament.volunteers.matches.official import official_interface
 from tournament.volunteers.models import Device
 from tournament.volunteers.services.people import volunteer_of

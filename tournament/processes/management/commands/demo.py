@@ -19,7 +19,7 @@ from tournament.processes.bind import (
     tell_children,
 )
 from tournament.processes.database_version import bring_up_to_date
-from tournament.processes.demo import contest, entrants, people, proof, report, watch
+from tournament.processes.demo import contest, entrants, people, report, watch
 from tournament.processes.demo.stack import Stack, StackEnded, running
 from tournament.processes.sandbox import prepare
 from tournament.tournaments.models import Tournament
@@ -121,7 +121,7 @@ class Command(BaseCommand):
 
     def _show(self, tournament: Tournament) -> None:
         self._say("", report.table(tournament), report.pace(tournament))
-        self._say("", *proof.lines(tournament))
+        self._say("", *report.lines(tournament))
 
     def _say(self, *lines: str) -> None:
         for line in lines:

@@ -1,0 +1,96 @@
+"""Registration of all background work, emails and signal handlers when Django starts.
+
+The models are in lower layers than the code that processes them, so their apps cannot do this.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.apps import apps
+from django.conf import settings
+from django.db import connection
+from django.db.models.signals import post_migrate, post_save
+
+from tournament.accounts import mail as password_reset
+from tournament.accounts.models import PasswordResetMail
+from tournament.agents.models import Check, TeamInvitationMail, Trial
+from tournament.agents.services import checks, trials
+from tournament.agents.services import invitations as team_invitations
+from tournament.background import mail, work
+from tournament.courses.models import FIRST, Course, InvitationMail
+from tournament.courses.services import enrolling
+from tournament.courses.services import mail as course_invitations
+from tournament.notices import mail as notifications
+from tournament.notices.models import NoticeMail
+from tournament.ratings import asking, keeping
+from tournament.ratings.models import Refresh
+from tournament.replays import services as gifs
+from tournament.replays.models import Gif
+from tournament.standings.keeping import keep_missing
+from tournament.tournaments.visibility import shown
+
+
+def register_work() -> None:
+    """Register each kind of background work. Status reports list the kinds in this order."""
+    mail.register(
+        password_reset.KIND,
+        PasswordResetMail,
+        password_reset.compose,
+        words="password reset emails",
+    )
+    mail.register(
+        course_invitations.KIND,
+        InvitationMail,
+        course_invitations.compose,
+        words="course invitation emails",
+    )
+    work.register(checks.KIND, Check, checks.run_check, words="submission checks")
+    work.register(trials.KIND, Trial, trials.run_trial, words="trial matches", due=trials.due)
+    mail.register(
+        team_invitations.KIND,
+        TeamInvitationMail,
+        team_invitations.compose,
+        words="team invitation emails",
+    )
+    work.register(asking.KIND, Refresh, keeping.refresh)
+    work.register(gifs.KIND, Gif, gifs.run_gif, words="GIFs", due=gifs.due)
+    mail.register(
+        notifications.KIND,
+        NoticeMail,
+        notifications.compose,
+        words="notification emails",
+        only=shown("notice__"),  # An email about hidden results waits until they are public.
+    )
+
+
+def connect_signals() -> None:
+    """Connect the signal handlers.
+
+    Django sends `post_migrate` only for apps that have models, so this app cannot be the sender.
+    """
+    post_migrate.connect(_restore_first_course, sender=apps.get_app_config("courses"))
+    post_migrate.connect(_store_missing_totals, sender=apps.get_app_config("standings"))
+    post_save.connect(enrolling.into_the_only_course, sender=settings.AUTH_USER_MODEL)
+
+
+def _restore_first_course(*, plan: Any = None, **_: Any) -> None:
+    """Create the first course again after `flush`, which sends `post_migrate` without a plan."""
+    if plan is None:
+        Course.objects.get_or_create(pk=FIRST, defaults={"name": "Pacman", "slug": "first"})
+
+
+def _store_missing_totals(*, plan: Any = None, **_: Any) -> None:
+    """Store missing totals and queue missing ratings after every complete `migrate`.
+
+    A migration cannot do this, because the code that computes totals needs the current models.
+    A migration that changes the stored totals deletes their rows, and this handler recreates them.
+    """
+    from django.db.migrations.executor import MigrationExecutor
+
+    if plan is None:  # The signal came from `flush`, so there are no tournaments.
+        return
+    executor = MigrationExecutor(connection)
+    if not executor.migration_plan(executor.loader.graph.leaf_nodes()):
+        keep_missing()
+        asking.for_missing()
