@@ -31,9 +31,9 @@ test-all: test test-db ## Run all tests, including slow ones and those that need
 	@scripts/setup.sh test-all
 	@scripts/test.sh rest
 
-lint: ## Fix lint errors, format the code and check types
+lint: ## Fix lint errors, format the code, and check imports and types
 	@scripts/setup.sh check
-	@.venv/bin/ruff check --fix . && .venv/bin/ruff format . && .venv/bin/mypy
+	@.venv/bin/ruff check --fix . && .venv/bin/ruff format . && .venv/bin/lint-imports && .venv/bin/mypy
 
 bench: ## Run the benchmarks, print the results and save them to var/bench.json
 	@scripts/setup.sh test-all

@@ -11,12 +11,12 @@ from benchmarks._calls import Call, small_board
 from pacman_engine.agent_api.capture_agent import Agent, RandomAgent
 from pacman_engine.agent_api.game_state import GameState
 from pacman_engine.agent_api.reflex_agents import DefensiveReflexAgent, OffensiveReflexAgent
-from pacman_engine.identity import IdentityGame
 from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.replay import resimulate
 from pacman_engine.rules import MODERN
-from pacman_engine.teams.archive import find_team
+from pacman_engine.shared_rng import IdentityGame
 from pacman_engine.teams.backends import opener
+from pacman_engine.teams.upload.archive import find_team
 
 LENGTH = 1200
 SEED = "5eed"
@@ -86,7 +86,7 @@ def _refereed(archive: Any) -> Call:
 
 
 def random_refereed() -> Call:
-    from pacman_engine.teams.archive import TeamArchive
+    from pacman_engine.teams.upload.archive import TeamArchive
 
     return _refereed(TeamArchive(WANDERERS, "myTeam.py"))
 

@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from pacman_engine.job import job_spec, play_job
-from pacman_engine.teams.archive import our_team
+from pacman_engine.teams.upload.archive import our_team
 from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, read_output
 
 

@@ -25,9 +25,9 @@ from playwright.sync_api import Page, sync_playwright
 
 from benchmarks._slots import fill, in_host, in_python
 from pacman_engine.runtime import current_image, images_folder
-from tests.packaging.host import tab
-from tests.programs import descendants, program
-from tests.stack import Site
+from tests.live_site import Site
+from tests.packaging.host import browser_host
+from tests.subprocesses import descendants, program
 
 PAIRS = (("baseline", "baseline"), ("tactician", "homebound"))
 REPEATS = 7
@@ -36,7 +36,7 @@ BYTES_A_SECOND, DELAY = 25e6 / 8, 0.03
 
 def run() -> Iterator[dict[str, Any]]:
     """The measurements."""
-    with tempfile.TemporaryDirectory() as slot, tab.opened("chromium") as one:
+    with tempfile.TemporaryDirectory() as slot, browser_host.opened("chromium") as one:
         for pair in PAIRS:
             spec = fill(Path(slot), pair, ["nightgarden"], "bench")
             _, *warm = (_ratio(one, Path(slot), spec) for _ in range(1 + REPEATS))
@@ -56,11 +56,11 @@ def run() -> Iterator[dict[str, Any]]:
             line.shutdown()
 
 
-def _ratio(one: tab.Tab, slot: Path, spec: dict[str, Any]) -> float:
+def _ratio(one: browser_host.Tab, slot: Path, spec: dict[str, Any]) -> float:
     before = time.process_time()
     expected = in_python(slot, spec)
     ours, before = time.process_time() - before, _processor_time()
-    assert in_host(tab.Host(one, slot, current_image())) == expected
+    assert in_host(browser_host.Host(one, slot, current_image())) == expected
     return (_processor_time() - before) / ours
 
 

@@ -19,10 +19,10 @@ from typing import Any
 
 from pacman_engine.job import job_spec
 from pacman_engine.runtime import current_image
-from pacman_engine.teams.archive import find_team
+from pacman_engine.teams.upload.archive import find_team
 from pymw_bridge import Master, get_interface
-from tests.programs import Program
 from tests.pymw_bridge.celery.brokers import Redis, running
+from tests.subprocesses import Program
 
 PLAY = "pacman_engine.job:play_job"
 TEAMS = ("greedy", "baseline")

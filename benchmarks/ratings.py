@@ -15,7 +15,7 @@ from statistics import fmean, quantiles
 from typing import Any
 
 from benchmarks.pages import fresh_site
-from tests.tournament.ratings import simulation
+from tests.tournament.results.ratings import simulation
 
 TERMS = int(os.environ.get("RATING_TERMS", "100"))
 NIGHTS = int(os.environ.get("TERM_NIGHTS", "62"))

@@ -17,7 +17,7 @@ from typing import Any
 
 from benchmarks._original import original
 from pacman_engine.agent_api import place
-from pacman_engine.agent_api.ways import ways_of
+from pacman_engine.agent_api.neighbours import ways_of
 from pacman_engine.distances import distances_of
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.observation import Observation, observe
@@ -25,9 +25,9 @@ from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import MODERN
 from pacman_engine.runtime import Image, current_image
 from pacman_engine.state import State
-from pacman_engine.teams.archive import TeamArchive, find_team
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.driver import Team, TeamSetup
+from pacman_engine.teams.interface import Team, TeamSetup
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pymw_bridge.interpreter import wasm
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 

@@ -14,8 +14,8 @@ from typing import Any
 from pacman_engine.layout import load_layout
 from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import MODERN
-from pacman_engine.teams.archive import TeamArchive
 from pacman_engine.teams.backends import opener
+from pacman_engine.teams.upload.archive import TeamArchive
 
 MATCHES, WARM_UP = 1_000, 60
 MEGABYTES = 10

@@ -19,8 +19,8 @@ from playwright.sync_api import Page, sync_playwright
 
 from benchmarks.gif import restless_match
 from pacman_engine.cli.view import server_of
-from pacman_engine.film import as_json, film_of
-from pacman_engine.film.page import page as page_of
+from pacman_engine.playback import as_json, film_of
+from pacman_engine.playback.html_export import page as page_of
 
 SHOWN, JUMP, FRAMES, KILOBYTES = 300, 50, 55, 25
 """Milliseconds, milliseconds, pictures a second (of the screen's 60), kilobytes."""

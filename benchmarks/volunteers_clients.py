@@ -26,11 +26,11 @@ from typing import Any
 from benchmarks.load.processes import cpu_seconds
 from pacman_engine.runtime import current_image
 from tests import mariadb
-from tests.packaging.built import native_worker
-from tests.pymw_bridge.boinc.clients import RealClient
-from tests.whole.volunteers.computers import project_folder
-from tests.whole.volunteers.project import ProjectSite
-from tests.whole.volunteers.visitor import Visitor
+from tests.packaging.native_worker import native_worker
+from tests.pymw_bridge.boinc.real_client import RealClient
+from tests.system.volunteers.computers import project_folder
+from tests.system.volunteers.project import ProjectSite
+from tests.system.volunteers.visitor import Visitor
 
 NUMBERS = "1 4 16"
 TEAMS = (

@@ -27,16 +27,16 @@ from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.replay import Replay
 from pacman_engine.rules import Rules
 from pacman_engine.state import AGENTS
-from pacman_engine.teams.archive import TeamArchive, find_team
 from pacman_engine.teams.backends import opener, require_backend
-from pacman_engine.teams.bystanders import Account, Bystander, Watching
-from pacman_engine.teams.driver import HostFault
-from pacman_engine.teams.elsewhere import native_modules
-from pacman_engine.teams.fault_messages import readable_fault
-from pacman_engine.teams.keeping import telling_of_files
+from pacman_engine.teams.check_teams import Account, Bystander, Watching
+from pacman_engine.teams.diagnosis.fault_messages import readable_fault
+from pacman_engine.teams.diagnosis.missing_modules import idle_imports, lacks_in_sandbox
+from pacman_engine.teams.diagnosis.native_only import native_modules
+from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.teams.missing import idle_imports, lacks_in_sandbox
-from pacman_engine.trial_words import fails_everywhere, loses_on, own_move
+from pacman_engine.teams.runners.written_files import telling_of_files
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from pacman_engine.trial_text import fails_everywhere, loses_on, own_move
 from pacman_engine.versions import version_of
 
 if TYPE_CHECKING:

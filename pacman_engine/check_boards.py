@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.layout import DEFAULT_LAYOUT, Layout, load_layout
-from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.interface import TeamFault
 
 OPEN_FIELD = "an open field"
 """Name of the last layout tried, which has no inner walls and is used in no tournament."""

@@ -8,7 +8,7 @@ from threading import Lock
 from typing import Any
 
 from pacman_engine.match_log import LogDoc
-from pacman_engine.teams.fault_messages import readable_stderr
+from pacman_engine.teams.diagnosis.fault_messages import readable_stderr
 
 FORMAT = "pacman-check/2"
 STEPS = ("load", "create_team", "moves", "self", "baseline")

@@ -7,9 +7,9 @@ from statistics import fmean, median
 from typing import Any
 
 from pacman_engine.state import AGENTS
-from pacman_engine.teams.bystanders import Account
+from pacman_engine.teams.check_teams import Account
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.trial_words import ordinal
+from pacman_engine.trial_text import ordinal
 
 NEAR = 0.5
 """From this share of a limit on there is a warning."""

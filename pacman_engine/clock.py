@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.state import AGENTS
-from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.limits import TimeLimits
 
 LEAST_SECONDS = 0.001  # a call always gets a moment: its driver needs a positive limit

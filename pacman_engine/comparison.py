@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from pacman_engine.faults import Side
 from pacman_engine.replay import Replay, fingerprint
-from pacman_engine.sequential import MATTERS, SCORES, Verdict, estimate, verdict_of
+from pacman_engine.sprt import MATTERS, SCORES, Verdict, estimate, verdict_of
 
 MOST_PAIRS = 400
 USUAL_MATCHES = 120

@@ -23,10 +23,10 @@ from pacman_engine.job_documents import (
     Document,
     result_format,
 )
+from pacman_engine.job_outcome import job_outcome, representative
+from pacman_engine.job_random import Lots
 from pacman_engine.layout import Layout
-from pacman_engine.lots import Lots
 from pacman_engine.match_log import stored_log
-from pacman_engine.outcome import job_outcome, representative
 from pacman_engine.pinned_runtime import RuntimeMissing, image_for, runtime_of, version_for
 from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, Opener, play_match
 from pacman_engine.replay import MAX_LENGTH
@@ -35,7 +35,7 @@ from pacman_engine.rules import RULES_VERSION, Rules
 from pacman_engine.schema import problems
 from pacman_engine.teams.backends import BACKENDS, opener, require_backend
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.teams.stored import TeamArchive, read_archive
+from pacman_engine.teams.upload.canonical_zip import TeamArchive, read_archive
 from pacman_engine.versions import is_played
 
 __all__ = [

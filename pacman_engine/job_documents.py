@@ -8,7 +8,7 @@ from typing import Any
 from pacman_engine.fuel import FUEL
 from pacman_engine.replay import MAX_LENGTH, MAX_NAME
 from pacman_engine.schema import Each, Maybe, Seconds, Text
-from pacman_engine.teams.hint_codes import MAX_HINT
+from pacman_engine.teams.diagnosis.hint_codes import MAX_HINT
 
 SPEC_FORMAT = "pacman-job/2"
 RESULT_FORMAT = "pacman-result/3"

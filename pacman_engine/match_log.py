@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import Any
 
-from pacman_engine.teams.captured import OUTPUT_BYTES
-from pacman_engine.teams.driver import Output, TeamFault
-from pacman_engine.teams.fault_messages import readable_fault, readable_stderr
-from pacman_engine.teams.hints import hint_for
-from pymw_bridge.interpreter.captured import Captured
+from pacman_engine.teams.diagnosis.fault_messages import readable_fault, readable_stderr
+from pacman_engine.teams.diagnosis.hints import hint_for
+from pacman_engine.teams.interface import Output, TeamFault
+from pacman_engine.teams.runners.output import OUTPUT_BYTES
+from pymw_bridge.interpreter.output_buffer import Captured
 
 LogDoc = dict[str, Any]
 MAX_WARNINGS = 20

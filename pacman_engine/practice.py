@@ -8,21 +8,21 @@ from typing import TYPE_CHECKING, Any
 
 from pacman_engine.check_times import slow_moves, times, warnings
 from pacman_engine.faults import Side
-from pacman_engine.film import film_of, notes_of
 from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.job_random import Lots
 from pacman_engine.layout import Layout
-from pacman_engine.lots import Lots
-from pacman_engine.play_again import with_evidence
+from pacman_engine.playback import film_of, notes_of
 from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
+from pacman_engine.rerun import with_evidence
 from pacman_engine.rules import Rules
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.bystanders import Watching
-from pacman_engine.teams.fault_messages import readable_fault
-from pacman_engine.teams.keeping import telling_of_files
+from pacman_engine.teams.check_teams import Watching
+from pacman_engine.teams.diagnosis.fault_messages import readable_fault
+from pacman_engine.teams.diagnosis.missing_modules import idle_imports
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.teams.missing import idle_imports
-from pacman_engine.teams.stored import TeamArchive
-from pacman_engine.trial_words import standing
+from pacman_engine.teams.runners.written_files import telling_of_files
+from pacman_engine.teams.upload.canonical_zip import TeamArchive
+from pacman_engine.trial_text import standing
 from pacman_engine.versions import version_of
 
 if TYPE_CHECKING:

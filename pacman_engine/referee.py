@@ -28,7 +28,7 @@ from pacman_engine.observation import match_noise, observe
 from pacman_engine.replay import End, Replay, Winner, build_replay
 from pacman_engine.rules import Rules, legal_actions, successor
 from pacman_engine.state import AGENTS, State
-from pacman_engine.teams.driver import HostFault, Team, TeamFault, TeamSetup
+from pacman_engine.teams.interface import HostFault, Team, TeamFault, TeamSetup
 from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter.errors import WallClock
 from pymw_bridge.interpreter.guest_thread import in_guest_thread, outside

@@ -15,7 +15,7 @@ from pacman_engine.digests import canonical_json
 from pacman_engine.evidence import Evidence, build_evidence
 from pacman_engine.fuel import FuelDoc, beyond_limits, inconsistencies
 from pacman_engine.job_documents import MATCH, RESULT, result_format
-from pacman_engine.outcome import job_outcome, representative
+from pacman_engine.job_outcome import job_outcome, representative
 from pacman_engine.replay import MatchOutcome, ReplayError, misfits, parse_replay, resimulate
 from pacman_engine.schema import problems
 from pacman_engine.teams.limits import TimeLimits

@@ -20,16 +20,16 @@ from pacman_engine.check_times import slow_moves, times, warnings
 from pacman_engine.faults import Side
 from pacman_engine.layout import Layout, LayoutError, load_layout
 from pacman_engine.match_log import LogDoc
-from pacman_engine.play_again import with_evidence
 from pacman_engine.practice import spec_of
 from pacman_engine.referee import Contestant, MatchRecord, play_match
 from pacman_engine.replay import End, Replay
-from pacman_engine.teams.archive import TeamArchive, find_team
+from pacman_engine.rerun import with_evidence
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.bystanders import Account, Watching
-from pacman_engine.teams.fault_messages import readable_fault
+from pacman_engine.teams.check_teams import Account, Watching
+from pacman_engine.teams.diagnosis.fault_messages import readable_fault
 from pacman_engine.teams.limits import TimeLimits
-from pacman_engine.trial_words import GIVEN_UP, STOPPED, own_move, standing, told
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from pacman_engine.trial_text import GIVEN_UP, STOPPED, own_move, standing, told
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image

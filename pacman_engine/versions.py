@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from pacman_engine import ENGINE_VERSION
 from pacman_engine.fuel import METERED_BACKEND
-from pacman_engine.teams.messages import PROTOCOL
+from pacman_engine.teams.runners.wire import PROTOCOL
 from pymw_bridge.interpreter.constants import MEMORY
 from pymw_bridge.interpreter.metering import TODAY, Metering
 

@@ -16,10 +16,10 @@ from typing import TYPE_CHECKING, Any
 
 from pymw_bridge.child.locks import dumps_with_locks
 from pymw_bridge.errors import BadExecutable, TaskException
-from pymw_bridge.shipping.generators import generators_in, pickled_with_streams
-from pymw_bridge.shipping.identity import identity
+from pymw_bridge.shipping.fingerprint import identity
+from pymw_bridge.shipping.rng_streams import generators_in, pickled_with_streams
 from pymw_bridge.shipping.shipment import Goods, Shipment, Shipper, things_of
-from pymw_bridge.shipping.text import place_of
+from pymw_bridge.shipping.source import place_of
 
 if TYPE_CHECKING:
     from pymw_bridge.child.wire import Code

@@ -20,7 +20,7 @@ from decimal import Decimal, InvalidOperation
 from typing import Any
 
 from pymw_bridge.errors import CodecError
-from pymw_bridge.plain import MAX_DEPTH, check_plain
+from pymw_bridge.plain_json import MAX_DEPTH, check_plain
 
 __all__ = [
     "Limits",

@@ -5,7 +5,7 @@
 set -eu
 cd "$(dirname "$0")/.."
 target=$PWD/var/identity-providers
-manifest=tests/tournament/sso/oidc_provider
+manifest=tests/tournament/classroom/sso/oidc_provider
 
 has_php_extension() { php -r "exit(extension_loaded('$1') ? 0 : 1);" >/dev/null 2>&1; }
 

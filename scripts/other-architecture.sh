@@ -27,9 +27,9 @@ image=$(ls "$folder"/images/*.wasm)
 record() {
     PYTHONPATH=".:$folder/site" IMAGES_DIR="$folder/images" \
         qemu-aarch64-static -L "$folder/tree" "$folder"/tree/usr/bin/python3 \
-        -m tests.whole.determinism.record --image "$image" --names "$names"
+        -m tests.system.determinism.record --image "$image" --names "$names"
 }
-$python -m tests.whole.determinism.record --image "$image" --names "$names" > "$folder/here.json"
+$python -m tests.system.determinism.record --image "$image" --names "$names" > "$folder/here.json"
 record > "$folder/there.json"
 cmp "$folder/here.json" "$folder/there.json"
 echo "Moves, fuel and output are identical on both architectures."

@@ -12,14 +12,14 @@ from pathlib import Path
 from playwright.sync_api import Page, sync_playwright
 
 from pacman_engine.runtime import images_folder
-from tests.stack import ROOT, Site
+from tests.live_site import ROOT, Site
 
 OUTPUT = ROOT / "docs" / "images"
 TIMEOUT_MS = 120_000
 # Prints the session key of the student whose team crashes, so that no password is needed.
 SIGN_IN = """
 from django.test import Client
-from tournament.agents.models import Membership
+from tournament.domain.agents.models import Membership
 client = Client()
 client.force_login(Membership.objects.get(team__name="Crasher").user)
 print(client.session.session_key)

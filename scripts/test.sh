@@ -22,6 +22,7 @@ tests() { # tests TITLE DISTRIBUTION MARKERS [PYTEST ARGUMENT...]
 check() {
     step "ruff check" $bin/ruff check .
     step "ruff format" $bin/ruff format --check .
+    step "import rules" $bin/lint-imports
     step "mypy" $bin/mypy
     step "Django's checks" $bin/python manage.py check
     step "check for missing migrations" $bin/python manage.py makemigrations --check --dry-run
@@ -35,7 +36,7 @@ case $1 in
 check) check ;;
 test)
     check
-    tests "end-to-end tests" loadgroup journey tests/whole
+    tests "end-to-end tests" loadgroup journey tests/system
     ;;
 database)
     step "database tests on MariaDB" $bin/python -m tests.mariadb \
@@ -51,11 +52,11 @@ rest)
     }
     tests "slow tests" worksteal "$python_only and slow"
     external="(stack or browser or system) and not journey"
-    tests "tests that need external programs" loadgroup "$external" --ignore=tests/whole/attacks
+    tests "tests that need external programs" loadgroup "$external" --ignore=tests/system/attacks
     # These tests watch their whole process, so no browser or broker may start or stop in it.
-    tests "sandbox escape tests" worksteal "$external" tests/whole/attacks
+    tests "sandbox escape tests" worksteal "$external" tests/system/attacks
     step "build the numpy runtime image" built
-    tests "tests with numpy" load numpy tests/whole tests/pymw_bridge/interpreter
+    tests "tests with numpy" load numpy tests/system tests/pymw_bridge/interpreter
     ;;
 *)
     echo "Usage: $0 check|test|database|rest" >&2

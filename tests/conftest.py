@@ -23,15 +23,15 @@ from django.db import connection
 from django.test import Client
 from hypothesis import HealthCheck, settings
 
-from tests.patience import PLENTY
-from tests.tables import give_tables
+from tests.migrated_db import give_tables
+from tests.timeouts import PLENTY
 from tournament import celery_app
-from tournament.background import work
+from tournament.core.background import work
 from tournament.processes import sandbox
 
 if TYPE_CHECKING:
-    from tournament.accounts.models import User
-    from tournament.agents.models import Team
+    from tournament.domain.accounts.models import User
+    from tournament.domain.agents.models import Team
 
 # What a shell may have set for a demo or for another backend.
 _FOREIGN = ("SERVE", "WEB_HOST", "WEB_PORT", "SITE_URL", "SANDBOX", "NATIVE_TRUSTED")
@@ -66,7 +66,7 @@ def pytest_configure(config: pytest.Config) -> None:
 def pytest_itemcollected(item: pytest.Item) -> None:
     """Mark tests by what they share, for the steps of scripts/test.sh."""
     if item.get_closest_marker("journey"):
-        assert item.nodeid.startswith("tests/whole/"), "journeys are looked for nowhere else"
+        assert item.nodeid.startswith("tests/system/"), "journeys are looked for nowhere else"
     fixtures = getattr(item, "fixturenames", ())
     if "open_page" in fixtures:  # they have one running site, so one process opens all pages
         item.add_marker(pytest.mark.xdist_group("pages"))
@@ -183,7 +183,7 @@ def finish_work() -> Callable[[], int]:
 @pytest.fixture
 def make_user(db: None) -> Callable[..., User]:
     """make_user("zoe", role="student") -> User; everybody's password is PASSWORD."""
-    from tournament.accounts.models import User
+    from tournament.domain.accounts.models import User
 
     def make(username: str, **fields: Any) -> User:
         fields.setdefault("email", f"{username}@uni.example")
@@ -221,7 +221,7 @@ def make_team(db: None) -> Callable[..., Team]:
     """make_team("Name", member, ...) -> Team."""
     from django.utils.text import slugify
 
-    from tournament.agents.models import Membership, Team
+    from tournament.domain.agents.models import Membership, Team
 
     def make(name: str, *members: User) -> Team:
         team = Team.objects.create(name=name, slug=slugify(name))

@@ -16,8 +16,8 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 from urllib.parse import quote
 
-from tests.programs import program
-from tournament.processes import leash
+from tests.subprocesses import program
+from tournament.processes import subprocesses
 
 PACKAGE = "mariadb-server-core"
 START_LIMIT = 180.0
@@ -31,12 +31,12 @@ def server() -> Iterator[str]:
     with tempfile.TemporaryDirectory(prefix="mariadb-") as name:
         directory = Path(name)
         _install(directory)
-        process = leash.start(_command(directory), stdout=subprocess.DEVNULL)
+        process = subprocesses.start(_command(directory), stdout=subprocess.DEVNULL)
         try:
             _await_answer(directory, process)
             yield f"mysql://root@localhost/contest?unix_socket={quote(str(directory / 'socket'))}"
         finally:
-            leash.end_group(process, signal.SIGKILL)
+            subprocesses.end_group(process, signal.SIGKILL)
             process.wait()
 
 

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from tests.certificate import certificate
-from tests.programs import await_true, program
-from tests.stack import ROOT, answers, free_port
-from tournament.processes import leash
+from tests.live_site import ROOT, answers, free_port
+from tests.subprocesses import await_true, program
+from tournament.processes import subprocesses
 
 MAIN = """\
 daemon off;
@@ -83,11 +83,11 @@ def nginx(
     (folder / "contest.conf").write_text(text)
     (folder / "nginx.conf").write_text(MAIN.format(folder=folder))
     command = [program("nginx", "nginx"), "-p", str(folder), "-c", str(folder / "nginx.conf")]
-    process = leash.start(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+    process = subprocesses.start(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     proxy = Proxy(f"http://127.0.0.1:{http}", f"https://localhost:{https}", public, folder)
     try:
         await_true(lambda: answers(https), "nginx answers", process, log=proxy.logs)
         yield proxy
     finally:
-        leash.end_group(process, signal.SIGKILL)
+        subprocesses.end_group(process, signal.SIGKILL)
         process.wait()

@@ -7,7 +7,7 @@ import os
 from django.core.exceptions import ImproperlyConfigured
 from django.core.wsgi import get_wsgi_application
 
-from tournament.database.sharing import share
+from tournament.core.database.request_scope import share
 
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
 

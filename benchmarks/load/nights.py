@@ -23,12 +23,12 @@ def night() -> Figures:
     from django.conf import settings
 
     from benchmarks.load.term import open_site, plan_nights
-    from tests.tournament import term
-    from tournament.accounts.models import User
-    from tournament.agents.models import Team
-    from tournament.background import work
-    from tournament.notices.models import NoticeMail
-    from tournament.tournaments.playing import assimilate
+    from tests.tournament import simulated_term
+    from tournament.core.background import work
+    from tournament.domain.accounts.models import User
+    from tournament.domain.agents.models import Team
+    from tournament.pipeline.dispatch import assimilate
+    from tournament.results.notices.models import NoticeMail
 
     spent: Counter[str] = Counter()
 
@@ -44,16 +44,16 @@ def night() -> Figures:
     open_site(60)
     settings.EMAIL_BACKEND = "django.core.mail.backends.locmem.EmailBackend"
     User.objects.update(mails_notices=True, mails_deadlines=True)
-    closes, tick = plan_nights().next_at, timed("clock", term.tick)
+    closes, tick = plan_nights().next_at, timed("clock", simulated_term.tick)
     with (
-        time_machine.travel(closes - term.HOUR) as clock,
+        time_machine.travel(closes - simulated_term.HOUR) as clock,
         patch.object(assimilate, "tell_errors", timed("errors", assimilate.tell_errors)),
-        patch.object(term, "assimilate", timed("jobs", term.assimilate)),
+        patch.object(simulated_term, "assimilate", timed("jobs", simulated_term.assimilate)),
     ):
         tick()
-        clock.shift(2 * term.HOUR)
+        clock.shift(2 * simulated_term.HOUR)
         tick()
-        term.play_jobs(crashes=Team.objects.all()[::10])
+        simulated_term.play_jobs(crashes=Team.objects.all()[::10])
         tick()
         for mail in NoticeMail.objects.all():
             timed("mails", work.run)("notices", mail.pk)
@@ -66,8 +66,8 @@ def night() -> Figures:
 def field() -> Figures:
     from benchmarks.load.term import STAFF, open_site, plan_nights
     from benchmarks.load.visits import ratio
-    from tests.tournament import term
-    from tournament.tournaments.planning.start import start_tournament
+    from tests.tournament import simulated_term
+    from tournament.pipeline.planning.start import start_tournament
 
     open_site(511)
     swiss = plan_nights(system="swiss", rounds=9).nights.get()
@@ -76,22 +76,22 @@ def field() -> Figures:
         yield {"name": f"511 teams: {name}", "value": value, "unit": "guide pages", "at_most": 10.0}
     begun = process_time()
     start_tournament(tournament=swiss, actor=None)
-    term.play_out(term.play_quickly)
+    simulated_term.play_out(simulated_term.play_quickly)
     yield {"name": "… a Swiss round", "value": (process_time() - begun) / 9, "unit": "s of CPU"}
     yield from _uploads()
 
 
 def start() -> Figures:
-    from tests.tournament.tournaments.contest import started
-    from tournament.agents.models import Team
+    from tests.tournament.pipeline.real_tournament import started
+    from tournament.domain.agents.models import Team
 
     yield {"jobs": started(Team.objects.all()[:200]).jobs.count()}
 
 
 def _uploads() -> Figures:
-    from pacman_engine.teams.archive import find_team
-    from tournament.agents.models import Team
-    from tournament.agents.services.uploads import add_version
+    from pacman_engine.teams.upload.archive import find_team
+    from tournament.domain.agents.models import Team
+    from tournament.pipeline.submissions.uploads import add_version
 
     archive = find_team("greedy")
     teams = iter(Team.objects.all()[200:])  # or the start would wait for their checks

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pacman_engine.job import job_spec, play_job
-from pacman_engine.teams.archive import find_team
+from pacman_engine.teams.upload.archive import find_team
 from pymw_bridge.boinc.documents import pack_output
 from pymw_bridge.codec import ResultDocument
 

@@ -22,16 +22,16 @@ TEAMS = ("baseline", "greedy", "homebound", "sentinels", "pathfinder", "capsule_
 def rating() -> Figures:
     """The first night, and the last of a term in which a third of the teams hand in every day."""
     from benchmarks.load.term import open_site
-    from tests.tournament import season, term
-    from tests.tournament.tournaments.contest import started
-    from tournament.agents.models import Team
-    from tournament.ratings.models import TournamentRating
+    from tests.tournament import factories, simulated_term
+    from tests.tournament.pipeline.real_tournament import started
+    from tournament.domain.agents.models import Team
+    from tournament.results.ratings.models import TournamentRating
 
     def night(name: str) -> dict[str, Any]:
         started(teams, name=name)
-        term.play_out()
+        simulated_term.play_out()
         begun = process_time()
-        term.rate()
+        simulated_term.rate()
         spent = process_time() - begun
         return {"name": f"rating the {name}", "value": spent, "unit": "s of CPU", "at_most": 10}
 
@@ -43,9 +43,9 @@ def rating() -> Figures:
     yield night("first night")
     playing = {team: team.agents.get().pk for team in teams}
     for number in range(60):
-        playing |= {team: season.give_agent(team).pk for team in lot.sample(teams, 20)}
+        playing |= {team: factories.give_agent(team).pk for team in lot.sample(teams, 20)}
         pairs = [[*two, marks()] for two in combinations(sorted(playing.values()), 2)]
-        past = season.make_tournament(f"Night {number}", state="finished")
+        past = factories.make_tournament(f"Night {number}", state="finished")
         TournamentRating.objects.create(tournament=past, pairs=pairs, faults={}, places={})
     yield night("62nd night")
 
@@ -53,12 +53,12 @@ def rating() -> Figures:
 def practice() -> Figures:
     """A real tournament, in turns alone and begun while a comparison has all cores."""
     from pacman_engine.layout import load_layout
-    from tests.tournament.season import give_agent
-    from tests.tournament.tournaments.contest import enter_agents, started
-    from tournament.courses.models import Course
-    from tournament.practice import services
-    from tournament.practice.models import PracticeState
-    from tournament.practice.opponents import Opponent
+    from tests.tournament.factories import give_agent
+    from tests.tournament.pipeline.real_tournament import enter_agents, started
+    from tournament.classroom.practice import services
+    from tournament.classroom.practice.models import PracticeState
+    from tournament.classroom.practice.opponents import Opponent
+    from tournament.domain.courses.models import Course
     from tournament.processes.master import run_master
 
     def until(row: Any, holds: Any) -> Any:

@@ -13,8 +13,8 @@ import time
 from benchmarks.load.client import trusted_key
 from pymw_bridge.boinc.rows import AppFile, AppVersion, InputFile, Result, Workunit
 from pymw_bridge.boinc.transfer.tokens import private_name, public_name
-from tournament.accounts.models import User
-from tournament.volunteers import keyring, keys, models
+from tournament.domain.accounts.models import User
+from tournament.volunteers import account_keys, keyring, models
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.project import APP_NAME, FRIENDLY_NAME
 
@@ -40,7 +40,7 @@ def add_hosts(number: int) -> list[tuple[int, str]]:
     """Attach so many hosts of up to `OWNERS` people; their numbers and account keys."""
     owners = itertools.cycle(_people(min(OWNERS, number)))
     for _ in range(number):
-        device = models.Device(user=next(owners), name="a computer", nonce=keys.new_nonce())
+        device = models.Device(user=next(owners), name="a computer", nonce=account_keys.new_nonce())
         device.save()
     now = time.time()
     devices = list(models.Device.objects.select_related("user"))
@@ -49,7 +49,7 @@ def add_hosts(number: int) -> list[tuple[int, str]]:
         for device in devices
     )
     hosts = models.Host.objects.select_related("device")
-    return [(host.pk, keys.device_key(host.device)) for host in hosts]
+    return [(host.pk, account_keys.device_key(host.device)) for host in hosts]
 
 
 def _people(number: int) -> list[User]:
@@ -59,7 +59,8 @@ def _people(number: int) -> list[User]:
     )
     people = list(User.objects.all())
     models.Volunteer.objects.bulk_create(
-        models.Volunteer(user=user, admitted=True, nonce=keys.new_nonce()) for user in people
+        models.Volunteer(user=user, admitted=True, nonce=account_keys.new_nonce())
+        for user in people
     )
     return people
 
@@ -102,7 +103,7 @@ def _workunit(number: int) -> Workunit:
 def _files(number: int) -> tuple[InputFile, ...]:
     contents = [f"task {number}", f"team {number % TEAMS}", f"team {number % (TEAMS - 1) + 1}"]
     digests = [hashlib.sha256(content.encode()).hexdigest() for content in contents]
-    secret, image = keys.project_secret(), "1a" * 32
+    secret, image = account_keys.project_secret(), "1a" * 32
     private = [
         InputFile(private_name(secret, sha), opened, sha, sha[:32], 4_000, private=True)
         for opened, sha in zip(("task", "in_1", "in_2"), digests, strict=True)

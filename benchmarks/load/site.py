@@ -17,7 +17,7 @@ from types import TracebackType
 from typing import Any
 
 from benchmarks.load.processes import cpu_seconds, resident
-from tournament.processes import leash
+from tournament.processes import subprocesses
 
 __all__ = ["Generator", "MeasuredSite"]
 
@@ -93,7 +93,7 @@ class MeasuredSite:
         """Start the web server and wait until it answers."""
         log = self._exits.enter_context(self._log.open("ab"))
         command = [sys.executable, "manage.py", "web", "--port", str(self._port)]
-        self._web = leash.start(
+        self._web = subprocesses.start(
             command, environment=self.environment, cwd=ROOT, stdout=log, stderr=log
         )
         self._exits.callback(_end, self._web)
@@ -190,9 +190,9 @@ def _free_port() -> int:
 
 
 def _end(web: subprocess.Popen[bytes]) -> None:
-    leash.end_group(web, signal.SIGTERM)
+    subprocesses.end_group(web, signal.SIGTERM)
     try:
         web.wait(20)
     except subprocess.TimeoutExpired:
-        leash.end_group(web, signal.SIGKILL)
+        subprocesses.end_group(web, signal.SIGKILL)
         web.wait()

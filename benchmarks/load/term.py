@@ -14,18 +14,18 @@ from django.db import connection, transaction
 from django.db.models import F, Model
 from django.utils import timezone
 
-from tests.tournament import season
-from tests.tournament.tournaments.contest import LAYOUTS
-from tournament.accounts.models import User
-from tournament.agents.models import Agent, Check, Membership, Team
-from tournament.courses.models import Course
-from tournament.grades.models import Grading
-from tournament.notices.services import News, tell
-from tournament.replays.models import Gif
-from tournament.series.models import Series
-from tournament.series.services import create_series
-from tournament.tournaments.models import Entry, Fault, Job, Match, Tournament
-from tournament.tournaments.states import JobState, TournamentState
+from tests.tournament import factories
+from tests.tournament.pipeline.real_tournament import LAYOUTS
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.series.models import Series
+from tournament.classroom.series.services import create_series
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Agent, Check, Membership, Team
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
+from tournament.domain.tournaments.states import JobState, TournamentState
+from tournament.results.notices.services import News, tell
+from tournament.results.replays.models import Gif
 
 __all__ = ["PLAYER", "STAFF", "add_nights", "open_site", "plan_nights", "play_tonight"]
 
@@ -38,7 +38,7 @@ COPIED: tuple[type[Model], ...] = (Entry, Job, Match, Fault, Gif)
 @transaction.atomic
 def open_site(teams: int) -> None:
     """People and teams: PLAYER is in the first team, STAFF is an instructor."""
-    made = season.make_teams(teams)
+    made = factories.make_teams(teams)
     Check.objects.bulk_create(Check(agent=agent, state="done") for agent in Agent.objects.all())
     player = User.objects.create_user(PLAYER, "player@example.org", "!")
     User.objects.create_user(STAFF, "staff@example.org", "!", role="instructor")
@@ -64,9 +64,9 @@ def plan_nights(**pattern: Any) -> Series:
 def add_nights(number: int) -> None:
     """So many finished tournaments of all teams, the last of them last night."""
     first = _night(1, number)
-    season.enter(first, list(Team.objects.order_by("pk")))
+    factories.enter(first, list(Team.objects.order_by("pk")))
     _play(list(first.jobs.all()))
-    season.add_gifs(first)
+    factories.add_gifs(first)
     Gif.objects.update(finished_at=first.finished_at)
     _add_faults(first)
     steps = {model: _span(model) for model in COPIED}
@@ -77,8 +77,8 @@ def add_nights(number: int) -> None:
 
 def play_tonight() -> Tournament:
     """One more tournament, which is half played."""
-    tonight = season.make_tournament("Tonight", state=TournamentState.RUNNING)
-    jobs = season.enter(tonight, list(Team.objects.order_by("pk")))
+    tonight = factories.make_tournament("Tonight", state=TournamentState.RUNNING)
+    jobs = factories.enter(tonight, list(Team.objects.order_by("pk")))
     tonight.jobs.update(spec=SPEC)
     _play(jobs[: len(jobs) // 2])
     return tonight
@@ -92,7 +92,7 @@ def _night(number: int, last: int) -> Tournament:
     news = News(name, name, "9th of 12.", "", "Standings")
     tell(1, dict.fromkeys(User.objects.values_list("pk", flat=True), news))
     night = {"series": Series.objects.first(), "night": began.date(), "submissions_close_at": began}
-    return season.make_tournament(
+    return factories.make_tournament(
         name, state=finished, started_at=began, finished_at=ended, **night
     )
 
@@ -100,7 +100,9 @@ def _night(number: int, last: int) -> Tournament:
 @transaction.atomic
 def _play(jobs: list[Job]) -> None:
     draw = random.Random(len(jobs))
-    season.finish_all([(job, draw.choice(["first", "second", "draw"]), None, None) for job in jobs])
+    factories.finish_all(
+        [(job, draw.choice(["first", "second", "draw"]), None, None) for job in jobs]
+    )
     ended = jobs[0].tournament.finished_at or timezone.now()
     done = Job.objects.filter(pk__in=[job.pk for job in jobs], state=JobState.DONE)
     done.update(spec=SPEC, finished_at=ended)

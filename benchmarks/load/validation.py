@@ -10,12 +10,12 @@ from typing import Any
 from django.db.models import Count, Q
 
 from benchmarks.load.processes import cpu_seconds
-from pymw_bridge.boinc.judging.daemon import Daemon
-from tests.tournament.season import enter, make_teams, make_tournament
-from tournament.tournaments.models import Job
-from tournament.tournaments.playing.validate import Validator
-from tournament.volunteers.matches.interface import resources
-from tournament.volunteers.matches.judge import MatchJudge
+from pymw_bridge.boinc.validation.daemon import Daemon
+from tests.tournament.factories import enter, make_teams, make_tournament
+from tournament.domain.tournaments.models import Job
+from tournament.pipeline.dispatch.validate import Validator
+from tournament.volunteers.jobs.interface import resources
+from tournament.volunteers.jobs.validator import MatchJudge
 from tournament.volunteers.models import Result, Workunit
 from tournament.volunteers.states import Outcome, ValidateState
 

@@ -29,7 +29,7 @@ TABS = {
 
 def main(what: str, *numbers: str) -> None:
     from benchmarks.load import term
-    from tests.tournament.term import rate
+    from tests.tournament.simulated_term import rate
 
     if what == "fill":
         teams, nights = map(int, numbers)
@@ -84,7 +84,7 @@ def ratio(who: str, url: str) -> float:
     from django.conf import settings
     from django.test import Client
 
-    from tournament.accounts.models import User
+    from tournament.domain.accounts.models import User
 
     client = Client(headers={"host": settings.ALLOWED_HOSTS[0]})
     if who:

@@ -20,7 +20,7 @@ from pacman_engine.agents import team_names
 from pacman_engine.job_documents import MATCHES
 from pacman_engine.layout import layout_names
 from pacman_engine.runtime import current_image
-from tests.packaging.host import native, tab
+from tests.packaging.host import browser_host, native
 
 
 def main(arguments: list[str]) -> int:
@@ -33,11 +33,11 @@ def main(arguments: list[str]) -> int:
     counts = Counter(matches=0, moves=0, differences=0)
     with ExitStack() as stack:
         slot = Path(stack.enter_context(tempfile.TemporaryDirectory()))
-        tabs = {name: stack.enter_context(tab.opened(name)) for name in options.browsers}
+        tabs = {name: stack.enter_context(browser_host.opened(name)) for name in options.browsers}
         for number, pair in zip(range(0, options.matches, MATCHES), pairs, strict=False):
             expected = in_python(slot, fill(slot, pair, layout_names(), str(number)))
             counts.update(matches=MATCHES, moves=sum(match["moves"] for match in expected))
-            hosts = {name: tab.Host(one, slot, image) for name, one in tabs.items()}
+            hosts = {name: browser_host.Host(one, slot, image) for name, one in tabs.items()}
             for name, host in {"native": native.Host(slot, image), **hosts}.items():
                 if in_host(host) != expected:
                     counts["differences"] += 1

@@ -23,9 +23,9 @@ from pacman_engine.layout import load_layout
 from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
 from pacman_engine.runtime import current_image
-from pacman_engine.teams.archive import TeamArchive, find_team
-from pacman_engine.teams.isolated import IsolatedOpener
-from tests.whole.determinism.agents import AGENTS
+from pacman_engine.teams.runners.wasm import IsolatedOpener
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from tests.system.determinism.agents import AGENTS
 
 REPEATS = 100
 MAX_REPEATS = 100_000

@@ -21,9 +21,9 @@ sys.path[:0] = [str(HERE), str(ROOT)]
 
 from pinned import CACHE, CannotGet, compiler, library  # noqa: E402
 
+from pymw_bridge.atomic_file import PUBLIC, write_whole  # noqa: E402
 from pymw_bridge.boinc.worker_folder import LIST, WorkerFile, WorkerFolder  # noqa: E402
 from pymw_bridge.interpreter.constants import WASMTIME  # noqa: E402
-from pymw_bridge.whole_file import PUBLIC, write_whole  # noqa: E402
 
 NAME = "pyboinc"
 SOURCES = HERE / "host"

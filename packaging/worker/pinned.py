@@ -13,7 +13,7 @@ from pathlib import Path
 
 from platformdirs import user_cache_path
 
-from pymw_bridge.interpreter.releases import RELEASE as WASMTIME
+from pymw_bridge.interpreter.wasmtime_versions import RELEASE as WASMTIME
 
 CACHE = user_cache_path("pacman-tournament") / "worker"
 ZIG = "0.17.1"

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from pacman_engine.agent_api.aliases import BothSpellings
 from pacman_engine.agent_api.directions import Actions, Directions, Vector
-from pacman_engine.agent_api.naming import BothSpellings
 
 Position = tuple[Any, Any]
 

@@ -7,9 +7,9 @@ from collections.abc import Callable
 from copy import copy
 from typing import Any
 
+from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.geometry import manhattanDistance
 from pacman_engine.agent_api.grid import Cell, Grid
-from pacman_engine.agent_api.naming import BothSpellings
-from pacman_engine.agent_api.plane import manhattanDistance
 from pacman_engine.layout import Layout as CoreLayout
 
 

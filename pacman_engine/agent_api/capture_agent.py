@@ -6,15 +6,15 @@ import sys
 from collections.abc import Callable
 from typing import Any
 
-from pacman_engine.agent_api import drawing
+from pacman_engine.agent_api import debug_draw
+from pacman_engine.agent_api.aliases import BothSpellings, is_framework_class
 from pacman_engine.agent_api.console import raiseNotDefined
 from pacman_engine.agent_api.counter import Counter
 from pacman_engine.agent_api.distancer import Distancer
 from pacman_engine.agent_api.game_state import GameState
+from pacman_engine.agent_api.geometry import nearestPoint
 from pacman_engine.agent_api.grid import Cell, Grid
-from pacman_engine.agent_api.naming import BothSpellings, is_framework_class
-from pacman_engine.agent_api.plane import nearestPoint
-from pacman_engine.agent_api.spelling import Spelling, is_camel, speaking
+from pacman_engine.agent_api.naming_style import Spelling, is_camel, speaking
 
 
 class Agent(BothSpellings):
@@ -218,21 +218,21 @@ class CaptureAgent(Agent):
                 raise Exception("Wrong type of distribution")
             copies.append(None if distribution is None else distribution.copy())
         self._distributions = copies
-        drawing.show_distributions(copies)
+        debug_draw.show_distributions(copies)
         if self.display is not None and hasattr(self.display, "updateDistributions"):
             self.display.updateDistributions(copies)
 
     def debugDraw(self, cells: Any, color: Any, clear: bool = False) -> None:
         """Colour a cell, or a list of them: three numbers from 0 to 1. ``clear`` undoes others."""
         if clear:
-            drawing.clear()
-        drawing.colour_cells(cells, color)
+            debug_draw.clear()
+        debug_draw.colour_cells(cells, color)
         if self.display is not None and hasattr(self.display, "debugDraw"):
             self.display.debugDraw(cells if isinstance(cells, list) else [cells], color, clear)
 
     def debugClear(self) -> None:
         """Undo `debugDraw`."""
-        drawing.clear()
+        debug_draw.clear()
         if self.display is not None and hasattr(self.display, "clearDebug"):
             self.display.clearDebug()
 

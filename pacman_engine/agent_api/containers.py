@@ -7,7 +7,7 @@ from collections.abc import Callable
 from heapq import heapify, heappop, heappush
 from typing import Any
 
-from pacman_engine.agent_api.naming import BothSpellings
+from pacman_engine.agent_api.aliases import BothSpellings
 
 
 class Stack(BothSpellings):

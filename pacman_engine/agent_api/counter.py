@@ -6,7 +6,7 @@ import sys
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from pacman_engine.agent_api.naming import BothSpellings
+from pacman_engine.agent_api.aliases import BothSpellings
 
 if sys.version_info >= (3, 14):
     from functools import Placeholder, partial

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import ItemsView
 from typing import TYPE_CHECKING, Any
 
+from pacman_engine.agent_api.aliases import BothSpellings
 from pacman_engine.agent_api.grid import Grid
-from pacman_engine.agent_api.naming import BothSpellings
 
 if TYPE_CHECKING:
     from pacman_engine.agent_api.agent_states import Configuration

@@ -9,8 +9,8 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import Any
 
-from pacman_engine.agent_api.naming import BothSpellings
-from pacman_engine.agent_api.ways import UNKNOWN_WAY, Way, Ways, ways_of
+from pacman_engine.agent_api.aliases import BothSpellings
+from pacman_engine.agent_api.neighbours import UNKNOWN_WAY, Way, Ways, ways_of
 from pacman_engine.layout import bit_numbers, numbered_cells
 
 Cell = tuple[int, int]

@@ -5,11 +5,11 @@ from __future__ import annotations
 import random
 from typing import Any, NoReturn
 
+from pacman_engine.agent_api.aliases import BothSpellings
 from pacman_engine.agent_api.boards import Layout
 from pacman_engine.agent_api.capture_agent import Agent
 from pacman_engine.agent_api.game_state import GameState
-from pacman_engine.agent_api.naming import BothSpellings
-from pacman_engine.agent_api.spelling import Spelling, speaking
+from pacman_engine.agent_api.naming_style import Spelling, speaking
 
 
 class Game(BothSpellings):

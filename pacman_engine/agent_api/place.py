@@ -9,7 +9,7 @@ from pacman_engine.agent_api.agent_states import Configuration
 from pacman_engine.agent_api.boards import Layout
 from pacman_engine.agent_api.directions import Directions
 from pacman_engine.agent_api.grid import Grid, columns_of
-from pacman_engine.agent_api.ways import UNKNOWN_WAY, Way, Ways, ways_of
+from pacman_engine.agent_api.neighbours import UNKNOWN_WAY, Way, Ways, ways_of
 from pacman_engine.layout import Cell, numbered_cells
 from pacman_engine.layout import Layout as CoreLayout
 

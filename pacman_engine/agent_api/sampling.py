@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from pacman_engine.agent_api.counter import Counter
-from pacman_engine.agent_api.parameters import either_keyword
+from pacman_engine.agent_api.keyword_aliases import either_keyword
 
 
 @either_keyword

@@ -13,11 +13,11 @@ from operator import attrgetter
 from typing import Any
 
 from pacman_engine.agent_api.agent_states import AgentState, Configuration
+from pacman_engine.agent_api.aliases import BothSpellings
 from pacman_engine.agent_api.boards import Layout
 from pacman_engine.agent_api.grid import Cell, Grid
-from pacman_engine.agent_api.naming import BothSpellings
-from pacman_engine.agent_api.packing import is_odd, packed, says_the_same
 from pacman_engine.agent_api.place import Place
+from pacman_engine.agent_api.to_core import is_odd, packed, says_the_same
 from pacman_engine.rules import MODERN, Rules
 from pacman_engine.state import AGENTS, State
 from pacman_engine.state import AgentState as CoreAgent

@@ -16,8 +16,8 @@ from pacman_engine.cli.parser import build_parser
 from pacman_engine.layout import LayoutError
 from pacman_engine.replay import ReplayError
 from pacman_engine.rules import UnknownRules
-from pacman_engine.teams.archive import ArchiveError
-from pacman_engine.teams.driver import BackendUnavailable, HostFault
+from pacman_engine.teams.interface import BackendUnavailable, HostFault
+from pacman_engine.teams.upload.archive import ArchiveError
 
 __all__ = ["main"]
 

@@ -9,7 +9,13 @@ from pathlib import Path
 from pacman_engine.agents import team_names
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.earlier_teams import earlier_teams
-from pacman_engine.teams.archive import ArchiveError, TeamArchive, find_team, our_team, read_archive
+from pacman_engine.teams.upload.archive import (
+    ArchiveError,
+    TeamArchive,
+    find_team,
+    our_team,
+    read_archive,
+)
 
 MAX_FILES = 10_000
 MAX_BYTES = 50_000_000

@@ -9,10 +9,10 @@ from pacman_engine.check import check_agent
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.play import find_layout
+from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault, print_output, shown
-from pacman_engine.cli.terminal import Progress
 from pacman_engine.cli.trial import play_trial
-from pacman_engine.teams.archive import find_team
+from pacman_engine.teams.upload.archive import find_team
 
 _TITLES = {
     "load": "Load the main file",

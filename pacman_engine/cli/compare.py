@@ -12,19 +12,19 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from pacman_engine.cli.command import command
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.play import check_seed, find_layout
 from pacman_engine.cli.pool import Order, results_of
+from pacman_engine.cli.program_name import command
+from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.cli.report import shown
-from pacman_engine.cli.terminal import STARTING, Progress
 from pacman_engine.comparison import OPPONENTS, USUAL_MATCHES, Comparison, Plan
 from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.layout import Layout, layout_names
 from pacman_engine.practice import LENGTH
-from pacman_engine.teams.archive import TeamArchive, find_team
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
 
 _VERSIONS = 2
 _LONGEST_SEED = 40

@@ -7,8 +7,8 @@ import sys
 from time import monotonic
 
 from pacman_engine import numpy_image
-from pacman_engine.cli.command import command
 from pacman_engine.cli.errors import UsageError
+from pacman_engine.cli.program_name import command
 from pacman_engine.runtime import Image, ImageError, current_image, recipe, store
 from pacman_engine.versions import version_of
 from pymw_bridge.interpreter import wasm

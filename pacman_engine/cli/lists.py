@@ -9,7 +9,7 @@ from pacman_engine.agents import BAD_TEAMS, team_names
 from pacman_engine.layout import Layout, LayoutError, layout_names, load_layout
 from pacman_engine.layout_file import layout_file
 from pacman_engine.layout_flaws import flaws
-from pacman_engine.trial_words import counted
+from pacman_engine.trial_text import counted
 
 LIST = "list"
 

@@ -6,8 +6,8 @@ import argparse
 import shlex
 from pathlib import Path
 
-from pacman_engine.cli.command import command
 from pacman_engine.cli.errors import UsageError
+from pacman_engine.cli.program_name import command
 
 STYLES = ("classic", "contest")
 _STARTERS = Path(__file__).parent / "starters"

@@ -12,9 +12,10 @@ from typing import TYPE_CHECKING, Any
 from pacman_engine.cli.debugging import breakpoints
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, write_json
-from pacman_engine.cli.home_folder import HomeFolder, check_keeps
 from pacman_engine.cli.image_option import chosen_image
+from pacman_engine.cli.keep_files import HomeFolder, check_keeps
 from pacman_engine.cli.logs_file import Logs, write_logs
+from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.cli.report import (
     print_fault,
     print_forfeits,
@@ -23,8 +24,7 @@ from pacman_engine.cli.report import (
     print_times,
 )
 from pacman_engine.cli.screen import Screen
-from pacman_engine.cli.sides import names_of, options_for
-from pacman_engine.cli.terminal import STARTING, Progress
+from pacman_engine.cli.team_options import names_of, options_for
 from pacman_engine.cli.watch import show_replay
 from pacman_engine.evidence import MAX_OPTIONS, Evidence, are_options, build_evidence
 from pacman_engine.fuel import FuelDoc
@@ -67,10 +67,10 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _play_shared(options: argparse.Namespace, teams: Homes, layout: Layout) -> None:
-    from pacman_engine.cli import identity  # the whole agent API comes with it
+    from pacman_engine.cli import shared_rng  # the whole agent API comes with it
 
     with breakpoints():
-        replay, extra = identity.play(options, teams, layout)
+        replay, extra = shared_rng.play(options, teams, layout)
     if options.watch:
         show_replay(replay, options.fps)
     if options.json != "-":

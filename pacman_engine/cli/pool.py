@@ -13,11 +13,11 @@ from typing import Any, NamedTuple
 
 from pacman_engine.comparison import Result
 from pacman_engine.faults import Side
-from pacman_engine.lifeline import follow_parent
+from pacman_engine.parent_watch import follow_parent
 from pacman_engine.practice import play_unseen
 from pacman_engine.runtime import Image
-from pacman_engine.teams.driver import HostFault
-from pacman_engine.teams.stored import TeamArchive
+from pacman_engine.teams.interface import HostFault
+from pacman_engine.teams.upload.canonical_zip import TeamArchive
 
 _AHEAD = 3  # matches for each process, so that none waits for a long one of another
 _MOST_PROCESSES = 61  # Windows waits for no more

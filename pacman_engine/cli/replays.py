@@ -8,8 +8,8 @@ from pathlib import Path
 from pacman_engine import conform as recordings
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import check_writable, read_replay
-from pacman_engine.cli.terminal import Progress
-from pacman_engine.trial_words import counted
+from pacman_engine.cli.progress import Progress
+from pacman_engine.trial_text import counted
 
 _SHOWN = 10
 

@@ -11,8 +11,8 @@ from typing import Any
 from pacman_engine.faults import FaultKind
 from pacman_engine.fuel import seconds_of
 from pacman_engine.replay import Replay, Winner
-from pacman_engine.teams.fault_messages import readable_message, readable_stderr
-from pacman_engine.trial_words import counted, traceback_entries
+from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
+from pacman_engine.trial_text import counted, traceback_entries
 
 _SHOWN_OUTPUT = 2_000
 _WORDS = {

@@ -8,14 +8,14 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pacman_engine.cli.command import command
+from pacman_engine.cli.program_name import command
+from pacman_engine.cli.progress import Progress
 from pacman_engine.cli.report import print_fault, shown
-from pacman_engine.cli.terminal import Progress
 from pacman_engine.layout import Layout
-from pacman_engine.teams.archive import TeamArchive
 from pacman_engine.teams.backends import DEFAULT
+from pacman_engine.teams.upload.archive import TeamArchive
 from pacman_engine.trial import faults, new_trial, play
-from pacman_engine.trial_words import again, outcome, title
+from pacman_engine.trial_text import again, outcome, title
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image

@@ -9,14 +9,14 @@ from pacman_engine.cli.archives import OtherArchive, archive_of
 from pacman_engine.cli.errors import UsageError
 from pacman_engine.cli.files import read_replay
 from pacman_engine.cli.image_option import given_image, make_ready
-from pacman_engine.cli.terminal import STARTING, Progress
+from pacman_engine.cli.progress import STARTING, Progress
 from pacman_engine.pinned_runtime import RuntimeMissing, image_for
-from pacman_engine.play_again import first_difference, foreign_version, play_again
 from pacman_engine.replay import Replay, Winner, foreign_rules
 from pacman_engine.replay import verify as verify_replay
-from pacman_engine.teams.archive import TeamArchive
+from pacman_engine.rerun import first_difference, foreign_version, play_again
 from pacman_engine.teams.backends import require_backend
-from pacman_engine.trial_words import counted
+from pacman_engine.teams.upload.archive import TeamArchive
+from pacman_engine.trial_text import counted
 
 if TYPE_CHECKING:
     from pacman_engine.runtime import Image

@@ -11,8 +11,8 @@ from pathlib import Path
 
 from pacman_engine.cli.files import check_writable, read_replay
 from pacman_engine.cli.logs_file import Logs, read_logs
-from pacman_engine.film import Film, Notes, film_of, notes_of
-from pacman_engine.film.page import comparison, page
+from pacman_engine.playback import Film, Notes, film_of, notes_of
+from pacman_engine.playback.html_export import comparison, page
 from pacman_engine.replay import Replay
 
 _LOOPBACK = "127.0.0.1"

@@ -11,7 +11,7 @@ from __future__ import annotations
 from functools import cache
 from pathlib import Path
 
-from pacman_engine.teams.stored import TeamArchive, read_archive
+from pacman_engine.teams.upload.canonical_zip import TeamArchive, read_archive
 
 
 @cache

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pacman_engine.render.film import render_gif, render_still
-from pacman_engine.render.picture import render_frame
+from pacman_engine.render.animation import render_gif, render_still
+from pacman_engine.render.frame import render_frame
 
 __all__ = ["render_frame", "render_gif", "render_still"]

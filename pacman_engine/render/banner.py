@@ -8,9 +8,9 @@ from typing import Any, NamedTuple
 from PIL import Image, ImageDraw
 
 from pacman_engine.faults import Side
-from pacman_engine.film.ending import Sentence
+from pacman_engine.playback.result_text import Sentence
 from pacman_engine.render.canvas import Patch
-from pacman_engine.render.labels import GAP, MARGIN, MARK, mark_mask, name_of, side_ink
+from pacman_engine.render.header import GAP, MARGIN, MARK, mark_mask, name_of, side_ink
 from pacman_engine.render.palette import Ink, ramp
 from pacman_engine.render.text import fitting, text_mask, text_width
 

@@ -8,8 +8,8 @@ from collections.abc import Callable
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pacman_engine.teams.driver import BackendUnavailable, Team, TeamSetup
-from pacman_engine.teams.stored import TeamArchive
+from pacman_engine.teams.interface import BackendUnavailable, Team, TeamSetup
+from pacman_engine.teams.upload.canonical_zip import TeamArchive
 
 if TYPE_CHECKING:
     from pymw_bridge.interpreter.images import Image
@@ -50,7 +50,7 @@ def _require_process() -> None:
 
 def _require_native() -> None:
     _require_system("native", "Linux", sys.platform == "linux")
-    from pacman_engine.teams.jailed import require_native  # Unix only
+    from pacman_engine.teams.runners.native import require_native  # Unix only
 
     require_native()
 
@@ -81,10 +81,10 @@ def opener(backend: str, archive: TeamArchive, image: Image | None = None) -> Op
 def _team_class(backend: str) -> Callable[[TeamArchive, TeamSetup], Team]:
     """Imported late: jails are for Unix only."""
     if backend == "none":
-        from pacman_engine.teams.inprocess import InProcessTeam
+        from pacman_engine.teams.runners.inprocess import InProcessTeam
 
         return InProcessTeam
-    from pacman_engine.teams.jailed import JailedTeam
+    from pacman_engine.teams.runners.native import JailedTeam
     from pymw_bridge.interpreter.native.layers import LAYERS, layers_here
 
     return partial(JailedTeam, layers=LAYERS if backend == "native" else layers_here())
@@ -92,7 +92,7 @@ def _team_class(backend: str) -> Callable[[TeamArchive, TeamSetup], Team]:
 
 def _isolated(archive: TeamArchive, image: Image | None) -> Opener:
     from pacman_engine.runtime import ImageError, current_image
-    from pacman_engine.teams.isolated import IsolatedOpener
+    from pacman_engine.teams.runners.wasm import IsolatedOpener
 
     try:
         return IsolatedOpener(image or current_image(), archive)

@@ -14,7 +14,7 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path, PurePosixPath
 from typing import Any, Final
 
-from pymw_bridge.whole_file import PUBLIC, write_whole
+from pymw_bridge.atomic_file import PUBLIC, write_whole
 
 __all__ = ["LIST", "ONE_FILE", "UnusableFolder", "WorkerFile", "WorkerFolder"]
 

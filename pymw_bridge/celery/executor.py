@@ -19,7 +19,7 @@ from pymw_bridge.celery.broker import WORK, Broker
 from pymw_bridge.celery.file_cache import FileCache, Gone
 from pymw_bridge.celery.jobs import Job, failure, result_of, too_large
 from pymw_bridge.celery.messages import LARGEST, PIECE, Message, packed, unpacked
-from pymw_bridge.celery.questions import Leaving, Questions, Silence
+from pymw_bridge.celery.rpc import Leaving, Questions, Silence
 from pymw_bridge.celery.transport import Transport
 from pymw_bridge.errors import CodecError
 from pymw_bridge.master import Master

@@ -11,8 +11,8 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from pymw_bridge.atomic_file import write_whole
 from pymw_bridge.interpreter.images import Image, ImageStore
-from pymw_bridge.whole_file import write_whole
 
 __all__ = ["FileCache", "Gone"]
 

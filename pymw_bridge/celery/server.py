@@ -18,8 +18,8 @@ from pathlib import Path
 from typing import Any
 
 from pymw_bridge.boinc.documents import read_output
-from pymw_bridge.boinc.tasks.packing import Packer
-from pymw_bridge.boinc.tasks.settling import Ending, told
+from pymw_bridge.boinc.tasks.outcome import Ending, told
+from pymw_bridge.boinc.tasks.payload import Packer
 from pymw_bridge.boinc.tasks.terms import Terms
 from pymw_bridge.celery.jobs import Job
 from pymw_bridge.celery.messages import LARGEST, PIECE, Message, packed, unpacked

@@ -11,11 +11,11 @@ import sys
 from mmap import mmap
 from time import perf_counter
 
-from pymw_bridge.child.described import describe
-from pymw_bridge.child.lifeline import end_family, hold
+from pymw_bridge.child.error_info import describe
+from pymw_bridge.child.parent_watch import end_family, hold
+from pymw_bridge.child.ring_buffer import OVERHEAD, Tail
 from pymw_bridge.child.run import perform
 from pymw_bridge.child.streams import Capture
-from pymw_bridge.child.tails import OVERHEAD, Tail
 from pymw_bridge.child.wire import (
     MAX_DATAGRAM,
     PROGRESS,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 
-from pymw_bridge.child.described import describe
+from pymw_bridge.child.error_info import describe
 from pymw_bridge.child.progress import call_with_progress
 from pymw_bridge.child.wire import dump_result, loads
 

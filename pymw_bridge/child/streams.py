@@ -6,7 +6,7 @@ import io
 import os
 import sys
 
-from pymw_bridge.child.tails import Tail
+from pymw_bridge.child.ring_buffer import Tail
 
 _CHUNK = 1 << 16
 _DRAIN_LIMIT = 64  # chunks; something that prints without end must not hold up the end of a task

@@ -8,16 +8,16 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-from pymw_bridge.boinc.judging.purge import Purger
 from pymw_bridge.boinc.store import StoreUnavailable
 from pymw_bridge.boinc.tasks.assimilation import Assimilator
-from pymw_bridge.boinc.tasks.enlisting import Enlister, TermsOf, default_terms
+from pymw_bridge.boinc.tasks.bulk_submit import Enlister, TermsOf, default_terms
+from pymw_bridge.boinc.tasks.monitor import Watch
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.boinc.tasks.resources import Resources, stand_alone
+from pymw_bridge.boinc.tasks.project import Resources, stand_alone
 from pymw_bridge.boinc.tasks.server_host import ServerHost
-from pymw_bridge.boinc.tasks.watch import Watch
+from pymw_bridge.boinc.validation.purge import Purger
 from pymw_bridge.interfaces.multicore import MulticoreInterface
-from pymw_bridge.interfaces.sending import SendingInterface
+from pymw_bridge.interfaces.remote_base import SendingInterface
 from pymw_bridge.task import Task
 
 __all__ = ["BoincInterface"]

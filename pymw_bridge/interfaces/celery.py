@@ -7,13 +7,13 @@ import time
 from collections.abc import Callable, Collection
 from typing import Any
 
-from pymw_bridge.boinc.tasks.packing import Packer
+from pymw_bridge.boinc.tasks.payload import Packer
 from pymw_bridge.celery.broker import broker_at
 from pymw_bridge.celery.messages import Message
 from pymw_bridge.celery.server import TaskServer
 from pymw_bridge.celery.transport import Transport
-from pymw_bridge.celery.wakes import Wakes
-from pymw_bridge.interfaces.sending import SendingInterface
+from pymw_bridge.celery.wakeups import Wakes
+from pymw_bridge.interfaces.remote_base import SendingInterface
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.task import Task
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from pymw_bridge.errors import WorkunitFailed
-from pymw_bridge.interfaces.legs import Leg, LegMaster, Legs
+from pymw_bridge.interfaces.proxy_tasks import Leg, LegMaster, Legs
 from pymw_bridge.options import get_interface
 from pymw_bridge.task import Task
 

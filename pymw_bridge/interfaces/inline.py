@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pymw_bridge.here import Here
+from pymw_bridge.in_process import Here
 from pymw_bridge.task import Task
 
 __all__ = ["InlineInterface"]

@@ -9,16 +9,16 @@ from typing import Any
 
 from pymw_bridge.boinc.official.access import advice, client_of, enter
 from pymw_bridge.boinc.official.collecting import Collector
-from pymw_bridge.boinc.official.enlisting import Enlister
-from pymw_bridge.boinc.official.following import Follower, Pace
 from pymw_bridge.boinc.official.ledger import Ledger
-from pymw_bridge.boinc.official.opinions import Examine, Opinions, Votes, examine
+from pymw_bridge.boinc.official.polling import Follower, Pace
+from pymw_bridge.boinc.official.quorum import Examine, Opinions, Votes, examine
 from pymw_bridge.boinc.official.replies import BrokenReply, Refused, ServerAway
-from pymw_bridge.boinc.official.stranded import Stranded
-from pymw_bridge.boinc.tasks.enlisting import TermsOf, default_terms
+from pymw_bridge.boinc.official.stalled import Stranded
+from pymw_bridge.boinc.official.submit import Enlister
+from pymw_bridge.boinc.tasks.bulk_submit import TermsOf, default_terms
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.boinc.tasks.packing import Packer
-from pymw_bridge.interfaces.sending import SendingInterface
+from pymw_bridge.boinc.tasks.payload import Packer
+from pymw_bridge.interfaces.remote_base import SendingInterface
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.task import Task
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from pymw_bridge.errors import InterfaceException, TaskTimeout, WorkerDied
-from pymw_bridge.here import Here
+from pymw_bridge.in_process import Here
 from pymw_bridge.task import Task
 from pymw_bridge.virtual import VirtualHost, make_hosts
 

@@ -13,9 +13,9 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from pymw_bridge.interpreter.errors import ImageError
+from pymw_bridge.interpreter.fastpaths import quickened
 from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.interpreter.labels import labelled
-from pymw_bridge.interpreter.quicker import quickened
 from pymw_bridge.interpreter.recipe import BUILDER, BUILDER_VERSION, Recipe
 
 Progress = Callable[[str], None]
@@ -106,7 +106,7 @@ def _write_sources(recipe: Recipe, folder: Path) -> None:
 
 def _run(folder: Path) -> None:
     arguments = ["-d", "world.wit", "-w", "interpreter", "componentize"]
-    program = "pymw_bridge.interpreter.inside.program"
+    program = "pymw_bridge.interpreter.guest.program"
     # The builder looks for a virtual environment to bake in: it finds none.
     environment = {k: v for k, v in os.environ.items() if k not in ("VIRTUAL_ENV", "PYTHONPATH")}
     command = [sys.executable, "-c", _PROGRAM, *arguments, "-p", "guest", program]

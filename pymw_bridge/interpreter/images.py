@@ -7,9 +7,9 @@ import re
 from dataclasses import dataclass
 from pathlib import Path
 
+from pymw_bridge.atomic_file import PUBLIC, write_whole
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.labels import label_in
-from pymw_bridge.whole_file import PUBLIC, write_whole
 
 LARGEST = 200_000_000
 _NAME = re.compile(r"[0-9a-f]{64}\.wasm")

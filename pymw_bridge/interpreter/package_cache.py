@@ -10,9 +10,9 @@ from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
 
-from pymw_bridge.interpreter.announced import Announced
+from pymw_bridge.atomic_file import PUBLIC, write_whole
 from pymw_bridge.interpreter.build import Progress
-from pymw_bridge.whole_file import PUBLIC, write_whole
+from pymw_bridge.interpreter.build_status import Announced
 
 
 class PackageCache:

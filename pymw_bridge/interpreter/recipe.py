@@ -8,11 +8,11 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
-from pymw_bridge.interpreter import constants, quicker
+from pymw_bridge.interpreter import constants, fastpaths
 
 BUILDER = "componentize-py"
 BUILDER_VERSION = "0.25.1"
-_INSIDE = Path(__file__).parent / "inside"
+_GUEST = Path(__file__).parent / "guest"
 _PREFIX = "pymw_bridge/interpreter"
 
 
@@ -34,7 +34,7 @@ class Recipe:
     @cached_property
     def files(self) -> dict[str, bytes]:
         """All files that are baked in, ours too, by path."""
-        ours = {f"{_PREFIX}/inside/{path.name}": path.read_bytes() for path in _INSIDE.glob("*.py")}
+        ours = {f"{_PREFIX}/guest/{path.name}": path.read_bytes() for path in _GUEST.glob("*.py")}
         constants_file = Path(constants.__file__)
         return {
             "pymw_bridge/__init__.py": b"",  # the real one imports what no guest needs
@@ -48,12 +48,12 @@ class Recipe:
     @property
     def world(self) -> bytes:
         """What a guest imports and exports, in WIT."""
-        return (_INSIDE / "world.wit").read_bytes()
+        return (_GUEST / "world.wit").read_bytes()
 
     @cached_property
     def key(self) -> str:
         """SHA-256 over all of it: another key, another image."""
-        about = f"{BUILDER} {BUILDER_VERSION}\n{quicker.key()}\n{self.packages}\n{self.label}\n"
+        about = f"{BUILDER} {BUILDER_VERSION}\n{fastpaths.key()}\n{self.packages}\n{self.label}\n"
         digest = hashlib.sha256(about.encode())
         for name, data in sorted({**self.files, "world.wit": self.world}.items()):
             digest.update(f"{name}\0{len(data)}\0".encode() + data)

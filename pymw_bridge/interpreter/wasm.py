@@ -9,15 +9,15 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pymw_bridge.interpreter import compiled, guest_thread, memory_limits
+from pymw_bridge.interpreter import code_cache, guest_thread, memory_limits
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND, MEMORY, WASM_STACK
 from pymw_bridge.interpreter.engine import MOST, make_engine
 from pymw_bridge.interpreter.errors import ImageError, InterpreterError
+from pymw_bridge.interpreter.host_functions import Imports, Refused, Write
 from pymw_bridge.interpreter.images import Image
-from pymw_bridge.interpreter.imports import Imports, Refused, Write
 from pymw_bridge.interpreter.metering import TODAY, Metering
-from pymw_bridge.interpreter.releases import RELEASE, runs_guests
-from pymw_bridge.interpreter.verdicts import Ending, verdict
+from pymw_bridge.interpreter.traps import Ending, verdict
+from pymw_bridge.interpreter.wasmtime_versions import RELEASE, runs_guests
 
 if TYPE_CHECKING:
     from wasmtime import Engine, Store
@@ -166,7 +166,7 @@ def prepare(image: Image) -> None:
 
 def is_compiled(image: Image) -> bool:
     """Whether its code for this machine lies ready."""
-    return compiled.is_private(_code_path(image))
+    return code_cache.is_private(_code_path(image))
 
 
 def _loaded(image: Image) -> tuple[Engine, Component]:
@@ -187,7 +187,7 @@ def _load(image: Image, process: int) -> tuple[Engine, Component]:
     engine = make_engine()
     path = _code_path(image)
     try:
-        if compiled.load_or_make(path, lambda: _compile(engine, image)):
+        if code_cache.load_or_make(path, lambda: _compile(engine, image)):
             return engine, Component.deserialize_file(engine, str(path))
         return engine, Component(engine, image.read())
     except WasmtimeError as error:
@@ -208,4 +208,4 @@ def _code_path(image: Image) -> Path:
     from importlib.metadata import version
 
     settings = f"{version('wasmtime')} {WASM_STACK}"
-    return compiled.path_of(image, settings, image.path.parent / "compiled")
+    return code_cache.path_of(image, settings, image.path.parent / "compiled")

@@ -16,8 +16,8 @@ from pymw_bridge.child.wire import MAX_DATAGRAM, PROGRESS, READY, dumps, spill
 from pymw_bridge.errors import InterfaceException
 from pymw_bridge.local import temporary
 from pymw_bridge.local.launch import Launcher, PlainLauncher
+from pymw_bridge.local.outcome import Settled
 from pymw_bridge.local.process import ChildProcess, ChildSettings, Order
-from pymw_bridge.local.settle import Settled
 from pymw_bridge.task import Task
 
 _IN_FLIGHT_SECONDS = 0.02  # so much work is sent ahead to a worker, ...

@@ -16,10 +16,10 @@ from mmap import mmap
 from pathlib import Path
 from typing import Any
 
-from pymw_bridge.child.tails import OVERHEAD, Tail
+from pymw_bridge.child.ring_buffer import OVERHEAD, Tail
 from pymw_bridge.child.wire import MAX_DATAGRAM, READY, dumps, unpack
 from pymw_bridge.local.launch import Descriptors, Launcher
-from pymw_bridge.local.tree import end_group, end_tree
+from pymw_bridge.local.process_tree import end_group, end_tree
 from pymw_bridge.task import Task
 
 _SOCKET_BUFFER = 1 << 20

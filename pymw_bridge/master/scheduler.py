@@ -10,9 +10,9 @@ from typing import Any
 from weakref import WeakKeyDictionary
 
 from pymw_bridge.errors import TaskTimeout
+from pymw_bridge.master.adapter import Port
 from pymw_bridge.master.backlog import Backlog, Deadlines
-from pymw_bridge.master.port import Port
-from pymw_bridge.master.runners import Runners
+from pymw_bridge.master.thread_pool import Runners
 from pymw_bridge.task import Task, TaskState
 
 __all__ = ["Matcher", "Scheduler"]

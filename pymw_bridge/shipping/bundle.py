@@ -17,10 +17,11 @@ from typing import Any
 
 from pymw_bridge.child.locks import LOCKS
 from pymw_bridge.errors import BadExecutable
-from pymw_bridge.shipping.generators import AS_IT_IS, reseed
+from pymw_bridge.shipping.free_names import names_in, names_now_and_later
+from pymw_bridge.shipping.literals import MAKER, Unsendable, Writer
 from pymw_bridge.shipping.modules import LOADER, OwnModules, resolved
-from pymw_bridge.shipping.names import names_in, names_now_and_later
-from pymw_bridge.shipping.text import (
+from pymw_bridge.shipping.rng_streams import AS_IT_IS, reseed
+from pymw_bridge.shipping.source import (
     definition_of,
     lambda_in,
     parsed,
@@ -29,7 +30,6 @@ from pymw_bridge.shipping.text import (
     text_around,
     text_of_module,
 )
-from pymw_bridge.shipping.values import MAKER, Unsendable, Writer
 
 __all__ = ["Bundle", "seeding"]
 

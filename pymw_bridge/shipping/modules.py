@@ -13,9 +13,9 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-from pymw_bridge.shipping.names import names_in
-from pymw_bridge.shipping.text import parsed
-from pymw_bridge.shipping.values import Unsendable
+from pymw_bridge.shipping.free_names import names_in
+from pymw_bridge.shipping.literals import Unsendable
+from pymw_bridge.shipping.source import parsed
 
 __all__ = ["LOADER", "OwnModules", "resolved"]
 

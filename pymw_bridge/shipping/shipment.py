@@ -19,8 +19,8 @@ from typing import Any
 
 from pymw_bridge.child.locks import LockPickler
 from pymw_bridge.shipping.bundle import Bundle, seeding
-from pymw_bridge.shipping.generators import AS_IT_IS, generators_in, next_seed
-from pymw_bridge.shipping.moment import Moment
+from pymw_bridge.shipping.rng_streams import AS_IT_IS, generators_in, next_seed
+from pymw_bridge.shipping.snapshot import Moment
 
 __all__ = ["Goods", "Shipment", "Shipper", "there_for_volunteers", "things_of"]
 

@@ -1,7 +1,7 @@
 // The drop zone: files and folders may be dropped on its page, several are packed into one zip, and
 // sending shows a progress bar. Without this script the same form sends one file.
-import { Unreadable, chosen, limitOf, oneFile, takeDrops } from "./picked.js";
-import { send } from "./send.js";
+import { Unreadable, chosen, limitOf, oneFile, takeDrops } from "./file-picker.js";
+import { send } from "./post-file.js";
 
 const NAMES_SHOWN = 3;
 const SENDING = "Uploading…";

@@ -13,7 +13,7 @@ import wasmtime
 from pymw_bridge.boinc.worker_folder import LIST, UnusableFolder, WorkerFolder
 from pymw_bridge.interpreter.constants import WASMTIME
 
-from .built import LINUX, PACKAGING, native_worker
+from .native_worker import LINUX, PACKAGING, native_worker
 
 
 @pytest.fixture(scope="module")

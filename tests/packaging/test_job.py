@@ -13,12 +13,12 @@ import pytest
 from pymw_bridge.boinc.documents import WorkunitDocument, read_output
 from pymw_bridge.interpreter.constants import WASMTIME
 from pymw_bridge.interpreter.images import Image
-from tests.few_addresses import code_of
+from tests.small_address_space import code_of
 
-from .built import native_worker
 from .host.component import compiler
 from .host.native import BUILT, LIBRARY, ROOT, host
-from .own_job import digests, own_job
+from .native_worker import native_worker
+from .sample_job import digests, own_job
 from .service import DATA, give_away, in_service
 from .volunteer import Volunteer, until
 

@@ -18,7 +18,7 @@ import pytest
 
 from pymw_bridge.boinc.documents import WorkunitDocument
 from pymw_bridge.interpreter.constants import WASMTIME
-from tests.programs import await_gone, descendants
+from tests.subprocesses import await_gone, descendants
 
 from .host.native import LIBRARY
 from .volunteer import BEGUN, Volunteer, image, kill, stands_still, until

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pacman_engine.teams.inprocess import InProcessTeam
+from pacman_engine.teams.runners.inprocess import InProcessTeam
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 
 IMAGE = "1a" * 32

@@ -15,7 +15,7 @@ from pacman_engine.agents import team_path
 from pacman_engine.cli.play import find_layout
 from pacman_engine.replay import parse_replay, verify
 from tests.pacman_engine.commands import run
-from tests.patience import PLENTY
+from tests.timeouts import PLENTY
 
 SMALL = "%%%%%%%%%%\n%3 .  . 4%\n%  .  .  %\n%1 .  . 2%\n%%%%%%%%%%\n"
 BOTH = ["--red", "greedy", "--blue", "greedy"]

@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from pacman_engine.cli.terminal import Progress
+from pacman_engine.cli.progress import Progress
 
 
 @pytest.fixture

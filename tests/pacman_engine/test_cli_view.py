@@ -13,7 +13,7 @@ from urllib.request import Request, urlopen
 import pytest
 
 from pacman_engine.cli import main
-from tests.patience import PLENTY
+from tests.timeouts import PLENTY
 
 TALKER = """
 from captureAgents import CaptureAgent

@@ -23,7 +23,7 @@ from pacman_engine.layout import Layout, layout_names, load_layout
 from pacman_engine.rules import MODERN
 from pacman_engine.state import State
 from tests.pacman_engine.commands import run
-from tests.patience import PLENTY
+from tests.timeouts import PLENTY
 
 BOARD = "%%%%%%%%%%\n%3 .o . 4%\n%  .  .  %\n%1 . o. 2%\n%%%%%%%%%%"
 MATCH = ["play", "--red", "greedy", "--blue", "baseline", "--layout", "glowworm", "--seed", "abc",

@@ -9,9 +9,9 @@ from collections import Counter
 import pytest
 
 from pacman_engine.comparison import Comparison, Plan, Result
-from pacman_engine.sequential import log_likelihood_ratio, verdict_of
+from pacman_engine.sprt import log_likelihood_ratio, verdict_of
 from tests.pacman_engine.commands import run
-from tests.tournament.ratings.simulation import comparison
+from tests.tournament.results.ratings.simulation import comparison
 
 SHORT = ["--length", "8", "--seed", "s", "--cores", "1"]
 

@@ -14,7 +14,7 @@ import pytest
 
 from pacman_engine.runtime import current_image
 from pymw_bridge.interpreter.wasm import prepare
-from tests.patience import PLENTY
+from tests.timeouts import PLENTY
 
 ENDLESS = "def createTeam(first, second, isRed):\n    while True:\n        pass\n"
 AT_ONCE = 8.0  # of the processor, with the start: less than the fuel that the team has is worth

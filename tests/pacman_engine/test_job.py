@@ -26,9 +26,9 @@ from pacman_engine.replay import verify
 from pacman_engine.result_check import evidence_of
 from pacman_engine.rules import UnknownRules
 from pacman_engine.runtime import WASMTIME_VERSION, current_image
-from pacman_engine.teams.archive import find_team
-from pacman_engine.teams.driver import BackendUnavailable
-from tests.patience import PLENTY
+from pacman_engine.teams.interface import BackendUnavailable
+from pacman_engine.teams.upload.archive import find_team
+from tests.timeouts import PLENTY
 
 from .metered import IMAGE, RUNTIME, WASMTIME, metered, metered_spec
 

@@ -7,7 +7,7 @@ from dataclasses import asdict
 from pacman_engine.rules import CLASSIC, MODERN, RULES_VERSION
 from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter import constants
-from pymw_bridge.interpreter.inside import files, opening
+from pymw_bridge.interpreter.guest import files, open_files
 
 OF_VERSION = {
     "1": {
@@ -42,7 +42,7 @@ def now():
     return {
         **found,
         **rules,
-        "overlay": (files.OVERLAY_BYTES, files.MAX_ENTRIES, files.MAX_DEPTH, opening.MAX_OPEN),
+        "overlay": (files.OVERLAY_BYTES, files.MAX_ENTRIES, files.MAX_DEPTH, open_files.MAX_OPEN),
         "wasmtime": constants.WASMTIME,
         "limits": TimeLimits().document(),
     }

@@ -11,12 +11,12 @@ import pytest
 from pacman_engine import trial
 from pacman_engine.cli import main
 from pacman_engine.faults import FaultKind, Side
-from pacman_engine.play_again import play_again
-from pacman_engine.teams.archive import find_team
+from pacman_engine.rerun import play_again
+from pacman_engine.teams.upload.archive import find_team
 from pacman_engine.trial import faults, new_trial, play, waiting
-from pacman_engine.trial_words import again, ordinal, outcome, title, told
+from pacman_engine.trial_text import again, ordinal, outcome, title, told
 from tests.pacman_engine.teams.conftest import archive_of, attacker
-from tests.patience import PATIENT
+from tests.timeouts import PATIENT
 
 # Its own 60th move is not planned.
 LATE = """

@@ -12,7 +12,7 @@ from pacman_engine import ENGINE_VERSION, versions
 from pacman_engine.cli import main
 from pacman_engine.job import JobError, check_result, job_spec, play_job
 from pacman_engine.runtime import current_image
-from pacman_engine.teams.archive import TeamArchive
+from pacman_engine.teams.upload.archive import TeamArchive
 from pacman_engine.versions import VERSIONS, Version, version_of
 from pymw_bridge.interpreter import wasm
 from pymw_bridge.interpreter.images import ImageStore

@@ -1,5 +1,6 @@
 from __future__ import annotations
 
+import json
 import sqlite3
 from collections.abc import Iterator
 from contextlib import closing
@@ -9,15 +10,17 @@ import pytest
 from django.db import connection, connections, transaction
 from django.test import Client
 
-from tests.tournament.database.locking import watched_locks
-from tests.tournament.season import give_agent
-from tests.tournament.term import utc
-from tournament.accounts.models import User
-from tournament.accounts.permissions import Audience
-from tournament.agents.models import Check, Team
-from tournament.courses.models import FIRST, Course
-from tournament.courses.services.courses import create_course
-from tournament.courses.services.enrolling import appoint, lock
+from tests.tournament.core.database.locking import watched_locks
+from tests.tournament.factories import enter, finish, give_agent, make_teams, make_tournament
+from tests.tournament.simulated_term import utc
+from tournament.classroom.courses.lifecycle import create_course
+from tournament.core.files import store
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Check, Team
+from tournament.domain.courses.enrolment import appoint, lock
+from tournament.domain.courses.models import FIRST, Course
+from tournament.domain.permissions import Audience
+from tournament.domain.tournaments.states import TournamentState
 
 DATABASE = {"db", "transactional_db", "database_file"}
 
@@ -34,7 +37,7 @@ def _locks_in_order(request, monkeypatch):
     request.getfixturevalue("db")
     with watched_locks(monkeypatch) as breaches:
         yield
-    assert not breaches, "tournament/database/locks.py has the order"
+    assert not breaches, "tournament/core/database/locks.py has the order"
 
 
 @pytest.fixture
@@ -100,3 +103,26 @@ def rivals(bobs_team: Team, eves_team: Team, runtime_image: Any) -> list[Team]:
     for team in (bobs_team, eves_team):
         Check.objects.create(agent=give_agent(team), state="done")
     return [bobs_team, eves_team]
+
+
+@pytest.fixture
+def tournament(bobs_team, eves_team):
+    tournament = make_tournament(state=TournamentState.RUNNING)
+    for team in (bobs_team, eves_team):
+        give_agent(team)
+    enter(tournament, [bobs_team, eves_team, *make_teams(2)])
+    return tournament
+
+
+@pytest.fixture
+def job(tournament, bobs_team, eves_team):
+    """A done job between bob's and eve's team with logs of both."""
+    teams = {bobs_team, eves_team}
+    job = next(j for j in tournament.jobs.all() if {j.first.team, j.second.team} == teams)
+    finish(job, faults=["crash"])
+    for side in ("first", "second"):
+        words = f"secret of {getattr(job, side).team.name} <script>alert(1)</script>"
+        log = {"stdout": words, "stderr": "", "truncated": False, "fault": None, "warnings": []}
+        setattr(job, f"{side}_logs", store.put(json.dumps([log] * 3).encode()))
+    job.save()
+    return job

@@ -13,14 +13,14 @@ from django.contrib.auth import get_user_model
 from django.core.checks import CheckMessage, Error, Info, Tags, Warning, register
 from django.db import DatabaseError, connection
 
-from tournament.background.backends import lines as backend_lines
-from tournament.background.backends import standing
-from tournament.background.lab import LAB
-from tournament.database.pool import ALLOWED, Room
-from tournament.files.images import BRING_IMAGE, store
-from tournament.processes.bind import is_loopback
-from tournament.processes.database_version import NEWER, WHAT_TO_DO, unknown_migrations
-from tournament.tournaments.selectors import pinned_images
+from tournament.core.bind import is_loopback
+from tournament.core.database.pool import ALLOWED, Room
+from tournament.core.files.images import BRING_IMAGE, store
+from tournament.core.lab import LAB
+from tournament.core.sandbox_backends import lines as backend_lines
+from tournament.core.sandbox_backends import standing
+from tournament.domain.tournaments.selectors import pinned_images
+from tournament.processes.migrate import NEWER, WHAT_TO_DO, unknown_migrations
 
 
 def demo_accounts_in_danger(host: str | None = None) -> str:

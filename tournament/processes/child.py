@@ -7,7 +7,7 @@ import signal
 import time
 from collections.abc import Sequence
 
-from tournament.processes import leash
+from tournament.processes import subprocesses
 
 _LONGEST_LINE = 10_000
 
@@ -19,7 +19,7 @@ class Child:
         reader, writer = os.pipe()
         os.set_blocking(reader, False)
         try:
-            self._process = leash.start(argv, stdout=writer, stderr=writer)
+            self._process = subprocesses.start(argv, stdout=writer, stderr=writer)
         finally:
             os.close(writer)
         self._output = reader
@@ -66,7 +66,7 @@ class Child:
 
     def bury(self) -> tuple[list[str], int]:
         """Kill what is left of the group; return the last lines and the exit code."""
-        leash.end_group(self._process, signal.SIGKILL)
+        subprocesses.end_group(self._process, signal.SIGKILL)
         code = self._process.wait()
         lines, _ = self.lines()
         os.close(self._output)

@@ -9,7 +9,7 @@ from django.conf import settings
 
 from pymw_bridge.interfaces.fallback import FallbackInterface
 from pymw_bridge.interfaces.multicore import MulticoreInterface
-from tournament.background import lab
+from tournament.core import lab
 
 
 def lab_interface(*, workers: int, nice: int) -> FallbackInterface:

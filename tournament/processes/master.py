@@ -13,21 +13,21 @@ from django.conf import settings
 from django.db import OperationalError
 
 from pymw_bridge import InterfaceException, Master, get_interface
-from tournament.background.lab import LAB
-from tournament.contests.playing import Replayer
-from tournament.practice.playing import Practiser
+from tournament.classroom.disputes.rerun import Replayer
+from tournament.classroom.practice.runner import Practiser
+from tournament.core.lab import LAB
+from tournament.domain.tournaments import master_lease
+from tournament.domain.tournaments.labels import TO_PROJECT
+from tournament.pipeline.dispatch.dispatcher import Dispatcher, Stopped
+from tournament.pipeline.dispatch.validate import Validator
 from tournament.processes.lab import lab_interface
-from tournament.processes.timetable import Timetable
-from tournament.tournaments import seat
-from tournament.tournaments.playing.dispatch import Dispatcher, Stopped
-from tournament.tournaments.playing.validate import Validator
-from tournament.tournaments.who_computes import TO_PROJECT
-from tournament.volunteers.matches.interface import (
+from tournament.processes.periodic import Timetable
+from tournament.volunteers.jobs.interface import (
     VOLUNTEER_INTERFACES,
     computed_by,
     volunteer_interface,
 )
-from tournament.volunteers.matches.official import official_interface
+from tournament.volunteers.jobs.official import official_interface
 
 log = logging.getLogger(__name__)
 
@@ -45,7 +45,7 @@ def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = Fa
     this one cannot go on; whatever it had claimed is then back in the queue.
     """
     workers = workers or os.cpu_count() or 1
-    owner = seat.take(interface=settings.PYMW_INTERFACE, workers=workers)
+    owner = master_lease.take(interface=settings.PYMW_INTERFACE, workers=workers)
     practiser = Practiser(workers, wake=lambda: dispatcher.wake())
     try:
         with _checker(workers) as checker, _pymw(workers, checker) as pymw, closing(practiser):
@@ -116,7 +116,7 @@ def _checker(workers: int) -> Iterator[Validator]:
 
 def _leave(owner: str) -> None:
     try:
-        seat.leave(owner)
+        master_lease.leave(owner)
     except OperationalError:
         log.warning(
             "Could not release the lock that prevents a second master process from running. The "

@@ -15,8 +15,8 @@ from django.core.management.base import CommandError
 
 from pacman_engine.numpy_image import Phase, forget, standing
 from pymw_bridge.interpreter import wasm
-from tournament.background.backends import current_image_or_none
-from tournament.processes import leash
+from tournament.core.sandbox_backends import current_image_or_none
+from tournament.processes import subprocesses
 
 Say = Callable[[str], object]
 BUILD = [sys.executable, "-m", "pacman_engine", "image", "build"]
@@ -58,7 +58,7 @@ class NumpyForOthers:
         if self._building is not None and self._building.poll() is None:
             return
         if settings.NUMPY and standing().phase == Phase.WANTED:
-            self._building = leash.start(
+            self._building = subprocesses.start(
                 [*BUILD, "--numpy"],
                 cwd=settings.BASE_DIR,
                 stdout=subprocess.DEVNULL,

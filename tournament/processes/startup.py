@@ -12,23 +12,23 @@ from django.conf import settings
 from django.db import connection
 from django.db.models.signals import post_migrate, post_save
 
-from tournament.accounts import mail as password_reset
-from tournament.accounts.models import PasswordResetMail
-from tournament.agents.models import Check, TeamInvitationMail, Trial
-from tournament.agents.services import checks, trials
-from tournament.agents.services import invitations as team_invitations
-from tournament.background import mail, work
-from tournament.courses.models import FIRST, Course, InvitationMail
-from tournament.courses.services import enrolling
-from tournament.courses.services import mail as course_invitations
-from tournament.notices import mail as notifications
-from tournament.notices.models import NoticeMail
-from tournament.ratings import asking, keeping
-from tournament.ratings.models import Refresh
-from tournament.replays import services as gifs
-from tournament.replays.models import Gif
-from tournament.standings.keeping import keep_missing
-from tournament.tournaments.visibility import shown
+from tournament.classroom import password_reset
+from tournament.classroom.courses import invitations as course_invitations
+from tournament.classroom.teams import invitations as team_invitations
+from tournament.core.background import mail, work
+from tournament.domain.accounts.models import PasswordResetMail
+from tournament.domain.agents.models import Check, TeamInvitationMail, Trial
+from tournament.domain.courses import enrolment
+from tournament.domain.courses.models import FIRST, Course, InvitationMail
+from tournament.domain.tournaments.visibility import shown
+from tournament.pipeline.submissions import checks, trials
+from tournament.results.notices import mail as notifications
+from tournament.results.notices.models import NoticeMail
+from tournament.results.ratings import queue, recompute
+from tournament.results.ratings.models import Refresh
+from tournament.results.replays import services as gifs
+from tournament.results.replays.models import Gif
+from tournament.results.totals import keep_missing
 
 
 def register_work() -> None:
@@ -53,7 +53,7 @@ def register_work() -> None:
         team_invitations.compose,
         words="team invitation emails",
     )
-    work.register(asking.KIND, Refresh, keeping.refresh)
+    work.register(queue.KIND, Refresh, recompute.refresh)
     work.register(gifs.KIND, Gif, gifs.run_gif, words="GIFs", due=gifs.due)
     mail.register(
         notifications.KIND,
@@ -71,7 +71,7 @@ def connect_signals() -> None:
     """
     post_migrate.connect(_restore_first_course, sender=apps.get_app_config("courses"))
     post_migrate.connect(_store_missing_totals, sender=apps.get_app_config("standings"))
-    post_save.connect(enrolling.into_the_only_course, sender=settings.AUTH_USER_MODEL)
+    post_save.connect(enrolment.into_the_only_course, sender=settings.AUTH_USER_MODEL)
 
 
 def _restore_first_course(*, plan: Any = None, **_: Any) -> None:
@@ -93,4 +93,4 @@ def _store_missing_totals(*, plan: Any = None, **_: Any) -> None:
     executor = MigrationExecutor(connection)
     if not executor.migration_plan(executor.loader.graph.leaf_nodes()):
         keep_missing()
-        asking.for_missing()
+        queue.for_missing()

@@ -10,9 +10,9 @@ from threading import Event, Thread
 
 from django.db import connections
 
-from tournament.background import work
+from tournament.core.background import work
 from tournament.processes.sandbox import NumpyForOthers
-from tournament.stalls.background import record_sweep
+from tournament.web.stalls.background import record_sweep
 
 log = logging.getLogger(__name__)
 INTERVAL = 10.0

@@ -6,7 +6,7 @@ from typing import Any
 
 from gunicorn.workers.gthread import ThreadWorker
 
-from tournament.requests.punctuality import taken
+from tournament.core.http.arrival_time import taken
 
 
 class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types

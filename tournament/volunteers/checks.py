@@ -10,8 +10,8 @@ from django.core.checks import CheckMessage, Error, Tags, Warning, register
 from django.db import DatabaseError
 
 from pacman_engine import ENGINE_VERSION
-from pymw_bridge.boinc.protocol.web import check_master_url
-from tournament.tournaments.who_computes import to_project
+from pymw_bridge.boinc.protocol.account_rpc import check_master_url
+from tournament.domain.tournaments.labels import to_project
 
 from .keyring import UnusableKeyring, keyring
 from .models import AppVersion

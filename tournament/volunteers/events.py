@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from tournament.accounts.models import User
+from tournament.domain.accounts.models import User
 
 from .models import MAX_PROBLEM, ProjectEvent
 

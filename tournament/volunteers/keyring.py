@@ -13,7 +13,7 @@ from pathlib import Path
 
 from django.conf import settings
 
-from pymw_bridge.whole_file import write_whole
+from pymw_bridge.atomic_file import write_whole
 
 FORMAT = "boinc-keyring/1"
 

@@ -14,11 +14,11 @@ from pymw_bridge.boinc.transfer.compressed import compress
 from pymw_bridge.boinc.transfer.downloads import Downloads
 from pymw_bridge.boinc.transfer.uploads import Uploads
 from pymw_bridge.interpreter.constants import WASMTIME
-from tournament.files import images, store
+from tournament.core.files import images, store
 
+from .account_keys import project_secret
 from .boinc_store import DjangoStore
 from .keyring import keyring
-from .keys import project_secret
 from .models import TAB, AppVersion, Host
 from .selectors import admitted, here
 

@@ -11,10 +11,10 @@ from typing import Any
 from django.conf import settings
 from django.db.models import Q, QuerySet
 
-from tournament.accounts.models import Role
-from tournament.courses.models import TEACHING, AnyCourse, Enrolment
-from tournament.tournaments.models import Tournament
-from tournament.tournaments.states import LIVE_STATES
+from tournament.domain.accounts.models import Role
+from tournament.domain.courses.models import TEACHING, AnyCourse, Enrolment
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import LIVE_STATES
 
 from .models import Volunteer
 

@@ -7,6 +7,7 @@ import time
 
 from pacman_engine.agent_api.agent_rules import COLLISION_TOLERANCE, AgentRules
 from pacman_engine.agent_api.agent_states import AgentState, Configuration
+from pacman_engine.agent_api.aliases import add_snake_names
 from pacman_engine.agent_api.capture_agent import Agent
 from pacman_engine.agent_api.directions import Actions, Directions
 from pacman_engine.agent_api.game_rules import (
@@ -25,6 +26,7 @@ from pacman_engine.agent_api.game_state import (
     GameState,
     noisyDistance,
 )
+from pacman_engine.agent_api.geometry import manhattanDistance, nearestPoint
 from pacman_engine.agent_api.grid import Grid
 from pacman_engine.agent_api.matches import (
     CaptureRules,
@@ -36,8 +38,6 @@ from pacman_engine.agent_api.matches import (
     runGames,
 )
 from pacman_engine.agent_api.modules import util
-from pacman_engine.agent_api.naming import add_snake_names
-from pacman_engine.agent_api.plane import manhattanDistance, nearestPoint
 from pacman_engine.agent_api.state_data import GameStateData
 
 add_snake_names(globals())

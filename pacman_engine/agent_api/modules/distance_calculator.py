@@ -3,6 +3,7 @@
 
 import sys
 
+from pacman_engine.agent_api.aliases import add_snake_names
 from pacman_engine.agent_api.distancer import (
     DistanceCalculator,
     Distancer,
@@ -12,8 +13,7 @@ from pacman_engine.agent_api.distancer import (
     getGrids2D,
     isInt,
 )
-from pacman_engine.agent_api.naming import add_snake_names
-from pacman_engine.agent_api.plane import manhattanDistance
+from pacman_engine.agent_api.geometry import manhattanDistance
 
 distanceMap: dict[object, object] = {}
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Any
 
+from pacman_engine.agent_api.aliases import add_snake_names
 from pacman_engine.agent_api.modules.text_display import NullGraphics
-from pacman_engine.agent_api.naming import add_snake_names
 
 
 class PacmanGraphics(NullGraphics):

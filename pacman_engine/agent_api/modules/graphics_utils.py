@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pacman_engine.agent_api.naming import add_snake_names
+from pacman_engine.agent_api.aliases import add_snake_names
 
 
 def formatColor(r: float, g: float, b: float) -> str:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from pacman_engine.agent_api.aliases import add_snake_names
 from pacman_engine.agent_api.capture_agent import Agent
 from pacman_engine.agent_api.directions import Directions
-from pacman_engine.agent_api.naming import add_snake_names
 
 
 class KeyboardAgent(Agent):

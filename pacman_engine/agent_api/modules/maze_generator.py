@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 
 from pacman_engine import mazes
-from pacman_engine.agent_api.naming import add_snake_names
+from pacman_engine.agent_api.aliases import add_snake_names
 
 
 def generateMaze(seed: int | None = None) -> str:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pacman_engine.agent_api.naming import BothSpellings, add_snake_names
+from pacman_engine.agent_api.aliases import BothSpellings, add_snake_names
 
 DRAW_EVERY = 1
 SLEEP_TIME = 0

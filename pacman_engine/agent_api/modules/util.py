@@ -11,6 +11,7 @@ import signal
 import sys
 import time
 
+from pacman_engine.agent_api.aliases import add_snake_names
 from pacman_engine.agent_api.console import (
     WritableNull,
     lookup,
@@ -26,8 +27,7 @@ from pacman_engine.agent_api.containers import (
     Stack,
 )
 from pacman_engine.agent_api.counter import Counter
-from pacman_engine.agent_api.naming import add_snake_names
-from pacman_engine.agent_api.plane import (
+from pacman_engine.agent_api.geometry import (
     arrayInvert,
     manhattanDistance,
     matrixAsList,

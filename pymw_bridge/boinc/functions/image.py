@@ -9,9 +9,9 @@ from pathlib import Path
 
 from pymw_bridge.interpreter.build import Progress, ensure
 from pymw_bridge.interpreter.images import Image, ImageStore
-from pymw_bridge.interpreter.imported import module_file, sources
+from pymw_bridge.interpreter.import_graph import module_file, sources
+from pymw_bridge.interpreter.nested import STAND_INS
 from pymw_bridge.interpreter.recipe import Recipe
-from pymw_bridge.interpreter.remote import STAND_INS
 
 __all__ = ["function_image", "recipe", "users_folder"]
 

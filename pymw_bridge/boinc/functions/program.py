@@ -12,7 +12,7 @@ from typing import Any
 import wit_world  # type: ignore[import-not-found]
 
 from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, pack_output
-from pymw_bridge.boinc.functions import inside
+from pymw_bridge.boinc.functions import guest
 from pymw_bridge.boinc.functions.run import run_function
 from pymw_bridge.codec import Limits
 from pymw_bridge.errors import CodecError
@@ -23,18 +23,18 @@ _FOLDER = Path("/files")
 _LIMITS = Limits(size=32_000_000)
 _files: list[Any] = []
 
-rehearse = inside.rehearse
+rehearse = guest.rehearse
 
 
 def prepare(machine: Any) -> None:
     """Called while the image is built, before there is a machine."""
-    inside.prepare(machine)
+    guest.prepare(machine)
     _files.append(machine.files)
 
 
 def answer(request: str) -> str:
     """Run the task of the slot if that is the request, else answer as a function's guest."""
-    return _task() if request == TASK_NAME else inside.answer(request)
+    return _task() if request == TASK_NAME else guest.answer(request)
 
 
 def _task() -> str:

@@ -11,15 +11,15 @@ from time import monotonic
 from typing import Any
 
 from pymw_bridge.boinc.documents import WorkunitDocument
-from pymw_bridge.boinc.functions.inside import PROGRESS
+from pymw_bridge.boinc.functions.guest import PROGRESS
 from pymw_bridge.codec import ResultDocument
-from pymw_bridge.interpreter.captured import Captured
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 from pymw_bridge.interpreter.errors import Interrupted, OutOfFuel
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 from pymw_bridge.interpreter.images import Image
+from pymw_bridge.interpreter.output_buffer import Captured
 from pymw_bridge.interpreter.wasm import Guest
-from pymw_bridge.plain import check_plain
+from pymw_bridge.plain_json import check_plain
 
 __all__ = ["DEFAULT_FUEL", "run_function"]
 

@@ -9,7 +9,7 @@ import re
 from pymw_bridge.boinc.official.client import Client
 from pymw_bridge.boinc.official.names import batch_name
 from pymw_bridge.boinc.official.replies import Refused, ServerAway
-from pymw_bridge.boinc.official.web import Web
+from pymw_bridge.boinc.official.transport import Web
 from pymw_bridge.errors import InterfaceException
 
 __all__ = ["advice", "client_of", "enter"]

@@ -11,7 +11,7 @@ from pymw_bridge.boinc.official import replies
 from pymw_bridge.boinc.official.names import root_of
 from pymw_bridge.boinc.official.replies import BatchInfo, BrokenReply, Changes, Failure, Refused
 from pymw_bridge.boinc.official.requests import Job, request, submission
-from pymw_bridge.boinc.official.web import Web
+from pymw_bridge.boinc.official.transport import Web
 
 __all__ = ["Client", "Fate"]
 

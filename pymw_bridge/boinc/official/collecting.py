@@ -12,11 +12,11 @@ from weakref import WeakKeyDictionary
 
 from pymw_bridge.boinc.official.client import Client
 from pymw_bridge.boinc.official.ledger import Attempt, Batch, Ledger
-from pymw_bridge.boinc.official.opinions import Opinions, Unbelievable, Unusable
+from pymw_bridge.boinc.official.quorum import Opinions, Unbelievable, Unusable
 from pymw_bridge.boinc.official.replies import BrokenReply, Failure, Refused, ServerAway
 from pymw_bridge.boinc.official.requests import MOST_ERRORS
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.boinc.tasks.settling import TIME_LIMIT_EXCEEDED, Ending, told, when_known
+from pymw_bridge.boinc.tasks.outcome import TIME_LIMIT_EXCEEDED, Ending, told, when_known
 from pymw_bridge.errors import TaskTimeout, WorkunitFailed
 from pymw_bridge.task import Task
 

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import IntEnum
 
-from pymw_bridge.boinc.protocol.text import Element, Limits, ProtocolError, parse
-from pymw_bridge.boinc.protocol.web import BoincError
+from pymw_bridge.boinc.protocol.account_rpc import BoincError
+from pymw_bridge.boinc.protocol.xml_reader import Element, Limits, ProtocolError, parse
 
 __all__ = [
     "BatchInfo",

@@ -7,7 +7,7 @@ from pymw_bridge.boinc.protocol.reply_reader import read_reply
 from pymw_bridge.boinc.protocol.reply_writer import write_reply
 from pymw_bridge.boinc.protocol.request import SchedulerRequest, read_request
 from pymw_bridge.boinc.protocol.request_writer import write_request
-from pymw_bridge.boinc.protocol.text import ProtocolError
+from pymw_bridge.boinc.protocol.xml_reader import ProtocolError
 
 __all__ = [
     "ProtocolError",

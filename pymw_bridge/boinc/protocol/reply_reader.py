@@ -16,7 +16,7 @@ from pymw_bridge.boinc.protocol.reply import (
     SentWorkunit,
     ServerMessage,
 )
-from pymw_bridge.boinc.protocol.text import EXACT, Element, Limits, parse
+from pymw_bridge.boinc.protocol.xml_reader import EXACT, Element, Limits, parse
 
 __all__ = ["read_reply"]
 

@@ -16,7 +16,7 @@ from pymw_bridge.boinc.protocol.reply import (
     SentResult,
     SentWorkunit,
 )
-from pymw_bridge.boinc.protocol.writing import LONGEST_MESSAGE, Lines
+from pymw_bridge.boinc.protocol.xml_writer import LONGEST_MESSAGE, Lines
 
 __all__ = ["write_reply"]
 

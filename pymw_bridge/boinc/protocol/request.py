@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
-from pymw_bridge.boinc.protocol.text import EXACT, Element, Limits, decoded, parse, unescape
+from pymw_bridge.boinc.protocol.xml_reader import EXACT, Element, Limits, decoded, parse, unescape
 from pymw_bridge.boinc.states import ClientState
 
 __all__ = [

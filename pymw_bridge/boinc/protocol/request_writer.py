@@ -12,7 +12,7 @@ from pymw_bridge.boinc.protocol.request import (
     StickyFile,
     Trickle,
 )
-from pymw_bridge.boinc.protocol.writing import Lines
+from pymw_bridge.boinc.protocol.xml_writer import Lines
 
 __all__ = ["write_request"]
 

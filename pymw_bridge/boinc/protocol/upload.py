@@ -9,8 +9,8 @@ import re
 from dataclasses import dataclass
 from enum import IntEnum
 
-from pymw_bridge.boinc.protocol.text import EXACT, Element, Limits, ProtocolError, parse
-from pymw_bridge.boinc.protocol.writing import LONGEST_MESSAGE, Lines
+from pymw_bridge.boinc.protocol.xml_reader import EXACT, Element, Limits, ProtocolError, parse
+from pymw_bridge.boinc.protocol.xml_writer import LONGEST_MESSAGE, Lines
 
 __all__ = [
     "MOST_HEADER",

@@ -2,6 +2,6 @@
 
 from __future__ import annotations
 
-from pymw_bridge.boinc.scheduler.handle import handle, put_off
+from pymw_bridge.boinc.scheduler.handler import handle, put_off
 
 __all__ = ["handle", "put_off"]

@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from pymw_bridge.boinc.rows import AppVersion, Assignment, Host
-from pymw_bridge.boinc.scheduler.allowance import Allowance, Refusal
+from pymw_bridge.boinc.scheduler.quota import Allowance, Refusal
 from pymw_bridge.boinc.scheduler.reports import still_needed
 from pymw_bridge.boinc.scheduler.retries import had_its_turn
 from pymw_bridge.boinc.settings import ProjectSettings

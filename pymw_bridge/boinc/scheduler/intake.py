@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from pymw_bridge.boinc.protocol.request import ReportedFile, ReportedResult, SchedulerRequest
-from pymw_bridge.boinc.protocol.writing import LONGEST_NAME, escape
+from pymw_bridge.boinc.protocol.xml_writer import LONGEST_NAME, escape
 from pymw_bridge.boinc.rows import AppVersion, Assignment
 from pymw_bridge.boinc.scheduler.hosts import Contact
 from pymw_bridge.boinc.scheduler.reports import (

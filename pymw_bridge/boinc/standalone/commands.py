@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from pymw_bridge.boinc.standalone.addresses import Addresses
 from pymw_bridge.boinc.standalone.http import ProjectServer
 from pymw_bridge.boinc.standalone.project import Project, ProjectError
 from pymw_bridge.boinc.standalone.releases import release as publish
+from pymw_bridge.boinc.standalone.routes import Addresses
 from pymw_bridge.boinc.worker_folder import WorkerFolder
 
 __all__ = [

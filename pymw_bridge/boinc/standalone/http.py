@@ -16,7 +16,7 @@ from http.server import BaseHTTPRequestHandler
 from socketserver import TCPServer, ThreadingMixIn
 from typing import Any
 
-from pymw_bridge.boinc.standalone.addresses import Addresses, Answer, Question
+from pymw_bridge.boinc.standalone.routes import Addresses, Answer, Question
 
 __all__ = ["Patience", "ProjectServer"]
 

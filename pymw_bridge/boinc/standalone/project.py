@@ -16,14 +16,14 @@ from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import Any, Final
 
+from pymw_bridge.atomic_file import replacing, write_whole
+from pymw_bridge.boinc.protocol.account_rpc import check_master_url
 from pymw_bridge.boinc.protocol.upload import check_file_name
-from pymw_bridge.boinc.protocol.web import check_master_url
 from pymw_bridge.boinc.rows import AppFile, InputFile
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.signing import SigningKey
 from pymw_bridge.boinc.sqlite import SqliteStore
 from pymw_bridge.boinc.store import StoreUnavailable
-from pymw_bridge.whole_file import replacing, write_whole
 
 __all__ = ["Project", "ProjectError", "default_folder"]
 

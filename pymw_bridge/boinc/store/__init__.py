@@ -16,8 +16,8 @@ each of them.
 
 from __future__ import annotations
 
-from pymw_bridge.boinc.store.assembled import Store
 from pymw_bridge.boinc.store.database import Convert, Database, StoreUnavailable
+from pymw_bridge.boinc.store.store import Store
 from pymw_bridge.boinc.store.tables import Tables, columns
 
 __all__ = ["Convert", "Database", "Store", "StoreUnavailable", "Tables", "columns"]

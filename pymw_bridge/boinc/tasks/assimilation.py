@@ -7,11 +7,11 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
 
-from pymw_bridge.boinc.judging.lifecycle import assimilated, cancelled
 from pymw_bridge.boinc.rows import Result, Workunit
 from pymw_bridge.boinc.store import Store
 from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
-from pymw_bridge.boinc.tasks.settling import ending, when_known
+from pymw_bridge.boinc.tasks.outcome import ending, when_known
+from pymw_bridge.boinc.validation.transitioner import assimilated, cancelled
 from pymw_bridge.task import Task
 
 __all__ = ["Assimilator"]

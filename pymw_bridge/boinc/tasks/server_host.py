@@ -14,13 +14,13 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from pymw_bridge.atomic_file import write_whole
 from pymw_bridge.boinc.documents import IMAGE_NAME, TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.boinc.rows import Assignment, InputFile, Result
 from pymw_bridge.boinc.states import ClientState, Outcome, ServerState
 from pymw_bridge.boinc.store import Store, StoreUnavailable
-from pymw_bridge.interfaces.legs import LegMaster, Legs
+from pymw_bridge.interfaces.proxy_tasks import LegMaster, Legs
 from pymw_bridge.task import Task
-from pymw_bridge.whole_file import write_whole
 
 __all__ = ["ServerHost"]
 

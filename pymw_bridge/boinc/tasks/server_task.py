@@ -12,7 +12,7 @@ from pymw_bridge.child.progress import call_with_progress
 from pymw_bridge.child.run import find_function
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.interpreter.images import Image
-from pymw_bridge.plain import check_plain
+from pymw_bridge.plain_json import check_plain
 
 __all__ = ["compute"]
 

@@ -8,7 +8,7 @@ import shutil
 from functools import lru_cache
 from pathlib import Path
 
-from pymw_bridge.whole_file import replacing
+from pymw_bridge.atomic_file import replacing
 
 __all__ = ["SUFFIX", "compress", "compressed"]
 

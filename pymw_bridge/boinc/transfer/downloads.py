@@ -11,8 +11,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 
-from pymw_bridge.boinc.protocol.text import ProtocolError
 from pymw_bridge.boinc.protocol.upload import check_file_name
+from pymw_bridge.boinc.protocol.xml_reader import ProtocolError
 from pymw_bridge.boinc.rows import AppFile, InputFile
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import ServerState

@@ -16,7 +16,6 @@ from contextlib import contextmanager, suppress
 from io import BufferedRandom, BufferedReader
 from pathlib import Path
 
-from pymw_bridge.boinc.protocol.text import ProtocolError
 from pymw_bridge.boinc.protocol.upload import (
     HeaderReader,
     SizeQuery,
@@ -26,8 +25,9 @@ from pymw_bridge.boinc.protocol.upload import (
     check_file_name,
     write_upload_reply,
 )
+from pymw_bridge.boinc.protocol.xml_reader import ProtocolError
 from pymw_bridge.boinc.rows import Assignment
-from pymw_bridge.boinc.scheduler.sent_work import output_name
+from pymw_bridge.boinc.scheduler.reply_builder import output_name
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.states import FileDeleteState, Outcome, ServerState
 from pymw_bridge.boinc.store import Store, StoreUnavailable

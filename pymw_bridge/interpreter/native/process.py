@@ -15,10 +15,10 @@ from dataclasses import asdict, dataclass, replace
 from pathlib import Path, PurePath
 from time import monotonic
 
-from pymw_bridge.interpreter.native import bubblewrap, workplace
+from pymw_bridge.interpreter.native import bubblewrap, workdir
 from pymw_bridge.interpreter.native.layers import FIRST_USER, USERS
 from pymw_bridge.interpreter.native.limits import MEGABYTE, ProcessLimits
-from pymw_bridge.interpreter.native.walls import Walls
+from pymw_bridge.interpreter.native.lockdown import Walls
 
 BOOT_SECONDS = 30.0
 LAST_BREATH = 5.0  # seconds: between the end of its pipe and its own, on a busy machine
@@ -30,7 +30,7 @@ _APART = ("pid", "net", "mnt", "ipc", "uts", "cgroup")
 # and the descriptor for notes.
 _START = (
     "import sys; sys.path[:0] = sys.argv[5].split(':'); "
-    "from pymw_bridge.interpreter.native import inside; inside.main()"
+    "from pymw_bridge.interpreter.native import jail_main; jail_main.main()"
 )
 # -P -s -S: nothing is importable but the library; -B: nothing is written into it.
 _OPTIONS = ("-P", "-s", "-S", "-B", "-c", _START)
@@ -101,7 +101,7 @@ class JailedProcess:
             folder_entries=limits.folder_entries + len(names),
         )
         self._handle = self._mounted = -1
-        self.folder = None if "namespaces" in layers else workplace.make()
+        self.folder = None if "namespaces" in layers else workdir.make()
         self._info, info = os.pipe()
         try:
             self.popen = self._start(pipes, info)
@@ -195,7 +195,7 @@ class JailedProcess:
     def watch(self) -> None:
         """Raise TooFull if there is more in its folder than its limits allow."""
         if self.folder is not None:
-            full = workplace.too_full(self.folder, self._allowed)
+            full = workdir.too_full(self.folder, self._allowed)
         elif self._mounted >= 0:  # its bytes are bounded by the mount; memory for names is not
             there = os.fstatvfs(self._mounted)
             full = there.f_files - there.f_ffree > self._allowed.folder_entries
@@ -238,7 +238,7 @@ class JailedProcess:
             if descriptor >= 0:
                 os.close(descriptor)
         if self.folder is not None:
-            workplace.clear(self.folder)
+            workdir.clear(self.folder)
 
 
 def _shared_namespaces(process: int) -> Iterator[str]:

@@ -2,7 +2,7 @@
 //
 // A component is a list of steps: make a core instance, take an export, wrap a function. Types are skipped:
 // host functions say themselves what they take and give (border.js).
-import { lift, lower } from "./border.js";
+import { lift, lower } from "./abi.js";
 import { Reader, ofAnotherMake, sections } from "./bytes.js";
 
 const CORE = { 0: "func", 1: "table", 2: "memory", 3: "global", 0x10: "type", 0x11: "module", 0x12: "instance" };

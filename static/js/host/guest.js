@@ -1,5 +1,5 @@
 // Guests: instances of an image, each with a memory of its own, called with text and fuel.
-import { then } from "./border.js";
+import { then } from "./abi.js";
 import { instantiate } from "./component.js";
 import { BIRTH_FUEL, KEPT, TICK } from "./constants.js";
 import { Refused, guestImports } from "./imports.js";

@@ -1,6 +1,6 @@
 // Images that are ready to make guests: rewritten once for a browser, compiled once for a page.
-import { Trouble } from "./troubles.js";
-import { Asked } from "./workers.js";
+import { Trouble } from "./errors.js";
+import { Asked } from "./worker-client.js";
 
 const TRIES = 40; // while the site is crowded
 // (global i32 (i32.add (i32.const 0) (i32.const 0))): the youngest thing that images need

@@ -1,11 +1,11 @@
 // A Worker that makes an image ready; all the memory that this takes ends with it.
 // It is told { sha256 }, tells which { share } of the bytes is here, then { image } or { trouble }.
-import { Store } from "../store.js";
+import { Store } from "../indexed-db.js";
 import { hex } from "./bytes.js";
 import { unpacked } from "./rewrite/image.js";
 import { hasStacks } from "./rewrite/stacks.js";
 import { lacking } from "./traps.js";
-import { Trouble } from "./troubles.js";
+import { Trouble } from "./errors.js";
 
 const MAKE = "0e6cef01"; // a digest of rewrite/, which a test knows: what others made is not used
 const MOST_KEPT = 3;

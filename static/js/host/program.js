@@ -1,8 +1,8 @@
-// Runs the program of an image, which opens further guests: pymw_bridge/interpreter/remote/wasm.py.
+// Runs the program of an image, which opens further guests: pymw_bridge/interpreter/nested/wasm.py.
 //
 // Its slot has `images` (the first is its own) and `files` (bytes by name), and hears of
 // `progress(share)`, of `saved(text)`, and of the fuel that it is `calling(fuel)` a guest with.
-import { then } from "./border.js";
+import { then } from "./abi.js";
 import { isLatin, latin, unlatin } from "./bytes.js";
 import { HOST_CALL, MEMORY, RANDOM_BYTE, RANDOM_LIMIT, TEXT_BYTE, TEXT_LIMIT, WASMTIME } from "./constants.js";
 import { Guest, MOST_FUEL } from "./guest.js";

@@ -1,8 +1,8 @@
 // Runs the program of an image beside the page, and keeps the wall clock behind its fuel.
 import { WALL_SPARE } from "./constants.js";
 import { forgetImages, loadImage } from "./images.js";
-import { Trouble } from "./troubles.js";
-import { Asked } from "./workers.js";
+import { Trouble } from "./errors.js";
+import { Asked } from "./worker-client.js";
 
 // In Safari's engine modules stay ten times slower for good if a Worker ends while they warm up. So there
 // a Worker runs the next program too, and one that had to be ended takes the modules with it.

@@ -1,5 +1,5 @@
 // What ends a guest, in the words of wasmtime: from these a program tells whose doing it was
-// (pymw_bridge/interpreter/verdicts.py). Each engine has words of its own.
+// (pymw_bridge/interpreter/traps.py). Each engine has words of its own.
 const NO_FUNCTION = /null function|call to null|null table entry|signature that does not match/;
 // How Chromium, Firefox and Safari write the functions of modules in a stack.
 const FRAMES = [

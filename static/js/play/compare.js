@@ -1,6 +1,6 @@
 // Is the open version better than another one? The dialog that asks, and how the answer stands.
 import { element } from "../viewer/elements.js";
-import { fetched } from "./ask.js";
+import { fetched } from "./engine-rpc.js";
 import * as game from "./game.js";
 import { STARTER } from "./workspace.js";
 

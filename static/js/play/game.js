@@ -1,7 +1,7 @@
 // What the page Play has the game do with a team: { files, main }. `files` is a Map of texts and Blobs by path.
 import { latin, unlatin } from "../host/bytes.js";
 import { zip } from "../zip.js";
-import { ask, fetched } from "./ask.js";
+import { ask, fetched } from "./engine-rpc.js";
 
 export const given = JSON.parse(document.getElementById("play-given").textContent);
 

@@ -1,14 +1,14 @@
 // The page Play: its buttons, and one piece of work at a time.
 import { loadImage } from "../host/images.js";
 import { standBy } from "../host/run.js";
-import { chosen, limitOf, oneFile, takeDrops } from "../picked.js";
+import { chosen, limitOf, oneFile, takeDrops } from "../file-picker.js";
 import { element } from "../viewer/elements.js";
-import { fetched, loadingWords } from "./ask.js";
+import { fetched, loadingWords } from "./engine-rpc.js";
 import { Comparison } from "./compare.js";
-import { button, faultCard, lacksNumpy, placesOf, toast } from "./findings.js";
+import { button, faultCard, lacksNumpy, placesOf, toast } from "./report.js";
 import * as game from "./game.js";
-import { HandIn } from "./hand-in.js";
-import { Screen } from "./screen.js";
+import { HandIn } from "./submit.js";
+import { Screen } from "./live-viewer.js";
 import { Workspace } from "./workspace.js";
 
 const part = (id) => document.getElementById(id);

@@ -1,6 +1,6 @@
 // What was written in this browser. A version that was played, or that this page did not begin, never
 // changes: typing in it begins the next one. So two tabs never write over each other.
-import { Store } from "../store.js";
+import { Store } from "../indexed-db.js";
 
 const FORMAT = "pacman-draft/1";
 

@@ -2,9 +2,9 @@
 // changes: so little is painted for each picture that a browser without a graphics card keeps up.
 // Cells are a whole number of the screen's pixels wide, so that edges are sharp.
 import { element } from "./elements.js";
-import { Figures, GLIDE } from "./figures.js";
+import { Figures, GLIDE } from "./agents.js";
 import { DOT, colourOf } from "./palette.js";
-import { turned } from "./turned.js";
+import { turned } from "./rotate.js";
 import { drawWalls } from "./walls.js";
 
 const LEAST = 6;

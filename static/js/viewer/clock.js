@@ -1,5 +1,5 @@
 // Which frame is shown, and how long already: plays, pauses, steps and jumps.
-import { GLIDE } from "./figures.js";
+import { GLIDE } from "./agents.js";
 
 export const SPEEDS = [0.25, 0.5, 1, 2, 4, 8, 16];
 const MOVES_A_SECOND = 12;

@@ -6,15 +6,15 @@
 // side that the visitor may read a function that brings its notes; it is called when they are asked
 // for. `address: true` lets #move=236 in the page's address say where to begin. `above()` may say how many
 // pixels of the screen the page needs above it.
-import { moveInAddress, withMove } from "./address.js";
+import { moveInAddress, withMove } from "./url-hash.js";
 import { Board } from "./board.js";
 import { Clock } from "./clock.js";
 import { Controls, listen } from "./controls.js";
 import { element } from "./elements.js";
-import { Film } from "./film.js";
-import { NotesPanel } from "./notes-panel.js";
+import { Film } from "./playback.js";
+import { NotesPanel } from "./debug-panel.js";
 import { Summary } from "./summary.js";
-import { Teller } from "./teller.js";
+import { Teller } from "./screen-reader.js";
 import { Timeline } from "./timeline.js";
 
 const A_FEW_MOVES = 16;

@@ -1,5 +1,5 @@
 // The axis of the match: marks to click, curves, and where the film is. Dragging moves it.
-import { carriedLane, scoreLane, timeLane } from "./curves.js";
+import { carriedLane, scoreLane, timeLane } from "./charts.js";
 import { element, icon } from "./elements.js";
 import { isRed } from "./palette.js";
 

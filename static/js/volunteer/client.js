@@ -1,7 +1,7 @@
 // A BOINC client in a tab: calls the scheduler, and keeps as many jobs running as it may have cores.
-import { computer, hostOf } from "./computer.js";
+import { computer, hostOf } from "./host-info.js";
 import { Job } from "./job.js";
-import { asked, rest, restAfter } from "./line.js";
+import { asked, rest, restAfter } from "./http.js";
 import { ABORTED, ABORTED_BY_PROJECT, DONE, readReply, request } from "./protocol.js";
 
 const LATEST = 30; // seconds between calls: a tab has no button to update the project

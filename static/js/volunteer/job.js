@@ -1,8 +1,8 @@
 // One result in a tab: its inputs are fetched, the program of its image runs, its output is sent.
 import { unlatin } from "../host/bytes.js";
 import { run } from "../host/run.js";
-import { Trouble } from "../host/troubles.js";
-import { asked, patiently } from "./line.js";
+import { Trouble } from "../host/errors.js";
+import { asked, patiently } from "./http.js";
 import { md5 } from "./md5.js";
 import { ABORTED_BY_PROJECT, DONE, FAILED, readUploadReply, upload } from "./protocol.js";
 

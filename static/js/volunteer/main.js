@@ -1,8 +1,8 @@
 // Compute in this tab: the controls of templates/volunteers/_tab.html.
 import { requireSandbox } from "../host/images.js";
-import { Trouble } from "../host/troubles.js";
+import { Trouble } from "../host/errors.js";
 import { Client } from "./client.js";
-import { computer } from "./computer.js";
+import { computer } from "./host-info.js";
 
 const FOR_A_JOB = 2 ** 30; // bytes of memory
 const part = (name) => document.getElementById(`tab-${name}`);

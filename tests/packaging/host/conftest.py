@@ -9,8 +9,8 @@ import pytest
 
 from pacman_engine.runtime import current_image
 
-from .tab import IN_BROWSERS, opened
-from .talk import talk
+from .browser_host import IN_BROWSERS, opened
+from .native_guests import talk
 
 
 @pytest.fixture(scope="package")

@@ -75,7 +75,7 @@ def bring_code(image: Image, folder: Path) -> Path:
 
 
 class Host:
-    """Runs the task of a slot, a folder, in an image; see `tests/pacman_engine/remote/host.py`."""
+    """Run a slot folder's task in an image; see `tests/pacman_engine/in_image/host.py`."""
 
     def __init__(self, slot: Path, image: Image) -> None:
         self._slot = slot

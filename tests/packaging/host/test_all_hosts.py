@@ -10,13 +10,13 @@ from dataclasses import replace
 import pytest
 
 from pacman_engine.runtime import current_image
-from pacman_engine.teams import isolated
-from pacman_engine.teams.driver import HostFault
-from tests.whole.attacks.arena import LIMITS, hostile, play
-from tests.whole.attacks.rows_guest import HOST_FUNCTIONS
-from tests.whole.attacks.table import TABLE
+from pacman_engine.teams.interface import HostFault
+from pacman_engine.teams.runners import wasm
+from tests.system.attacks.arena import LIMITS, hostile, play
+from tests.system.attacks.cases_interpreter import HOST_FUNCTIONS
+from tests.system.attacks.table import TABLE
 
-from .talk import guest_class
+from .native_guests import guest_class
 
 BRIEF = replace(LIMITS, move=0.05, warning=0.04)
 """For loops without end, of which less tells as much."""
@@ -58,7 +58,7 @@ def played(body, wit_world=None, limits=LIMITS):
     """The record of an attack, but for its seconds; by default in our own host."""
     with pytest.MonkeyPatch.context() as patch:
         if wit_world is not None:
-            patch.setattr(isolated, "Guest", guest_class(wit_world))
+            patch.setattr(wasm, "Guest", guest_class(wit_world))
         record = play("wasm", hostile(body), limits=limits)
     assert record.fuel is not None
     return replace(record, seconds=0)

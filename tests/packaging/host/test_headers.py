@@ -11,8 +11,8 @@ import pytest
 from wasmtime import _bindings as wasmtime
 from wasmtime import _ffi as kinds
 
-from pymw_bridge.interpreter import constants, engine, imports, wasm
-from pymw_bridge.interpreter.remote import STAND_INS
+from pymw_bridge.interpreter import constants, engine, host_functions, wasm
+from pymw_bridge.interpreter.nested import STAND_INS
 
 from .native import ROOT, SOURCES, c_compiler
 
@@ -22,7 +22,7 @@ DEFINED = dict(
 KEPT = re.search(r"^KEPT = (.+)$", STAND_INS["pymw_bridge.interpreter.wasm"].read_text(), re.M)
 IN_PYTHON = {
     **vars(constants),
-    **vars(imports),
+    **vars(host_functions),
     **vars(wasm),
     **{name.upper(): value for name, value in engine.MOST.items()},
     "KEPT": eval(KEPT[1]),

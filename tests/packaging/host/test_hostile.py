@@ -15,7 +15,7 @@ from pymw_bridge.interpreter.constants import WASMTIME
 from pymw_bridge.interpreter.metering import TODAY
 
 from .native import ENDINGS, LIBRARY, SANITIZERS, SOURCES, compiled, host
-from .talk import Refused
+from .native_guests import Refused
 
 SECONDS = 2
 ROUNDS = 200

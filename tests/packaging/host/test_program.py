@@ -9,13 +9,13 @@ import pytest
 
 from pacman_engine.job import job_spec, play_job
 from pacman_engine.runtime import current_image
-from pacman_engine.teams.archive import TeamArchive
+from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.boinc.documents import WorkunitDocument, read_output
 from pymw_bridge.interpreter.constants import WASMTIME
 from tests.packaging.host import native
-from tests.packaging.host.tab import IN_BROWSERS, Host
-from tests.pacman_engine.remote import host
-from tests.pacman_engine.remote.test_page import zipped
+from tests.packaging.host.browser_host import IN_BROWSERS, Host
+from tests.pacman_engine.in_image import host
+from tests.pacman_engine.in_image.test_browser_api import zipped
 from tests.pacman_engine.test_job import LAYOUTS
 
 TALKER = b"""\

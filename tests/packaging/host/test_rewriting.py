@@ -8,8 +8,8 @@ import random
 from wasmtime import Instance, Module, Store, Trap, wat2wasm
 
 from pymw_bridge.interpreter.engine import make_engine
-from tests.pymw_bridge.interpreter.test_releases import COSTS, MODULE
-from tests.stack import ROOT
+from tests.live_site import ROOT
+from tests.pymw_bridge.interpreter.test_wasmtime_versions import COSTS, MODULE
 
 PAGES, MUCH = 9, 20_000
 # What stands for a value (V), a float (F), a statement (S); at some depth only the first two do.

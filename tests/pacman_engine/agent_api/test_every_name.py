@@ -10,8 +10,8 @@ from typing import Any
 import pytest
 
 from pacman_engine.agent_api import importing
-from pacman_engine.agent_api.parameters import by_word
-from pacman_engine.agent_api.spelling import is_camel, snake_case
+from pacman_engine.agent_api.keyword_aliases import by_word
+from pacman_engine.agent_api.naming_style import is_camel, snake_case
 from tests.pacman_engine.agent_api.boards import small_state
 
 MODULES = {

@@ -14,7 +14,7 @@ from pacman_engine.agent_api.counter import Counter
 from pacman_engine.agent_api.directions import Actions
 from pacman_engine.agent_api.distancer import Distancer
 from pacman_engine.agent_api.game_state import GameState
-from pacman_engine.agent_api.plane import nearestPoint
+from pacman_engine.agent_api.geometry import nearestPoint
 from tests.pacman_engine.agent_api.boards import GOLDEN, golden_state, records
 
 FACTS: dict[str, Any] = json.loads((GOLDEN / "api_facts.json").read_text(encoding="utf-8"))
@@ -184,7 +184,7 @@ def test_who_sees_whom_is_as_on_the_original() -> None:
     "name", ["g40_classic_RANDOM8_CHAOS_BASE", "g42_rmit_RANDOM11_CHAOS_CHAOS"]
 )
 def test_recorded_observations_come_out_the_same(name: str) -> None:
-    from pacman_engine.agent_api.facade import full_state
+    from pacman_engine.agent_api.from_core import full_state
     from pacman_engine.layout import Layout
     from pacman_engine.rules import CLASSIC, MODERN
     from pacman_engine.state import State

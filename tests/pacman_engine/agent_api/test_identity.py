@@ -9,10 +9,10 @@ import pytest
 
 from pacman_engine.agent_api import importing
 from pacman_engine.faults import FaultKind, Side
-from pacman_engine.identity import IdentityGame
 from pacman_engine.layout import Layout
 from pacman_engine.replay import End, actions_md5, verify
 from pacman_engine.rules import CLASSIC, MODERN, Rules
+from pacman_engine.shared_rng import IdentityGame
 from tests.pacman_engine.agent_api.boards import records, small_board
 
 

@@ -17,7 +17,7 @@ from pacman_engine.agent_api.containers import PriorityQueue, PriorityQueueWithF
 from pacman_engine.agent_api.counter import Counter
 from pacman_engine.agent_api.directions import Actions
 from pacman_engine.agent_api.distancer import Distancer, computeDistances
-from pacman_engine.agent_api.facade import full_state, observed_state
+from pacman_engine.agent_api.from_core import full_state, observed_state
 from pacman_engine.agent_api.game_state import GameState, noisyDistance
 from pacman_engine.agent_api.grid import Grid
 from pacman_engine.agent_api.modules import util
@@ -218,7 +218,7 @@ def test_importing_the_api_does_not_draw() -> None:
         "from pacman_engine.agent_api import importing; importing.install()\n"
         "import capture, captureAgents, baselineTeam, mazeGenerator, game, layout, textDisplay\n"
         "import captureGraphicsDisplay, keyboardAgents, distanceCalculator\n"
-        "import pacman_engine.identity\n"
+        "import pacman_engine.shared_rng\n"
         "assert random.getstate() == before"
     )
     subprocess.run([sys.executable, "-c", code], check=True)

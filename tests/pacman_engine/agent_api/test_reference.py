@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from pacman_engine.agent_api import importing
-from pacman_engine.agent_api.spelling import is_camel
+from pacman_engine.agent_api.naming_style import is_camel
 from tests.pacman_engine.agent_api.test_students_guide import BLOCKS, DOCS, TEAMS, play
 
 API = (DOCS / "api.md").read_text(encoding="utf-8")

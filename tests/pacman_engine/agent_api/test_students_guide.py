@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 
 from pacman_engine.agent_api import hooks, importing
-from pacman_engine.agent_api.facade import full_state, observed_state
+from pacman_engine.agent_api.from_core import full_state, observed_state
 from pacman_engine.cli import main
 from pacman_engine.cli.report import print_fault
 from pacman_engine.faults import FaultKind, Side
@@ -20,13 +20,13 @@ from pacman_engine.observation import match_noise, observe
 from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import MODERN, successor
 from pacman_engine.state import State
-from pacman_engine.teams.archive import TeamArchive
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.bystanders import Bystander
-from pacman_engine.teams.driver import TeamFault
-from pacman_engine.teams.fault_messages import readable_stderr
-from pacman_engine.teams.hints import hint_for
-from pymw_bridge.interpreter.inside.turns import BESIDE
+from pacman_engine.teams.check_teams import Bystander
+from pacman_engine.teams.diagnosis.fault_messages import readable_stderr
+from pacman_engine.teams.diagnosis.hints import hint_for
+from pacman_engine.teams.interface import TeamFault
+from pacman_engine.teams.upload.archive import TeamArchive
+from pymw_bridge.interpreter.guest.scheduler import BESIDE
 
 DOCS = Path(__file__).parents[3] / "docs"
 PAGES = ("getting-started.md", "api.md", "recipes.md", "rules.md", "troubleshooting.md")

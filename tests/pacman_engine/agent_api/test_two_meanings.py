@@ -9,7 +9,7 @@ from types import ModuleType
 import pytest
 
 from pacman_engine.agent_api import hooks, importing
-from pacman_engine.agent_api.facade import full_state
+from pacman_engine.agent_api.from_core import full_state
 from pacman_engine.rules import MODERN
 from pacman_engine.state import State
 from tests.pacman_engine.agent_api.boards import small_board

@@ -17,10 +17,10 @@ from pacman_engine.layout import load_layout
 from pacman_engine.observation import NOISE_VALUES, match_noise
 from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
 from pacman_engine.rules import MODERN
-from pacman_engine.teams.archive import TeamArchive, find_team
 from pacman_engine.teams.backends import opener
-from tests.pacman_engine.agents.thinkers import HEAD, archive
-from tests.patience import PATIENT
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from tests.pacman_engine.agents.student_like_teams import HEAD, archive
+from tests.timeouts import PATIENT
 
 pytestmark = pytest.mark.usefixtures("light_isolation")
 

@@ -15,7 +15,7 @@ import pytest
 
 from pacman_engine import agents
 from pacman_engine.agent_api import hooks, importing
-from pacman_engine.agent_api.facade import full_state, observed_state
+from pacman_engine.agent_api.from_core import full_state, observed_state
 from pacman_engine.layout import Layout, load_layout
 from pacman_engine.observation import match_noise, observe
 from pacman_engine.rules import MODERN, IllegalAction, successor

@@ -10,8 +10,8 @@ import pytest
 from pacman_engine.layout import load_layout
 from pacman_engine.referee import Contestant, MatchSpec, play_match
 from pacman_engine.rules import Rules
-from pacman_engine.teams.archive import TeamArchive
 from pacman_engine.teams.backends import opener
+from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 
 MOVES = 24

@@ -8,7 +8,7 @@ from pacman_engine.faults import FaultKind
 from pacman_engine.layout import Layout
 from pacman_engine.referee import Contestant, MatchSpec
 from pacman_engine.rules import Rules
-from pacman_engine.teams.driver import Output, TeamFault
+from pacman_engine.teams.interface import Output, TeamFault
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 
 BOARD = """\

@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 
 from pacman_engine.referee import play_match
-from pacman_engine.teams.archive import TeamArchive
 from pacman_engine.teams.backends import opener
 from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.teams.upload.archive import TeamArchive
 
 from .scripted import Contestant, match, scripted
 

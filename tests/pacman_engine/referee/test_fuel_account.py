@@ -19,7 +19,7 @@ from pacman_engine.fuel import (
 )
 from pacman_engine.referee import play_match
 from pacman_engine.schema import problems
-from pacman_engine.teams.driver import TeamFault
+from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 

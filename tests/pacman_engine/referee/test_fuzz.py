@@ -10,10 +10,10 @@ from pacman_engine.faults import FaultKind
 from pacman_engine.referee import Contestant, play_match
 from pacman_engine.replay import verify
 from pacman_engine.state import DIRECTIONS
-from pacman_engine.teams.archive import TeamArchive
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.calls import CallingTeam
-from pacman_engine.teams.driver import Output, TeamFault
+from pacman_engine.teams.interface import Output, TeamFault
+from pacman_engine.teams.runners.rpc_client import CallingTeam
+from pacman_engine.teams.upload.archive import TeamArchive
 
 from .scripted import match, scripted
 

@@ -10,9 +10,9 @@ import pytest
 from pacman_engine.layout import load_layout
 from pacman_engine.referee import Contestant, play_match
 from pacman_engine.replay import verify
-from pacman_engine.teams.archive import TeamArchive, find_team
 from pacman_engine.teams.backends import opener
-from tests.patience import PATIENT
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from tests.timeouts import PATIENT
 
 from .scripted import match
 

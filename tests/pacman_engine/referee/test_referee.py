@@ -7,11 +7,11 @@ import pytest
 from pacman_engine.faults import FaultKind, Side
 from pacman_engine.referee import Contestant, play_match, random_key
 from pacman_engine.replay import verify
-from pacman_engine.teams.archive import find_team
 from pacman_engine.teams.backends import opener
-from pacman_engine.teams.driver import HostFault
+from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.limits import TimeLimits
-from tests.patience import PATIENT
+from pacman_engine.teams.upload.archive import find_team
+from tests.timeouts import PATIENT
 
 from .scripted import fault, match, scripted
 

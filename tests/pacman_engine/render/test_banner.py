@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pacman_engine.faults import Fault, FaultKind, Side
-from pacman_engine.film.ending import ending
+from pacman_engine.playback.result_text import ending
 from pacman_engine.render.banner import BANNER_HEIGHT, banner, verdict
 from pacman_engine.render.text import fitting, printable, text_width
 

@@ -15,11 +15,11 @@ from pacman_engine.layout import Layout
 from pacman_engine.observation import observe
 from pacman_engine.rules import Rules
 from pacman_engine.state import State
-from pacman_engine.teams.archive import TeamArchive
-from pacman_engine.teams.driver import TeamFault, TeamSetup
-from pacman_engine.teams.hint_codes import HintCode, parse_hint
-from pacman_engine.teams.jailed import JailedTeam
-from tests.patience import PLENTY
+from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
+from pacman_engine.teams.interface import TeamFault, TeamSetup
+from pacman_engine.teams.runners.native import JailedTeam
+from pacman_engine.teams.upload.archive import TeamArchive
+from tests.timeouts import PLENTY
 
 BOARD = """\
 %%%%%%%%%%

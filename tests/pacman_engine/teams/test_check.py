@@ -13,13 +13,13 @@ from pacman_engine.check import check_agent
 from pacman_engine.faults import FaultKind
 from pacman_engine.layout import Layout
 from pacman_engine.replay import verify
-from pacman_engine.teams.archive import find_team
 from pacman_engine.teams.backends import require_backend
-from pacman_engine.teams.driver import BackendUnavailable, HostFault, Missing, TeamFault
-from pacman_engine.teams.elsewhere import native_modules
-from pacman_engine.teams.hint_codes import HintCode, parse_hint
+from pacman_engine.teams.diagnosis.hint_codes import HintCode, parse_hint
+from pacman_engine.teams.diagnosis.native_only import native_modules
+from pacman_engine.teams.interface import BackendUnavailable, HostFault, Missing, TeamFault
 from pacman_engine.teams.limits import TimeLimits
-from tests.patience import PATIENT, PLENTY
+from pacman_engine.teams.upload.archive import find_team
+from tests.timeouts import PATIENT, PLENTY
 
 from .conftest import PREAMBLE, archive_of, attacker
 

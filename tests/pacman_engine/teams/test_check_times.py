@@ -1,7 +1,7 @@
 from __future__ import annotations
 
 from pacman_engine.check_times import slow_moves, times
-from pacman_engine.teams.bystanders import Account
+from pacman_engine.teams.check_teams import Account
 from pacman_engine.teams.limits import TimeLimits
 
 

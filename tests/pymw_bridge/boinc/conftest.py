@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from pymw_bridge.boinc.sqlite.store import SqliteStore
-from tests.pymw_bridge.boinc.world import World
+from tests.pymw_bridge.boinc.sqlite_project import World
 
 
 @pytest.fixture

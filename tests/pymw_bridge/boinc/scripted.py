@@ -35,15 +35,15 @@ from pymw_bridge.boinc.rows import AppFile, AppVersion
 from pymw_bridge.boinc.settings import ProjectSettings
 from pymw_bridge.boinc.standalone.project import Project
 from pymw_bridge.boinc.states import ClientState
-from pymw_bridge.boinc.tasks.resources import Resources, stand_alone
+from pymw_bridge.boinc.tasks.project import Resources, stand_alone
 from pymw_bridge.boinc.transfer.downloads import Downloads
 from pymw_bridge.boinc.transfer.uploads import Uploads
-from pymw_bridge.child.described import describe
+from pymw_bridge.child.error_info import describe
 from pymw_bridge.child.progress import call_with_progress
 from pymw_bridge.child.run import find_function
 from pymw_bridge.codec import ResultDocument, check_plain
 from pymw_bridge.interpreter.images import Image
-from tests.pymw_bridge.boinc.desk import Desk
+from tests.pymw_bridge.boinc.in_process_server import Desk
 
 LINUX = "x86_64-pc-linux-gnu"
 SOURCE = "/source/task.py"

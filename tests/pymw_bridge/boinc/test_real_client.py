@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from pymw_bridge.boinc.protocol import SchedulerReply, SchedulerRequest, read_request, write_reply
+from pymw_bridge.boinc.protocol.account_rpc import write_master_page_lines
 from pymw_bridge.boinc.protocol.reply import (
     ExpectedFile,
     FileRef,
@@ -31,11 +32,10 @@ from pymw_bridge.boinc.protocol.upload import (
     UploadStatus,
     write_upload_reply,
 )
-from pymw_bridge.boinc.protocol.web import write_master_page_lines
 from pymw_bridge.boinc.signing import SigningKey
 from pymw_bridge.boinc.states import ClientState
-from tests.programs import command_of
-from tests.pymw_bridge.boinc.clients import RealClient
+from tests.pymw_bridge.boinc.real_client import RealClient
+from tests.subprocesses import command_of
 
 pytestmark = pytest.mark.stack
 

@@ -11,8 +11,8 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from tests.certificate import certificate
-from tests.programs import await_true, program
-from tests.stack import free_port
+from tests.live_site import free_port
+from tests.subprocesses import await_true, program
 
 _RABBITMQ = "/usr/lib/rabbitmq/bin/rabbitmq-server"  # the one in PATH changes to another user
 _ON_LOOPBACK = "-kernel inet_dist_use_interface {127,0,0,1}"

@@ -20,8 +20,8 @@ from pymw_bridge.celery.file_cache import FileCache
 from pymw_bridge.codec import ResultDocument
 from pymw_bridge.interfaces.celery import CeleryInterface
 from pymw_bridge.interpreter.images import Image, ImageStore
-from tests.patience import PLENTY
 from tests.pymw_bridge.boinc import scripted
+from tests.timeouts import PLENTY
 
 MEMORY = "memory://localhost/"
 

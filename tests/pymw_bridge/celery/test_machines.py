@@ -18,10 +18,10 @@ import pytest
 from pymw_bridge import Master, TaskTimeout, WorkerDied, get_interface
 from pymw_bridge.celery import server
 from pymw_bridge.celery.broker import broker_at, drop
-from tests.programs import LIMIT, Program
 from tests.pymw_bridge.celery.brokers import RabbitMQ, Redis, StrictRabbitMQ, running
-from tests.pymw_bridge.celery.line import Line
+from tests.pymw_bridge.celery.flaky_proxy import Line
 from tests.pymw_bridge.master.conftest import wait_until
+from tests.subprocesses import LIMIT, Program
 
 pytestmark = pytest.mark.stack
 

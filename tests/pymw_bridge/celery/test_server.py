@@ -11,7 +11,7 @@ import pytest
 
 from pymw_bridge import Master, TaskError, WorkerDied
 from pymw_bridge.boinc.documents import WorkunitDocument, pack_output
-from pymw_bridge.celery import server, wakes
+from pymw_bridge.celery import server, wakeups
 from pymw_bridge.celery.broker import broker_at
 from pymw_bridge.celery.messages import Message, packed, unpacked
 from pymw_bridge.celery.transport import Transport
@@ -192,7 +192,7 @@ def test_files_that_were_not_offered_are_not_read(master, hands):
 
 @pytest.mark.slow
 def test_two_masters_share_a_machine_and_each_gets_its_own_results(tmp_path, monkeypatch):
-    monkeypatch.setattr(wakes, "_LOOK", 0.1)
+    monkeypatch.setattr(wakeups, "_LOOK", 0.1)
     with (
         lab_machine(tmp_path, 2),
         Master(an_interface(tmp_path)) as one,
@@ -216,7 +216,7 @@ def test_two_masters_share_a_machine_and_each_gets_its_own_results(tmp_path, mon
 
 @pytest.mark.slow
 def test_wakes_that_are_lost_are_sent_again(tmp_path, monkeypatch):
-    monkeypatch.setattr(wakes, "_LOOK", 0.1)
+    monkeypatch.setattr(wakeups, "_LOOK", 0.1)
     broker = broker_at(MEMORY, "pymw")
     with Master(an_interface(tmp_path)) as master, broker.connection() as line:
         task = master.submit(jobs.identity, 5)

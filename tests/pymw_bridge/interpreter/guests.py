@@ -14,9 +14,9 @@ from typing import Any
 from pacman_engine.layout import Layout
 from pacman_engine.rules import Rules
 from pacman_engine.runtime import Image, current_image
-from pacman_engine.teams.archive import TeamArchive
-from pacman_engine.teams.driver import TeamFault, TeamSetup
-from pacman_engine.teams.isolated import IsolatedTeam
+from pacman_engine.teams.interface import TeamFault, TeamSetup
+from pacman_engine.teams.runners.wasm import IsolatedTeam
+from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 
 BOARD = """\

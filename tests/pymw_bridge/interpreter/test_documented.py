@@ -11,8 +11,8 @@ import pytest
 from wasmtime import WasmtimeError
 
 from pacman_engine.runtime import current_image
-from pymw_bridge.interpreter import constants, imports, wasm
-from pymw_bridge.interpreter.inside import allowed
+from pymw_bridge.interpreter import constants, host_functions, wasm
+from pymw_bridge.interpreter.guest import stdlib
 
 from .guests import result_of
 
@@ -40,7 +40,7 @@ def number(text: str) -> int:
 def test_the_documented_library_is_the_one_that_is_baked_in() -> None:
     cells = [cell for _, cell in rows_of("The standard library", "Purpose", RULES)]
     documented = [name for cell in cells for name in names_in(cell)]
-    assert sorted(documented) == sorted(allowed.MODULES)
+    assert sorted(documented) == sorted(stdlib.MODULES)
 
 
 def test_every_documented_constant_has_its_value() -> None:
@@ -89,7 +89,9 @@ def charged() -> list[int]:
 def linked(charged: list[int]) -> dict[str, Any]:
     """Every function that a guest is linked to, by the name of its interface and its own."""
     recorder: Any = Recorder()
-    imports.Imports(b"seed", lambda: 0, charged.append, lambda target, data: None).link(recorder)
+    host_functions.Imports(b"seed", lambda: 0, charged.append, lambda target, data: None).link(
+        recorder
+    )
     return recorder.given
 
 
@@ -102,7 +104,7 @@ def documented_functions() -> dict[str, str]:
             if name.startswith("host-"):
                 found[name] = fuel
             elif "/" in name:
-                interface = f"wasi:{name}@{imports.WASI}"
+                interface = f"wasi:{name}@{host_functions.WASI}"
             else:
                 found[f"{interface} {name}"] = fuel
     return found
@@ -110,7 +112,7 @@ def documented_functions() -> dict[str, str]:
 
 def test_the_documented_host_functions_are_all_that_is_linked(linked: dict[str, Any]) -> None:
     assert set(documented_functions()) == set(linked)
-    assert f"@{imports.WASI}" in TEXT
+    assert f"@{host_functions.WASI}" in TEXT
 
 
 def test_every_host_function_costs_what_is_documented(
@@ -122,7 +124,7 @@ def test_every_host_function_costs_what_is_documented(
         del charged[:]
         count = {"get-random-bytes": (7,)}.get(function, arguments.get(function, ()))
         if not fuel:
-            with pytest.raises((imports.Refused, WasmtimeError)):
+            with pytest.raises((host_functions.Refused, WasmtimeError)):
                 linked[name](None, *count)
             continue
         linked[name](None, *count)
@@ -143,7 +145,7 @@ def test_the_image_asks_for_what_the_host_links_under_that_very_name(
     others = {name for name in others if ":" in name}
     kinds = ("io/", "cli/std", "cli/exit", "cli/terminal", "filesystem/types", "sockets/")
     assert all(name.startswith(tuple(f"wasi:{kind}" for kind in kinds)) for name in others), others
-    assert all(name.endswith(f"@{imports.WASI}") for name in others)
+    assert all(name.endswith(f"@{host_functions.WASI}") for name in others)
 
 
 def test_the_documented_version_of_python_is_that_of_the_image() -> None:

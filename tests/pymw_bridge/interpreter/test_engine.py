@@ -9,7 +9,7 @@ from wasmtime import Config
 
 from pymw_bridge.interpreter.constants import MEMORY
 from pymw_bridge.interpreter.engine import make_engine
-from tests.few_addresses import FewAddresses
+from tests.small_address_space import FewAddresses
 
 PAGE = 65_536
 

@@ -14,14 +14,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from pymw_bridge.interpreter.inside.files import (
-    FIXED_TIME,
-    MAX_DEPTH,
-    MAX_ENTRIES,
-    MemoryFiles,
-)
-from pymw_bridge.interpreter.inside.opening import MAX_OPEN
-from pymw_bridge.interpreter.inside.system import System
+from pymw_bridge.interpreter.guest.files import FIXED_TIME, MAX_DEPTH, MAX_ENTRIES, MemoryFiles
+from pymw_bridge.interpreter.guest.open_files import MAX_OPEN
+from pymw_bridge.interpreter.guest.os_calls import System
 
 NAMES = st.sampled_from(
     [

@@ -11,12 +11,12 @@ import sys
 import pytest
 
 from pacman_engine import runtime
-from pymw_bridge.interpreter import compiled, wasm
+from pymw_bridge.interpreter import code_cache, wasm
 from pymw_bridge.interpreter.build import ensure
 from pymw_bridge.interpreter.errors import ImageError
 from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.interpreter.recipe import Recipe
-from tests.programs import Program
+from tests.subprocesses import Program
 
 from .echo import SOURCE, echo
 
@@ -164,13 +164,13 @@ def code(tmp_path):
     """Where code would lie, in a folder that is fit for it."""
     folder = tmp_path / "compiled"
     folder.mkdir(mode=0o700)
-    return compiled.path_of(Image("a" * 64, tmp_path), "settings", folder)
+    return code_cache.path_of(Image("a" * 64, tmp_path), "settings", folder)
 
 
 def make_twice(path):
     """Whether code may be loaded from there, and how often it was made in two attempts."""
     made = []
-    may = [compiled.load_or_make(path, lambda: made.append(1) or b"code") for _ in range(2)]
+    may = [code_cache.load_or_make(path, lambda: made.append(1) or b"code") for _ in range(2)]
     assert may[0] == may[1]
     return may[0], len(made)
 
@@ -185,14 +185,14 @@ def test_code_is_not_loaded_from_a_folder_that_others_can_write_to(code):
     assert make_twice(code) == (True, 1)
     for mode in (0o777, 0o770, 0o702):
         code.parent.chmod(mode)
-        assert not compiled.is_private(code)
+        assert not code_cache.is_private(code)
         assert make_twice(code) == (False, 0)
 
 
 def test_code_that_others_could_write_is_made_again(code):
     code.write_bytes(b"foul")
     code.chmod(0o666)
-    assert not compiled.is_private(code)
+    assert not code_cache.is_private(code)
     assert make_twice(code) == (True, 1)
     assert code.read_bytes() == b"code"
 
@@ -211,7 +211,7 @@ def test_code_of_another_user_is_not_loaded(code):
     code.write_bytes(b"foul")
     code.chmod(0o600)
     os.chown(code, 65_534, 65_534)
-    assert not compiled.is_private(code)
+    assert not code_cache.is_private(code)
     assert make_twice(code) == (True, 1)
     os.chown(code.parent, 65_534, 65_534)
     assert make_twice(code) == (False, 0)
@@ -219,12 +219,12 @@ def test_code_of_another_user_is_not_loaded(code):
 
 def test_code_is_named_for_image_settings_and_machine(code, tmp_path, monkeypatch):
     paths = {code}
-    paths.add(compiled.path_of(Image("b" * 64, tmp_path), "settings", code.parent))
-    paths.add(compiled.path_of(Image("a" * 64, tmp_path), "other", code.parent))
-    monkeypatch.setattr(compiled, "_flags", lambda: "flags: another processor")
-    paths.add(compiled.path_of(Image("a" * 64, tmp_path), "settings", code.parent))
+    paths.add(code_cache.path_of(Image("b" * 64, tmp_path), "settings", code.parent))
+    paths.add(code_cache.path_of(Image("a" * 64, tmp_path), "other", code.parent))
+    monkeypatch.setattr(code_cache, "_flags", lambda: "flags: another processor")
+    paths.add(code_cache.path_of(Image("a" * 64, tmp_path), "settings", code.parent))
     monkeypatch.setattr("platform.machine", lambda: "vax")
-    paths.add(compiled.path_of(Image("a" * 64, tmp_path), "settings", code.parent))
+    paths.add(code_cache.path_of(Image("a" * 64, tmp_path), "settings", code.parent))
     assert len(paths) == 5
 
 
@@ -254,7 +254,7 @@ import sys, importlib, types
 from importlib.machinery import SourceFileLoader
 from importlib.util import module_from_spec, spec_from_loader
 sys.modules["wit_world"] = types.ModuleType("wit_world")
-from pacman_engine import remote, runtime
+from pacman_engine import in_image, runtime
 from pacman_engine.agent_api import importing
 stand_ins, ours = runtime._STAND_INS, ("pacman_engine", "pymw_bridge")
 for name in [n for n in sys.modules if n.partition(".")[0] in ours]:
@@ -263,7 +263,8 @@ for name, path in stand_ins.items():  # an image has them under these names
     spec = spec_from_loader(name, SourceFileLoader(name, str(path)))
     sys.modules[name] = module_from_spec(spec)
     spec.loader.exec_module(sys.modules[name])
-for name in ["pacman_engine.remote.program", *remote.IMPORTED_LATE, *importing.FLAT_NAMES.values()]:
+ENTRY = "pacman_engine.in_image.job_main"
+for name in [ENTRY, *in_image.IMPORTED_LATE, *importing.FLAT_NAMES.values()]:
     importlib.import_module(name)
 for name, module in sys.modules.items():
     if name.partition(".")[0] in ours:

@@ -7,10 +7,10 @@ import re
 import pytest
 
 from pymw_bridge.interpreter.constants import EPOCH, FUEL_PER_SECOND
-from pymw_bridge.interpreter.inside import allowed
-from pymw_bridge.interpreter.inside.clocks import Clocks
-from pymw_bridge.interpreter.inside.streams import text_stream
-from pymw_bridge.interpreter.inside.turns import BESIDE, NOBODY
+from pymw_bridge.interpreter.guest import stdlib
+from pymw_bridge.interpreter.guest.clocks import Clocks
+from pymw_bridge.interpreter.guest.scheduler import BESIDE, NOBODY
+from pymw_bridge.interpreter.guest.streams import text_stream
 
 from .guests import result_of, run_in_guest
 
@@ -70,7 +70,7 @@ def test_every_allowed_module_can_be_imported_in_a_guest():
         f"""
         import importlib
         result = []
-        for name in {allowed.MODULES!r}:
+        for name in {stdlib.MODULES!r}:
             try:
                 importlib.import_module(name)
             except Exception as error:

@@ -11,7 +11,7 @@ from wasmtime.component._types import String
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.runtime import current_image
-from pacman_engine.teams.calls import setup_message
+from pacman_engine.teams.runners.rpc_client import setup_message
 from pymw_bridge.interpreter.errors import InterpreterError, Interrupted
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 from pymw_bridge.interpreter.wasm import Guest

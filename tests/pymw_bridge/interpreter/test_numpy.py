@@ -6,8 +6,8 @@ import functools
 
 import pytest
 
-from pymw_bridge.interpreter.inside import arrays
-from tests.whole.determinism.numpy_agents import weights
+from pymw_bridge.interpreter.guest import numpy_support
+from tests.system.determinism.numpy_agents import weights
 
 from . import guests
 
@@ -57,9 +57,9 @@ def result_of(numpy_image):
 def test_all_that_is_listed_can_be_imported(result_of):
     source = f"""
         import importlib
-        result = [importlib.import_module(name).__name__ for name in {arrays.MODULES!r}]
+        result = [importlib.import_module(name).__name__ for name in {numpy_support.MODULES!r}]
     """
-    assert result_of(source) == arrays.MODULES
+    assert result_of(source) == numpy_support.MODULES
 
 
 def test_all_of_its_names_can_be_taken_at_once(result_of):

@@ -11,7 +11,7 @@ import pytest
 
 from pymw_bridge.interpreter.build import Progress
 from pymw_bridge.interpreter.package_cache import PackageCache
-from tests.patience import PLENTY
+from tests.timeouts import PLENTY
 
 
 def package(place: Path, content: str = "compiled") -> Path:

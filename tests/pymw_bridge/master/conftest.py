@@ -11,12 +11,12 @@ from types import SimpleNamespace
 import pytest
 
 from pymw_bridge import Master, get_interface
-from pymw_bridge.local.tree import descendants
+from pymw_bridge.local.process_tree import descendants
 from pymw_bridge.master import backlog
 from tests.pymw_bridge.boinc.official.hosts import on_official_project
 from tests.pymw_bridge.boinc.scripted import Crowd, ScriptedProject
 from tests.pymw_bridge.celery.lab import an_interface, lab_machine
-from tests.pymw_bridge.master.gate import Gate
+from tests.pymw_bridge.master.manual_interface import Gate
 
 PLAIN = ["inline", "generic", "multicore", "simulator"]
 VOLUNTEERS = ["boinc", "official", "celery"]

@@ -13,8 +13,8 @@ from pymw_bridge import TaskState, TaskTimeout
 from pymw_bridge.call import CallMaker
 from pymw_bridge.master.backlog import Deadlines
 from pymw_bridge.task import Task
-from tests.patience import PLENTY
 from tests.pymw_bridge.master import jobs
+from tests.timeouts import PLENTY
 
 
 def test_a_timeout_stops_the_attempt(gated, gate):

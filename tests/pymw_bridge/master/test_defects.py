@@ -19,8 +19,8 @@ import pymw_bridge
 import pymw_bridge.compat as pymw
 from pymw_bridge import TaskError, TaskException, get_interface
 from pymw_bridge.codec import ResultDocument
-from tests.patience import PLENTY
 from tests.pymw_bridge.master import jobs
+from tests.timeouts import PLENTY
 
 PACKAGE = Path(pymw_bridge.__file__).parent
 

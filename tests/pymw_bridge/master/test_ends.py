@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from pymw_bridge import Master, TaskState, get_interface
-from tests.patience import PLENTY
 from tests.pymw_bridge.master import jobs
-from tests.pymw_bridge.master.gate import Gate
+from tests.pymw_bridge.master.manual_interface import Gate
+from tests.timeouts import PLENTY
 
 
 def test_shutdown_waits_for_the_tasks(interface_name):

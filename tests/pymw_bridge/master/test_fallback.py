@@ -17,8 +17,8 @@ from pymw_bridge import (
     get_interface,
 )
 from pymw_bridge.interfaces.fallback import FallbackInterface
-from tests.patience import PLENTY
 from tests.pymw_bridge.master import jobs
+from tests.timeouts import PLENTY
 
 
 class Crowd:

@@ -12,9 +12,9 @@ import pytest
 
 from pymw_bridge import Master, TaskError, TaskException, TaskState, get_interface
 from pymw_bridge.task import TRANSITIONS, Task
-from tests.patience import PLENTY
 from tests.pymw_bridge.master import jobs
-from tests.pymw_bridge.master.gate import Gate
+from tests.pymw_bridge.master.manual_interface import Gate
+from tests.timeouts import PLENTY
 
 
 def test_it_is_an_executor(interface_name):

@@ -11,8 +11,8 @@ import pytest
 
 from pymw_bridge.boinc.functions.image import recipe
 from pymw_bridge.interpreter.images import ImageStore
-from tests.patience import PLENTY
 from tests.pymw_bridge.boinc.scripted import Crowd, ScriptedProject
+from tests.timeouts import PLENTY
 
 ROOT = Path(__file__).resolve().parents[3]
 

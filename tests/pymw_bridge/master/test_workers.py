@@ -14,8 +14,8 @@ import pytest
 
 from pymw_bridge import TaskError, TaskTimeout, WorkerDied
 from pymw_bridge.interfaces.multicore import MulticoreInterface
-from tests.patience import PLENTY
 from tests.pymw_bridge.master import jobs
+from tests.timeouts import PLENTY
 
 ROOT = Path(__file__).resolve().parents[3]
 

@@ -11,10 +11,10 @@ from typing import Any
 import pytest
 from django.core.management import call_command
 
-from tests.stack import free_port
-from tests.tournament.processes.test_environment import load_settings
-from tournament.processes import bind
-from tournament.processes.neighbours import proxy
+from tests.live_site import free_port
+from tests.tournament.core.test_env import load_settings
+from tournament.core import bind
+from tournament.processes.doctor import proxy
 from tournament.processes.supervisor import Supervisor
 
 NAMED = "[s.SITE_URL, s.CSRF_TRUSTED_ORIGINS, s.ALLOWED_HOSTS[-1]]"

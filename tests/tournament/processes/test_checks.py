@@ -11,10 +11,10 @@ from django.core.management import CommandError, call_command
 from django.core.signing import TimestampSigner
 from django.test import Client
 
-from pymw_bridge.interpreter.releases import RELEASE
-from tournament.background import backends
-from tournament.pages.arrival import HEADER, new_pass
+from pymw_bridge.interpreter.wasmtime_versions import RELEASE
+from tournament.core import sandbox_backends
 from tournament.processes.checks import demo_accounts_in_danger
+from tournament.web.pages.proxy_check import HEADER, new_pass
 
 pytestmark = pytest.mark.django_db
 
@@ -106,7 +106,7 @@ def test_a_sandbox_without_its_image_is_said_with_what_to_run(settings, monkeypa
     assert "tournament.W002" in found()
     out = StringIO()
     call_command("doctor", stdout=out)
-    assert f"backend wasm: {backends.standing('wasm').missing}" in out.getvalue()
+    assert f"backend wasm: {sandbox_backends.standing('wasm').missing}" in out.getvalue()
     assert "python -m pacman_engine image build" in out.getvalue()
 
 
@@ -121,9 +121,11 @@ def test_a_complete_sandbox_is_said_with_its_image(settings, runtime_image):
 def test_a_trusted_server_that_lacks_a_layer_of_the_jail_names_it(settings, monkeypatch):
     assert "tournament.W005" not in found()
     settings.NATIVE_TRUSTED = True
-    monkeypatch.setattr(backends, "missing_native_layers", lambda: ["Landlock", "bubblewrap"])
+    monkeypatch.setattr(
+        sandbox_backends, "missing_native_layers", lambda: ["Landlock", "bubblewrap"]
+    )
     assert "tournament.W005" in found()
-    assert "Landlock; bubblewrap" in backends.standing("native").missing
+    assert "Landlock; bubblewrap" in sandbox_backends.standing("native").missing
     out = StringIO()
     call_command("doctor", stdout=out)
     assert "backend native: requires Landlock; bubblewrap" in out.getvalue()

@@ -6,9 +6,9 @@ import io
 
 import pytest
 
-from pacman_engine.teams.archive import read_upload
+from pacman_engine.teams.upload.archive import read_upload
 from tournament.processes.demo import entrants
-from tournament.processes.demo.watch import Bar
+from tournament.processes.demo.progress import Bar
 
 
 @pytest.mark.parametrize("name", entrants.entrant_names())

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.programs import Program
+from tests.live_site import ROOT, Site
 from tests.pymw_bridge.celery.brokers import Redis, running
-from tests.stack import ROOT, Site
+from tests.subprocesses import Program
 
 pytestmark = pytest.mark.stack
 
@@ -24,11 +24,11 @@ def test_a_machine_with_nothing_but_the_broker_plays_a_tournament(tmp_path: Path
     with running(broker), Program(PLAY, {**address, **own}) as lab:
         lab.await_line("pymw-1-pacman-.*processes: 1, broker: redis://")
         with Site(tmp_path, **address, PYMW_INTERFACE="celery") as site:
-            site.run("-m", "tests.fill", "people")
-            site.run("-m", "tests.fill", "teams", *TEAMS)
+            site.run("-m", "tests.seed_site", "people")
+            site.run("-m", "tests.seed_site", "teams", *TEAMS)
             ready = "SELECT COUNT(*) FROM agents_agent WHERE state = 'ready'"
             site.wait_for(lambda: site.value(ready) == 2, "both agents are ready")
-            site.run("-m", "tests.fill", "start", "Spring cup", "20", "server")
+            site.run("-m", "tests.seed_site", "start", "Spring cup", "20", "server")
             done = "SELECT state FROM tournaments_tournament"
             site.wait_for(lambda: site.value(done) == "finished", "the tournament is finished")
             assert "to the second interface" not in site.log()

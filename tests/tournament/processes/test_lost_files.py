@@ -8,10 +8,10 @@ from io import StringIO
 import pytest
 from django.core.management import call_command
 
-from tests.tournament.tournaments.contest import enter_agents, play, started
-from tournament.agents.models import Agent, Check
-from tournament.files import store
-from tournament.tournaments.models import Job, Match
+from tests.tournament.pipeline.real_tournament import enter_agents, play, started
+from tournament.core.files import store
+from tournament.domain.agents.models import Agent, Check
+from tournament.domain.tournaments.models import Job, Match
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -15,10 +15,10 @@ from aiosmtpd.smtp import AuthResult, LoginPassword
 from django.test import Client
 
 from tests.certificate import certificate
-from tests.tournament.mail.server import MailServer, running, use
-from tests.tournament.processes.test_environment import load_settings
-from tournament.accounts.mail import send_password_reset
-from tournament.processes.neighbours import mail
+from tests.tournament.core.mail.server import MailServer, running, use
+from tests.tournament.core.test_env import load_settings
+from tournament.classroom.password_reset import send_password_reset
+from tournament.processes.doctor import mail
 
 PASSWORD = "s3cret"
 SECURITY = "[s.EMAIL_USE_SSL, s.EMAIL_USE_TLS]"

@@ -19,15 +19,15 @@ from urllib.request import HTTPCookieProcessor, HTTPSHandler, Request, build_ope
 
 import pytest
 
-from pacman_engine.teams.archive import TeamArchive, find_team
-from pymw_bridge.boinc.protocol.web import passwd_hash
-from tests.fill import PASSWORD
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from pymw_bridge.boinc.protocol.account_rpc import passwd_hash
+from tests.live_site import ROOT, answers, free_port
+from tests.migrated_db import give_tables
 from tests.nginx import Proxy, nginx
-from tests.patience import PLENTY
-from tests.programs import Program, await_true
-from tests.stack import ROOT, answers, free_port
-from tests.tables import give_tables
-from tournament.processes.neighbours import proxy as doctor
+from tests.seed_site import PASSWORD
+from tests.subprocesses import Program, await_true
+from tests.timeouts import PLENTY
+from tournament.processes.doctor import proxy as doctor
 
 pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("nginx")]
 
@@ -55,7 +55,7 @@ def web(folder: Path) -> Iterator[tuple[int, int]]:
     }
     settings = {**os.environ, **environment}
     give_tables(folder / "var")
-    subprocess.run([sys.executable, "-m", "tests.fill", "people"], env=settings, check=True)
+    subprocess.run([sys.executable, "-m", "tests.seed_site", "people"], env=settings, check=True)
     with Program([*MANAGE, "web", "--skip-checks"], environment) as program:
         await_true(lambda: answers(port), "the site answers", program.process, log=str)
         yield port, public

@@ -10,9 +10,9 @@ import pytest
 from django.core.management import CommandError
 
 from pacman_engine import numpy_image
-from tests.programs import await_true
-from tests.stack import ROOT
-from tests.tables import give_tables
+from tests.live_site import ROOT
+from tests.migrated_db import give_tables
+from tests.subprocesses import await_true
 from tournament.processes import sandbox
 
 BROKEN = [sys.executable, "-c", "import sys; print('first', file=sys.stderr); sys.exit('{}')"]

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.stack import ROOT
+from tests.live_site import ROOT
 
 
 class Machine:

@@ -10,8 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.programs import await_gone, descendants, parent_of
-from tests.stack import Site, direct_children
+from tests.live_site import Site, direct_children
+from tests.subprocesses import await_gone, descendants, parent_of
 
 pytestmark = pytest.mark.stack
 
@@ -37,7 +37,7 @@ def kill(site: Site, pid: int) -> None:
 
 
 def upload(site: Site, *teams: tuple[str, str, str]) -> None:
-    site.run("-m", "tests.fill", "teams", *chain(*teams))
+    site.run("-m", "tests.seed_site", "teams", *chain(*teams))
 
 
 def one_row(site: Site, table: str, state: str) -> int | None:
@@ -86,10 +86,10 @@ def assert_everything_once(site: Site) -> None:
 
 def test_whatever_is_killed_everything_is_finished_exactly_once(tmp_path: Path):
     with Site(tmp_path, WEB_PROCESSES="2") as site:
-        site.run("-m", "tests.fill", "people")
+        site.run("-m", "tests.seed_site", "people")
         assert_several_web_processes_beside_one_master(site)
         kill_while_uploads_are_checked(site)
-        site.run("-m", "tests.fill", "start", "Spring cup", "300", "server")
+        site.run("-m", "tests.seed_site", "start", "Spring cup", "300", "server")
         kill_while_matches_are_played(site)
         site.kill()  # everything at once
         site.start(PYMW_INTERFACE="fallback")

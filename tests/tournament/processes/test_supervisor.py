@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-from tests.programs import Program, await_gone
+from tests.subprocesses import Program, await_gone
 
 DRIVER = """
 import sys

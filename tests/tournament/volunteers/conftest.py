@@ -6,8 +6,8 @@ from typing import Any
 
 import pytest
 
-from tournament.accounts.models import User
-from tournament.volunteers import keys
+from tournament.domain.accounts.models import User
+from tournament.volunteers import account_keys
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.models import Device
 from tournament.volunteers.services.people import volunteer_of
@@ -26,9 +26,9 @@ def make_volunteers_device(db: None) -> Callable[..., Any]:
             volunteer.save()
         made = datetime.fromtimestamp(created, UTC)
         device = Device.objects.create(
-            user=user, name="a device", nonce=keys.new_nonce(), created_at=made
+            user=user, name="a device", nonce=account_keys.new_nonce(), created_at=made
         )
-        key = keys.device_key(device)
+        key = account_keys.device_key(device)
         return DjangoStore().device(key), key
 
     return make

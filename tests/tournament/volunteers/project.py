@@ -5,10 +5,9 @@ from __future__ import annotations
 import time
 from itertools import count
 
-from tournament.courses.models import FIRST
-from tournament.templatetags.pieces import moment
+from tournament.domain.courses.models import FIRST
+from tournament.volunteers.account_keys import new_nonce
 from tournament.volunteers.boinc_store import DjangoStore
-from tournament.volunteers.keys import new_nonce
 from tournament.volunteers.models import AppVersion, Device, Host, Result, Volunteer, Workunit
 from tournament.volunteers.states import (
     AssimilateState,
@@ -17,6 +16,7 @@ from tournament.volunteers.states import (
     ServerState,
     ValidateState,
 )
+from tournament.web.common.templatetags.components import moment
 
 HOUR = 3600.0
 NUMBERS = count(1)

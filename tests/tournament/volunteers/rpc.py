@@ -15,7 +15,7 @@ from pymw_bridge.boinc.protocol.upload import UploadReply, read_upload_reply
 from pymw_bridge.boinc.rows import AppFile, AppVersion, InputFile, Workunit
 from pymw_bridge.boinc.states import Reach
 from pymw_bridge.boinc.transfer.tokens import private_name
-from tests.pymw_bridge.boinc.calling import (
+from tests.pymw_bridge.boinc.fake_client import (
     LINUX,
     OUTPUT,
     PC,
@@ -25,9 +25,9 @@ from tests.pymw_bridge.boinc.calling import (
     submitted,
     upload_header,
 )
-from tournament.files import store
+from tournament.core.files import store
+from tournament.volunteers.account_keys import device_key, project_secret
 from tournament.volunteers.boinc_store import DjangoStore
-from tournament.volunteers.keys import device_key, project_secret
 from tournament.volunteers.project import APP_NAME
 from tournament.volunteers.services.devices import create_device
 from tournament.volunteers.services.people import volunteer_of

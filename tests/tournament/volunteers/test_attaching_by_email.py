@@ -6,12 +6,12 @@ import re
 
 import pytest
 
-from pymw_bridge.boinc.protocol.web import find_schedulers, passwd_hash
+from pymw_bridge.boinc.protocol.account_rpc import find_schedulers, passwd_hash
 from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit
-from tournament.volunteers.keys import email_password
+from tournament.volunteers.account_keys import email_password
 from tournament.volunteers.models import Device
-from tournament.volunteers.rpc_views import attach
 from tournament.volunteers.services.people import reset_password, volunteer_of
+from tournament.web.boinc import attach
 
 pytestmark = pytest.mark.django_db
 LOOKUP = "/boinc/lookup_account.php"

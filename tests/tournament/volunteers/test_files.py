@@ -8,14 +8,14 @@ from urllib.parse import urlsplit
 import pytest
 from django.db import OperationalError
 
-from tests.pymw_bridge.boinc.calling import OUTPUT
+from tests.pymw_bridge.boinc.fake_client import OUTPUT
 from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit
-from tournament.requests.slots import TAKING, Slots, slots
-from tournament.volunteers import keys, project
+from tournament.core.http.concurrency import TAKING, Slots, slots
+from tournament.volunteers import account_keys, project
 from tournament.volunteers.models import Result
-from tournament.volunteers.rpc_views import files
 from tournament.volunteers.services.devices import revoke_device
 from tournament.volunteers.states import ServerState
+from tournament.web.boinc import files
 
 pytestmark = pytest.mark.django_db
 
@@ -224,10 +224,10 @@ def test_there_are_fewer_slots_than_threads(settings):
 
 
 def test_the_secret_of_tokens_is_not_the_key_of_the_site(settings):
-    secret = keys.project_secret()
+    secret = account_keys.project_secret()
     assert settings.SECRET_KEY.encode() not in secret
     settings.SECRET_KEY = "another" * 9
-    assert keys.project_secret() != secret
+    assert account_keys.project_secret() != secret
 
 
 def test_the_site_finds_what_it_staged(settings):

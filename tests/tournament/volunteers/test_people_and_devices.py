@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from django.core.exceptions import ValidationError
 
-from tournament.accounts.models import User
-from tournament.volunteers import keys
+from tournament.domain.accounts.models import User
+from tournament.volunteers import account_keys
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.models import Device, ProjectEvent
 from tournament.volunteers.services import devices, people
@@ -20,34 +20,34 @@ def events():
 
 def test_a_key_is_forty_digits_and_always_the_same(bob):
     device = devices.create_device(user=bob, name="My laptop")
-    key = keys.device_key(device)
+    key = account_keys.device_key(device)
     assert len(key) == 40
     assert set(key) <= set("0123456789abcdef")
-    assert keys.device_key(Device.objects.get()) == key
+    assert account_keys.device_key(Device.objects.get()) == key
     assert DjangoStore().device(key).owner == bob.pk
 
 
 def test_no_key_follows_from_what_the_database_holds(bob, settings):
     device = devices.create_device(user=bob, name="pc")
-    key = keys.device_key(device)
+    key = account_keys.device_key(device)
     settings.SECRET_KEY = "the same database with another secret"
     assert DjangoStore().device(key) is None
-    assert keys.device_key(device) != key
+    assert account_keys.device_key(device) != key
 
 
 def test_two_devices_have_two_keys(bob, eve):
     three = [devices.create_device(user=user, name="pc") for user in (bob, bob, eve)]
-    assert len({keys.device_key(device)[8:] for device in three}) == 3
+    assert len({account_keys.device_key(device)[8:] for device in three}) == 3
 
 
 def test_the_number_in_a_key_cannot_be_exchanged(bob, eve):
     one, other = (devices.create_device(user=user, name="pc") for user in (bob, eve))
-    mixed = f"{other.pk:08x}{keys.device_key(one)[8:]}"
+    mixed = f"{other.pk:08x}{account_keys.device_key(one)[8:]}"
     assert DjangoStore().device(mixed) is None
 
 
 def test_the_key_of_somebody_who_has_left_opens_nothing(bob):
-    key = keys.device_key(devices.create_device(user=bob, name="pc"))
+    key = account_keys.device_key(devices.create_device(user=bob, name="pc"))
     bob.is_active = False
     bob.save()
     assert DjangoStore().device(key) is None
@@ -82,7 +82,7 @@ def test_nobody_has_keys_without_end(bob):
 
 
 def test_using_a_key_is_noted_once_a_minute(bob, django_assert_num_queries):
-    key = keys.device_key(devices.create_device(user=bob, name="pc"))
+    key = account_keys.device_key(devices.create_device(user=bob, name="pc"))
     DjangoStore().device(key)
     assert Device.objects.get().last_seen is not None
     with django_assert_num_queries(1):
@@ -118,9 +118,9 @@ def test_admitting_and_its_end_are_written_down_once(ada, bob):
 
 
 def test_the_password_for_boinc_is_made_anew_on_request(bob):
-    old = keys.email_password(people.volunteer_of(user=bob))
+    old = account_keys.email_password(people.volunteer_of(user=bob))
     people.reset_password(user=bob)
-    new = keys.email_password(people.volunteer_of(user=bob))
+    new = account_keys.email_password(people.volunteer_of(user=bob))
     assert old != new
     assert len(new) == 23
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from django.test import Client
 
-from tournament.accounts.permissions import TABLE, Audience, Resource
-from tournament.volunteers.rpc_urls import before_attaching, urlpatterns
+from tournament.domain.permissions import TABLE, Audience, Resource
+from tournament.web.boinc.urls import before_attaching, urlpatterns
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 TOKEN = "0" * 32

@@ -6,20 +6,20 @@ import time
 
 import pytest
 
-from pymw_bridge.boinc.judging.purge import Purger
+from pymw_bridge.boinc.validation.purge import Purger
+from tests.tournament.volunteers.busy_project import make_scene
 from tests.tournament.volunteers.rpc import BoincClient
-from tests.tournament.volunteers.scene import make_scene
-from tournament.accounts.models import User
-from tournament.standings.selectors import standings
+from tournament.domain.accounts.models import User
+from tournament.results.standings.selectors import standings
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.events import record
 from tournament.volunteers.models import Host, ProjectEvent, Result, Workunit, WorkunitFile
-from tournament.volunteers.page_selectors.everybody import givers, place_of, totals
-from tournament.volunteers.page_selectors.mine import contribution_of
-from tournament.volunteers.page_selectors.of_job import whereabouts
-from tournament.volunteers.page_selectors.staff import open_workunits
 from tournament.volunteers.project import project_settings
 from tournament.volunteers.states import AssimilateState, FileDeleteState
+from tournament.web.volunteers.queries.mine import contribution_of
+from tournament.web.volunteers.queries.of_job import whereabouts
+from tournament.web.volunteers.queries.public import givers, place_of, totals
+from tournament.web.volunteers.queries.staff import open_workunits
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 

@@ -15,10 +15,10 @@ from pacman_engine import ENGINE_VERSION
 from pymw_bridge.boinc.protocol.reply import SchedulerReply
 from pymw_bridge.boinc.rows import InputFile
 from pymw_bridge.boinc.signing import SigningKey, verify, verify_file, verify_introduction
-from tests.pymw_bridge.boinc.calling import LINUX
+from tests.pymw_bridge.boinc.fake_client import LINUX
 from tests.pymw_bridge.boinc.workers import write_worker
 from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit
-from tournament.files import store
+from tournament.core.files import store
 from tournament.volunteers import project
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.checks import check_private_key, check_program, check_project

@@ -13,16 +13,16 @@ from pymw_bridge.boinc.protocol import read_reply
 from pymw_bridge.boinc.protocol.request import ReportedResult
 from pymw_bridge.boinc.signing import SigningKey
 from pymw_bridge.boinc.states import ClientState, ServerState
-from tests.pymw_bridge.boinc.calling import is_put_off
+from tests.pymw_bridge.boinc.fake_client import is_put_off
 from tests.tournament.volunteers.rpc import SCHEDULER, BoincClient, device_of, publish_app, submit
-from tournament.requests.slots import SILENCE, Slots
+from tournament.core.http.concurrency import SILENCE, Slots
+from tournament.volunteers.account_keys import device_key
 from tournament.volunteers.keyring import Keyring, save_keyring
-from tournament.volunteers.keys import device_key
 from tournament.volunteers.models import Device, Host, Result
-from tournament.volunteers.rpc_views import scheduler
 from tournament.volunteers.services.devices import revoke_device
 from tournament.volunteers.services.hosts import distrust
 from tournament.volunteers.services.people import unadmit
+from tournament.web.boinc import scheduler
 
 pytestmark = pytest.mark.django_db
 RECORDINGS = Path(__file__).parents[2] / "data" / "boinc"
@@ -178,7 +178,7 @@ def test_while_the_database_is_away_clients_are_put_off(bob, work, monkeypatch):
         raise OperationalError(2006, "server has gone away")
 
     with monkeypatch.context() as away:
-        away.setattr("tournament.volunteers.keys.device_of_key", gone)
+        away.setattr("tournament.volunteers.account_keys.device_of_key", gone)
         reply = client.ask()
     assert is_put_off(reply)
     assert client.ask().results

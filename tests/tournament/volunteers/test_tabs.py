@@ -9,8 +9,8 @@ from pymw_bridge.boinc.protocol.request import SchedulerRequest
 from pymw_bridge.boinc.protocol.request_writer import write_request
 from tournament.volunteers import project
 from tournament.volunteers.models import Host
-from tournament.volunteers.page_selectors.everybody import platforms
 from tournament.volunteers.services import devices
+from tournament.web.volunteers.queries.public import platforms
 
 pytestmark = pytest.mark.django_db
 

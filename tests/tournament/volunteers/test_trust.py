@@ -8,18 +8,18 @@ import pytest
 from django.utils import timezone
 
 from pymw_bridge.boinc import rows
-from pymw_bridge.boinc.judging.daemon import Daemon
-from pymw_bridge.boinc.judging.judge import DocumentJudge
 from pymw_bridge.boinc.states import ErrorMask, Outcome, Reach, ServerState, ValidateState
-from tests.tournament.season import season
-from tournament.privacy.deletion import delete_person
-from tournament.tournaments.controls import cancel, requeue
-from tournament.tournaments.models import AuditEvent, Job
+from pymw_bridge.boinc.validation.daemon import Daemon
+from pymw_bridge.boinc.validation.output_check import DocumentJudge
+from tests.tournament.factories import season
+from tournament.classroom.privacy.deletion import delete_person
+from tournament.domain.tournaments.models import AuditEvent, Job
+from tournament.pipeline.controls import cancel, requeue
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.models import Device, Host, ProjectEvent, Result, Workunit
-from tournament.volunteers.phases import Phase, phase_of
 from tournament.volunteers.project import project_settings
 from tournament.volunteers.services import hosts, people, workunits
+from tournament.web.volunteers.result_phases import Phase, phase_of
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 from django.db.models import QuerySet
 
 from pacman_engine.agents import BAD_TEAMS, team_names
-from pacman_engine.teams.archive import TeamArchive, find_team
-from tournament.agents.models import Agent, Check, Team
-from tournament.agents.services import teams, uploads
-from tournament.background.work import WorkState
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from tournament.classroom.teams import membership
+from tournament.core.background.work import WorkState
+from tournament.domain.agents.models import Agent, Check, Team
+from tournament.pipeline.submissions import uploads
 from tournament.processes.demo import people
 
 PATIENT = """\
@@ -42,7 +43,7 @@ def ensure_entrants(names: list[str]) -> None:
         user = people.student(number)
         team = Team.objects.filter(memberships__user=user).first()
         if team is None:
-            team = teams.found_team(user=user, name=title(name))
+            team = membership.found_team(user=user, name=title(name))
         if not team.agents.exists():
             data = archive_of(name).to_zip()
             uploads.upload(team=team, user=user, filename=f"{name}.zip", data=data)

@@ -5,8 +5,8 @@ from __future__ import annotations
 import secrets
 from dataclasses import dataclass
 
-from tournament.accounts import services
-from tournament.accounts.models import User
+from tournament.classroom import accounts
+from tournament.domain.accounts.models import User
 
 INSTRUCTOR = "ada"
 STUDENTS = (
@@ -62,9 +62,9 @@ def close_accounts() -> int:
 
 def _make(username: str) -> Login:
     password = _password()
-    user = services.sign_up(username=username, email=f"{username}@demo.invalid", password=password)
+    user = accounts.sign_up(username=username, email=f"{username}@demo.invalid", password=password)
     if username == INSTRUCTOR:
-        services.make_instructor(name=username)
+        accounts.make_instructor(name=username)
     User.objects.filter(pk=user.pk).update(is_demo=True)
     user.refresh_from_db()
     return Login(username, password, user.get_role_display().lower())

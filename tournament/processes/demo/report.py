@@ -11,13 +11,13 @@ import sys
 from collections.abc import Iterable
 
 from pacman_engine.agents import good_team_names
-from tournament.agents.models import Agent
-from tournament.agents.states import AgentState
-from tournament.files import store
+from tournament.core.files import store
+from tournament.domain.agents.models import Agent
+from tournament.domain.agents.states import AgentState
+from tournament.domain.tournaments.models import Backend, Match, Tournament
 from tournament.processes.demo import entrants
 from tournament.processes.demo.people import Login
-from tournament.standings.selectors import standings
-from tournament.tournaments.models import Backend, Match, Tournament
+from tournament.results.standings.selectors import standings
 
 
 def logins(accounts: Iterable[Login]) -> str:

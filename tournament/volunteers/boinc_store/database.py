@@ -14,9 +14,9 @@ from django.db.backends.base.operations import BaseDatabaseOperations
 
 from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.store import Convert, Database, StoreUnavailable, columns
-from tournament.accounts.models import Role, User
-from tournament.courses.models import Course
-from tournament.database import transactions
+from tournament.core.database import transactions
+from tournament.domain.accounts.models import Role, User
+from tournament.domain.courses.models import Course
 from tournament.volunteers import models
 
 T = TypeVar("T")

@@ -10,7 +10,7 @@ from django.utils import timezone
 
 from pymw_bridge.boinc.rows import AppVersion, Device, Host
 from pymw_bridge.boinc.store import Store, Tables
-from tournament.volunteers import keys, models
+from tournament.volunteers import account_keys, models
 from tournament.volunteers.selectors import batches_for
 
 from .database import ADMITTED, SiteDatabase, answering
@@ -39,12 +39,12 @@ class DjangoStore(Store):
     @answering()
     def device(self, key: str) -> Device | None:
         """The device of an account key; None if there is none or it was revoked."""
-        number = keys.device_of_key(key)
+        number = account_keys.device_of_key(key)
         if number is None:
             return None
         found = self._db.rows(_DEVICE, [number])
         for nonce, seen, created, owner, name, email, admitted, credit, courses in found:
-            if keys.is_key_of(key, number=number, nonce=nonce):
+            if account_keys.is_key_of(key, number=number, nonce=nonce):
                 _note_seen(number, _seconds(seen))
                 about = (owner, name, email, bool(admitted))
                 batches = batches_for(owner) if courses > 1 else None

@@ -5,13 +5,13 @@ from __future__ import annotations
 from django.db import transaction
 from django.utils import timezone
 
-from tournament.accounts.models import User
-from tournament.accounts.names import clean_title
-from tournament.database.transactions import atomically
-from tournament.volunteers.keys import new_nonce
+from tournament.core.database.transactions import atomically
+from tournament.domain.accounts.models import User
+from tournament.domain.accounts.names import clean_title
+from tournament.volunteers.account_keys import new_nonce
 from tournament.volunteers.models import BY_EMAIL, FOR_TABS, MAX_DEVICE_NAME, Device
 
-from .give_up import give_up_results, hold_hosts
+from .abandon import give_up_results, hold_hosts
 from .people import volunteer_of
 
 MAX_DEVICES = 20

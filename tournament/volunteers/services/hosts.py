@@ -7,20 +7,20 @@ from collections.abc import Iterable
 from django.db.models import Q
 
 from pymw_bridge.boinc.rows import Workunit
-from tournament.accounts.models import User
-from tournament.database.locks import hold
-from tournament.database.transactions import atomically
-from tournament.plurals import counted
-from tournament.tournaments.controls import play_afresh
-from tournament.tournaments.models import Job, Tournament
-from tournament.tournaments.states import OPEN_JOB_STATES, JobState
-from tournament.tournaments.transitions import IllegalTransition
+from tournament.core.database.locks import hold
+from tournament.core.database.transactions import atomically
+from tournament.core.plurals import counted
+from tournament.domain.accounts.models import User
+from tournament.domain.tournaments.models import Job, Tournament
+from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
+from tournament.domain.tournaments.transitions import IllegalTransition
+from tournament.pipeline.controls import play_afresh
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.events import record
 from tournament.volunteers.models import Host
 from tournament.volunteers.states import Reach
 
-from .give_up import give_up_results
+from .abandon import give_up_results
 
 Actor = User | None
 ON_THE_WAY = (*OPEN_JOB_STATES, JobState.DONE)

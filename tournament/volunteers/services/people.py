@@ -7,16 +7,16 @@ from typing import Any
 from django.db import transaction
 from django.utils import timezone
 
-from tournament.accounts.models import User
-from tournament.courses.models import FIRST, AnyCourse, key_of
-from tournament.database.transactions import atomically
+from tournament.core.database.transactions import atomically
+from tournament.domain.accounts.models import User
+from tournament.domain.courses.models import FIRST, AnyCourse, key_of
+from tournament.volunteers.account_keys import new_nonce
 from tournament.volunteers.events import record
-from tournament.volunteers.keys import new_nonce
 from tournament.volunteers.models import Volunteer, Workunit
 from tournament.volunteers.selectors import admitted_to, foreign_batches
 
-from .give_up import give_up_results, hold_hosts
-from .parties import keep_from
+from .abandon import give_up_results, hold_hosts
+from .conflicts import keep_from
 
 
 def volunteer_of(*, user: User) -> Volunteer:

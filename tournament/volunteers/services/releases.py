@@ -11,7 +11,7 @@ from pymw_bridge.boinc.releases import API_VERSION, next_number, versions_of
 from pymw_bridge.boinc.signing import UnusableKey, verify, verify_introduction
 from pymw_bridge.boinc.transfer.compressed import compress
 from pymw_bridge.boinc.worker_folder import WorkerFolder
-from tournament.files import store
+from tournament.core.files import store
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.keyring import Keyring, keyring, save_keyring
 from tournament.volunteers.models import TAB, AppVersion

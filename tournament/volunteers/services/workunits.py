@@ -9,14 +9,14 @@ from django.template.defaultfilters import pluralize
 
 from pymw_bridge.boinc import rows
 from pymw_bridge.boinc.states import ErrorMask
-from tournament.accounts.models import User
-from tournament.tournaments.models import Job
-from tournament.tournaments.states import OPEN_JOB_STATES
+from tournament.domain.accounts.models import User
+from tournament.domain.tournaments.models import Job
+from tournament.domain.tournaments.states import OPEN_JOB_STATES
 from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.events import record
 from tournament.volunteers.models import Workunit
 
-from .give_up import give_up_results
+from .abandon import give_up_results
 
 
 class NotUnderWay(Exception):

@@ -3,7 +3,7 @@
 // It imports from "host" the globals `fuel` (what is left) and `pages` (the most memory; see counting.js)
 // and, where it made one, its `memory`. Functions keep their numbers, so traps name the right ones.
 import { Reader, Writer, longer, ofAnotherMake, sections, withSections } from "../bytes.js";
-import { counting } from "./counting.js";
+import { counting } from "./fuel.js";
 import { I32, I64, next, numberAt, op } from "./instructions.js";
 import { withStacks } from "./stacks.js";
 

@@ -9,10 +9,10 @@ from pymw_bridge.boinc.states import ErrorMask
 from pymw_bridge.boinc.tasks.submission import Terms
 from pymw_bridge.interfaces.boinc import BoincInterface
 from pymw_bridge.interfaces.fallback import FallbackInterface
-from tests.patience import PLENTY
 from tests.pymw_bridge.boinc.interface.conftest import Clock, wait_until
 from tests.pymw_bridge.boinc.scripted import Crowd
 from tests.pymw_bridge.master import jobs
+from tests.timeouts import PLENTY
 
 IDENTITY = "tests.pymw_bridge.master.jobs:identity"
 PATIENCE = 600.0

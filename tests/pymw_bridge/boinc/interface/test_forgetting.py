@@ -7,9 +7,9 @@ import pytest
 from pymw_bridge import Master
 from pymw_bridge.boinc.states import FileDeleteState
 from pymw_bridge.interfaces.boinc import BoincInterface
-from tests.patience import PLENTY
 from tests.pymw_bridge.boinc.interface.conftest import Clock, wait_until
 from tests.pymw_bridge.master import jobs
+from tests.timeouts import PLENTY
 
 DAY = 86_400.0
 

@@ -11,7 +11,7 @@ from pymw_bridge import Master
 from pymw_bridge.boinc.documents import WorkunitDocument
 from pymw_bridge.boinc.functions.image import function_image
 from pymw_bridge.boinc.functions.run import run_function
-from pymw_bridge.boinc.tasks.packing import shipped
+from pymw_bridge.boinc.tasks.payload import shipped
 from pymw_bridge.boinc.tasks.server_task import compute
 from pymw_bridge.call import CallMaker
 from pymw_bridge.interpreter.constants import WASMTIME

@@ -12,9 +12,9 @@ from pymw_bridge.boinc.states import ErrorMask, FileDeleteState, ServerState
 from pymw_bridge.boinc.store import StoreUnavailable
 from pymw_bridge.boinc.tasks.submission import Terms
 from pymw_bridge.interfaces.boinc import BoincInterface
-from tests.patience import PLENTY
 from tests.pymw_bridge.boinc.interface.conftest import Clock, wait_until
 from tests.pymw_bridge.master import jobs
+from tests.timeouts import PLENTY
 
 
 def workunit_of(project, key):
@@ -258,7 +258,7 @@ def test_a_task_may_come_back_while_it_is_being_cancelled(project, crowd):
 
 def test_closing_waits_for_no_look(project, monkeypatch):
     """The end is asked for just when the thread is about to look again."""
-    monkeypatch.setattr("pymw_bridge.interfaces.sending._LOOK", 3600.0)
+    monkeypatch.setattr("pymw_bridge.interfaces.remote_base._LOOK", 3600.0)
     interface = BoincInterface(project=project.resources())
     closing = threading.Thread(target=interface.close)
 

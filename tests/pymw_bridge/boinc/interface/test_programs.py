@@ -19,7 +19,7 @@ EXAMPLES = Path(__file__).resolve().parents[4] / "examples" / "pymw"
 def at_home(project, monkeypatch):
     """The project is where programs look for one, and its image need not be built."""
     image = Image(hashlib.sha256(project.image.read_bytes()).hexdigest(), project.image)
-    monkeypatch.setattr("pymw_bridge.boinc.tasks.resources.function_image", lambda store: image)
+    monkeypatch.setattr("pymw_bridge.boinc.tasks.project.function_image", lambda store: image)
     monkeypatch.setenv("PYMW_BOINC_PROJECT", str(project.folder))
     return project
 

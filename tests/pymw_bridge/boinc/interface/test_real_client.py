@@ -9,12 +9,12 @@ import pytest
 
 from pacman_engine.runtime import store
 from pymw_bridge.boinc.functions.image import function_image
-from tests.packaging.built import native_worker
-from tests.programs import Program
-from tests.pymw_bridge.boinc.clients import RealClient
+from tests.live_site import free_port
+from tests.packaging.native_worker import native_worker
 from tests.pymw_bridge.boinc.interface.test_programs import EXAMPLES
-from tests.stack import free_port
-from tests.whole.volunteers.computers import attach
+from tests.pymw_bridge.boinc.real_client import RealClient
+from tests.subprocesses import Program
+from tests.system.volunteers.computers import attach
 
 pytestmark = pytest.mark.stack
 LIMIT = 600.0  # the interpreter's image is compiled on the way, and the machine may be busy

@@ -7,9 +7,9 @@ import pytest
 from pymw_bridge import Master, TaskError, TaskState
 from pymw_bridge.boinc.states import AssimilateState, ErrorMask
 from pymw_bridge.interfaces.boinc import BoincInterface
-from tests.patience import PLENTY
 from tests.pymw_bridge.boinc.interface.conftest import wait_until
 from tests.pymw_bridge.master import jobs
+from tests.timeouts import PLENTY
 
 
 def workunit_of(project, key):

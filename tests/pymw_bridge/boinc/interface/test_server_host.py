@@ -21,10 +21,10 @@ from pymw_bridge.call import CallMaker
 from pymw_bridge.interfaces import boinc
 from pymw_bridge.interfaces.inline import InlineInterface
 from pymw_bridge.task import Task
-from tests.patience import PLENTY
 from tests.pymw_bridge.boinc.interface.conftest import Clock, wait_until
-from tests.pymw_bridge.boinc.lifecycle.running import Failing
+from tests.pymw_bridge.boinc.validation.running_project import Failing
 from tests.pymw_bridge.master import jobs
+from tests.timeouts import PLENTY
 
 IDENTITY = "tests.pymw_bridge.master.jobs:identity"
 ENTRIES = (

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from pymw_bridge.boinc.tasks.packing import shipped
+from pymw_bridge.boinc.tasks.payload import shipped
 from pymw_bridge.call import CallMaker
 from pymw_bridge.errors import BadExecutable
 from pymw_bridge.shipping.bundle import Bundle

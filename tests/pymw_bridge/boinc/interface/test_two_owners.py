@@ -7,8 +7,8 @@ import pytest
 from pymw_bridge import Master
 from pymw_bridge.boinc.states import ServerState
 from pymw_bridge.interfaces.boinc import BoincInterface
-from tests.patience import PLENTY
 from tests.pymw_bridge.boinc.interface.conftest import Clock, wait_until
+from tests.timeouts import PLENTY
 
 IDENTITY = "tests.pymw_bridge.master.jobs:identity"
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from pymw_bridge import Master
+from tests.pymw_bridge.boinc.official.fake_server import Project, served
 from tests.pymw_bridge.boinc.official.hosts import Crowd, an_interface
-from tests.pymw_bridge.boinc.official.server import Project, served
 
 
 @pytest.fixture

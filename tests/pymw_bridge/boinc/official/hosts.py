@@ -12,7 +12,7 @@ from typing import Any
 from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, pack_output
 from pymw_bridge.interfaces.official import OfficialInterface
 from pymw_bridge.interpreter.images import Image
-from tests.pymw_bridge.boinc.official.server import KEY, Job, Project, served
+from tests.pymw_bridge.boinc.official.fake_server import KEY, Job, Project, served
 from tests.pymw_bridge.boinc.scripted import Repeating, compute
 
 

@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 
 from pymw_bridge.boinc.__main__ import main
-from pymw_bridge.boinc.official import checkup
-from pymw_bridge.boinc.official.checkup import held_up
-from tests.patience import PLENTY
+from pymw_bridge.boinc.official import check as checkup
+from pymw_bridge.boinc.official.check import held_up
 from tests.pymw_bridge.boinc.interface.conftest import wait_until
+from tests.pymw_bridge.boinc.official.fake_server import KEY
 from tests.pymw_bridge.boinc.official.hosts import Crowd, an_interface, play_all
-from tests.pymw_bridge.boinc.official.server import KEY
 from tests.pymw_bridge.master import jobs
+from tests.timeouts import PLENTY
 
 
 @pytest.fixture

@@ -7,8 +7,8 @@ import pytest
 import pymw_bridge.compat as pymw
 from pymw_bridge import InterfaceException
 from pymw_bridge.interpreter.images import ImageStore
+from tests.pymw_bridge.boinc.official.fake_server import KEY
 from tests.pymw_bridge.boinc.official.hosts import Crowd
-from tests.pymw_bridge.boinc.official.server import KEY
 from tests.pymw_bridge.master import jobs
 
 
@@ -16,7 +16,7 @@ from tests.pymw_bridge.master import jobs
 def interface(url, tmp_path, monkeypatch):
     """What programs of 2008 get for the address of a project; its image is nobody's business."""
     monkeypatch.setenv("PYMW_OFFICIAL_KEY", KEY)
-    monkeypatch.setattr("pymw_bridge.boinc.tasks.packing.function_image", lambda store: image)
+    monkeypatch.setattr("pymw_bridge.boinc.tasks.payload.function_image", lambda store: image)
     image = ImageStore(tmp_path / "images").keep(b"no image")
     return pymw.interfaces.boinc.BOINCInterface(url, poll=0.1)
 

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.programs import Program
+from tests.pymw_bridge.boinc.official.fake_server import KEY, Project, served
 from tests.pymw_bridge.boinc.official.hosts import Crowd
-from tests.pymw_bridge.boinc.official.server import KEY, Project, served
+from tests.subprocesses import Program
 
 PROGRAM = """
 import sys

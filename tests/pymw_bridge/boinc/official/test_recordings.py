@@ -21,7 +21,7 @@ from pymw_bridge.boinc.official.replies import (
     ServerAway,
     has_messages_of_php,
 )
-from tests.pymw_bridge.boinc.official.server import KEY, Batch, Project
+from tests.pymw_bridge.boinc.official.fake_server import KEY, Batch, Project
 from tests.pymw_bridge.boinc.protocol.recordings import FOLDER
 
 RECORDED = json.loads((FOLDER / "official.json").read_text("utf-8"))

@@ -17,15 +17,15 @@ from pymw_bridge import (
     get_interface,
 )
 from pymw_bridge.boinc.documents import pack_output
-from pymw_bridge.boinc.judging.judge import Finding
-from pymw_bridge.boinc.official import following, stock
+from pymw_bridge.boinc.official import polling, reconcile
 from pymw_bridge.boinc.tasks.terms import Terms
+from pymw_bridge.boinc.validation.output_check import Finding
 from pymw_bridge.codec import ResultDocument
-from tests.patience import PLENTY
 from tests.pymw_bridge.boinc.interface.conftest import wait_until
+from tests.pymw_bridge.boinc.official.fake_server import KEY
 from tests.pymw_bridge.boinc.official.hosts import an_interface, play, play_all
-from tests.pymw_bridge.boinc.official.server import KEY
 from tests.pymw_bridge.master import jobs
+from tests.timeouts import PLENTY
 
 OPERATIONS = ["create_batch", "submit_batch", "query_batch2", "retire_batch", "query_batches"]
 
@@ -164,7 +164,7 @@ def test_a_later_master_waits_for_a_submission_that_is_under_way(
 def test_a_submission_that_failed_half_way_is_made_anew(
     project, half_made, make_master, crowd, monkeypatch
 ):
-    monkeypatch.setattr(stock, "_LONGEST_SUBMISSION", 0.0)
+    monkeypatch.setattr(reconcile, "_LONGEST_SUBMISSION", 0.0)
     master = make_master()
     with crowd(master):
         assert results(submit(master, 2)) == [0, 1]
@@ -324,8 +324,8 @@ def test_a_later_batch_spoils_no_job_of_an_earlier_one(project, make_master):
 
 def test_the_next_question_waits_as_long_as_the_last_one_took(monkeypatch):
     moments = iter([100.0, 109.0, 109.0])
-    monkeypatch.setattr(following, "time", SimpleNamespace(monotonic=moments.__next__))
-    slow = following.Pace(2.0)
+    monkeypatch.setattr(polling, "time", SimpleNamespace(monotonic=moments.__next__))
+    slow = polling.Pace(2.0)
     slow.look(lambda: True)
     assert slow.rest == 9.0
 

@@ -14,8 +14,8 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from pymw_bridge.boinc.protocol import ProtocolError, read_reply, read_request
-from pymw_bridge.boinc.protocol.text import Limits, parse
 from pymw_bridge.boinc.protocol.upload import HeaderReader, read_upload_reply
+from pymw_bridge.boinc.protocol.xml_reader import Limits, parse
 from tests.pymw_bridge.boinc.protocol.recordings import recorded
 
 

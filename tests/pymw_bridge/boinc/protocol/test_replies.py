@@ -20,7 +20,7 @@ from pymw_bridge.boinc.protocol.reply import (
     SentWorkunit,
     ServerMessage,
 )
-from pymw_bridge.boinc.protocol.text import Element, Limits, parse
+from pymw_bridge.boinc.protocol.xml_reader import Element, Limits, parse
 from tests.pymw_bridge.boinc.protocol.messages import scheduler_replies
 from tests.pymw_bridge.boinc.protocol.recordings import REPLIES, recorded
 

@@ -21,7 +21,7 @@ from pymw_bridge.boinc.protocol.request import (
     StickyFile,
     Trickle,
 )
-from pymw_bridge.boinc.protocol.text import Element, Limits, parse
+from pymw_bridge.boinc.protocol.xml_reader import Element, Limits, parse
 from pymw_bridge.boinc.states import ClientState
 from tests.pymw_bridge.boinc.protocol.messages import scheduler_requests
 from tests.pymw_bridge.boinc.protocol.recordings import REQUESTS, recorded

@@ -6,7 +6,6 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from pymw_bridge.boinc.protocol.text import ProtocolError
 from pymw_bridge.boinc.protocol.upload import (
     MOST_HEADER,
     HeaderReader,
@@ -19,6 +18,7 @@ from pymw_bridge.boinc.protocol.upload import (
     write_upload_header,
     write_upload_reply,
 )
+from pymw_bridge.boinc.protocol.xml_reader import ProtocolError
 from tests.pymw_bridge.boinc.protocol.messages import uploads
 from tests.pymw_bridge.boinc.protocol.recordings import recorded
 

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.pymw_bridge.boinc.world import Client, World
+from tests.pymw_bridge.boinc.sqlite_project import Client, World
 
 
 @pytest.fixture

@@ -7,8 +7,8 @@ from collections.abc import Callable
 
 from pymw_bridge.boinc.protocol.reply import SchedulerReply
 from pymw_bridge.boinc.states import Outcome, ServerState
-from tests.pymw_bridge.boinc.calling import done
-from tests.pymw_bridge.boinc.world import Client, World
+from tests.pymw_bridge.boinc.fake_client import done
+from tests.pymw_bridge.boinc.sqlite_project import Client, World
 
 
 def test_identical_requests_at_once_get_the_same_work(world: World, ada: Client) -> None:

@@ -10,8 +10,8 @@ from dataclasses import replace
 
 import pytest
 
-from tests.pymw_bridge.boinc.calling import PC
-from tests.pymw_bridge.boinc.world import Client, World
+from tests.pymw_bridge.boinc.fake_client import PC
+from tests.pymw_bridge.boinc.sqlite_project import Client, World
 
 
 @pytest.fixture

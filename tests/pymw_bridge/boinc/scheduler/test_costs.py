@@ -10,9 +10,9 @@ from pymw_bridge.boinc.protocol.reply_reader import read_reply
 from pymw_bridge.boinc.protocol.request import InProgress
 from pymw_bridge.boinc.protocol.request_writer import write_request
 from pymw_bridge.boinc.scheduler import handle
-from tests.pymw_bridge.boinc.calling import done
+from tests.pymw_bridge.boinc.fake_client import done
+from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, World
 from tests.pymw_bridge.boinc.stores import Counting
-from tests.pymw_bridge.boinc.world import SETTINGS, Client, World
 
 
 @pytest.mark.parametrize(("running", "wanted"), [(2, 1), (10, 30), (60, 60)])

@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 
 from pymw_bridge.boinc.states import ErrorMask, Reach, ServerState
-from tests.pymw_bridge.boinc.calling import LINUX, PC
-from tests.pymw_bridge.boinc.world import Client, World, an_app
+from tests.pymw_bridge.boinc.fake_client import LINUX, PC
+from tests.pymw_bridge.boinc.sqlite_project import Client, World, an_app
 
 
 def test_a_result_is_sent_with_its_deadline_and_its_taker(world: World, ada: Client) -> None:

@@ -7,8 +7,8 @@ import pytest
 from pymw_bridge.boinc.protocol.reply_reader import read_reply
 from pymw_bridge.boinc.protocol.request import GpuWish
 from pymw_bridge.boinc.protocol.request_writer import write_request
-from tests.pymw_bridge.boinc.calling import done
-from tests.pymw_bridge.boinc.world import KEY_TEXT, Client, World
+from tests.pymw_bridge.boinc.fake_client import done
+from tests.pymw_bridge.boinc.sqlite_project import KEY_TEXT, Client, World
 
 
 def test_the_first_reply_greets_and_brings_the_key(ada: Client) -> None:

@@ -15,8 +15,8 @@ from pymw_bridge.boinc.protocol.request import SchedulerRequest
 from pymw_bridge.boinc.rows import Result
 from pymw_bridge.boinc.sqlite.store import SqliteStore
 from pymw_bridge.boinc.states import LOST_OUTCOMES, Outcome, ServerState
-from tests.pymw_bridge.boinc.calling import done
-from tests.pymw_bridge.boinc.world import Client, World
+from tests.pymw_bridge.boinc.fake_client import done
+from tests.pymw_bridge.boinc.sqlite_project import Client, World
 
 CLIENTS = st.integers(0, 2)
 

@@ -11,9 +11,9 @@ from pymw_bridge.boinc.protocol.request import InProgress, SchedulerRequest
 from pymw_bridge.boinc.protocol.request_writer import write_request
 from pymw_bridge.boinc.scheduler import handle
 from pymw_bridge.boinc.states import ServerState
-from tests.pymw_bridge.boinc.calling import LINUX, PC, done
+from tests.pymw_bridge.boinc.fake_client import LINUX, PC, done
+from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, World
 from tests.pymw_bridge.boinc.stores import NoOutputs, NoStore
-from tests.pymw_bridge.boinc.world import SETTINGS, Client, World
 
 
 @pytest.mark.parametrize(

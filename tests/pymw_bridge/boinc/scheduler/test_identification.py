@@ -10,8 +10,8 @@ from pymw_bridge.boinc.protocol.request import HostInfo, SchedulerRequest
 from pymw_bridge.boinc.rows import Device, Host
 from pymw_bridge.boinc.scheduler.hosts import Claim, judge_claim
 from pymw_bridge.boinc.states import Outcome, ServerState
-from tests.pymw_bridge.boinc.calling import PC
-from tests.pymw_bridge.boinc.world import Client, World
+from tests.pymw_bridge.boinc.fake_client import PC
+from tests.pymw_bridge.boinc.sqlite_project import Client, World
 
 
 def test_a_new_host_gets_a_number_and_keeps_it(ada: Client) -> None:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections import Counter
 
-from pymw_bridge.boinc.scheduler.allowance import Refusal
-from pymw_bridge.boinc.scheduler.sent_work import output_name
+from pymw_bridge.boinc.scheduler.quota import Refusal
+from pymw_bridge.boinc.scheduler.reply_builder import output_name
 from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
-from tests.pymw_bridge.boinc.world import IMAGE, SETTINGS, Client, World, task_file
+from tests.pymw_bridge.boinc.sqlite_project import IMAGE, SETTINGS, Client, World, task_file
 
 
 def test_work_comes_with_all_that_it_needs(world: World, ada: Client) -> None:

@@ -12,14 +12,14 @@ from pathlib import Path
 import pytest
 
 from pymw_bridge.boinc.rows import AppFile, AppVersion, InputFile, Result, Workunit
-from pymw_bridge.boinc.standalone.addresses import Addresses
 from pymw_bridge.boinc.standalone.http import ProjectServer
 from pymw_bridge.boinc.standalone.project import Project
+from pymw_bridge.boinc.standalone.routes import Addresses
 from pymw_bridge.boinc.states import ClientState, ErrorMask, Outcome, ServerState
 from pymw_bridge.boinc.transfer.tokens import private_name
-from tests.pymw_bridge.boinc.calling import LINUX, md5, submitted
-from tests.pymw_bridge.boinc.clients import RealClient
-from tests.stack import free_port
+from tests.live_site import free_port
+from tests.pymw_bridge.boinc.fake_client import LINUX, md5, submitted
+from tests.pymw_bridge.boinc.real_client import RealClient
 
 pytestmark = pytest.mark.stack
 

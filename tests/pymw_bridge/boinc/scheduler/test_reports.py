@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import pytest
 
-from pymw_bridge.boinc.judging.lifecycle import transition
 from pymw_bridge.boinc.protocol.request import InProgress, ReportedFile
 from pymw_bridge.boinc.protocol.request_writer import write_request
 from pymw_bridge.boinc.rows import EXIT_OUT_OF_MEMORY, Result, Workunit
@@ -16,8 +15,9 @@ from pymw_bridge.boinc.states import (
     ServerState,
     ValidateState,
 )
-from tests.pymw_bridge.boinc.calling import OUTPUT, done, md5
-from tests.pymw_bridge.boinc.world import Client, World
+from pymw_bridge.boinc.validation.transitioner import transition
+from tests.pymw_bridge.boinc.fake_client import OUTPUT, done, md5
+from tests.pymw_bridge.boinc.sqlite_project import Client, World
 
 
 @pytest.fixture

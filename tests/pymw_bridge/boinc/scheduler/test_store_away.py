@@ -10,9 +10,9 @@ from pymw_bridge.boinc.protocol.reply_reader import read_reply
 from pymw_bridge.boinc.protocol.request_writer import write_request
 from pymw_bridge.boinc.scheduler import handle
 from pymw_bridge.boinc.states import Outcome, ServerState
-from tests.pymw_bridge.boinc.calling import done, is_put_off
+from tests.pymw_bridge.boinc.fake_client import done, is_put_off
+from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, World
 from tests.pymw_bridge.boinc.stores import NoOutputs, NoStore
-from tests.pymw_bridge.boinc.world import SETTINGS, Client, World
 
 
 def test_a_store_that_is_away_makes_clients_come_back(ada: Client) -> None:

@@ -8,10 +8,10 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from pymw_bridge.boinc.standalone.addresses import Addresses
 from pymw_bridge.boinc.standalone.http import ProjectServer
 from pymw_bridge.boinc.standalone.project import Project
-from tests.programs import LIMIT
+from pymw_bridge.boinc.standalone.routes import Addresses
+from tests.live_site import free_port
 from tests.pymw_bridge.boinc.standalone.volunteer import (
     Volunteer,
     connected,
@@ -19,7 +19,7 @@ from tests.pymw_bridge.boinc.standalone.volunteer import (
     serving,
     submit,
 )
-from tests.stack import free_port
+from tests.subprocesses import LIMIT
 
 
 @pytest.fixture

@@ -13,10 +13,10 @@ import pytest
 from pymw_bridge.boinc.__main__ import main
 from pymw_bridge.boinc.signing import verify_file
 from pymw_bridge.boinc.standalone.project import Project
-from tests.programs import LIMIT, Program
+from tests.live_site import free_port
 from tests.pymw_bridge.boinc.standalone.volunteer import LINUX
 from tests.pymw_bridge.boinc.workers import write_worker
-from tests.stack import free_port
+from tests.subprocesses import LIMIT, Program
 
 WINDOWS = "windows_x86_64"
 

@@ -9,8 +9,8 @@ from contextlib import closing, suppress
 
 import pytest
 
-from tests.programs import LIMIT
 from tests.pymw_bridge.boinc.standalone.volunteer import everything
+from tests.subprocesses import LIMIT
 
 
 @pytest.mark.parametrize(

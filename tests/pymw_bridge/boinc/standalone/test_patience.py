@@ -14,9 +14,9 @@ import pytest
 from pymw_bridge.boinc.protocol import read_reply
 from pymw_bridge.boinc.protocol.upload import write_size_query
 from pymw_bridge.boinc.rows import InputFile, Workunit
-from pymw_bridge.boinc.standalone.addresses import Addresses
 from pymw_bridge.boinc.standalone.http import Patience, ProjectServer
-from tests.pymw_bridge.boinc.calling import is_put_off
+from pymw_bridge.boinc.standalone.routes import Addresses
+from tests.pymw_bridge.boinc.fake_client import is_put_off
 from tests.pymw_bridge.boinc.standalone.volunteer import (
     OUTPUT,
     connected,

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from pymw_bridge.boinc.protocol.text import ProtocolError
+from pymw_bridge.boinc.protocol.xml_reader import ProtocolError
 from pymw_bridge.boinc.rows import InputFile
 from pymw_bridge.boinc.standalone.project import Project, ProjectError, default_folder
 

@@ -10,8 +10,7 @@ import pytest
 
 from pymw_bridge.boinc.protocol.upload import UploadStatus, write_size_query
 from pymw_bridge.boinc.states import Outcome, ServerState
-from tests.programs import LIMIT
-from tests.pymw_bridge.boinc.calling import is_put_off
+from tests.pymw_bridge.boinc.fake_client import is_put_off
 from tests.pymw_bridge.boinc.standalone.volunteer import (
     IMAGE,
     OUTPUT,
@@ -23,6 +22,7 @@ from tests.pymw_bridge.boinc.standalone.volunteer import (
     upload_address,
     upload_bytes,
 )
+from tests.subprocesses import LIMIT
 
 
 def result(project, name="pymw_0000000000000001_0"):

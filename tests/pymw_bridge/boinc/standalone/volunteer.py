@@ -17,7 +17,7 @@ from pymw_bridge.boinc.standalone.releases import release
 from pymw_bridge.boinc.states import ClientState
 from pymw_bridge.boinc.transfer.tokens import private_name, public_name
 from pymw_bridge.boinc.worker_folder import WorkerFolder
-from tests.programs import LIMIT
+from tests.subprocesses import LIMIT
 
 LINUX = "x86_64-pc-linux-gnu"
 PROGRAM = b"#!/bin/sh\necho done > result\n"

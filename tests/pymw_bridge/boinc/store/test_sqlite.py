@@ -15,8 +15,8 @@ from pymw_bridge.boinc.sqlite import SqliteStore
 from pymw_bridge.boinc.sqlite.schema import VERSION
 from pymw_bridge.boinc.states import Reach, ServerState
 from pymw_bridge.boinc.store import StoreUnavailable
-from tests.patience import PLENTY
 from tests.pymw_bridge.boinc.store.conformance import StoreConformance, StoreUnderThreads
+from tests.timeouts import PLENTY
 
 
 @pytest.fixture

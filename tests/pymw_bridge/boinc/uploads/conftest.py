@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.pymw_bridge.boinc.world import World
+from tests.pymw_bridge.boinc.sqlite_project import World
 
 
 @pytest.fixture

@@ -15,8 +15,8 @@ from pymw_bridge.boinc.protocol.upload import (
 )
 from pymw_bridge.boinc.states import Outcome, ServerState
 from pymw_bridge.boinc.transfer.tokens import upload_token
-from tests.pymw_bridge.boinc.calling import upload_header
-from tests.pymw_bridge.boinc.world import SETTINGS, World
+from tests.pymw_bridge.boinc.fake_client import upload_header
+from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, World
 
 OK, TRANSIENT, PERMANENT = UploadStatus.OK, UploadStatus.TRANSIENT, UploadStatus.PERMANENT
 

@@ -14,7 +14,8 @@ from pymw_bridge.boinc.protocol.upload import (
     UploadReply,
 )
 from pymw_bridge.boinc.states import Outcome
-from tests.pymw_bridge.boinc.calling import OUTPUT, md5
+from tests.pymw_bridge.boinc.fake_client import OUTPUT, md5
+from tests.pymw_bridge.boinc.sqlite_project import World
 from tests.pymw_bridge.boinc.uploads.sending import (
     OK,
     TRANSIENT,
@@ -26,7 +27,6 @@ from tests.pymw_bridge.boinc.uploads.sending import (
     size_of,
     stored,
 )
-from tests.pymw_bridge.boinc.world import World
 
 
 def test_an_output_arrives(world: World, job: str) -> None:

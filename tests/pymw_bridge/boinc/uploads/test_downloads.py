@@ -14,7 +14,7 @@ from pymw_bridge.boinc.rows import InputFile
 from pymw_bridge.boinc.transfer.compressed import compress, compressed
 from pymw_bridge.boinc.transfer.downloads import Downloads, Part, part_of
 from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
-from tests.pymw_bridge.boinc.world import IMAGE, SETTINGS, World, an_app, task_file
+from tests.pymw_bridge.boinc.sqlite_project import IMAGE, SETTINGS, World, an_app, task_file
 
 
 @pytest.fixture

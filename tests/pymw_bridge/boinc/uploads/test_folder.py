@@ -8,7 +8,8 @@ import pytest
 
 from pymw_bridge.boinc.states import Outcome
 from pymw_bridge.boinc.transfer.uploads import discard, output_path
-from tests.pymw_bridge.boinc.calling import OUTPUT, md5
+from tests.pymw_bridge.boinc.fake_client import OUTPUT, md5
+from tests.pymw_bridge.boinc.sqlite_project import World
 from tests.pymw_bridge.boinc.uploads.sending import (
     OK,
     header,
@@ -16,7 +17,6 @@ from tests.pymw_bridge.boinc.uploads.sending import (
     send,
     stored,
 )
-from tests.pymw_bridge.boinc.world import World
 
 
 @pytest.mark.parametrize("name", ["../x", "a/b", "", ".", "x" * 300, "\x00"])

@@ -16,7 +16,8 @@ from pymw_bridge.boinc.protocol.upload import (
 from pymw_bridge.boinc.states import Outcome
 from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
 from pymw_bridge.boinc.transfer.uploads import Uploads
-from tests.pymw_bridge.boinc.calling import OUTPUT
+from tests.pymw_bridge.boinc.fake_client import OUTPUT
+from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, World
 from tests.pymw_bridge.boinc.stores import NoStore
 from tests.pymw_bridge.boinc.uploads.sending import (
     OK,
@@ -30,7 +31,6 @@ from tests.pymw_bridge.boinc.uploads.sending import (
     size_of,
     stored,
 )
-from tests.pymw_bridge.boinc.world import SETTINGS, World
 
 
 def test_a_wrong_checksum_is_sent_again_from_the_start(world: World, job: str) -> None:

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from pymw_bridge.boinc.states import Outcome
 from pymw_bridge.boinc.transfer.uploads import Uploads
+from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, World
 from tests.pymw_bridge.boinc.stores import NoStore
 from tests.pymw_bridge.boinc.uploads.sending import (
     OK,
@@ -24,7 +25,6 @@ from tests.pymw_bridge.boinc.uploads.sending import (
     size_of,
     stored,
 )
-from tests.pymw_bridge.boinc.world import SETTINGS, World
 
 
 def test_a_database_that_is_away_makes_clients_come_back(world: World, job: str) -> None:

@@ -6,12 +6,12 @@ import textwrap
 from dataclasses import dataclass
 from pathlib import Path
 
-from pymw_bridge.interpreter.native.cell import Cell
+from pymw_bridge.interpreter.native.client import Cell
 from pymw_bridge.interpreter.native.layers import LAYERS
 from pymw_bridge.interpreter.native.process import Program
 
 PLENTY = 120.0
-"""As in `tests.patience`, which is not where other users start this."""
+"""As in `tests.timeouts`, which is not where other users start this."""
 PROGRAM = Program("prober", (Path(__file__).with_name("prober.py"),))
 
 

@@ -10,7 +10,7 @@ import subprocess
 
 import pytest
 
-from pymw_bridge.interpreter.native import layers, workplace
+from pymw_bridge.interpreter.native import layers, workdir
 from pymw_bridge.interpreter.native.channel import TooSlow
 from pymw_bridge.interpreter.native.limits import ProcessLimits
 from pymw_bridge.interpreter.native.process import TooFull
@@ -95,15 +95,15 @@ def test_a_folder_is_removed_whatever_is_in_it_and_however_deep(tmp_path):
         os.close(place)
         place = below
     os.close(place)
-    assert workplace.too_full(folder, ProcessLimits())
+    assert workdir.too_full(folder, ProcessLimits())
     for closed in (folder / "a" / "b", folder / "a"):
         closed.chmod(0)
-    workplace.clear(folder)
+    workdir.clear(folder)
     assert [path.name for path in tmp_path.iterdir()] == ["outside"]
 
 
 def test_a_folder_that_a_killed_process_left_is_removed_when_it_is_old(tmp_path, monkeypatch):
-    monkeypatch.setattr(workplace.tempfile, "gettempdir", lambda: str(tmp_path))
+    monkeypatch.setattr(workdir.tempfile, "gettempdir", lambda: str(tmp_path))
     gone = subprocess.Popen(["true"])
     gone.wait()
     names = {f"pacman-team-{gone.pid}-a": 1e9, f"pacman-team-{os.getpid()}-b": 1e9, "other": 1e9}
@@ -111,5 +111,5 @@ def test_a_folder_that_a_killed_process_left_is_removed_when_it_is_old(tmp_path,
     for name, changed in names.items():
         (tmp_path / name).mkdir()
         os.utime(tmp_path / name, (changed, changed))
-    workplace.sweep()
+    workdir.sweep()
     assert {p.name for p in tmp_path.iterdir()} == set(names) - {f"pacman-team-{gone.pid}-a"}

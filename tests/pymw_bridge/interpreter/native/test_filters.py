@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from pymw_bridge.interpreter.native import allowed_calls, seccomp
+from pymw_bridge.interpreter.native import seccomp, syscalls
 
 pytestmark = pytest.mark.system
 
@@ -17,14 +17,14 @@ HEADERS = {
     "x86_64": Path("/usr/include/x86_64-linux-gnu/asm/unistd_64.h"),
     "aarch64": Path("/usr/include/asm-generic/unistd.h"),
 }
-COMMANDS = {name: numbers for name, (numbers, _) in allowed_calls._COMMANDS.items()}
-TABLE = {**allowed_calls.ALLOWED, **COMMANDS, **allowed_calls._ENDS}
+COMMANDS = {name: numbers for name, (numbers, _) in syscalls._COMMANDS.items()}
+TABLE = {**syscalls.ALLOWED, **COMMANDS, **syscalls._ENDS}
 ALLOWED, REFUSED = seccomp.ALLOW, seccomp.REFUSE
 
 
 @cache
 def steps_for(machine):
-    return list(struct.iter_unpack("=HBBI", allowed_calls.program(machine)))
+    return list(struct.iter_unpack("=HBBI", syscalls.program(machine)))
 
 
 def run(machine, number, *arguments, audit=None):
@@ -64,8 +64,8 @@ def test_the_numbers_are_those_of_the_kernel(machine):
 @pytest.mark.parametrize("machine", seccomp.MACHINES)
 def test_exactly_the_listed_calls_are_allowed(machine):
     column = seccomp.MACHINES.index(machine)
-    listed = {numbers[column] for numbers in allowed_calls.ALLOWED.values()} - {None}
-    special = {numbers[column] for numbers in (*COMMANDS.values(), *allowed_calls._ENDS.values())}
+    listed = {numbers[column] for numbers in syscalls.ALLOWED.values()} - {None}
+    special = {numbers[column] for numbers in (*COMMANDS.values(), *syscalls._ENDS.values())}
     for number in {*range(600), 0x40000000, 0x40000001, 2**32 - 1} - special:
         expected = ALLOWED if number in listed else REFUSED
         assert run(machine, number) == expected, number
@@ -74,7 +74,7 @@ def test_exactly_the_listed_calls_are_allowed(machine):
 @pytest.mark.parametrize("machine", seccomp.MACHINES)
 def test_calls_with_commands_are_allowed_some(machine):
     column = seccomp.MACHINES.index(machine)
-    for numbers, commands in allowed_calls._COMMANDS.values():
+    for numbers, commands in syscalls._COMMANDS.values():
         for command in (*range(64), *range(1024, 1040), *range(0x5400, 0x5460)):
             expected = ALLOWED if command in commands else REFUSED
             assert run(machine, numbers[column], 0, command) == expected
@@ -83,7 +83,7 @@ def test_calls_with_commands_are_allowed_some(machine):
 @pytest.mark.parametrize("machine", seccomp.MACHINES)
 def test_a_code_that_looks_like_a_signal_is_refused(machine):
     column = seccomp.MACHINES.index(machine)
-    for numbers in allowed_calls._ENDS.values():
+    for numbers in syscalls._ENDS.values():
         for code in range(512):
             expected = REFUSED if code & 0xFF >= 128 else ALLOWED
             assert run(machine, numbers[column], code) == expected

@@ -18,8 +18,8 @@ from time import monotonic
 import pytest
 
 from pymw_bridge.interpreter.native import bubblewrap, landlock, layers, seccomp
-from pymw_bridge.interpreter.native.cell import Cell
 from pymw_bridge.interpreter.native.channel import Closed, Stalled, TooSlow
+from pymw_bridge.interpreter.native.client import Cell
 from pymw_bridge.interpreter.native.frames import BadFrame
 from pymw_bridge.interpreter.native.limits import ProcessLimits
 from pymw_bridge.interpreter.native.process import BRIDGE, NotIsolated, NotStarted, TooFull

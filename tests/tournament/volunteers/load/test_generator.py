@@ -11,7 +11,7 @@ import pytest
 from benchmarks.load import played
 from benchmarks.load.site import Generator, MeasuredSite
 from pymw_bridge.boinc.states import Outcome, ServerState
-from tests.tables import give_tables
+from tests.migrated_db import give_tables
 
 pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("load")]
 

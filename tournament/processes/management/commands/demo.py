@@ -11,19 +11,15 @@ from django.core.management.base import BaseCommand, CommandError
 from django.template.defaultfilters import pluralize
 
 from pacman_engine.replay import MAX_LENGTH
-from tournament import environment
-from tournament.processes.bind import (
-    add_bind_arguments,
-    address,
-    is_loopback,
-    tell_children,
-)
-from tournament.processes.database_version import bring_up_to_date
-from tournament.processes.demo import contest, entrants, people, report, watch
-from tournament.processes.demo.stack import Stack, StackEnded, running
+from tournament.core import env
+from tournament.core.bind import add_bind_arguments, address, is_loopback, tell_children
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.processes.demo import entrants, people, progress, report
+from tournament.processes.demo import tournament as demo_tournament
+from tournament.processes.demo.site import Stack, StackEnded, running
+from tournament.processes.migrate import bring_up_to_date
 from tournament.processes.sandbox import prepare
-from tournament.tournaments.models import Tournament
-from tournament.tournaments.states import TournamentState
 
 
 class Command(BaseCommand):
@@ -35,7 +31,7 @@ class Command(BaseCommand):
         parser.add_argument(
             "--length",
             type=int,
-            default=contest.LENGTH,
+            default=demo_tournament.LENGTH,
             help="maximum number of moves per match (default: %(default)s)",
         )
         parser.add_argument(
@@ -47,7 +43,7 @@ class Command(BaseCommand):
         parser.add_argument(
             "--no-serve",
             action="store_true",
-            default=not environment.flag("SERVE", default=True),
+            default=not env.flag("SERVE", default=True),
             help="exit after printing the standings (same as SERVE=0)",
         )
         parser.add_argument(
@@ -71,7 +67,7 @@ class Command(BaseCommand):
         prepare(self._say)
         try:
             self._run(options)
-        except (StackEnded, watch.Stuck, people.NameTaken) as error:
+        except (StackEnded, progress.Stuck, people.NameTaken) as error:
             raise CommandError(str(error)) from error
         except KeyboardInterrupt:
             self._say("\nStopped. Run the same command again to continue.")
@@ -99,24 +95,26 @@ class Command(BaseCommand):
         if made:
             self._say(report.logins(made))
         entrants.ensure_entrants(names)
-        watch.checks(stack, self.stdout)
+        progress.checks(stack, self.stdout)
         self._say(report.verdicts(entrants.demo_agents()))
-        tournament = contest.ensure_started(again=options["again"], length=options["length"])
-        watch.matches(stack, self.stdout, tournament)
-        watch.pictures(stack, self.stdout, tournament)
+        tournament = demo_tournament.ensure_started(
+            again=options["again"], length=options["length"]
+        )
+        progress.matches(stack, self.stdout, tournament)
+        progress.pictures(stack, self.stdout, tournament)
         self._show(tournament)
 
     def _show_finished(self) -> bool:
         if not self._is_finished():
             return False
-        tournament = contest.latest()
+        tournament = demo_tournament.latest()
         assert tournament is not None  # noqa: S101 - it is finished
         self._say("The demo tournament has already been played. Use --again to play another.")
         self._show(tournament)
         return True
 
     def _is_finished(self) -> bool:
-        tournament = contest.latest()
+        tournament = demo_tournament.latest()
         return tournament is not None and tournament.state == TournamentState.FINISHED
 
     def _show(self, tournament: Tournament) -> None:

@@ -8,14 +8,14 @@ from django.core import checks
 from django.core.management.base import BaseCommand, CommandParser
 from django.template.defaultfilters import pluralize
 
-from pacman_engine.teams.driver import BackendUnavailable, HostFault
-from tournament.agents.services.checks import film_again
-from tournament.background import backends
-from tournament.processes import neighbours
-from tournament.processes.lost_files import checks_without_film, lost_files, make_again
-from tournament.processes.tools import missing_tools, pending_migrations
-from tournament.stalls import report
-from tournament.stalls.stall import Stall
+from pacman_engine.teams.interface import BackendUnavailable, HostFault
+from tournament.core import sandbox_backends
+from tournament.pipeline.submissions.checks import film_again
+from tournament.processes import doctor
+from tournament.processes.doctor.lost_files import checks_without_film, lost_files, make_again
+from tournament.processes.doctor.prerequisites import missing_tools, pending_migrations
+from tournament.web.stalls import report
+from tournament.web.stalls.stall import Stall
 
 LOST = """\
     Restore these files from a backup of VAR_DIR/store that is at least as recent as the database.
@@ -42,14 +42,14 @@ class Command(BaseCommand):
         if options["make_again"]:
             self._make_again()
             return
-        findings = [*checks.run_checks(databases=["default"]), *neighbours.findings()]
+        findings = [*checks.run_checks(databases=["default"]), *doctor.findings()]
         findings = [finding for finding in findings if not finding.is_silenced()]
         for finding in findings:
             style = self.style.ERROR if finding.is_serious() else self.style.WARNING
             self.stdout.write(style(f"{finding.id}: {finding.msg}"))
             if finding.hint:
                 self.stdout.write(f"    {finding.hint}")
-        for line in backends.lines():
+        for line in sandbox_backends.lines():
             self.stdout.write(line)
         pending = pending_migrations()
         lost = {} if pending else lost_files()

@@ -8,10 +8,10 @@ from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 
+from tournament.domain.tournaments.master_lease import SeatTaken
+from tournament.pipeline.dispatch.dispatcher import Stopped
 from tournament.processes.master import run_master
 from tournament.processes.sandbox import prepare
-from tournament.tournaments.playing.dispatch import Stopped
-from tournament.tournaments.seat import SeatTaken
 
 MAX_WORKERS = 256
 

@@ -10,7 +10,7 @@ from typing import Any
 from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
-from tournament.processes.bind import add_bind_arguments, tell_children, with_port
+from tournament.core.bind import add_bind_arguments, tell_children, with_port
 from tournament.processes.checks import demo_accounts_in_danger
 
 

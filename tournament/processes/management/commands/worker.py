@@ -15,8 +15,8 @@ from django.core.management.base import BaseCommand, CommandError
 
 from pymw_bridge import InterfaceException
 from tournament import celery_app
-from tournament.background import work
-from tournament.processes import fresh_pool, leash
+from tournament.core.background import work
+from tournament.processes import pool_watchdog, subprocesses
 from tournament.processes.sandbox import NumpyForOthers, prepare
 from tournament.processes.sweeper import start_sweeper
 
@@ -60,17 +60,17 @@ class Command(BaseCommand):
 
         def begin(sender: Any, **kwargs: Any) -> None:
             pools.append(sender.pool)
-            fresh_pool.watch(sender.pool)
+            pool_watchdog.watch(sender.pool)
             start_sweeper(stop, numpy)
 
         def end(**kwargs: Any) -> None:
             for pool in pools:
-                fresh_pool.unwatch(pool)
+                pool_watchdog.unwatch(pool)
             stop.set()
 
         worker_ready.connect(begin)
         worker_shutting_down.connect(end)
-        leash.tie_forks()
+        subprocesses.tie_forks()
         celery_app.worker_main(worker_arguments(processes))
 
 

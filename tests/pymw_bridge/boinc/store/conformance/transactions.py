@@ -9,8 +9,8 @@ from dataclasses import replace
 import pytest
 
 from pymw_bridge.boinc.states import ServerState
-from tests.patience import PLENTY
 from tests.pymw_bridge.boinc.store.conformance.base import WorldTests
+from tests.timeouts import PLENTY
 
 GRACE = 0.2
 """Seconds in which a store without locks would have got past them."""

@@ -1,0 +1,98 @@
+"""The folder of a team on its author's computer, where what it writes can stay."""
+
+from __future__ import annotations
+
+import re
+import sys
+from pathlib import Path
+
+from pacman_engine.cli.errors import UsageError
+from pacman_engine.teams.runners.rpc_client import CallingTeam
+from pacman_engine.teams.runners.written_files import (
+    Open,
+    Visiting,
+    files_written,
+    listed,
+    names_written,
+)
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.teams.upload.safe_paths import check_name
+
+_TEXT = re.compile(rb"[\"']([^\"'\r\n\\]{1,200})[\"']")
+
+
+class HomeFolder:
+    """A team as its author has it; ``keeps`` says whether its files come back from a match."""
+
+    def __init__(self, text: str, main: str, *, keeps: bool) -> None:
+        path = Path(text)
+        self._name = path.name
+        self._keeps = keeps
+        self.archive = find_team(text, main)
+        self.folder: Path | None = None
+        if path.is_dir():
+            self.folder = _top(path, self.archive)
+        elif path.is_file() and path.suffix.lower() == ".py":
+            self.folder = path.absolute().parent
+            if keeps:
+                self.archive = _with_named_files(self.archive, self.folder)
+
+    def visited(self, open_team: Open) -> Open:
+        """An opener of the team that sees to its files, or tells that they are gone."""
+        return open_team if self.folder is None else Visiting(open_team, self._see_to)
+
+    def _see_to(self, team: CallingTeam) -> None:
+        if self._keeps:
+            self.keep(files_written(team, self.archive))
+        elif names := names_written(team, self.archive):
+            print(
+                f"{self._name} wrote {listed(names)}. Files written during a match are discarded "
+                "unless you add --keep-files.",
+                file=sys.stderr,
+            )
+
+    def keep(self, files: dict[str, bytes]) -> None:
+        """Put files that the team wrote where they would be if it had run here."""
+        kept = []
+        for name, data in files.items():
+            path = Path(self.folder or "", name)
+            if path.resolve().is_relative_to(Path(self.folder or "").resolve()):
+                path.parent.mkdir(parents=True, exist_ok=True)
+                path.write_bytes(data)
+                kept.append(name)
+        if kept:
+            print(f"Saved in {self.folder}: {listed(kept)}", file=sys.stderr)
+
+
+def check_keeps(*teams: HomeFolder) -> None:
+    """UsageError if there is no folder to which files could come back."""
+    if all(team.folder is None for team in teams):
+        raise UsageError(
+            "--keep-files needs a team that is a folder or a .py file. If your team is a zip "
+            "file, unpack it first."
+        )
+
+
+def _top(folder: Path, archive: TeamArchive) -> Path:
+    """Where the top of the archive lies: below folders that hold nothing else of the team."""
+    for path in sorted(folder.rglob(Path(archive.main).name), key=lambda path: len(path.parts)):
+        top = path.absolute().parents[archive.main.count("/")]
+        if all((top / name).is_file() for name in archive.files):
+            return top
+    return folder.absolute()
+
+
+def _with_named_files(archive: TeamArchive, folder: Path) -> TeamArchive:
+    """The team of one source with the files beside it that this names, such as its weights."""
+    files = dict(archive.files)
+    for found in _TEXT.findall(files[archive.main]):
+        name = found.decode("utf-8", "replace").removeprefix("./")
+        try:
+            check_name(name, 8)
+        except ArchiveError:
+            continue
+        path = folder / name
+        if name not in files and not name.endswith(".py") and path.is_file():
+            files[name] = path.read_bytes()
+    return TeamArchive(files, archive.main, archive.remarks)

@@ -1,0 +1,109 @@
+"""A runtime image as the program of a job: plays the slot's task, with the teams in other guests.
+
+For a host that gives the first guest of a job more functions than the teams' (`world.wit`). For any
+other request this is a team's side, as in each guest.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from importlib import import_module
+from time import monotonic
+from typing import Any
+
+import wit_world  # type: ignore[import-not-found]
+
+from pacman_engine.in_image import IMPORTED_LATE, browser_api, is_of_machine, refusal
+from pacman_engine.job import play_job
+from pacman_engine.teams.runners import wasm_guest
+from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, pack_output
+from pymw_bridge.codec import Limits, ResultDocument
+from pymw_bridge.errors import CodecError
+from pymw_bridge.interpreter.errors import InterpreterError
+
+FUNCTION = "pacman_engine.job:play_job"
+QUESTION = "question"
+"""The request of a `page`, and the file in which it says more."""
+_LIMITS = Limits(size=32_000_000)
+_files: list[Any] = []
+
+rehearse = wasm_guest.rehearse
+
+
+def prepare(machine: Any) -> None:
+    """See `teams/inside.py`."""
+    for module in IMPORTED_LATE:
+        import_module(module)
+    wasm_guest.prepare(machine)
+    _files.append(machine.files)
+
+
+def answer(request: str) -> str:
+    """Play the task of the slot or answer its question if that is the request, else be a team."""
+    if request == QUESTION:
+        return _ending(_answered)
+    return _task() if request == TASK_NAME else wasm_guest.answer(request)
+
+
+class _Checkpoint:
+    """See `job_checkpoint.Checkpoint`."""
+
+    def load(self) -> Any:
+        text = wit_world.checkpoint_load()
+        try:
+            return json.loads(text) if text else None
+        except (ValueError, RecursionError):
+            return None
+
+    def save(self, value: Any) -> None:
+        wit_world.checkpoint_save(json.dumps(value, separators=(",", ":")))
+
+
+def _task() -> str:
+    """A word, a line feed, and what belongs to it.
+
+    "done": the content of the output file. "refused": why this program can never play it. "later":
+    why this machine cannot play it now. "failed": the error of the job.
+    """
+    try:
+        document = WorkunitDocument.load(_read(TASK_NAME), _LIMITS)
+    except CodecError as error:
+        return f"refused\nThe task cannot be read: {error}."
+    if document.function != FUNCTION:
+        return f"refused\nThis program does not support the function {document.function}."
+    refused = refusal(document.args, document.kwargs)
+    if refused:
+        return f"refused\n{refused}"
+    return _ending(lambda: _played(document).decode("latin-1"))
+
+
+def _answered() -> str:
+    slot = browser_api.Slot(_read, _Checkpoint().save, wit_world.job_progress)
+    return json.dumps(browser_api.answer(json.loads(_read(QUESTION)), slot))
+
+
+def _ending(work: Callable[[], str]) -> str:
+    try:
+        return f"done\n{work()}"
+    except (InterpreterError, OSError, MemoryError) as error:
+        return f"later\n{type(error).__name__}: {error}"
+    except Exception as error:
+        word = "later" if is_of_machine(error) else "failed"
+        return f"{word}\n{type(error).__name__}: {error}"
+
+
+def _played(document: WorkunitDocument) -> bytes:
+    for open_name, name in document.files.items():
+        _files[0].mount(f"{wasm_guest.HOME}/{name}", _read(open_name))
+    began = monotonic()
+    value = play_job(*document.args, progress=wit_world.job_progress, checkpoint=_Checkpoint())
+    return pack_output(ResultDocument(ok=True, value=value, seconds=round(monotonic() - began, 3)))
+
+
+def _read(name: str) -> bytes:
+    """A file of the slot; the host answers "ok", a line feed, its content, or "no"."""
+    word, _, content = wit_world.file_read(name).partition("\n")
+    if word != "ok":
+        raise OSError(f"{name} cannot be read")
+    return str(content).encode("latin-1")

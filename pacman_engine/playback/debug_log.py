@@ -1,0 +1,193 @@
+"""The notes of one team on a match: what its authors may know beside the film.
+
+Plain JSON, private like the log it is made of. ``agents`` has for both of the team's agents its
+``turns`` (frames at which it looked and chose), the ``seconds`` that each took (None: not known)
+and, for each enemy, the noisy distance that it was ``told``. ``seen`` says for each enemy over the
+frames, as runs, whether the team saw it. ``calls`` are those in which something was printed or
+drawn.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+from pacman_engine.debug_draw import read_drawing
+from pacman_engine.faults import BEFORE_THE_GAME, FaultKind, Side
+from pacman_engine.fuel import seconds_of
+from pacman_engine.layout import Cell, Layout
+from pacman_engine.match_log import LogDoc, opened_log
+from pacman_engine.observation import in_sight, match_noise, observe
+from pacman_engine.playback.escape import shown
+from pacman_engine.playback.rle import packed
+from pacman_engine.replay import faults_of, play_through
+from pacman_engine.state import AGENTS, State
+from pacman_engine.teams.diagnosis.hint_codes import parse_hint
+from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.trial_text import traceback_entries
+
+NOTES_FORMAT = "pacman-notes/1"
+Notes = dict[str, Any]
+SHOWN_TEXT = 8_000
+"""Characters of one stream of one call: half of them from its beginning, half from its end."""
+SLOW = 0.5
+"""The part of a warning's time from which on a move is marked as slow."""
+MOST_SLOW = 20
+_NOT_IN_A_MOVE = BEFORE_THE_GAME | {FaultKind.FINAL}
+
+
+def notes_of(replay: Mapping[str, Any], side: Side, log: LogDoc) -> Notes:
+    """What ``log``, the log of one side in a match, comes to at its frames.
+
+    Times are those of the replay's evidence. Raises `ReplayError` when it cannot be played.
+    """
+    states, log = list(play_through(replay)), opened_log(log)
+    evidence = replay.get("evidence") or {}
+    limits = TimeLimits.parse(evidence.get("limits", {}))
+    times = _times(replay, evidence.get("fuel"), log)
+    own, enemies = ((0, 2), (1, 3)) if side is Side.RED else ((1, 3), (0, 2))
+    agents = {str(agent): _agent(replay, states, agent, enemies, times) for agent in own}
+    return {
+        "format": NOTES_FORMAT,
+        "side": str(side),
+        "digest": replay["digest"],
+        "limits": limits.document(),
+        "agents": agents,
+        "seen": {
+            str(enemy): packed(int(in_sight(state, own[0], enemy)) for state in states)
+            for enemy in enemies
+        },
+        "calls": list(_calls(log, states[0].layout, own, len(states))),
+        "fault": _fault(log["fault"]),
+        "moments": sorted(_slow_moves(log, agents, limits)),
+    }
+
+
+def _times(
+    replay: Mapping[str, Any], fuel: Mapping[str, Any] | None, log: LogDoc
+) -> dict[int, float]:
+    """The seconds of moves, as far as they are known. The last one may have been too many."""
+    known = {} if fuel is None else dict(enumerate(map(seconds_of, fuel["moves"])))
+    taken = log["seconds"]
+    if taken["slowest_move"] == len(replay["moves"]) or fuel is None:
+        known.setdefault(taken["slowest_move"], taken["slowest"])
+    return known
+
+
+def _agent(
+    replay: Mapping[str, Any],
+    states: Sequence[State],
+    agent: int,
+    enemies: Sequence[int],
+    times: Mapping[int, float],
+) -> dict[str, Any]:
+    turns = range((agent - replay["starter"]) % AGENTS, _turns(replay), AGENTS)
+    heard = [
+        observe(states[turn], agent, match_noise(replay["seed"], turn, agent)).distances
+        for turn in turns
+    ]
+    return {
+        "turns": list(turns),
+        "seconds": [round(times[turn], 4) if turn in times else None for turn in turns],
+        "told": {str(enemy): [distances[enemy] for distances in heard] for enemy in enemies},
+    }
+
+
+def _turns(replay: Mapping[str, Any]) -> int:
+    """How often an agent was asked: one that forfeits in its turn makes no move."""
+    in_turn = any(fault.kind not in _NOT_IN_A_MOVE for fault in faults_of(replay))
+    return len(replay["moves"]) + in_turn
+
+
+def _calls(
+    log: LogDoc, layout: Layout, own: Sequence[int], frames: int
+) -> Iterator[dict[str, Any]]:
+    calls = log["calls"]
+    if not calls and (log["stdout"] or log["stderr"]):  # an older log
+        calls = [{**log, "call": "match", "agent": own[0], "move": 0, "drawn": ""}]
+    for call in sorted(calls, key=lambda call: call["move"]):
+        if call["agent"] not in own or not 0 <= call["move"] < frames:
+            continue
+        texts = {name: _cut(shown(call[name])) for name in ("stdout", "stderr")}
+        yield {
+            **{name: call[name] for name in ("call", "agent", "move")},
+            **{name: text for name, (text, _) in texts.items() if text},
+            "cut": call["truncated"] or any(cut for _, cut in texts.values()),
+            **_drawing(call["drawn"], layout),
+        }
+
+
+def _cut(text: str) -> tuple[str, bool]:
+    """The text, without its middle where it is long, and whether that is so."""
+    if len(text) <= SHOWN_TEXT:
+        return text, False
+    half = SHOWN_TEXT // 2
+    left_out = len(text) - SHOWN_TEXT
+    return f"{text[:half]}\n… {left_out:,} characters omitted …\n{text[-half:]}", True
+
+
+def _drawing(text: str, layout: Layout) -> dict[str, Any]:
+    """What a call drew on this board: ``cleared``, ``coloured`` (cells by colour), ``maybe``.
+
+    The last has for each agent the cells where it may be, each followed by ten thousandths.
+    """
+    drawing, found = read_drawing(text), dict[str, Any]()
+    if drawing.cleared:
+        found["cleared"] = True
+    coloured: dict[str, list[int]] = {}
+    for cell, colour in drawing.colours.items():
+        if _is_on(layout, cell):
+            coloured.setdefault(colour, []).append(cell[0] * layout.height + cell[1])
+    if coloured:
+        found["coloured"] = coloured
+    if drawing.distributions is not None:
+        found["maybe"] = [_places(layout, one) for one in drawing.distributions]
+    return found
+
+
+def _places(layout: Layout, distribution: Mapping[Cell, float]) -> list[int]:
+    return [
+        number
+        for cell, share in distribution.items()
+        if _is_on(layout, cell)
+        for number in (cell[0] * layout.height + cell[1], max(1, round(share * 10_000)))
+    ]
+
+
+def _is_on(layout: Layout, cell: Cell) -> bool:
+    return 0 <= cell[0] < layout.width and 0 <= cell[1] < layout.height
+
+
+def _fault(fault: Mapping[str, Any] | None) -> dict[str, Any] | None:
+    if fault is None:
+        return None
+    lines = [
+        f"{location}\n    {code}" if code else location
+        for location, code in traceback_entries(fault["traceback"])
+    ]
+    return {
+        **{name: fault[name] for name in ("agent", "move")},
+        "message": shown(fault["message"]),
+        "where": [shown(line) for line in lines],
+        "hint": shown(parse_hint(fault["hint"]).text),
+    }
+
+
+def _slow_moves(log: LogDoc, agents: Mapping[str, Any], limits: TimeLimits) -> Iterator[list[Any]]:
+    """Moments like those of the film, of the kinds warning and slow."""
+    warned = {warning["move"] for warning in log["warnings"]}
+    for warning in log["warnings"]:
+        yield _slow(warning["move"], "warning", warning["agent"], warning["seconds"])
+    taken = [
+        (seconds, turn, int(agent))
+        for agent, told in agents.items()
+        for turn, seconds in zip(told["turns"], told["seconds"], strict=True)
+        if seconds is not None and seconds > SLOW * limits.warning and turn not in warned
+    ]
+    for seconds, turn, agent in sorted(taken, reverse=True)[:MOST_SLOW]:
+        yield _slow(turn, "slow", agent, seconds)
+
+
+def _slow(move: int, kind: str, agent: int, seconds: float) -> list[Any]:
+    warning = " and got a time warning" if kind == "warning" else ""
+    return [move, kind, agent, f"Agent {agent} took {seconds:.2f} s{warning}"]

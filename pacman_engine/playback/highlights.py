@@ -1,0 +1,108 @@
+"""The moments of a match that people look for: dots brought home, deaths, capsules, faults."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import pairwise
+from typing import Any, NamedTuple
+
+from pacman_engine.faults import Side
+from pacman_engine.layout import STEPS
+from pacman_engine.playback.result_text import Sentence, what_failed
+from pacman_engine.replay import ACTIONS, End, faults_of
+from pacman_engine.state import State
+
+
+class Moment(NamedTuple):
+    """What is seen first at a frame, whose doing (or end) it was, and what to call it.
+
+    ``kind`` is home, lead (dots that change who leads), death, capsule or fault.
+    """
+
+    move: int
+    kind: str
+    agent: int
+    text: str
+
+
+def moments(replay: Mapping[str, Any], states: Sequence[State]) -> Iterator[Moment]:
+    """The moments of a match in their order, from the state of each of its frames."""
+    for move, letter in enumerate(replay["moves"], start=1):
+        before, after = states[move - 1], states[move]
+        if after is before:  # a move under other rules, which today's forbid
+            continue
+        if after.capsule_eaten and after.agent_moved is not None:
+            eater = after.agent_moved
+            yield Moment(move, "capsule", eater, f"{_who(eater)} eats a capsule")
+        yield from _deaths(move, before, after, ACTIONS[letter])
+        if after.score != before.score and after.agent_moved is not None:
+            yield _return(move, before.score, after.score, after.agent_moved)
+    for fault in faults_of(replay):
+        text = f"{_who(fault.agent)}{what_failed(fault)[1]}"
+        yield Moment(fault.move, "fault", fault.agent, text)
+
+
+def _who(agent: int) -> str:
+    return f"Agent {agent} ({Side.of(agent)})"
+
+
+def _return(move: int, before: int, after: int, agent: int) -> Moment:
+    dots, leader = abs(after - before), lead_of(after)
+    turned = leader != lead_of(before)
+    text = f"{_who(agent)} brings {_dots(dots)} home and {_standing(after)}"
+    return Moment(move, "lead" if turned else "home", agent, text)
+
+
+def _dots(number: int) -> str:
+    return f"{number} food"
+
+
+def _standing(score: int) -> str:
+    return f"{lead_of(score)} leads by {abs(score)}" if score else "the score is tied"
+
+
+def lead_of(score: int) -> str:
+    """The side that a score (red's view) has in front; empty if none."""
+    return "" if score == 0 else str(Side.RED if score > 0 else Side.BLUE)
+
+
+def _deaths(move: int, before: State, after: State, action: str) -> Iterator[Moment]:
+    dead = [agent for agent in range(len(after.agents)) if _died(agent, before, after, action)]
+    for agent in dead:
+        lost = len(after.food_added) if len(dead) == 1 else before.agents[agent].carrying
+        loss = f" and loses {_dots(lost)}" if lost else ""
+        yield Moment(move, "death", agent, f"{_who(agent)} is eaten{loss}")
+
+
+def _died(agent: int, before: State, after: State, action: str) -> bool:
+    """Whether an agent began again at its start, which may be where it was."""
+    then, now = before.agents[agent], after.agents[agent]
+    if after.agent_moved != agent:
+        return now.cell != then.cell or now.scared < then.scared
+    dx, dy = STEPS[action]
+    stepped = now.cell == (then.x + dx, then.y + dy)
+    return not stepped or now.scared < then.scared - 1
+
+
+def what_decided(replay: Mapping[str, Any], states: Sequence[State]) -> tuple[int, Sentence] | None:
+    """The frame at which a match that somebody won was decided, and how.
+
+    That is the fault, or else the largest return of the winner, the last one of equals.
+    """
+    faults = faults_of(replay)
+    if replay["end"] == End.VOID or replay["score"] == 0:
+        return None
+    if faults:
+        return faults[0].move, what_failed(faults[0])
+    sign = 1 if replay["score"] > 0 else -1
+    gains = [
+        (sign * (after.score - before.score), move)
+        for move, (before, after) in enumerate(pairwise(states), start=1)
+    ]
+    dots, move = max(gains, default=(0, 0))
+    if dots <= 0:
+        return None
+    lead = sign * states[move].score
+    then = f"led by {lead}" if lead > 0 else f"trailed by {-lead}" if lead else "tied the score"
+    winner = lead_of(replay["score"])
+    return move, (winner, f" brought {_dots(dots)} home at move {move} and {then}")

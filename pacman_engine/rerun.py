@@ -1,0 +1,143 @@
+"""Playing a recorded match again with its agents, and finding where it comes out differently.
+
+Re-simulation shows that a match was legal; only this shows that these agents played it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any
+
+from pacman_engine import ENGINE_VERSION
+from pacman_engine.evidence import build_evidence
+from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.layout import Layout
+from pacman_engine.pinned_runtime import runtime_of
+from pacman_engine.referee import Contestant, MatchRecord, MatchSpec, play_match
+from pacman_engine.replay import Replay
+from pacman_engine.rules import RULES_VERSION, Rules
+from pacman_engine.state import AGENTS
+from pacman_engine.teams.backends import opener
+from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.teams.upload.archive import TeamArchive
+from pacman_engine.versions import is_played
+
+if TYPE_CHECKING:
+    from pacman_engine.runtime import Image
+
+
+def foreign_version(replay: Replay) -> str | None:
+    """What this engine lacks to play the match again, as a sentence; None if it can."""
+    rules, runtime = replay["rules_version"], replay["evidence"]["runtime"]
+    if rules != RULES_VERSION:
+        return f"The match needs rules version {rules!r}, but this engine has {RULES_VERSION!r}."
+    version = runtime["engine_version"]
+    if not is_played(version, runtime["backend"]):
+        return (
+            f"The match needs engine version {version!r}, but this is version {ENGINE_VERSION!r}."
+        )
+    return None
+
+
+def play_again(
+    replay: Replay,
+    teams: Sequence[TeamArchive],
+    image: Image | None,
+    *,
+    progress: Callable[[float], None] | None = None,
+) -> Replay:
+    """The replay, with evidence, of the same match played by ``teams``, red's and blue's.
+
+    ``replay`` has been verified and has evidence. Raises `HostFault` or `BackendUnavailable` when
+    this machine cannot play it.
+    """
+    evidence = replay["evidence"]
+    backend = evidence["runtime"]["backend"]
+    limits = TimeLimits.parse(evidence["limits"])
+    red, blue = (
+        Contestant(replay[side], opener(backend, team, image), options)
+        for side, team, options in zip(("red", "blue"), teams, evidence["options"], strict=True)
+    )
+    record = play_match(_spec(replay), red, blue, limits=limits, progress=progress)
+    return _as_told(record, evidence)
+
+
+def _spec(replay: Replay) -> MatchSpec:
+    return MatchSpec(
+        layout=Layout.stored(replay["layout"], replay["layout_name"]),
+        rules=Rules.named(replay["rules"]),
+        seed=replay["seed"],
+        starter=replay["starter"],
+        length=replay["length"],
+        engine_version=replay["engine_version"],
+    )
+
+
+def _as_told(record: MatchRecord, told: Mapping[str, Any]) -> Replay:
+    runtime = told["runtime"]
+    evidence = build_evidence(
+        record.replay,
+        backend=runtime["backend"],
+        pinned={name: runtime[name] for name in ("image", "wasmtime")},
+        archives=told["archives"],
+        options=told["options"],
+        limits=TimeLimits.parse(told["limits"]),
+        fuel=record.fuel,
+    )
+    return {**record.replay, "evidence": evidence}
+
+
+def with_evidence(
+    record: MatchRecord, teams: Sequence[TeamArchive], image: Image, limits: TimeLimits
+) -> Replay:
+    """The replay of a match in the sandbox, of teams without options, as it can be played again."""
+    how = {
+        "runtime": {"backend": METERED_BACKEND, **runtime_of(METERED_BACKEND, image.sha256)},
+        "archives": [team.sha256 for team in teams],
+        "options": [{}, {}],
+        "limits": limits.document(),
+    }
+    return _as_told(record, how)
+
+
+def first_difference(told: Replay, played: Replay) -> str | None:
+    """Where a match that was played again first differs from its replay; None if nowhere."""
+    return next(_differences(told, played), None)
+
+
+def _differences(told: Replay, played: Replay) -> Iterator[str]:
+    """In the order of the match: start-up, then move by move what it took and what it was."""
+    one, other = (replay["evidence"]["fuel"] for replay in (told, played))
+    for agent in range(AGENTS if one and other else 0):
+        if one["startup"][agent] != other["startup"][agent]:
+            yield (
+                f"Agent {agent} used {other['startup'][agent]} units of fuel to start up in the "
+                f"re-run, but the replay records {one['startup'][agent]}."
+            )
+    for number, (was, now) in enumerate(zip(told["moves"], played["moves"], strict=False)):
+        agent = (told["starter"] + number) % AGENTS
+        if was != now:
+            yield (
+                f"Move {number} (agent {agent}) is {now} in the re-run, but the replay records "
+                f"{was}."
+            )
+        if one and other and one["moves"][number] != other["moves"][number]:
+            yield (
+                f"Move {number} (agent {agent}) used {other['moves'][number]} units of fuel in "
+                f"the re-run, but the replay records {one['moves'][number]}."
+            )
+    yield from _different_ends(told, played)
+
+
+def _different_ends(told: Replay, played: Replay) -> Iterator[str]:
+    if len(told["moves"]) != len(played["moves"]):
+        yield (
+            f"The re-run ended after {len(played['moves'])} moves, but the replay has "
+            f"{len(told['moves'])}."
+        )
+    for what in ("end", "faults", "score", "digest"):
+        if told[what] != played[what]:
+            yield f"The re-run has {what} {played[what]!r}, but the replay records {told[what]!r}."
+    one, other = (replay["evidence"]["evidence_digest"] for replay in (told, played))
+    if one != other:
+        yield f"The re-run has the evidence digest {other}, but the replay records {one}."

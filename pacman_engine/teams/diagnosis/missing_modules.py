@@ -1,0 +1,132 @@
+"""Words about modules that a team imports and that are not there."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Iterable
+
+from pacman_engine.agent_api.importing import FLAT_NAMES
+from pacman_engine.teams.diagnosis.common_packages import COMMON_PACKAGES
+from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode
+from pacman_engine.teams.diagnosis.python2 import renamed
+from pacman_engine.teams.interface import Missing, TeamFault
+
+_AVAILABLE = (
+    "Agents can import their own files, the game's modules and most of Python's standard library."
+)
+_OWN_FILE = "If the module is your own code, put it next to your main file in the zip."
+_TABLES = (
+    "If you need the module only for training or plotting, import it inside the function that "
+    "uses it. Save trained weights and tables in files that json or numpy can read. You can also "
+    "ask your instructor whether your course runs native tournaments, which can have more "
+    "packages."
+)
+_NUMPY = (
+    "This runtime image was built without numpy. To add numpy on your own computer, run "
+    "`pacman-engine image build --numpy`."
+)
+_NO_SCREEN = "Agents run without a screen, so remove the code that opens windows or draws graphics."
+_NO_NETWORK = "Agents have no network access, so remove the code that needs it."
+_NO_COMPUTER = (
+    "This part of Python needs a full operating system, which the sandbox does not have. Remove "
+    "the code that uses it."
+)
+_OF_SCREENS = frozenset({"tkinter", "Tkinter", "turtle", "idlelib", "curses", "pygame", "pyglet"})
+_OF_NETWORKS = frozenset(
+    {"http", "httplib", "urllib", "urllib2", "ssl", "ftplib", "smtplib", "xmlrpc", "webbrowser"}
+    | {"requests", "telnetlib", "socketserver", "wandb"}
+)
+_REMOVED = {
+    "imp": "importlib",
+    "asyncore": "selectors",
+    "asynchat": "selectors",
+    "distutils": "shutil and sysconfig",
+    "pipes": "shlex and subprocess",
+}
+_OFTEN = ("random", "math", "time", "collections", "itertools", "functools", "heapq", "typing")
+
+
+def missing_hint(fault: TeamFault) -> Hint | None:
+    """Name the missing modules and give advice for each, if the fault is a failed import."""
+    if fault.error != "ModuleNotFoundError" or not fault.module:
+        return None
+    found = fault.missing or (_only(fault.module),)
+    names = [f"{each['module']}{_where(each)}" for each in found]
+    sentences = [f"{_listed(names)} {'is' if len(names) == 1 else 'are'} not available."]
+    advice: dict[str, list[str]] = {}
+    for each in found:
+        advice.setdefault(_advice(each["module"]), []).append(each["module"])
+    for sentence, modules in advice.items():
+        sentences.append(sentence if len(advice) == 1 else f"For {_listed(modules)}: {sentence}")
+    code = HintCode.MISSING_NUMPY if _NUMPY in advice else HintCode.MISSING_MODULE
+    return Hint(code, " ".join([*sentences, _AVAILABLE]))
+
+
+def idle_imports(spared: Iterable[Missing]) -> str:
+    """A sentence on imports that failed and cost nothing; "" if there are none."""
+    lines: dict[str, list[str]] = {}
+    for each in spared:
+        places = lines.setdefault(each["module"], [])
+        places += {f"{each['file']}, line {each['line']}"} - set(places)
+    if not lines:
+        return ""
+    names = _listed([f"{module} ({'; '.join(places)})" for module, places in lines.items()])
+    verb, them = ("is", "it") if len(lines) == 1 else ("are", "them")
+    return (
+        f"{names} {verb} not available here. Your agent can still play, because no code that runs "
+        f"in a match uses {them}. You can delete any import that you do not need elsewhere."
+    )
+
+
+def lacks_in_sandbox(modules: list[str]) -> str:
+    """Where a team can play that lacks only these modules, as a sentence."""
+    if modules == ["numpy"]:
+        return (
+            "This submission needs numpy, but this runtime image was built without it. The "
+            "submission can play only with an image that includes numpy."
+        )
+    return (
+        "This submission can play only in native tournaments, because the sandbox does not have "
+        f"{_listed(modules)}. Native tournaments use the server's own Python instead."
+    )
+
+
+def _only(module: str) -> Missing:
+    return Missing(module=module, file="", line=0, used_in="", used_line=0)
+
+
+def _where(each: Missing) -> str:
+    if not each["line"]:
+        return ""
+    place = f"{each['file']}, line {each['line']}"
+    if not each["used_line"]:
+        return f" ({place})"
+    same = each["used_in"] == each["file"]
+    used = f"line {each['used_line']}" if same else f"{each['used_in']}, line {each['used_line']}"
+    return f" ({place}; used in {used})"
+
+
+def _listed(names: list[str]) -> str:
+    return " and ".join(filter(None, (", ".join(names[:-1]), names[-1])))
+
+
+def _advice(module: str) -> str:
+    package = module.partition(".")[0]
+    if package == "numpy":
+        return _NUMPY
+    for modules, sentence in ((_OF_SCREENS, _NO_SCREEN), (_OF_NETWORKS, _NO_NETWORK)):
+        if package in modules:
+            return sentence
+    if package in COMMON_PACKAGES:
+        return _TABLES
+    if package in _REMOVED:
+        return f"This module has been removed from Python. Try {_REMOVED[package]} instead."
+    if renamed(package):
+        return renamed(package)
+    if package in sys.stdlib_module_names and module == package:
+        return _NO_COMPUTER
+    from difflib import get_close_matches  # only a fault is worth its import
+
+    known = [*FLAT_NAMES, *(f"contest.{name}" for name in FLAT_NAMES), *COMMON_PACKAGES, *_OFTEN]
+    meant = get_close_matches(module, known, 1, 0.8)
+    return f"Did you mean {meant[0]}? {_OWN_FILE}" if meant else _OWN_FILE

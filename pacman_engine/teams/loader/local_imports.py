@@ -1,0 +1,251 @@
+"""`import` in the files of a team, where Python would give them something else than at home.
+
+A file beside the main one may have the name of a module of the library or of the contest. Those
+come first, for nothing may change under the library and the game; but if the team's files want what
+only their own one has, they get that. And `from .plans import x` works in files of no package.
+"""
+
+from __future__ import annotations
+
+import builtins
+import os
+import re
+import sys
+from collections.abc import Iterator, Mapping, Sequence
+from functools import cached_property, partial
+from importlib import import_module
+from importlib.util import find_spec, module_from_spec, spec_from_file_location
+from types import ModuleType
+from typing import Any
+
+from pacman_engine.agent_api.importing import FLAT_NAMES
+from pacman_engine.teams.loader.large_literals import loader_of
+
+_CONTEST = "contest."
+_RELATIVE = re.compile(rb"^[ \t]*from[ \t]*\.", re.MULTILINE)
+_IMPORT = re.compile(
+    r"(?:^|[;:])[ \t]*"
+    r"(?:from[ \t]+([\w.]+)[ \t]+import[ \t]*(\([^)]*\)|[^\n#;]*)|import[ \t]+([^\n#;]*))",
+    re.MULTILINE,
+)
+_DEFINED = re.compile(
+    r"^(?:(?:async[ \t]+)?def|class)[ \t]+(\w+)|^(\w+)[ \t]*(?::[^=\n]*)?=(?!=)", re.M
+)
+_METHOD = re.compile(r"^[ \t]+def[ \t]+([^\W_]\w*)", re.MULTILINE)
+
+
+class OwnImports:
+    """Stands for `__import__`; ``main`` is the path of the main file, somewhere below ``top``.
+
+    To be made while nothing of the team is on `sys.path`: then what can be imported is known.
+    """
+
+    def __init__(self, top: str, main: str) -> None:
+        self._top = top + os.sep
+        self._folders = list(dict.fromkeys((os.path.dirname(main), top)))
+        self._main = main
+        self._real = builtins.__import__
+        self._made: dict[str, ModuleType] = {}
+        self._sources = [path for folder, _, _ in os.walk(top) for path in _modules(folder)]
+        self._namesakes = dict(self._find_namesakes())
+        self._wanted = {name for name, path in self._namesakes.items() if self._wants(name, path)}
+        self._packages = dict(self._find_packages())
+
+    def install(self) -> None:
+        """Take the place of `__import__`, if the team has a use for that."""
+        if (
+            self._wanted
+            or self._packages
+            or any(_RELATIVE.search(_read(path)) for path in self._sources)
+        ):
+            builtins.__import__ = self
+
+    def __call__(
+        self,
+        name: str,
+        globals: Mapping[str, Any] | None = None,
+        locals: Mapping[str, object] | None = None,
+        fromlist: Sequence[str] | None = (),
+        level: int = 0,
+    ) -> Any:
+        """As `__import__`."""
+        file = str((globals or {}).get("__file__") or "")
+        if globals is not None and file.startswith(self._top):
+            package = str(globals.get("__package__") or "")
+            if level > (package.count(".") + 1 if package else 0):
+                return self._beside(name, fromlist or ())
+            whole = bool(fromlist) or "." not in name
+            if not level and whole and name in self._wanted and file != self._namesakes[name]:
+                return self._own(name)
+            if not level and self._is_in_package(name, fromlist or ()):
+                self._open_package(name.partition(".")[0])
+                return self._real(f"team_{name}", globals, locals, fromlist or (), 0)
+        return self._real(name, globals, locals, fromlist or (), level)
+
+    def _beside(self, name: str, fromlist: Sequence[str]) -> ModuleType:
+        """What a relative import means in a file that lies loose in a folder."""
+        if name:
+            known = name in self._namesakes
+            found = self._own(name) if known else self._real(name, None, None, fromlist or ("",))
+            return found
+        folder = ModuleType("__init__")
+        for each in fromlist:
+            if any(_is_module(place, each) for place in self._folders):
+                setattr(folder, each, self._beside(each, ()))
+            else:
+                init = vars(import_module("__init__"))
+                vars(folder).update({n: v for n, v in init.items() if each in ("*", n)})
+        return folder
+
+    def _own(self, name: str) -> ModuleType:
+        """The team's own module, in which there is all that the known one has too."""
+        if name not in self._made:
+            known = _known(name)
+            try:
+                self._made[name] = self._run(name, known)
+            except Exception:  # a copy for another Python, perhaps: then there is the known one
+                self._made[name] = known
+        return self._made[name]
+
+    def _run(self, name: str, known: ModuleType) -> ModuleType:
+        path, title = self._namesakes[name], f"team_{name.rpartition('.')[2]}"
+        spec = spec_from_file_location(title, path, loader=loader_of(title, path))
+        if spec is None or spec.loader is None:
+            return known
+        module = module_from_spec(spec)
+        sys.modules[title] = module
+        try:
+            spec.loader.exec_module(module)
+        except BaseException:
+            del sys.modules[title]
+            raise
+        if name.removeprefix(_CONTEST) in FLAT_NAMES:  # of these the game has its own
+            larger = self._enlarged(_text(path), known)
+            for each, value in vars(known).items():
+                if not each.startswith("__") and each not in larger:
+                    setattr(module, each, value)
+        vars(module)["__getattr__"] = partial(getattr, known)
+        return module
+
+    def _is_in_package(self, name: str, fromlist: Sequence[str]) -> bool:
+        """Whether something is meant that lies in a folder with the name of a known module."""
+        first, _, rest = name.partition(".")
+        inside = [rest.partition(".")[0]] if rest else fromlist
+        folder = self._packages.get(first)
+        return folder is not None and any(_is_module(folder, each) for each in inside)
+
+    def _open_package(self, name: str) -> None:
+        """Make such a folder a package, which has also what the known module has."""
+        title, folder = f"team_{name}", self._packages[name]
+        if title in sys.modules:
+            return
+        init = os.path.join(folder, "__init__.py")
+        spec = spec_from_file_location(title, init, submodule_search_locations=[folder])
+        if spec is None or spec.loader is None:
+            return
+        module = sys.modules[title] = module_from_spec(spec)
+        vars(module)["__getattr__"] = partial(getattr, _known(name))
+        if os.path.exists(init):
+            spec.loader.exec_module(module)
+
+    def _find_packages(self) -> Iterator[tuple[str, str]]:
+        """The own folders with modules in them that have the name of a known module."""
+        for path in sorted({os.path.dirname(path) for path in self._sources}):
+            folder, name = os.path.split(path)
+            if folder in self._folders and f"{name}." != _CONTEST and self._is_known(name):
+                yield name, path
+
+    def _find_namesakes(self) -> Iterator[tuple[str, str]]:
+        """The own files with the names of modules that there are without the team."""
+        for folder in reversed(self._folders):
+            for prefix in ("", _CONTEST):
+                for path in _modules(os.path.join(folder, prefix.rstrip("."))):
+                    name = prefix + os.path.basename(path)[:-3]
+                    if path != self._main and self._is_known(name):
+                        yield name, path
+
+    def _is_known(self, name: str) -> bool:
+        if name.removeprefix(_CONTEST) in FLAT_NAMES or name in sys.modules:
+            return True
+        spec = None if "." in name else find_spec(name)
+        return spec is not None and not str(spec.origin).startswith(self._top)
+
+    def _wants(self, name: str, path: str) -> bool:
+        """Whether code that the main file leads to asks for what only the own file has."""
+        asked = {each for file, text in self._reached.items() if file != path
+                 for each in names_taken(name, text)}  # fmt: skip
+        if not asked:
+            return False
+        text, known = _text(path), _known(name)
+        defined = {each for pair in _DEFINED.findall(text) for each in pair}
+        return any(not hasattr(known, each) for each in asked & defined) or bool(
+            asked & self._enlarged(text, known)
+        )
+
+    def _enlarged(self, text: str, known: ModuleType) -> set[str]:
+        """The classes of a file that have methods, called somewhere, which the known ones lack."""
+        used = set(re.findall(r"\.(\w+)", "\n".join(self._reached.values())))
+        found = set()
+        for block in re.split(r"^(?=class\b)", text, flags=re.MULTILINE)[1:]:
+            name = re.findall(r"\w+", block)[1]
+            body = re.split(r"^(?=[^\s#)\]}])", block, flags=re.MULTILINE)[1]
+            methods = set(_METHOD.findall(body)) & used
+            if any(not hasattr(getattr(known, name, None), each) for each in methods):
+                found.add(name)
+        return found
+
+    @cached_property
+    def _reached(self) -> dict[str, str]:
+        """The text of the main file and of those that it leads to, by their paths."""
+        by_name = {os.path.basename(path)[:-3]: path for path in self._sources}
+        found: dict[str, str] = {}
+        waiting = [self._main]
+        while waiting:
+            path = waiting.pop()
+            if path not in found:
+                found[path] = _text(path)
+                words = {word for each in _IMPORT.findall(found[path])
+                         for word in re.findall(r"\w+", " ".join(each))}  # fmt: skip
+                waiting += [p for n, p in by_name.items() if n in words and n not in FLAT_NAMES]
+        return found
+
+
+def names_taken(module: str, text: str) -> set[str]:
+    """The names that a file takes out of a module."""
+    names: set[str] = set()
+    called: set[str] = set()
+    for source, what, modules in _IMPORT.findall(text):
+        if source == module:
+            names.update(re.findall(r"(\w+|\*)(?:\s+as\s+\w+)?", what))
+        for part in modules.split(","):
+            name, _, other = part.strip().partition(" as ")
+            if name == module:
+                called.add((other or name).strip())
+    if "*" in names:
+        names.update(re.findall(r"\w+", text))
+    for name in called:
+        names.update(re.findall(rf"(?<![\w.]){re.escape(name)}\s*\.\s*(\w+)", text))
+    return names
+
+
+def _is_module(folder: str, name: str) -> bool:
+    path = os.path.join(folder, name)
+    return os.path.isdir(path) or os.path.isfile(f"{path}.py")
+
+
+def _modules(folder: str) -> list[str]:
+    names = sorted(os.listdir(folder)) if os.path.isdir(folder) else []
+    return [os.path.join(folder, name) for name in names if name.endswith(".py")]
+
+
+def _known(name: str) -> ModuleType:
+    return import_module(FLAT_NAMES.get(name.removeprefix(_CONTEST), name))
+
+
+def _text(path: str) -> str:
+    return _read(path).decode("utf-8", "replace")
+
+
+def _read(path: str) -> bytes:
+    with open(path, "rb") as file:
+        return file.read()

@@ -1,0 +1,128 @@
+"""What a team imports and needs, told from the syntax of its main file and of those it leads to.
+
+Where that is not clear an import is taken to be needed.
+"""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import os
+import sys
+from collections.abc import Iterator
+from functools import cached_property
+from importlib import import_module
+
+from pacman_engine.agent_api.importing import FLAT_NAMES
+from pacman_engine.teams.loader.reachability import strip
+from pacman_engine.teams.loader.source_scan import STAR, Import, Source
+
+
+class Needs:
+    """The imports of the team whose file ``main`` lies below ``top``."""
+
+    def __init__(self, top: str, main: str) -> None:
+        self._top = top
+        self._main = main
+
+    @cached_property
+    def imports(self) -> list[Import]:
+        """All imports in code that can run, those of the main file first."""
+        return [each for source in self._sources.values() for each in source.imports]
+
+    def use_of(self, each: Import) -> tuple[str, int] | None:
+        """The file and line that use what an import brings; None if nothing does."""
+        home = self._sources[each.file]
+        line = self._use_of_all(home) if each.name == STAR else home.use_of(each)
+        if line:
+            return home.file, line
+        for file, taken in self._taken.items():
+            if file != each.file and each.bound in taken:
+                return file, taken[each.bound]
+        return None
+
+    def _use_of_all(self, source: Source) -> int:
+        """The first line that reads a name that is nobody's: an `import *` may have brought it."""
+        known = source.sets | set(dir(builtins)) | {"__file__", "__path__"}
+        for each in source.imports:
+            if each.name == STAR:
+                known |= self._offered(each)
+        return min((line for name, line in source.reads.items() if name not in known), default=0)
+
+    def _offered(self, each: Import) -> set[str]:
+        own = [self._sources[file].sets for file in self._files_of(each)]
+        name = each.module.removeprefix("contest.")
+        if name in FLAT_NAMES or name in sys.modules:
+            return set(dir(import_module(FLAT_NAMES.get(name, name))))
+        return set().union(*own)
+
+    @cached_property
+    def _taken(self) -> dict[str, dict[str, int]]:
+        """Of every file the names that it takes out of other files of the team, and where."""
+        return {file: self._taken_by(source) for file, source in self._sources.items()}
+
+    def _taken_by(self, source: Source) -> dict[str, int]:
+        own = [each for each in source.imports if self._files_of(each)]
+        taken = {each.name: each.line for each in own}
+        if STAR in taken:
+            taken |= {n: line for n, line in source.reads.items() if n not in source.sets}
+        modules = {each.bound for each in own}
+        for node in ast.walk(source.tree):
+            match node:
+                case ast.Attribute(value=ast.Name(id=module), attr=name) if module in modules:
+                    taken.setdefault(name, node.lineno)
+        return taken
+
+    @cached_property
+    def _sources(self) -> dict[str, Source]:
+        """The main file and those that it leads to, by their paths."""
+        trees: dict[str, ast.Module] = {}
+        waiting = [self._main]
+        while waiting:
+            file = waiting.pop(0)
+            if file not in trees:
+                trees[file] = self._parsed(file)
+                for each in Source(file, trees[file]).imports:
+                    waiting += self._files_of(each)
+        strip(list(trees.values()))
+        return {file: Source(file, tree) for file, tree in trees.items()}
+
+    def _parsed(self, file: str) -> ast.Module:
+        with open(os.path.join(self._top, file), "rb") as opened:
+            source = opened.read()
+        try:
+            return ast.parse(source)
+        except (SyntaxError, ValueError):  # whoever imports it will be told
+            return ast.Module([], [])
+
+    @cached_property
+    def _modules(self) -> dict[str, str]:
+        """Every Python file below ``top``, by its path without its ending."""
+        found = {}
+        for folder, _, names in os.walk(self._top):
+            for name in sorted(names):
+                if name.endswith(".py"):
+                    file = os.path.relpath(os.path.join(folder, name), self._top)
+                    path = file.replace(os.sep, "/").removesuffix(".py")
+                    found[path.removesuffix("/__init__")] = file
+        return found
+
+    def _files_of(self, each: Import) -> list[str]:
+        """The own files that an import runs."""
+        name = each.module.removeprefix("contest.")
+        if name in FLAT_NAMES or name.partition(".")[0] in sys.stdlib_module_names:
+            return []
+        parts = f"{each.module.lstrip('.')}.{each.name}".strip(".").split(".")
+        paths = ["/".join(parts[:length]) for length in range(1, len(parts) + 1)]
+        return [file for path in paths for file in self._files_at(path, each.file)]
+
+    def _files_at(self, path: str, importer: str) -> Iterator[str]:
+        """The nearest file of that path, else all that can be meant by it."""
+        for folder in (os.path.dirname(importer), os.path.dirname(self._main), ""):
+            file = self._modules.get(f"{folder}/{path}".lstrip("/"))
+            if file is not None:
+                yield file
+                return
+        for module, file in self._modules.items():
+            if module.endswith(f"/{path}") or path.endswith(f"/{module}"):
+                yield file

@@ -1,0 +1,165 @@
+"""Imports of modules that are not there: whoever does not need them is spared their failure."""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+from collections.abc import Sequence
+from importlib.machinery import ModuleSpec
+from types import ModuleType
+from typing import TYPE_CHECKING
+
+from pacman_engine.agent_api.importing import names_of
+from pacman_engine.teams.interface import Missing
+from pacman_engine.teams.loader.required_imports import Needs
+from pacman_engine.teams.loader.source_scan import Import
+from pacman_engine.teams.loader.stub_module import Unavailable
+
+if TYPE_CHECKING:
+    from importlib.abc import Loader
+else:
+    Loader = object  # see `agent_api.importing`
+
+_MOST = 20
+_NO_NAME = re.compile(r"^cannot import name '(\w+)'")
+
+
+class SparingFinder(Loader):
+    """Finds an `Unavailable` for a module that is not there, if the team can do without it."""
+
+    def __init__(self, top: str, main: str) -> None:
+        self._top = top
+        self._needs = Needs(top, main)
+        self.spared: list[Missing] = []
+
+    def find_spec(
+        self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
+    ) -> ModuleSpec | None:
+        """Asked when nobody else knows the module."""
+        within = isinstance(sys.modules.get(fullname.rpartition(".")[0]), Unavailable)
+        if within or self._can_do_without([fullname]):
+            return ModuleSpec(fullname, self, is_package=True)
+        return None
+
+    def stand_in_for_name(self, module: str, name: str) -> bool:
+        """Let a module have a name that it lacks, if the team can do without it.
+
+        Where a module has no such name, `from` looks for a module of the whole name.
+        """
+        whole = f"{module}.{name}"
+        written = [f"{each}.{name}" for each in names_of(module) or [module]]
+        return self._replace(whole, written)
+
+    def stand_in_for_incomplete(self, error: ImportError) -> bool:
+        """The same for a module of this machine that lacks another one, as turtle may tkinter."""
+        own, step = os.path.join(os.path.realpath(self._top), ""), error.__traceback__
+        while step is not None:
+            code, name = step.tb_frame.f_code, step.tb_frame.f_globals.get("__name__", "")
+            is_own = os.path.realpath(code.co_filename).startswith(own)
+            if code.co_name == "<module>" and not is_own:
+                return self._replace(name, [name])
+            step = step.tb_next
+        return False
+
+    def _replace(self, name: str, written: list[str]) -> bool:
+        if name in sys.modules or not self._can_do_without(written):
+            return False
+        sys.modules[name] = self._stand_in(name)
+        return True
+
+    def create_module(self, spec: ModuleSpec) -> ModuleType:
+        """The stand-in."""
+        return self._stand_in(spec.name)
+
+    def _stand_in(self, name: str) -> Unavailable:
+        module = Unavailable(name)
+        # A file of the team's own: others in this process must not find it.
+        module.__file__ = os.path.join(self._top, name)
+        return module
+
+    def exec_module(self, module: ModuleType) -> None:
+        """There is nothing to run."""
+
+    def _can_do_without(self, names: list[str]) -> bool:
+        """Whether no code uses what the team imports by these names of a thing, or expects that it
+        may be missing."""
+        try:
+            found = [(n, each) for n in names for each in self._needs.imports if each.brings(n)]
+            if not found or any(each.expects or self._needs.use_of(each) for _, each in found):
+                return False
+        except (SyntaxError, ValueError, RecursionError):  # it cannot be followed, or not be run
+            return False
+        self.spared += [_missing(name, each) for name, each in found]
+        return True
+
+    def missing(self, module: str) -> list[Missing]:
+        """All modules that the team needs and that are not there, ``module`` first."""
+        found: dict[str, Missing] = {}
+        for each in sorted(self._needs.imports, key=lambda each: not each.brings(module)):
+            name = missing_part(each.module)
+            use = self._needs.use_of(each)
+            if name and (each.brings(module) or (use and each.certain and not each.expects)):
+                found.setdefault(name, _missing(name, each, use))
+        return list(found.values())
+
+
+def _missing(module: str, each: Import, use: tuple[str, int] | None = None) -> Missing:
+    used_in, line = use or ("", 0)
+    return Missing(module=module, file=each.file, line=each.line, used_in=used_in, used_line=line)
+
+
+def missing_part(module: str) -> str:
+    """The first package on the way to a module that is not there, or itself; "" if it is there.
+
+    Nothing is imported for that.
+    """
+    path: Sequence[str] | None = None
+    name = ""
+    for part in module.split("."):
+        if name and path is None:  # no package
+            return f"{name}.{part}"
+        name = f"{name}.{part}".lstrip(".")
+        known = sys.modules.get(name)
+        spec = _spec(name, path) if known is None else None
+        if known is None and spec is None:
+            return name
+        path = spec.submodule_search_locations if spec else getattr(known, "__path__", None)
+    return ""
+
+
+def _spec(name: str, path: Sequence[str] | None) -> ModuleSpec | None:
+    others = (finder for finder in sys.meta_path if not isinstance(finder, SparingFinder))
+    return next((spec for finder in others if (spec := finder.find_spec(name, path))), None)
+
+
+def _finder() -> SparingFinder | None:
+    return next((finder for finder in sys.meta_path if isinstance(finder, SparingFinder)), None)
+
+
+def spared() -> list[Missing]:
+    """The imports that have failed so far and cost nothing."""
+    finder = _finder()
+    return finder.spared[:_MOST] if finder else []
+
+
+def can_go_on(error: ImportError) -> bool:
+    """Whether a team that failed for what a module lacks can now be loaded without that."""
+    finder, found = _finder(), _NO_NAME.search(str(error))
+    if finder is None or not error.name:
+        return False
+    if found is not None:
+        return finder.stand_in_for_name(error.name, found[1])
+    # What is in an image is whole.
+    return sys.platform != "wasi" and finder.stand_in_for_incomplete(error)
+
+
+def missing(error: BaseException) -> list[Missing]:
+    """The modules that the team lacks, if it failed because of one."""
+    finder = _finder()
+    try:
+        if finder is None or not isinstance(error, ModuleNotFoundError) or not error.name:
+            return []
+        return finder.missing(error.name)[:_MOST]
+    except Exception:  # by now the team may have changed anything
+        return []

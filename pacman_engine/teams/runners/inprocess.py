@@ -1,0 +1,96 @@
+"""A team in this very process: the backend ``none``, for our own code and for tests only.
+
+Nothing isolates it and nothing can interrupt it; limits are only noticed afterwards. Its random
+numbers are its own, so that a team plays exactly as in a process of its own.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import random
+from collections.abc import Iterator
+from time import monotonic
+from typing import Any
+
+from pacman_engine.agent_api import debug_draw, importing
+from pacman_engine.teams.interface import TeamSetup
+from pacman_engine.teams.runners.process_state import Home
+from pacman_engine.teams.runners.rpc_client import CallingTeam, too_slow
+from pacman_engine.teams.runners.rpc_server import Guest
+from pacman_engine.teams.upload.archive import TeamArchive
+from pymw_bridge.interpreter.guest.streams import text_stream
+from pymw_bridge.interpreter.native import workdir
+
+
+class _ContestNames:
+    """The contest's module names, importable while any team of this process is open."""
+
+    def __init__(self) -> None:
+        self._users = 0
+        self._stack = contextlib.ExitStack()
+
+    def enter(self) -> None:
+        if self._users == 0:
+            self._stack.enter_context(importing.installed())
+        self._users += 1
+
+    def leave(self) -> None:
+        self._users -= 1
+        if self._users == 0:
+            self._stack.close()
+
+
+_names = _ContestNames()
+
+
+class InProcessTeam(CallingTeam):
+    """A team in this process; see ``driver.Team``."""
+
+    def __init__(self, archive: TeamArchive, setup: TeamSetup) -> None:
+        super().__init__(setup, archive.main, archive.files)
+        self._folder = workdir.make()
+        archive.extract(self._folder)
+        _names.enter()
+        self._home = Home(self._folder)
+        self._guest = Guest(str(self._folder))
+        self._random = random.getstate()
+        self._stdout, self._stderr = text_stream(1, self._write), text_stream(2, self._write)
+
+    def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
+        """Carry out the request at once; too slow is only known afterwards."""
+        began = monotonic()
+        with self._at_home():
+            reply = self._guest.reply(request)
+        taken = monotonic() - began
+        # After Ctrl-C the traceback shows where the agent was stuck, which a timeout would hide.
+        interrupted = reply.get("fault", {}).get("error") == "KeyboardInterrupt"
+        if taken > seconds and not interrupted:
+            raise too_slow(request[0], seconds, taken)
+        return reply, taken
+
+    @contextlib.contextmanager
+    def _at_home(self) -> Iterator[None]:
+        """Make the process look as the team's own would, and put it back."""
+        outside, note = random.getstate(), debug_draw.note
+        random.setstate(self._random)
+        debug_draw.note = lambda text: self._write(3, text)
+        try:
+            with (
+                self._home.entered(),
+                contextlib.redirect_stdout(self._stdout),
+                contextlib.redirect_stderr(self._stderr),
+            ):
+                yield
+        finally:
+            self._random = random.getstate()
+            random.setstate(outside)
+            debug_draw.note = note
+
+    def _write(self, stream: int, text: str) -> None:
+        self._output.outputs.keep(stream, text.encode("latin-1"))
+
+    def close(self) -> None:
+        """Remove the team's folder."""
+        if self._folder.exists():
+            workdir.clear(self._folder)
+            _names.leave()

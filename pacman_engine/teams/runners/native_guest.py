@@ -1,0 +1,22 @@
+"""The program of a team's process: a `Guest`, for the program `inside` the jail to serve."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from importlib import import_module
+from typing import Any
+
+from pacman_engine.agent_api import debug_draw, importing
+from pacman_engine.teams.diagnosis import tracebacks
+from pacman_engine.teams.runners.rpc_server import Guest
+
+OUT_OF_MEMORY = {"fault": tracebacks.OUT_OF_MEMORY}
+
+
+def prepare(folder: str, note: Callable[[str], None]) -> Callable[[list[Any]], dict[str, Any]]:
+    """Import all that agents may, while our own files can still be read."""
+    debug_draw.note = note
+    importing.install()
+    for module in set(importing.FLAT_NAMES.values()):
+        import_module(module)
+    return Guest(folder).reply

@@ -1,0 +1,133 @@
+"""A team inside an interpreter that it cannot leave: the backend ``wasm``.
+
+Its time is fuel: the same on every machine, whoever else uses the machine, however fast it is.
+"""
+
+from __future__ import annotations
+
+import base64
+import json
+from dataclasses import dataclass
+from typing import Any
+
+from pacman_engine.faults import FaultKind
+from pacman_engine.teams.interface import BackendUnavailable, HostFault, TeamFault, TeamSetup
+from pacman_engine.teams.runners.rpc_client import KIND_OF_CALL, CallingTeam, call_fault, too_slow
+from pacman_engine.teams.upload.canonical_zip import TeamArchive
+from pacman_engine.versions import VERSIONS, version_of
+from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
+from pymw_bridge.interpreter.errors import (
+    ImageError,
+    InterpreterError,
+    Interrupted,
+    OutOfFuel,
+    OutOfMemory,
+    StackExhausted,
+)
+from pymw_bridge.interpreter.images import Image
+from pymw_bridge.interpreter.wasm import Guest
+
+REPLY_CHARACTERS = 64_000
+
+
+class IsolatedTeam(CallingTeam):
+    """A team in a guest of its own; see ``driver.Team``. Needs a guest thread to run in."""
+
+    _python = None
+
+    def __init__(self, image: Image, archive: TeamArchive, setup: TeamSetup) -> None:
+        super().__init__(setup, archive.main, archive.files)
+        self._archive = archive
+        try:
+            self._guest = self._born(image)
+        except ImageError as error:
+            raise BackendUnavailable(str(error)) from error
+        except InterpreterError as error:
+            raise HostFault(f"The sandbox could not be started: {error}") from error
+
+    def _born(self, image: Image) -> Guest:
+        """A guest as the image's version of the engine had it."""
+        version = VERSIONS.get(version_of(image))
+        if version is None:
+            raise _foreign(image)
+        self._version = version
+        guest = Guest(
+            image,
+            seed=f"guest:{self._setup.random_key}".encode(),
+            write=self._output.outputs.keep,
+            memory=version.memory,
+            metering=version.metering,
+        )
+        # Which protocol it speaks is heard before anybody else can answer for it.
+        if guest.call('["hello"]', FUEL_PER_SECOND) != f'{{"ok": {version.protocol}}}':
+            guest.close()
+            raise _foreign(image)
+        return guest
+
+    @property
+    def fuel(self) -> int:
+        """Fuel of all its calls so far."""
+        return self._guest.fuel
+
+    def load(self, seconds: float) -> float:
+        """Bring the archive, and import the team's file."""
+        # By name: zips and folders of the same content may list it in different orders.
+        content = sorted(self._archive.files.items())
+        files = {name: base64.b64encode(data).decode() for name, data in content}
+        return self._load([files], seconds)
+
+    def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
+        """Carry out a request with as much fuel as ``seconds`` are worth."""
+        call = request[0]
+        before = self._guest.fuel
+        try:
+            reply = self._guest.call(_text(request), round(seconds * FUEL_PER_SECOND))
+        except Interrupted as error:
+            raise self._fault(call, error, seconds) from error
+        except InterpreterError as error:
+            raise HostFault(f"The sandbox failed while running a team: {error}") from error
+        taken = (self._guest.fuel - before) / FUEL_PER_SECOND
+        if len(reply) > REPLY_CHARACTERS:
+            message = f"It sent a reply of {len(reply)} characters; {REPLY_CHARACTERS} are allowed."
+            raise call_fault(call, FaultKind.REPLY, message, taken)
+        try:
+            return json.loads(reply), taken
+        except (ValueError, RecursionError) as error:
+            raise call_fault(call, FaultKind.REPLY, "It sent what is no reply.", taken) from error
+
+    def _fault(self, call: str, error: Interrupted, seconds: float) -> TeamFault:
+        if isinstance(error, OutOfFuel):
+            return too_slow(call, seconds, error.fuel / FUEL_PER_SECOND)
+        if isinstance(error, StackExhausted):
+            why = f"{error} Is there a recursion without end?"
+            return call_fault(call, KIND_OF_CALL[call], why, 0)
+        if isinstance(error, OutOfMemory) and self._version.tells_memory:
+            return call_fault(call, FaultKind.MEMORY, f"{error} It had no memory left.", 0)
+        return call_fault(call, FaultKind.EXIT, str(error), 0)
+
+    def close(self) -> None:
+        """End the guest."""
+        self._guest.close()
+
+
+def _foreign(image: Image) -> ImageError:
+    return ImageError(
+        f"The runtime image {image.sha256[:12]} was built for a different version of the engine. "
+        "Install the engine from the site that the image came from."
+    )
+
+
+def _text(request: list[Any]) -> str:
+    return json.dumps(request, separators=(",", ":"))
+
+
+@dataclass(frozen=True)
+class IsolatedOpener:
+    """Opens an archive as a team in guests of an image."""
+
+    image: Image
+    archive: TeamArchive
+    needs_guest_thread = True
+
+    def __call__(self, setup: TeamSetup) -> IsolatedTeam:
+        return IsolatedTeam(self.image, self.archive, setup)

@@ -1,0 +1,248 @@
+"""A team as people bring it: an upload, a folder, a file, or the name of one of ours."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Mapping
+from functools import partial
+from pathlib import Path
+
+from pacman_engine.agents import team_names, team_path
+from pacman_engine.teams.upload import trim
+from pacman_engine.teams.upload.canonical_zip import TeamArchive, parse_archive, read_archive
+from pacman_engine.teams.upload.errors import ArchiveError, shown
+from pacman_engine.teams.upload.file_selection import cleaned, contents
+from pacman_engine.teams.upload.junk import is_junk_folder
+from pacman_engine.teams.upload.main_file import makes_team, named_file, playing_file
+from pacman_engine.teams.upload.source_encoding import readable
+from pacman_engine.teams.upload.untar import is_tar, tar_members
+from pacman_engine.teams.upload.unzip import MOST_LISTED, Limits, Member, link, megabytes, members
+from pacman_engine.teams.upload.zip_encoding import spelled
+
+__all__ = [
+    "ArchiveError",
+    "Limits",
+    "TeamArchive",
+    "find_team",
+    "our_team",
+    "read_archive",
+    "read_files",
+    "read_upload",
+]
+
+_MODULE_NAME = re.compile(r"[A-Za-z_]\w*\.py", re.ASCII)
+_SOURCE = re.compile(r"\.pyw?(\.txt)?$", re.IGNORECASE)
+_STORED_IN_1980 = bytes((0, 0, 0, 0, 0x21, 0))  # how the first file of a canonical zip is packed
+_ZIP = (b"PK\x03\x04", b"PK\x05\x06")
+_NOTEBOOK = (
+    "is a Jupyter notebook, not a Python file. Export it with File > Save and Export Notebook As "
+    "> Executable Script, name the result myTeam.py, and submit that file."
+)
+_OTHER_PACKERS = {b"Rar!": "RAR", b"7z\xbc\xaf": "7z", b"\xfd7zX": "xz", b"BZh": "bzip2"}
+
+
+def read_upload(
+    data: bytes, filename: str, limits: Limits | None = None, main: str = ""
+) -> TeamArchive:
+    """The team in an uploaded Python file, zip or tar; ``main`` is the file that is to play.
+
+    ArchiveError, with a sentence for its author, if the content is not what it should be.
+    """
+    limits = limits or Limits()
+    if not data:
+        raise ArchiveError("empty", "The file is empty. Choose the file that contains your code.")
+    if len(data) > limits.upload_bytes:
+        raise ArchiveError(
+            "size",
+            f"The file is larger than the limit of {megabytes(limits.upload_bytes)}. Remove "
+            "anything that your agents do not need, such as a virtual environment or videos.",
+        )
+    if data.startswith(_ZIP):
+        return _kept(data, limits, main) or _team(members(data, limits, spelled), limits, main)
+    if is_tar(data):
+        return _team(tar_members(data, limits), limits, main)
+    if _SOURCE.search(filename):
+        name = _module_name(_SOURCE.sub(".py", filename))
+        return _team([Member(name, len(data), lambda: data)], limits)
+    raise _wrong_kind(data, filename)
+
+
+def _wrong_kind(data: bytes, filename: str) -> ArchiveError:
+    suffix = Path(filename).suffix.lower()
+    packer = next((name for head, name in _OTHER_PACKERS.items() if data.startswith(head)), "")
+    if packer:
+        return ArchiveError(
+            "kind",
+            f"{packer} archives are not supported. Extract the files, and compress the folder as "
+            "a zip file instead.",
+        )
+    if suffix == ".zip":
+        return ArchiveError(
+            "not_a_zip",
+            "This file's name ends in .zip, but it is not a zip file. Compress your files as "
+            "a zip file and try again.",
+        )
+    if suffix == ".ipynb":
+        return ArchiveError("notebook", f"This file {_NOTEBOOK}")
+    if makes_team(data):
+        return ArchiveError(
+            "kind",
+            "This looks like Python code, but the file's name does not end in .py. Rename the "
+            "file to myTeam.py.",
+        )
+    return ArchiveError(
+        "kind",
+        "This type of file is not supported. Submit a .py file, or a .zip file that contains "
+        "your code.",
+    )
+
+
+def _module_name(filename: str) -> str:
+    name = re.split(r"[/\\]", filename)[-1]
+    return name if _MODULE_NAME.fullmatch(name) else "myTeam.py"
+
+
+def _kept(data: bytes, limits: Limits, main: str) -> TeamArchive | None:
+    """The team in a canonical zip, such as a site gives back: it stays the same team."""
+    if data[8:14] != _STORED_IN_1980:
+        return None
+    try:
+        team = parse_archive(data)
+    except ArchiveError:
+        return None
+    contents(cleaned(members(data, limits)), limits)  # for what it refuses
+    return TeamArchive(team.files, named_file(team.files, main)) if main else team
+
+
+def _team(found: list[Member], limits: Limits, main: str = "") -> TeamArchive:
+    found = cleaned(found)
+    try:
+        files, notes = contents(found, limits)
+    except ArchiveError as refusal:
+        files, notes, main = _needed(found, limits, main, refusal)
+    if not any(name.endswith(".py") for name in files):
+        raise _no_python(found)
+    files, faults = _readable(files, notes)
+    try:
+        plays = named_file(files, main) if main else playing_file(files)
+    except ArchiveError as error:
+        if error.choices or not faults:
+            raise
+        raise next(iter(faults.values())) from error
+    if plays in faults:
+        raise faults[plays]
+    notes += [fault.sentence for fault in faults.values()]
+    return TeamArchive(files, plays, tuple(notes))
+
+
+def _needed(
+    found: list[Member], limits: Limits, main: str, refusal: ArchiveError
+) -> tuple[dict[str, bytes], list[str], str]:
+    """What the agent needs of files that are refused as a whole, with notes, and what plays."""
+    plays, sources = trim.playing(found, limits, main, refusal)
+    for selection in trim.selections(found, plays, sources, limits):
+        try:
+            files, notes = contents(selection, limits)
+        except ArchiveError as error:
+            refusal_of_needed = error
+        else:
+            return files, [trim.left_out(plays, len(files), len(found), refusal), *notes], plays
+    raise refusal_of_needed
+
+
+def _no_python(found: list[Member]) -> ArchiveError:
+    """The refusal of files without a source, going by where it may be."""
+    for member in found:
+        if member.path.lower().endswith(".ipynb"):
+            return ArchiveError("notebook", f"{shown(member.path)} {_NOTEBOOK}")
+        if member.path.lower().endswith((".zip", ".tar.gz", ".tgz", ".rar", ".7z")):
+            inner = shown(member.path)
+            return ArchiveError(
+                "nested",
+                f"The upload contains no .py file, only another archive, {inner}. Extract that "
+                "archive and submit its contents.",
+            )
+    if not found:
+        return ArchiveError("empty", "The upload contains no files. Add your myTeam.py.")
+    return ArchiveError("no_python", "The upload contains no .py file. Add your myTeam.py.")
+
+
+def _readable(
+    files: Mapping[str, bytes], notes: list[str]
+) -> tuple[dict[str, bytes], dict[str, ArchiveError]]:
+    """The files with all sources as the sandbox reads them, and why it cannot read some."""
+    read = dict(files)
+    faults = {}
+    for name in sorted(files):
+        if name.endswith(".py"):
+            try:
+                read[name], note = readable(name, files[name])
+            except ArchiveError as error:
+                faults[name] = error
+            else:
+                notes += [note] if note else []
+    return read, faults
+
+
+def read_files(folder: Path, limits: Limits | None = None, main: str = "") -> TeamArchive:
+    """The team in a folder, by the rules for uploads."""
+    limits = limits or Limits()
+    return _team(_members_of(folder, limits), limits, main)
+
+
+def _members_of(folder: Path, limits: Limits) -> list[Member]:
+    """All files in it but junk, sorted; gives up early in a folder that is no team's."""
+    found: list[Member] = []
+    seen = 0
+    for here, folders, names in os.walk(folder):
+        folders[:] = [name for name in folders if not is_junk_folder(name, names)]
+        seen += len(folders) + len(names)
+        if seen > MOST_LISTED * limits.files:
+            raise ArchiveError(
+                "unpacked",
+                f"The folder {folder} contains too many files for a submission. Choose the folder "
+                "that contains only your team's code.",
+            )
+        for name in (*folders, *names):
+            path = Path(here, name)
+            if path.is_symlink() or path.is_file():
+                found.append(_member(path, path.relative_to(folder).as_posix(), limits))
+    return sorted(found, key=lambda member: member.path)
+
+
+def _member(path: Path, name: str, limits: Limits) -> Member:
+    if path.is_symlink():
+        return Member(name, 0, bytes, link(str(path)))
+    size = path.stat().st_size
+    return Member(name, size, partial(_read, path, limits.unpacked_bytes))
+
+
+def _read(path: Path, limit: int) -> bytes:
+    """The file's content; of one that is too large only a byte more than ``limit``."""
+    with path.open("rb") as file:
+        return file.read(limit + 1)
+
+
+def our_team(name: str) -> TeamArchive:
+    """One of ours, whatever lies under that name in the current folder."""
+    return find_team(str(team_path(name)))
+
+
+def find_team(text: str, main: str = "") -> TeamArchive:
+    """The team that a user means: a folder, a zip, a ``.py`` file or the name of one of ours.
+
+    ``main`` is the file of it that is to play, if that has to be said.
+    """
+    path = Path(text)
+    if text in team_names() and not path.exists():
+        path = team_path(text)
+    if text and path.is_dir():
+        return read_files(path, main=main)
+    if path.is_file():
+        return read_upload(_read(path, Limits().upload_bytes), path.name, main=main)
+    raise ArchiveError(
+        "unknown_team",
+        f"Cannot find the team {shown(text)}. Give the path of a folder, a .zip file or a .py "
+        f"file, or the name of a built-in team: {', '.join(team_names())}.",
+    )

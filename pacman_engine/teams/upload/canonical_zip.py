@@ -1,0 +1,108 @@
+"""A team as a handful of files, and the canonical zip in which it is kept and travels."""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import zipfile
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from functools import cached_property
+from pathlib import Path
+
+from pacman_engine.teams.diagnosis.python2 import python2_lines
+from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.teams.upload.main_file import main_file
+from pacman_engine.teams.upload.safe_paths import check_clashes, check_name
+from pacman_engine.teams.upload.unzip import Limits, members
+
+_EPOCH = (1980, 1, 1, 0, 0, 0)
+_LIMITS = Limits(upload_bytes=50_000_000, unpacked_bytes=50_000_000, files=5000, depth=32)
+
+
+@dataclass(frozen=True)
+class TeamArchive:
+    """The files of a team (path with forward slashes → content) and the one that makes it.
+
+    ``remarks`` are sentences for its author about how it was read.
+    """
+
+    files: Mapping[str, bytes]
+    main: str
+    remarks: tuple[str, ...] = field(default=(), compare=False)
+
+    def to_zip(self) -> bytes:
+        """The canonical zip: sorted, fixed times, stored; the same bytes on every machine.
+
+        Its comment names the main file, unless `main_file` finds it without.
+        """
+        buffer = io.BytesIO()
+        with zipfile.ZipFile(buffer, "w", zipfile.ZIP_STORED) as archive:
+            for name in sorted(self.files):
+                info = zipfile.ZipInfo(name, date_time=_EPOCH)
+                info.create_system = 3
+                info.external_attr = 0o100644 << 16
+                archive.writestr(info, self.files[name])
+            if self.main != _found(self.files):
+                archive.comment = self.main.encode()
+        return buffer.getvalue()
+
+    @cached_property
+    def sha256(self) -> str:
+        """The hexadecimal SHA-256 of ``to_zip()``: the team's identity."""
+        return hashlib.sha256(self.to_zip()).hexdigest()
+
+    @cached_property
+    def notes(self) -> tuple[str, ...]:
+        """Sentences about what is accepted, but not as it came or hardly going to work."""
+        old = (
+            f"{name}, line {line}, looks like Python 2 code. Convert the file to Python 3, for "
+            "example with the 2to3 tool."
+            for name, line in python2_lines(self.files, self.main)
+        )
+        return (*self.remarks, *old)
+
+    def extract(self, folder: Path) -> None:
+        """Write all files below ``folder``, which must be empty and ours alone."""
+        for name, data in self.files.items():
+            target = folder / name
+            target.parent.mkdir(parents=True, exist_ok=True)
+            target.write_bytes(data)
+
+
+def _found(files: Mapping[str, bytes]) -> str:
+    try:
+        return main_file(files)
+    except ArchiveError:
+        return ""
+
+
+def read_archive(path: Path) -> TeamArchive:
+    """The team in a canonical zip that ``to_zip`` wrote; ArchiveError if it is anything else."""
+    return parse_archive(path.read_bytes())
+
+
+def parse_archive(data: bytes) -> TeamArchive:
+    """As `read_archive`, of the zip's bytes."""
+    found = members(data, _LIMITS)
+    if sum(member.size for member in found) > len(data):  # then it is not only stored
+        raise _not_canonical()
+    for member in found:
+        check_name(member.path, _LIMITS.depth)
+        if member.fault:
+            raise member.fault
+    check_clashes(member.path for member in found)
+    files = {member.path: member.read() for member in found}
+    with zipfile.ZipFile(io.BytesIO(data)) as archive:
+        main = archive.comment.decode("utf-8", "replace") or main_file(files)
+    team = TeamArchive(files, main)
+    if main not in files or team.to_zip() != data:
+        raise _not_canonical()
+    return team
+
+
+def _not_canonical() -> ArchiveError:
+    return ArchiveError(
+        "not_canonical",
+        "This zip file is not in the format that the site uses to store submissions.",
+    )

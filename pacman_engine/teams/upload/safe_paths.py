@@ -1,0 +1,110 @@
+"""Which names a file of a team may have: those that mean the same on every machine."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from pacman_engine.teams.upload.errors import ArchiveError, shown, shown_apart
+
+_FORBIDDEN = frozenset('<>:"|?*')
+_DEVICES = frozenset(
+    {"con", "prn", "aux", "nul"} | {f"{d}{n}" for d in ("com", "lpt") for n in range(1, 10)}
+)
+MAX_NAME = 200  # characters of a path
+_MAX_PART = 255  # bytes of one name in it, for any file system
+
+
+def check_name(name: str, depth: int) -> None:
+    """ArchiveError unless a path with forward slashes is safe everywhere."""
+    if "\\" in name:
+        raise ArchiveError(
+            "backslash", f"The path {shown(name)} contains a backslash. Rename the file or folder."
+        )
+    if name.startswith("/"):
+        raise ArchiveError(
+            "absolute",
+            f"The archive contains an absolute path, {shown(name)}. Create the archive again "
+            "from inside your team's folder.",
+        )
+    _check_characters(name)
+    parts = name.split("/")
+    for part in parts:
+        _check_part(name, part)
+    if len(parts) > depth:
+        raise ArchiveError(
+            "depth",
+            f"The path {shown(name)} is {len(parts)} levels deep, and the limit is {depth} "
+            "levels. Move the file closer to the top folder.",
+        )
+
+
+def is_odd(name: str, depth: int) -> bool:
+    """Whether no system, or not every one, can have a file of that name."""
+    try:
+        check_name(name, depth)
+    except ArchiveError as error:
+        return error.code in ("name", "depth")
+    return False
+
+
+def _check_characters(name: str) -> None:
+    if not name.isprintable() or len(name) > MAX_NAME:
+        raise ArchiveError(
+            "name",
+            f"The name {shown(name)} is too long or contains control characters. Rename the file.",
+        )
+    bad = _FORBIDDEN & set(name)
+    if bad:
+        raise ArchiveError(
+            "name",
+            f"The name {shown(name)} contains {' '.join(sorted(bad))}, which some operating "
+            "systems do not allow. Rename the file.",
+        )
+
+
+def _check_part(name: str, part: str) -> None:
+    if part == "..":
+        raise leads_out(name)
+    unusual = part in {"", "."} or part[-1] in " ." or part[0] == " "
+    if unusual or part.split(".")[0].lower() in _DEVICES or len(part.encode()) > _MAX_PART:
+        raise ArchiveError(
+            "name",
+            f"The path {shown(name)} contains a name that some operating systems do not "
+            "allow. Rename the file or folder.",
+        )
+
+
+def leads_out(name: str) -> ArchiveError:
+    """The refusal of a path that would end outside the team's folder."""
+    return ArchiveError(
+        "parent",
+        f"The path {shown(name)} uses '..' to point outside the archive. Create the archive again "
+        "from inside your team's folder.",
+    )
+
+
+def check_clashes(names: Iterable[str]) -> None:
+    """ArchiveError if two names are equal, or would be on a system that ignores case.
+
+    Folders count too: ``Lib/a.py`` clashes with ``lib/b.py``, and a file ``a`` with ``a/b``.
+    """
+    files: set[str] = set()
+    seen: dict[str, str] = {}
+    for name in names:
+        if name in files:
+            raise ArchiveError(
+                "duplicate", f"{shown(name)} is in the archive twice. Remove one of the copies."
+            )
+        files.add(name)
+        parts = name.split("/")
+        for end in range(1, len(parts) + 1):
+            kind = "" if end == len(parts) else "/"
+            spelled = "/".join(parts[:end]) + kind
+            other = seen.setdefault(spelled.rstrip("/").lower(), spelled)
+            if other != spelled:
+                first, second = shown_apart([other, spelled])
+                raise ArchiveError(
+                    "case",
+                    f"{first} and {second} would have the same name on Windows and macOS, which "
+                    "ignore upper and lower case. Rename one of them.",
+                )

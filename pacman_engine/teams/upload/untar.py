@@ -1,0 +1,81 @@
+"""Reading a hostile tar file, packed or not, into memory, within limits."""
+
+from __future__ import annotations
+
+import io
+import tarfile
+import zlib
+from functools import partial
+from itertools import islice
+
+from pacman_engine.teams.upload.errors import ArchiveError, shown
+from pacman_engine.teams.upload.unzip import MOST_LISTED, Limits, Member, link, too_large, too_many
+
+_GZIP = b"\x1f\x8b"
+_MAGIC = slice(257, 262)
+_BROKEN = (tarfile.TarError, ValueError, OverflowError, EOFError, OSError)
+
+
+def is_tar(data: bytes) -> bool:
+    """Whether it is a tar file, or one packed by gzip."""
+    if data.startswith(_GZIP):
+        data = _unpacked(data, 512)
+    return data[_MAGIC] == b"ustar"
+
+
+def tar_members(data: bytes, limits: Limits) -> list[Member]:
+    """All files of a tar, in its order; ArchiveError if it is damaged, or a world of its own."""
+    if data.startswith(_GZIP):
+        # With left-overs and reports in it, it may be larger than what is kept of it.
+        most, packed = 2 * limits.upload_bytes, len(data)
+        data = _unpacked(data, most + 1)
+        bomb = len(data) > max(limits.unpacked_bytes, limits.ratio * packed)
+        if bomb or len(data) > most:
+            raise too_large(len(data), limits)
+    try:
+        archive = tarfile.TarFile(fileobj=io.BytesIO(data))
+        infos = list(islice(archive, MOST_LISTED * limits.files + 1))
+    except (*_BROKEN, RecursionError) as error:
+        raise _damaged() from error
+    if len(infos) > MOST_LISTED * limits.files:
+        raise too_many(len(infos), limits)
+    return [
+        Member(info.name, info.size, partial(_read, archive, info), _fault(info))
+        for info in infos
+        if not info.isdir()
+    ]
+
+
+def _unpacked(data: bytes, most: int) -> bytes:
+    """At most so many bytes of a gzip file."""
+    try:
+        return zlib.decompressobj(wbits=31).decompress(data, most)
+    except zlib.error as error:
+        raise _damaged() from error
+
+
+def _fault(info: tarfile.TarInfo) -> ArchiveError | None:
+    if info.islnk() or info.issym():
+        return link(info.name)
+    if not info.isreg():
+        return ArchiveError(
+            "special", f"{shown(info.name)} is not a regular file. Remove it from the archive."
+        )
+    return None
+
+
+def _read(archive: tarfile.TarFile, info: tarfile.TarInfo) -> bytes:
+    try:
+        stream = archive.extractfile(info)
+        data = stream.read(info.size) if stream else b""
+    except _BROKEN as error:
+        raise _damaged() from error
+    if len(data) != info.size:
+        raise _damaged()
+    return data
+
+
+def _damaged() -> ArchiveError:
+    return ArchiveError(
+        "damaged", "The tar file is damaged. Create the archive again, preferably as a zip file."
+    )

@@ -1,0 +1,148 @@
+"""Reading a hostile zip file into memory, within limits."""
+
+from __future__ import annotations
+
+import io
+import stat
+import struct
+import zipfile
+import zlib
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from functools import partial
+
+from pacman_engine.teams.upload.errors import ArchiveError, shown
+
+RATIO_FLOOR = 200_000  # bytes below which a file may be packed as tightly as it likes
+MOST_LISTED = 100  # times the files that an agent may have, counting what is left out of them
+_ENTRY = b"PK\x01\x02"
+_KNOWN_METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
+# What zipfile lets through when it meets bytes that no packer wrote.
+_BROKEN = (
+    *(zipfile.BadZipFile, zlib.error, struct.error, EOFError, OSError),
+    *(ValueError, OverflowError, NotImplementedError, RuntimeError, IndexError),
+)
+Names = Callable[[Sequence[zipfile.ZipInfo]], list[str]]
+
+
+@dataclass(frozen=True)
+class Limits:
+    """How large an upload may be (``upload_bytes``), how much is kept of it (bytes, files, folders
+    deep), and how many times its packed size a file may have."""
+
+    upload_bytes: int = 50_000_000
+    unpacked_bytes: int = 20_000_000
+    files: int = 500
+    depth: int = 8
+    ratio: int = 100
+
+
+@dataclass(frozen=True)
+class Member:
+    """A file of an upload before anybody has read it. ``fault`` is why nobody should."""
+
+    path: str
+    size: int
+    read: Callable[[], bytes]
+    fault: ArchiveError | None = None
+
+
+def megabytes(size: int) -> str:
+    """``size`` in bytes as people read it."""
+    return f"{size / 1_000_000:.1f} MB"
+
+
+def as_written(infos: Sequence[zipfile.ZipInfo]) -> list[str]:
+    """The names as the zip has them."""
+    return [info.orig_filename for info in infos]
+
+
+def members(data: bytes, limits: Limits, names: Names = as_written) -> list[Member]:
+    """All files of a zip, in its order; ArchiveError if it is none, or a world of its own."""
+    entries = data.count(_ENTRY)  # counted before a reader makes an object of each
+    if entries > MOST_LISTED * limits.files:
+        raise too_many(entries, limits)
+    try:
+        archive = zipfile.ZipFile(io.BytesIO(data))
+    except _BROKEN as error:
+        raise _damaged() from error
+    infos = archive.infolist()
+    return [
+        Member(path, info.file_size, partial(_read, archive, info), _fault(info, limits))
+        for path, info in zip(names(infos), infos, strict=True)
+        if not path.endswith(("/", "\\"))
+    ]
+
+
+def too_many(count: int, limits: Limits, hint: str = "") -> ArchiveError:
+    """The refusal of more files than the limit."""
+    return ArchiveError(
+        "count",
+        f"The upload contains {count} files{hint}, and the limit is {limits.files} files. Remove "
+        "the files that your agents do not need.",
+    )
+
+
+def too_large(total: int, limits: Limits, hint: str = "") -> ArchiveError:
+    """The refusal of files that are larger in sum than the limit."""
+    return ArchiveError(
+        "unpacked",
+        f"The files add up to {megabytes(total)}{hint}, and the limit is "
+        f"{megabytes(limits.unpacked_bytes)}. Remove the files that your agents do not need.",
+    )
+
+
+def _fault(info: zipfile.ZipInfo, limits: Limits) -> ArchiveError | None:
+    name = shown(info.filename)
+    kind = stat.S_IFMT(info.external_attr >> 16)
+    if info.flag_bits & 0x1:
+        return ArchiveError(
+            "encrypted", f"{name} is encrypted. Create the zip file again without a password."
+        )
+    if kind == stat.S_IFLNK:
+        return link(info.filename)
+    if kind not in (0, stat.S_IFREG, stat.S_IFDIR):
+        return ArchiveError("special", f"{name} is not a regular file. Remove it from the archive.")
+    if info.compress_type not in _KNOWN_METHODS:
+        return ArchiveError(
+            "method",
+            f"{name} uses an unsupported compression method. Create the zip file again with "
+            "the standard method (Deflate).",
+        )
+    if info.file_size > RATIO_FLOOR and info.file_size > limits.ratio * info.compress_size:
+        return ArchiveError(
+            "ratio",
+            f"{name} expands to more than {limits.ratio} times its compressed size, which is not "
+            "allowed. Remove the file, or generate its contents in your code.",
+        )
+    return None
+
+
+def link(name: str) -> ArchiveError:
+    """The refusal of a link, wherever it leads."""
+    return ArchiveError(
+        "link",
+        f"{shown(name)} is a link to another file. Replace the link with a copy of that file.",
+    )
+
+
+def _read(archive: zipfile.ZipFile, info: zipfile.ZipInfo) -> bytes:
+    """The bytes of one member; never more than its header says, whatever its stream holds."""
+    try:
+        with archive.open(info) as stream:
+            data = stream.read(info.file_size + 1)
+    except _BROKEN as error:
+        raise _damaged() from error
+    if len(data) != info.file_size:
+        raise ArchiveError(
+            "damaged",
+            f"The zip file is damaged: {shown(info.filename)} has the wrong size. Create the "
+            "zip file again.",
+        )
+    return data
+
+
+def _damaged() -> ArchiveError:
+    return ArchiveError(
+        "damaged", "The zip file is damaged. Create it again and upload the new file."
+    )

@@ -1,0 +1,92 @@
+"""What a site has done on machines that have nothing of it: plain JSON in and out.
+
+Whoever reaches the site's broker can ask for it, so agents run in the sandbox and nowhere else, and
+no file is read but those that came with the task.
+"""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Any
+
+from pacman_engine.check_report import STEPS, Report
+from pacman_engine.fuel import METERED_BACKEND
+
+__all__ = ["check", "draw", "play", "practise", "report_at"]
+
+
+def play(spec: dict[str, Any], *, progress: Callable[[float], None]) -> dict[str, Any]:
+    """`job.play_job`, for matches in the sandbox only."""
+    from pacman_engine.job import JobError, play_job
+
+    if spec.get("backend") != METERED_BACKEND:
+        raise JobError(f"This machine runs remote jobs only with the {METERED_BACKEND} backend.")
+    return play_job(spec, progress=progress)
+
+
+def practise(match: dict[str, Any], files: Sequence[str], image: str) -> dict[str, Any]:
+    """``replay`` and ``logs`` of a match as `practice` takes it, and the ``seconds`` that it took.
+
+    ``files`` are the archives of the team and of its opponent, in the current directory.
+    """
+    from pacman_engine.practice import play_unseen
+    from pacman_engine.rerun import with_evidence
+    from pacman_engine.runtime import find_image
+    from pacman_engine.teams.limits import TimeLimits
+    from pacman_engine.teams.upload.archive import read_archive
+
+    team, opponent = (read_archive(Path(Path(file).name)) for file in files)
+    found = find_image(image)
+    record = play_unseen(match, team, opponent, found)
+    by_side = (team, opponent) if match["side"] == "red" else (opponent, team)
+    replay = with_evidence(record, by_side, found, TimeLimits.parse(match["limits"]))
+    logs = {str(side): log for side, log in record.logs.items()}
+    return {"replay": replay, "logs": logs, "seconds": record.seconds}
+
+
+def check(
+    file: str,
+    image: str,
+    boards: Sequence[Sequence[str]] = (),
+    *,
+    progress: Callable[[float], None],
+) -> Report:
+    """The report of the check of the team in an archive that lies in the current directory.
+
+    ``image`` is the SHA-256 of the runtime image, ``boards`` are the names and texts of those that
+    matter to the team. ``progress`` says how many of its steps the team has passed.
+    """
+    from pacman_engine.check import check_agent
+    from pacman_engine.layout import Layout
+    from pacman_engine.runtime import ImageError, store
+    from pacman_engine.teams.upload.archive import read_archive
+
+    def on_step(report: Report) -> None:
+        progress(sum(step["state"] == "passed" for step in report["steps"]) / len(STEPS))
+
+    found = store().get(image)
+    if found is None:
+        raise ImageError("The runtime image was not sent with the task.")
+    archive = read_archive(Path(Path(file).name))
+    layouts = [Layout.stored(text, name) for name, text in boards]
+    return check_agent(
+        archive, backend=METERED_BACKEND, image=found, layouts=layouts, on_step=on_step
+    )
+
+
+def report_at(share: float) -> Report:
+    """What is known of a check whose team has passed this share of the steps."""
+    passed = round(share * len(STEPS))
+    states = ["passed"] * passed + ["running"] + ["waiting"] * len(STEPS)
+    steps = [{"name": name, "state": state} for name, state in zip(STEPS, states, strict=False)]
+    return {"steps": steps, "verdict": "ready" if passed > STEPS.index("moves") else None}
+
+
+def draw(replay: dict[str, Any]) -> dict[str, str]:
+    """GIF and still of a match, in base64."""
+    from pacman_engine.render import render_gif, render_still
+
+    pictures = {"gif": render_gif(replay), "still": render_still(replay)}
+    return {name: base64.b64encode(data).decode("ascii") for name, data in pictures.items()}

@@ -1,0 +1,328 @@
+"""One scheduler RPC: a request's bytes in, a reply's bytes out, whatever came."""
+
+from __future__ import annotations
+
+import hashlib
+import random
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from typing import Protocol
+
+from pymw_bridge.boinc.protocol.reply import SchedulerReply, ServerMessage
+from pymw_bridge.boinc.protocol.reply_writer import write_reply
+from pymw_bridge.boinc.protocol.request import ReportedFile, SchedulerRequest, read_request
+from pymw_bridge.boinc.protocol.xml_reader import ProtocolError
+from pymw_bridge.boinc.rows import AppVersion, Assignment, Device, Host
+from pymw_bridge.boinc.scheduler.clock_skew import complaint, seconds_fast
+from pymw_bridge.boinc.scheduler.dispatch import Chosen, assign, versions_for
+from pymw_bridge.boinc.scheduler.hosts import Contact, TooManyHosts, identify
+from pymw_bridge.boinc.scheduler.intake import MOST_NAMES, Intake, take_in
+from pymw_bridge.boinc.scheduler.quota import Allowance, Refusal, day_of
+from pymw_bridge.boinc.scheduler.reply_builder import (
+    GzippedNbytes,
+    never_gzipped,
+    output_name,
+    pack,
+)
+from pymw_bridge.boinc.scheduler.reports import Order, may_be_reported
+from pymw_bridge.boinc.settings import ProjectSettings
+from pymw_bridge.boinc.states import OLDEST_CLIENT
+from pymw_bridge.boinc.store import Store, StoreUnavailable
+
+__all__ = ["Outputs", "answer", "handle", "put_off"]
+
+_SHORT_DELAY = 60.0  # before a client tries again what went wrong on the way, or here
+_SOONEST = 5.0  # seconds; no client looks oftener whether it is to call
+
+_NO_KEY = (
+    "Invalid or missing account key. Remove this project, copy your device's account key from the"
+    " project's website, and attach again."
+)
+_NOT_ADMITTED = (
+    "This computer is attached, but it will not receive work until an instructor approves you as"
+    " a volunteer. Ask an instructor for approval."
+)
+_TOO_MANY_HOSTS = (
+    "Too many new computers were attached to your account today. Computers that are already"
+    " attached will keep working. Try again tomorrow, or ask an instructor."
+)
+_TOO_OLD = (
+    "Your BOINC client is too old to receive work from this project. Install version"
+    f" {'.'.join(map(str, OLDEST_CLIENT))} or later."
+)
+_NO_GPU = "This project has work for CPUs only, not for GPUs."
+_SWAP_LIMIT = (
+    "A job needed more swap space than BOINC is allowed to use on your computer, so another "
+    "computer will run it. To run such jobs, add swap space, increase the BOINC preference "
+    "'Page/swap file: use at most', or upgrade BOINC."
+)
+_BUSY = "The project is busy. Your client will try again automatically in a minute or two."
+_KEY_CHANGED = (
+    "This project now signs its app with a new key that your client cannot verify. Remove the"
+    " project and attach again."
+)
+
+
+class Outputs(Protocol):
+    """What a scheduler asks of the place where uploads are."""
+
+    def holds(self, result_name: str, nbytes: int, md5: str) -> bool:
+        """Whether the whole output of a result has arrived, with this size and checksum."""
+
+    def forget(self, result_name: str) -> None:
+        """Drop whatever has arrived for a result."""
+
+
+def handle(
+    store: Store,
+    settings: ProjectSettings,
+    body: bytes,
+    *,
+    now: float,
+    ip: str,
+    outputs: Outputs,
+    gzipped_nbytes: GzippedNbytes = never_gzipped,
+) -> bytes:
+    """Answer a scheduler request. Never raises for what came or for a store that is away.
+
+    `ip` is the caller's address; `outputs` the project's `Uploads`; `gzipped_nbytes` that of its
+    `Downloads`. The reply goes out with HTTP
+    status 200 as text/xml.
+    """
+    reply = answer(
+        store, settings, body, now=now, ip=ip, outputs=outputs, gzipped_nbytes=gzipped_nbytes
+    )
+    return write_reply(reply)
+
+
+def put_off(settings: ProjectSettings) -> bytes:
+    """The reply to a request that nobody has time to read, whatever is in it.
+
+    Clients come back soon and report again what is not acknowledged. An error, or a project that
+    says it is down, would make them wait for hours after a few times.
+    """
+    return write_reply(_later(settings))
+
+
+def answer(
+    store: Store,
+    settings: ProjectSettings,
+    body: bytes,
+    *,
+    now: float,
+    ip: str,
+    outputs: Outputs,
+    gzipped_nbytes: GzippedNbytes = never_gzipped,
+) -> SchedulerReply:
+    """Like `handle`, before it is written."""
+    try:
+        request = read_request(body)
+    except ProtocolError as error:
+        text = f"The project could not read your client's request: {error}."
+        return _brief(settings, _SHORT_DELAY, text)
+    try:
+        device = store.device(request.authenticator) if request.authenticator else None
+        if device is None:
+            return _brief(settings, settings.refusal_delay, _NO_KEY, notice=True)
+        # Outputs are read only for somebody with a key, and before anything is locked.
+        arrived = _arrived(store, device.owner, request, outputs)
+        call = _Call(store, settings, request, device, arrived, now, ip, gzipped_nbytes)
+        reply = store.atomically(call.answer)
+        for job in reply.results:  # a job that is sent again is computed again
+            outputs.forget(job.name)
+        return reply
+    except TooManyHosts:
+        return _brief(settings, settings.refusal_delay, _TOO_MANY_HOSTS, notice=True)
+    except StoreUnavailable:
+        return _later(settings)
+
+
+def _arrived(
+    store: Store, owner: int, request: SchedulerRequest, outputs: Outputs
+) -> dict[str, ReportedFile]:
+    """By result, the reported output if it lies here as it is reported.
+
+    Each is read once, and only if it is the owner's and its report can still change something.
+    """
+    reported = {
+        report.name: file
+        for report in request.results[:MOST_NAMES]
+        if report.success
+        for file in report.files
+        if file.name == output_name(report.name)
+    }
+    known = store.results_named(reported) if reported else {}
+    return {
+        name: reported[name]
+        for name, each in known.items()
+        if each.result.owner == owner
+        and may_be_reported(each.result)
+        and outputs.holds(name, reported[name].nbytes, reported[name].md5)
+    }
+
+
+def _later(settings: ProjectSettings) -> SchedulerReply:
+    """Come back, but not all at once, and even if there has been no work for long."""
+    delay = _SHORT_DELAY * random.uniform(1, 2)  # noqa: S311 - no secret
+    return replace(_brief(settings, delay, _BUSY), next_rpc_delay=delay)
+
+
+def _brief(
+    settings: ProjectSettings, delay: float, text: str = "", *, notice: bool = False
+) -> SchedulerReply:
+    messages = (ServerMessage(text, notice),) if text else ()
+    return SchedulerReply(project_name=settings.name, request_delay=delay, messages=messages)
+
+
+@dataclass(frozen=True, slots=True)
+class _Call:
+    """One RPC; `answer` runs inside a transaction, perhaps more than once."""
+
+    store: Store
+    settings: ProjectSettings
+    request: SchedulerRequest
+    device: Device
+    arrived: Mapping[str, ReportedFile]
+    now: float
+    ip: str
+    gzipped_nbytes: GzippedNbytes
+
+    def answer(self) -> SchedulerReply:
+        """The whole conversation."""
+        quota, now = self.settings.daily_quota, self.now
+        contact = identify(self.store, self.device, self.request, quota=quota, now=now, ip=self.ip)
+        # Now that its host is locked: who revokes a key, or dismisses somebody, locks hosts too.
+        device = self.store.device(self.request.authenticator)
+        if device is None:
+            return _brief(self.settings, self.settings.refusal_delay, _NO_KEY, notice=True)
+        versions = versions_for(self.store, self.request.platforms, self.settings.programs)
+        intake = take_in(self.store, contact, self.request, self.arrived, versions, now=self.now)
+        reply = self._greeting(device, contact, intake)
+        excluded = _why_excluded(device, contact.host, self.request)
+        if excluded:
+            delay = self.settings.refusal_delay
+            reply = _saying(replace(reply, next_rpc_delay=delay), excluded, notice=True)
+        elif not self.request.dont_send_work:
+            reply = self._work(reply, contact.host, intake, versions, device)
+        self.store.save_host(contact.host)
+        return reply
+
+    def _work(
+        self,
+        reply: SchedulerReply,
+        host: Host,
+        intake: Intake,
+        versions: Mapping[str, AppVersion],
+        device: Device,
+    ) -> SchedulerReply:
+        """The reply with what was lost and what is new; counts the new on the host."""
+        allowance = Allowance(
+            host,
+            self.request,
+            self.settings,
+            running=[each.workunit for each in intake.running],
+            now=self.now,
+        )
+        again = intake.missing[: self.settings.most_per_request]
+        for each in again:
+            allowance.send(each.workunit)
+        chosen = self._new(allowance, versions, device)
+        given = host.jobs_today if host.day == day_of(self.now) else 0
+        host.day, host.jobs_today = day_of(self.now), given + len(chosen.assignments)
+        assignments: list[Assignment] = [*again, *chosen.assignments]
+        gets_on = bool(assignments or self.request.results)  # else it may be paused
+        next_call = self._next_call(allowance.lasts, gets_on=gets_on)
+        reply = replace(reply, next_rpc_delay=next_call)
+        fast = seconds_fast(self.request, now=self.now)
+        if not assignments and chosen.refusal:
+            reply = _saying(reply, chosen.refusal.value)
+        if assignments and (wrong := complaint(fast)):
+            reply = _saying(reply, wrong)
+        return pack(
+            reply,
+            assignments,
+            versions,
+            self.settings,
+            fast=fast,
+            gzipped_nbytes=self.gzipped_nbytes,
+        )
+
+    def _next_call(self, lasts: float, *, gets_on: bool) -> float:
+        """After how many seconds a host that has work for `lasts` seconds is to call.
+
+        By itself a client neither reports nor asks for work while it uploads, and where jobs are
+        short it always does: it would call when it has run out of work.
+        """
+        idle = self.settings.next_rpc_delay
+        return min(idle, max(_SOONEST, lasts / 2)) if lasts and gets_on else idle
+
+    def _new(
+        self, allowance: Allowance, versions: Mapping[str, AppVersion], device: Device
+    ) -> Chosen:
+        if not self.request.wants_work or allowance.satisfied:
+            return Chosen()
+        limit = allowance.limit() if versions else Refusal.PLATFORM
+        if limit is not None:
+            return Chosen(refusal=limit)
+        return assign(
+            self.store, allowance, versions, self.settings, now=self.now, batches=device.batches
+        )
+
+    def _greeting(self, device: Device, contact: Contact, intake: Intake) -> SchedulerReply:
+        """All of a reply but work."""
+        host, settings = contact.host, self.settings
+        reply = SchedulerReply(
+            project_name=settings.name,
+            request_delay=settings.request_delay,
+            next_rpc_delay=settings.next_rpc_delay,
+            userid=device.owner,
+            user_name=device.owner_name,
+            user_total_credit=device.credit,
+            user_create_time=int(device.created),
+            email_hash=_md5(device.email.lower()),
+            hostid=host.id if contact.assigned else 0,
+            host_total_credit=host.credit,
+            host_create_time=int(host.created),
+            project_preferences="",
+            acks=intake.acks,
+            aborts=intake.orders[Order.ABORT],
+            aborts_if_not_started=intake.orders[Order.ABORT_IF_NOT_STARTED],
+            message_ack=bool(self.request.trickles),
+            send_full_workload=True,
+            no_apps_for=tuple(gpu.kind for gpu in self.request.gpus),
+        )
+        if any(gpu.req_secs for gpu in self.request.gpus):
+            reply = _saying(reply, _NO_GPU)
+        if intake.exceeded_swap_limit:
+            reply = _saying(reply, _SWAP_LIMIT)
+        return _with_key(reply, self.request.code_sign_key, settings)
+
+
+def _with_key(reply: SchedulerReply, known: str, settings: ProjectSettings) -> SchedulerReply:
+    """The reply with the project's key, if the client has none or the one before it."""
+    if known == settings.public_key.strip():
+        return reply
+    introductions = {key.strip(): text for key, text in settings.key_signatures.items()}
+    signature = introductions.get(known, "")
+    if known and not signature:
+        return _saying(reply, _KEY_CHANGED, notice=True)
+    return replace(reply, code_sign_key=settings.public_key, code_sign_key_signature=signature)
+
+
+def _why_excluded(device: Device, host: Host, request: SchedulerRequest) -> str:
+    """Why this host gets no work at all; "" if it may."""
+    if (0, 0) < request.client_version[:2] < OLDEST_CLIENT:
+        return _TOO_OLD
+    if host.distrusted:
+        return (
+            f"The project no longer accepts results from this computer. Reason: {host.distrusted}"
+        )
+    return "" if device.admitted else _NOT_ADMITTED
+
+
+def _saying(reply: SchedulerReply, text: str, *, notice: bool = False) -> SchedulerReply:
+    return replace(reply, messages=(*reply.messages, ServerMessage(text, notice)))
+
+
+def _md5(text: str) -> str:
+    return hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()

@@ -1,0 +1,49 @@
+"""Puts functions that are written as text in the place of functions of a finished module."""
+
+from __future__ import annotations
+
+import re
+
+from pymw_bridge.interpreter.errors import ImageError
+from pymw_bridge.interpreter.fastpaths.binary import Kind
+from pymw_bridge.interpreter.fastpaths.module import Module
+
+_DEFINED = re.compile(r"\(func \$([^\s()]+)")
+_USED = re.compile(r"\b(call|global\.get) \$([^\s()]+)")
+
+
+def replace_functions(module: Module, text: str) -> None:
+    """Change ``module`` as ``text`` says, in WebAssembly's text format.
+
+    A function of the text takes the place of the one that the module exports by its name, which is
+    `$plain:NAME` there; others are new. Globals are those that the module imports. `ImageError` if
+    it lacks one that is named.
+    """
+    from wasmtime import wat2wasm
+
+    functions, first = module.functions(), len(module.imports(Kind.FUNCTION))
+    exported = module.exports(Kind.FUNCTION)
+    indices = {name: index for index, name in enumerate(module.imports(Kind.GLOBAL))} | exported
+    defined = _DEFINED.findall(text)
+    for index, name in enumerate(defined, first + len(functions)):
+        indices[f"plain:{name}" if name in exported else name] = index
+
+    def use(found: re.Match[str]) -> str:
+        if found[2] not in indices:
+            raise ImageError(
+                f"This build of the interpreter is not supported: it has no {found[2]}."
+            )
+        return f"{found[1]} {indices[found[2]]}"
+
+    written = Module(bytes(wat2wasm(_USED.sub(use, text)))).functions()
+    for name, function in zip(defined, written, strict=True):
+        if name in exported:
+            place = exported[name] - first
+            if function.signature != functions[place].signature:
+                raise ImageError(
+                    f"This build of the interpreter is not supported: {name} has an unexpected"
+                    " signature."
+                )
+            functions[place], function = function, functions[place]
+        functions.append(function)
+    module.replace_functions(functions)

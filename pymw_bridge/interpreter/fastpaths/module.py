@@ -1,0 +1,105 @@
+"""The parts of a finished core module, to be read and replaced."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+
+from pymw_bridge.interpreter.fastpaths.binary import (
+    Kind,
+    Reader,
+    Section,
+    items,
+    joined,
+    number,
+    sections,
+)
+
+
+@dataclass(frozen=True)
+class Function:
+    """What a function takes and returns, and its code, both as the binary says it."""
+
+    signature: bytes
+    body: bytes
+
+
+class Module:
+    """A core module of WebAssembly; what is not replaced stays byte for byte."""
+
+    def __init__(self, binary: bytes) -> None:
+        self._header = binary
+        self._sections = list(sections(binary))
+
+    def __bytes__(self) -> bytes:
+        return joined(self._header, self._sections)
+
+    def _read(self, section: Section) -> Reader:
+        """The content of a section; an empty list if there is none."""
+        return Reader(next((content for kind, content in self._sections if kind == section), b"\0"))
+
+    def _replace(self, section: Section, written: Sequence[bytes]) -> None:
+        """Give a section that is there other items."""
+        kinds = [kind for kind, _ in self._sections]
+        self._sections[kinds.index(section)] = (section, items(written))
+
+    def imports(self, kind: Kind) -> list[str]:
+        """The names of what it is given of a kind, in the order of their indices."""
+        reader = self._read(Section.IMPORTS)
+        found = [_read_import(reader) for _ in range(reader.number())]
+        return [name for name, of in found if of == kind]
+
+    def exports(self, kind: Kind) -> dict[str, int]:
+        """The indices of what it gives of a kind, by name."""
+        reader, found = self._read(Section.EXPORTS), {}
+        for _ in range(reader.number()):
+            name, of, index = reader.piece().decode(), reader.byte(), reader.number()
+            if of == kind:
+                found[name] = index
+        return found
+
+    def functions(self) -> list[Function]:
+        """Its own functions, whose indices begin after those of imported ones."""
+        types = self._signatures()
+        signatures = [types[Reader(index).number()] for index in self._items(Section.FUNCTIONS)]
+        bodies = self._items(Section.CODE, Reader.piece)
+        return [Function(*parts) for parts in zip(signatures, bodies, strict=True)]
+
+    def replace_functions(self, functions: Sequence[Function]) -> None:
+        """Give it other functions of its own."""
+        types = self._signatures()
+        types += sorted({one.signature for one in functions}.difference(types))
+        indices = {signature: number(index) for index, signature in enumerate(types)}
+        self._replace(Section.TYPES, types)
+        self._replace(Section.FUNCTIONS, [indices[one.signature] for one in functions])
+        self._replace(Section.CODE, [one.body for one in functions])
+
+    def _signatures(self) -> list[bytes]:
+        return self._items(Section.TYPES, _pass_signature)
+
+    def _items(
+        self, section: Section, read: Callable[[Reader], object] = Reader.number
+    ) -> list[bytes]:
+        reader = self._read(section)
+        return list(reader.each(lambda: read(reader)))
+
+
+def _pass_signature(reader: Reader) -> None:
+    reader.byte()
+    for _ in ("parameters", "results"):
+        reader.piece()
+
+
+def _read_import(reader: Reader) -> tuple[str, Kind]:
+    _, name, kind = reader.piece(), reader.piece().decode(), Kind(reader.byte())
+    if kind == Kind.FUNCTION:
+        reader.number()
+    elif kind == Kind.GLOBAL:
+        reader.take(2)
+    else:
+        if kind == Kind.TABLE:
+            reader.byte()
+        limits = 1 + (reader.byte() & 1)
+        for _ in range(limits):
+            reader.number()
+    return name, kind

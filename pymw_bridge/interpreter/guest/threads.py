@@ -1,0 +1,241 @@
+"""Threads where all share one stack: each runs to its end on top of whoever waits for it.
+
+Whose turn it is when stands in `turns`.
+"""
+
+from __future__ import annotations
+
+import _thread
+import _threading_local
+import concurrent.futures
+import contextlib
+import contextvars
+import itertools
+import sys
+import threading
+import weakref
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from pymw_bridge.interpreter.guest import interrupts, locks
+from pymw_bridge.interpreter.guest.bytecode import waits_first
+from pymw_bridge.interpreter.guest.scheduler import ENDED, TURNS, Control, Job, PutOff
+
+_active: dict[int, Any] = threading._active  # type: ignore[attr-defined]
+_numbers = itertools.count(1)
+_told: list[bool] = []
+TOO_LONG = "was ended when its time was over: nothing runs beside an agent in the sandbox"
+_AGENT = threading.get_ident()
+
+
+def install() -> None:
+    """Put the stand-ins in the place of what they stand for."""
+    TURNS.alarms.interrupt = interrupts.prepare(TURNS.beat)
+    locks.install()
+    locks.spread({id(threading.get_ident): _get_ident, id(threading.local): _threading_local.local})
+    thread: Any = threading.Thread
+    thread.start, thread.join = _start, _join
+    thread.is_alive = locks.asking(_is_alive)
+    thread._sandbox_job = None
+    timer: Any = threading.Timer
+    timer.run, timer.cancel = _run_timer, _cancel
+    timer._sandbox_rang = False
+    low: Any = _thread
+    low.start_new_thread = low.start_new = _start_function
+    pool: Any = concurrent.futures.ThreadPoolExecutor
+    pool.submit, pool.shutdown = _submit, _shut_down
+    base: Any = concurrent.futures._base
+    base._AcquireFutures = lambda futures: contextlib.nullcontext()  # nobody else is at them
+
+
+def _get_ident() -> int:
+    job = TURNS.current
+    return job.ident if isinstance(job, _Numbered) else _AGENT
+
+
+class _Numbered(Job):
+    """A job in the name of a thread, which others can tell from that of the agent."""
+
+    def __init__(self, thread: Any) -> None:
+        self.thread = thread
+        self.ident = _AGENT + next(_numbers)
+        thread._ident = self.ident
+        _active[self.ident] = thread
+
+    def end(self) -> None:
+        """Tell once what became of it."""
+        if not _told:
+            _told.append(True)
+            with contextlib.suppress(Exception):
+                print(f"{self.thread.name} {TOO_LONG}", file=sys.stderr)
+
+    def leave(self) -> None:
+        """It is no longer among the living."""
+        _active.pop(self.ident, None)
+
+
+class _ThreadJob(_Numbered):
+    def __init__(self, thread: Any) -> None:
+        super().__init__(thread)
+        self.context = contextvars.Context()
+        plain = type(thread).run is threading.Thread.run
+        self.waits = waits_first(thread._target if plain else type(thread).run)
+        self.brief = isinstance(thread, threading.Timer)
+        self.deaf = type(thread).run is threading.Timer.run
+        self.quiet = _only_sets_event(thread)
+
+    def run(self) -> None:
+        """Run it; what it raises is told, and ends nobody else."""
+        thread = self.thread
+        kept = {name: getattr(thread, name, None) for name in ("_target", "_args", "_kwargs")}
+        try:
+            self.context.run(thread.run)
+        except PutOff:
+            vars(thread).update(kept)  # `Thread.run` deletes them
+            raise
+        except Control:
+            raise
+        except SystemExit:
+            return
+        except BaseException:
+            print(f"Exception in thread {thread.name}:", file=sys.stderr)
+            sys.excepthook(*sys.exc_info())
+
+
+def _only_sets_event(thread: Any) -> bool:
+    """Whether nobody can see that a thread ran without asking an event."""
+    if type(thread) is not threading.Timer:
+        return False
+    method = thread.function
+    return getattr(method, "__func__", None) is threading.Event.set
+
+
+def _start(self: Any) -> None:
+    if not self._initialized:
+        raise RuntimeError("thread.__init__() not called")
+    if self._sandbox_job is not None:
+        raise RuntimeError("threads can only be started once")
+    job = self._sandbox_job = _ThreadJob(self)
+    self._started._flag = True
+    TURNS.start(job)
+
+
+def _join(self: Any, timeout: float | None = None) -> None:
+    job = self._sandbox_job
+    if job is None:
+        raise RuntimeError("cannot join thread before it is started")
+    if job is TURNS.current:
+        raise RuntimeError("cannot join current thread")
+    TURNS.wait(lambda: job.over, timeout and max(timeout, 0), of=job)
+
+
+def _is_alive(self: Any) -> bool:
+    return self is threading.main_thread() or (
+        self._sandbox_job is not None and not self._sandbox_job.over
+    )
+
+
+def _run_timer(self: Any) -> None:
+    """Wait and call, in two steps: if the function is put off, the timer does not wait anew."""
+    if not self._sandbox_rang:
+        self.finished.wait(max(1e-6, self.interval))
+        self._sandbox_rang = True
+    if not self.finished.is_set():
+        self.function(*self.args, **self.kwargs)
+    self.finished.set()
+
+
+def _cancel(self: Any) -> None:
+    """Stop the timer if it has not rung yet."""
+    self.finished.set()
+    job = self._sandbox_job
+    if job is not None and job.alarm is not None and type(self).run is threading.Timer.run:
+        TURNS.close(job)
+
+
+def _start_function(
+    function: Callable[..., Any],
+    arguments: tuple[Any, ...],
+    options: Mapping[str, Any] | None = None,
+    /,
+) -> int:
+    """`_thread.start_new_thread`."""
+    thread = threading.Thread(target=function, args=arguments, kwargs=options)
+    thread.start()
+    return thread.ident or 0
+
+
+class _Call(_Numbered):
+    """A call given to a pool."""
+
+    def __init__(self, thread: Any, future: Any, function: Callable[[], Any]) -> None:
+        super().__init__(thread)
+        self._future = future
+        self._function = function
+        self._running = False
+
+    def run(self) -> None:
+        """Make it, unless it was cancelled."""
+        if not self._running and not self._future.set_running_or_notify_cancel():
+            return
+        self._running = True
+        try:
+            result = self._function()
+        except Control:
+            raise
+        except BaseException as error:
+            self._future.set_exception(error)
+        else:
+            self._future.set_result(result)
+
+    def leave(self) -> None:
+        """Whoever still waits for a call that was ended hears that."""
+        super().leave()
+        if not self._future.done():
+            self._future.set_exception(RuntimeError(ENDED))
+
+
+class _Future(concurrent.futures.Future[Any]):
+    """Waiting for the result is time for this call, and no more than it says."""
+
+    call: Job
+
+    def result(self, timeout: float | None = None) -> Any:
+        self._await(timeout)
+        return super().result(timeout and 0)
+
+    def exception(self, timeout: float | None = None) -> BaseException | None:
+        self._await(timeout)
+        return super().exception(timeout and 0)
+
+    def _await(self, timeout: float | None) -> None:
+        TURNS.wait(super().done, timeout and max(timeout, 0), of=self.call)
+
+    done = locks.asking(concurrent.futures.Future.done)
+
+
+def _submit(self: Any, function: Callable[..., Any], /, *arguments: Any, **options: Any) -> Any:
+    if self._shutdown:
+        raise RuntimeError("cannot schedule new futures after shutdown")
+    future = _Future()
+    name = f"{self._thread_name_prefix or 'ThreadPoolExecutor'}_0"
+    worker = threading.Thread(name=name)
+    future.call = _Call(worker, future, lambda: function(*arguments, **options))
+    TURNS.start(future.call)
+    _calls_of(self).add(future)
+    return future
+
+
+def _shut_down(self: Any, wait: bool = True, *, cancel_futures: bool = False) -> None:
+    self._shutdown = True
+    calls = list(_calls_of(self))
+    if cancel_futures:
+        for future in calls:
+            future.cancel()
+    if wait:
+        concurrent.futures.wait(calls)
+
+
+def _calls_of(pool: Any) -> weakref.WeakSet[Any]:
+    calls: weakref.WeakSet[Any] = vars(pool).setdefault("_sandbox_calls", weakref.WeakSet())
+    return calls

@@ -1,0 +1,165 @@
+"""How tasks end: each attempt once, each task once, a result in the journal before it is known."""
+
+from __future__ import annotations
+
+import itertools
+import logging
+import queue
+import threading
+import time
+from collections.abc import Callable, Iterable, Iterator
+from concurrent.futures import Future
+from typing import Any
+
+from pymw_bridge.errors import TaskError
+from pymw_bridge.journal import Entry, Journal
+from pymw_bridge.master.journal_writer import Committer
+from pymw_bridge.task import TRANSITIONS, Task, TaskState
+
+__all__ = ["Endings", "first_ended_first"]
+
+_log = logging.getLogger(__name__)
+
+
+class Endings:
+    """Takes the tasks of a master out of its interface's hands, and makes known how they ended.
+
+    `lock` is the master's. With it held, `again` is called with a task that is to be tried again,
+    and `known` with one whose end everybody who waits for it has been told. Thread-safe.
+    """
+
+    def __init__(
+        self,
+        lock: threading.RLock,
+        journal: Journal | None,
+        again: Callable[[Task], None],
+        known: Callable[[Task], None],
+    ) -> None:
+        self._lock: Any = lock
+        self._committer = Committer(journal) if journal is not None else None
+        self._again = again
+        self._known = known
+        self._numbers = itertools.count(1)
+
+    def settle(self, task: Task, error: BaseException | None, value: Any = None) -> None:
+        """An attempt ended. Ignored unless the task is in the interface's hands."""
+        with self._lock:
+            if not task.state.in_hand:
+                _log.debug("ignoring a late result for %s", task.name)
+                return
+            if error is not None and task.attempts <= task.retries:
+                _log.info("%s failed (%s) on attempt %d; retrying", task.name, error, task.attempts)
+                task.move(TaskState.QUEUED)
+                self._again(task)
+                return
+            task.times.finished = time.time()
+            storing = error is None and self._committer is not None and task.key is not None
+            task.move(_state_after(error, storing))
+        if storing:
+            self._store(task, value)
+        else:
+            self._resolve(task, error=error, value=value)
+
+    def unbegun(self, task: Task) -> None:
+        """An attempt has not been one. Ignored unless the task is in the interface's hands."""
+        with self._lock:
+            if task.state.in_hand:
+                task.attempts -= 1
+                task.move(TaskState.QUEUED)
+                self._again(task)
+
+    def restore(self, task: Task, entry: Entry) -> None:
+        """Make known what the journal has of a task whose state is FINISHED already."""
+        task.set_output(entry.stdout, entry.stderr)
+        task.times.started = entry.started
+        self._resolve(task, value=entry.value)
+
+    def withdraw(self, task: Task, state: TaskState) -> TaskState | None:
+        """Move a task to CANCELLED or LEFT; the state it was in, None if it is too late for that.
+
+        Nobody knows of it before `drop`.
+        """
+        with self._lock:
+            was = task.state
+            if state not in TRANSITIONS[was]:
+                return None
+            task.move(state)
+            return was
+
+    def drop(self, task: Task) -> None:
+        """Make known that a task that was withdrawn will have no result here."""
+        task.ended_as = next(self._numbers)
+        task.times.finished = time.time()
+        Future.cancel(task)
+        task.set_running_or_notify_cancel()
+        self._tell(task)
+
+    def close(self) -> None:
+        """Returns when the journal has all that it will get."""
+        if self._committer is not None:
+            self._committer.close()
+
+    def _store(self, task: Task, value: Any) -> None:
+        if task.key is None or self._committer is None:
+            raise RuntimeError("storing a task requires a key and a journal")
+        entry = Entry(
+            task.key, value, task.stdout, task.stderr, task.times.started, task.times.finished
+        )
+        self._committer.put(entry, lambda: self._stored(task, value))
+
+    def _stored(self, task: Task, value: Any) -> None:
+        with self._lock:
+            task.move(TaskState.FINISHED)
+        self._resolve(task, value=value)
+
+    def _resolve(self, task: Task, error: BaseException | None = None, value: Any = None) -> None:
+        """Make the result known; the task's state is final, so nobody else does it."""
+        task.ended_as = next(self._numbers)
+        if task.times.finished is None:
+            task.times.finished = time.time()
+        if error is None:
+            task.progress = 1.0
+            task.set_result(value)
+        else:
+            task.set_exception(_as_task_error(task, error))
+        self._tell(task)
+
+    def _tell(self, task: Task) -> None:
+        with self._lock:
+            self._known(task)
+
+
+def first_ended_first(tasks: Iterable[Task], timeout: float | None) -> Iterator[Task]:
+    """Yield each of these tasks when it has ended; see `Master.as_completed`."""
+    chosen = dict.fromkeys(tasks)
+    arrivals: queue.SimpleQueue[Task] = queue.SimpleQueue()
+    for task in sorted(chosen, key=lambda task: task.ended_as):
+        task.add_done_callback(lambda done, task=task: arrivals.put(task))  # type: ignore[misc]
+    return _arriving(arrivals, len(chosen), timeout)
+
+
+def _arriving(
+    arrivals: queue.SimpleQueue[Task], number: int, timeout: float | None
+) -> Iterator[Task]:
+    end = None if timeout is None else time.monotonic() + timeout
+    for left in range(number, 0, -1):
+        try:
+            yield arrivals.get(timeout=None if end is None else max(0.0, end - time.monotonic()))
+        except queue.Empty:
+            raise TimeoutError(f"{left} of {number} tasks have not finished") from None
+
+
+def _state_after(error: BaseException | None, storing: bool) -> TaskState:
+    if error is not None:
+        return TaskState.FAILED
+    return TaskState.STORING if storing else TaskState.FINISHED
+
+
+def _as_task_error(task: Task, error: BaseException) -> TaskError:
+    """The error a caller sees: always a TaskError that names its task."""
+    if isinstance(error, TaskError):
+        error.task = task
+        return error
+    wrapped = task.failure(str(error), exc_type=type(error).__qualname__)
+    wrapped.__cause__ = error
+    return wrapped

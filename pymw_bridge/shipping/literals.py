@@ -1,0 +1,152 @@
+"""Values as Python text that makes equal ones, for whoever may not or cannot unpickle them."""
+
+from __future__ import annotations
+
+import copyreg
+import math
+import random
+import sys
+import threading
+import types
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from pymw_bridge.child.locks import LOCKS, PROCESS_BOUND
+from pymw_bridge.shipping.rng_streams import is_generator, is_table
+
+__all__ = ["MAKER", "Unsendable", "Writer"]
+
+MAKER = '''
+_pymw_shared = {}
+
+def _pymw_made(make, args, state=None, items=(), pairs=()):
+    """What `object.__reduce_ex__` took apart, put together."""
+    made = make(*args)
+    if state is not None and hasattr(made, "__setstate__"):
+        made.__setstate__(state)
+    elif state is not None:
+        plain, slots = state if isinstance(state, tuple) and len(state) == 2 else (state, None)
+        if plain:
+            made.__dict__.update(plain)
+        for name, value in (slots or {}).items():
+            setattr(made, name, value)
+    for item in items:
+        made.append(item)
+    for key, value in pairs:
+        made[key] = value
+    return made
+'''.strip()
+"""Definition of what expressions may use without naming it to `refer`."""
+
+_PLAIN = (type(None), bool, int, str, bytes, type(...), type(NotImplemented))
+_NAMED = (type, types.FunctionType, types.ModuleType)
+_LONG = 10_000  # bits
+
+
+class Unsendable(ValueError):
+    """No text makes such a value; says why."""
+
+
+class Writer:
+    """Writes the values of one bundle.
+
+    `refer` gives the text that stands for a function, class or module; `is_there` says whether a
+    thing can be imported over there. `generators` are those that need a stream for each task, by
+    their key in `_pymw_shared`.
+    """
+
+    def __init__(self, refer: Callable[[Any], str], is_there: Callable[[Any], bool]) -> None:
+        self.generators: dict[int, Any] = {}
+        self._refer = refer
+        self._is_there = is_there
+        self._around: list[int] = []
+        self._shared: dict[int, tuple[int, Any]] = {}
+        self._as_they_are = False
+
+    def expression(self, value: Any) -> str:
+        """Text whose value equals `value`. Raises Unsendable."""
+        before = self._around, self._as_they_are  # what a value refers to may have values too
+        self._around, self._as_they_are = [], False
+        try:
+            return self._write(value)
+        finally:
+            self._around, self._as_they_are = before
+
+    def _write(self, value: Any) -> str:
+        if type(value) is int and value.bit_length() > _LONG:
+            return hex(value)  # Python refuses to write it with other digits
+        if type(value) in _PLAIN:
+            return repr(value)
+        if isinstance(value, _NAMED):
+            return self._refer(value)
+        if id(value) in self._around:
+            raise Unsendable("it contains itself")
+        self._around.append(id(value))
+        before, generator = self._as_they_are, is_generator(value)
+        self._as_they_are |= generator or is_table(value)
+        text = self._compound(value)
+        self._as_they_are = before
+        self._around.pop()
+        if generator and not before:
+            self.generators[self._key(value)] = value
+        if generator or type(value) in LOCKS:  # one thing, however many have it
+            return f"_pymw_shared.setdefault({self._key(value)}, {text})"
+        return text
+
+    def _key(self, value: Any) -> int:
+        return self._shared.setdefault(id(value), (len(self._shared), value))[0]
+
+    def _compound(self, value: Any) -> str:
+        kind = type(value)
+        if kind is float:
+            return repr(value) if math.isfinite(value) else f"float({str(value)!r})"
+        if kind is tuple:
+            return f"({self._row(value)}{',' if len(value) == 1 else ''})"
+        if kind is list:
+            return f"[{self._row(value)}]"
+        if kind is dict:
+            pairs = (f"{self._write(key)}: {self._write(item)}" for key, item in value.items())
+            return f"{{{', '.join(pairs)}}}"
+        if kind in (set, frozenset):
+            return f"{kind.__name__}([{', '.join(sorted(map(self._write, value)))}])"
+        if callable(value) and self._is_there(value):
+            return self._refer(value)
+        return self._made_again(value) or self._taken_apart(value)
+
+    def _made_again(self, value: Any) -> str:
+        """What belongs to this process, and has its like in any other."""
+        kind = type(value)
+        if isinstance(value, PROCESS_BOUND):
+            raise Unsendable(f"a {kind.__name__} works only in the process that created it")
+        if kind in LOCKS:
+            return f"_pymw_made({self._refer(threading)}.{LOCKS[kind]}, ())"
+        if kind is threading.Condition:
+            return f"{self._refer(kind)}({self._write(value._lock)})"
+        if kind is random.SystemRandom:
+            return f"{self._refer(kind)}()"
+        for stream in ("stdout", "stderr"):
+            if value is getattr(sys, stream):
+                return f"{self._refer(sys)}.{stream}"
+        return ""
+
+    def _row(self, values: Iterable[Any]) -> str:
+        return ", ".join(map(self._write, values))
+
+    def _taken_apart(self, value: Any) -> str:
+        try:
+            own = copyreg.dispatch_table.get(type(value))  # where `pickle` looks, too
+            parts: Any = own(value) if own else value.__reduce_ex__(4)
+        except Exception as error:
+            raise Unsendable(f"{type(error).__name__}: {error}") from error
+        if isinstance(parts, str):
+            if hasattr(value, "__wrapped__") or self._is_there(value):
+                return self._refer(value)
+            raise Unsendable(f"{parts} can only be pickled by name")
+        make, args, *more = parts
+        if len(more) > 3 and more[3] is not None:
+            raise Unsendable("it uses a custom state setter for pickling")
+        state, items, pairs = (*more[:3], None, None, None)[:3]
+        words = [self._write(make), self._write(args)]
+        if not (state is None and items is None and pairs is None):
+            words += map(self._write, (state, tuple(items or ()), tuple(pairs or ())))
+        return f"_pymw_made({', '.join(words)})"

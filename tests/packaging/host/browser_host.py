@@ -1,0 +1,181 @@
+"""The host of `static/js/host/` in a real browser, which needs no driver for it.
+
+Its page (`tab.js`) asks a small server what to do next, and brings the answer with the next
+question. BROWSERS=webkit adds WebKitGTK, which stands for Safari: it has no JSPI, so it fails where
+a guest recurses deepest. Chromium's headless shell, unlike the browser, crashes when any module
+reads behind its memory.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import subprocess
+import tempfile
+import threading
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from functools import partial
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+from queue import SimpleQueue
+from typing import Any
+
+import pytest
+
+from pymw_bridge.interpreter.images import Image
+from tests.live_site import ROOT, free_port
+from tests.subprocesses import await_gone, descendants, program
+from tests.timeouts import PLENTY
+from tournament.core.http.csp import OF_WORKERS, SCRIPTS
+
+from .native_guests import Refused
+
+BROWSERS = ["chromium", "firefox", *os.environ.get("BROWSERS", "").split()]
+IN_BROWSERS = [
+    pytest.param(name, marks=[pytest.mark.browser, pytest.mark.xdist_group(name)])
+    for name in BROWSERS
+]
+_POLICY = f"default-src 'self'; script-src {' '.join(SCRIPTS)}"
+_PAGE = b'<!doctype html><script type="module" src="/tests/packaging/host/tab.js"></script>'
+
+
+class Tab:
+    """What the page can be asked; its other attributes stand for `wit_world`, as a `Talk` does."""
+
+    def __init__(self) -> None:
+        self.questions: SimpleQueue[Any] = SimpleQueue()
+        self.answers: SimpleQueue[Any] = SimpleQueue()
+        self.images: dict[str, Path] = {}
+        self.pid = 0
+
+    def ask(self, name: str, *arguments: object) -> Any:
+        """What a function of `tab.js` gives."""
+        self.questions.put([name, *arguments])
+        answer = self.answers.get(timeout=5 * PLENTY)
+        if "error" in answer:
+            raise Refused(answer["error"])
+        return answer.get("value")
+
+    def offer(self, *images: Image) -> list[str]:
+        """The names under which it can fetch these."""
+        self.images |= {image.sha256: image.path for image in images}
+        return [image.sha256 for image in images]
+
+    def run(self, images: Sequence[Image], request: str, files: Mapping[str, bytes]) -> Any:
+        """``word`` and ``rest`` of a program, with the ``shares`` and ``texts`` that it told."""
+        texts = {name: data.decode("latin-1") for name, data in files.items()}
+        return self.ask("run", self.offer(*images), request, texts)
+
+    def talk(self, image: Image, most_pages: int = 0) -> Tab:
+        """Forget all guests. With ``most_pages`` the device gives no more to any of them."""
+        self.ask("begin", *self.offer(image), most_pages)
+        return self
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        return partial(self.ask, "talk", name.replace("_", "-"))
+
+
+class Host:
+    """Run a slot folder's task in an image; see `tests/pacman_engine/in_image/host.py`."""
+
+    def __init__(self, tab: Tab, slot: Path, image: Image) -> None:
+        files = {path.name: path.read_bytes() for path in slot.iterdir()}
+        self._run = partial(tab.run, [image], "task", files)
+
+    def run(self) -> tuple[str, bytes]:
+        """The word that the program ends with, and what belongs to it."""
+        told = self._run()
+        self.shares, self.checkpoint = told["shares"], "".join(told["texts"][-1:])
+        return told["word"], told["rest"].encode("latin-1")
+
+
+class _Handler(BaseHTTPRequestHandler):
+    def do_GET(self) -> None:
+        if self.path.endswith(".js"):
+            self._send((ROOT / self.path[1:]).read_bytes(), "text/javascript")
+        elif self.path.endswith(".wasm"):
+            image = self.server.tab.images[Path(self.path).stem]
+            self._send(image.read_bytes(), "application/wasm")
+        else:
+            self._send(_PAGE, "text/html")
+
+    def do_POST(self) -> None:
+        tab = self.server.tab
+        if answer := json.loads(self.rfile.read(int(self.headers["Content-Length"]))):
+            tab.answers.put(answer)
+        self._send(json.dumps(tab.questions.get()).encode(), "application/json")
+
+    def _send(self, content: bytes, kind: str) -> None:
+        self.send_response(200)
+        self.send_header("Content-Type", kind)
+        self.send_header("Content-Security-Policy", OF_WORKERS.get(self.path, _POLICY))
+        self.send_header("Cache-Control", "max-age=3600")
+        for name in ("Content-Length", "Image-Length"):
+            self.send_header(name, str(len(content)))
+        with suppress(ConnectionError):
+            self.end_headers()
+            self.wfile.write(content)
+
+    def log_message(self, *words: object) -> None:
+        pass
+
+
+def command_for(browser: str, home: Path) -> list[str]:
+    """How it is begun. What it would send to its makers goes to a proxy that is not there."""
+    nowhere = free_port()
+    if browser == "chromium":
+        shell = program("chromium-headless-shell", "chromium-headless-shell")
+        flags = ["--no-sandbox", "--disable-gpu", "--remote-debugging-port=0"]  # or it ends at once
+        return [shell, *flags, f"--user-data-dir={home}", f"--proxy-server=127.0.0.1:{nowhere}"]
+    if browser == "webkit":
+        mini = next(Path("/usr/lib").glob("*/webkit2gtk-*/MiniBrowser"))
+        return [program("xvfb-run", "xvfb xauth"), "-a", str(mini)]
+    preferences = {
+        "network.proxy.type": 1,
+        "network.proxy.socks": "127.0.0.1",
+        "network.proxy.socks_port": nowhere,
+        "network.proxy.failover_direct": False,
+        "network.proxy.allow_bypass": False,
+        "network.dns.forceResolve": "127.0.0.1",
+        "network.http.response.timeout": 0,
+        "dom.ipc.processPrelaunch.enabled": False,
+        "browser.newtabpage.enabled": False,
+        "browser.preonboarding.enabled": False,
+        "datareporting.policy.dataSubmissionEnabled": False,
+    }
+    lines = (f'user_pref("{name}", {json.dumps(value)});\n' for name, value in preferences.items())
+    (home / "user.js").write_text("".join(lines))
+    return [program("firefox-esr", "firefox-esr"), "--headless", "--profile", str(home)]
+
+
+@contextmanager
+def opened(browser: str) -> Iterator[Tab]:
+    """A tab in a browser that has never run before."""
+    with (
+        tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as home,
+        ThreadingHTTPServer(("127.0.0.1", 0), _Handler) as server,
+    ):
+        tab = server.tab = Tab()
+        process = subprocess.Popen(
+            [*command_for(browser, Path(home)), f"http://127.0.0.1:{server.server_port}/"],
+            env={**os.environ, "HOME": home, "MOZ_CRASHREPORTER_DISABLE": "1"},
+            stdout=subprocess.DEVNULL,
+            stderr=subprocess.DEVNULL,
+            start_new_session=True,
+        )
+        tab.pid = process.pid
+        threading.Thread(target=server.serve_forever, args=(0.1,)).start()
+        try:
+            yield tab
+        finally:
+            family = descendants(process.pid)
+            os.killpg(process.pid, signal.SIGKILL)
+            process.wait()
+            tab.questions.put(None)
+            server.shutdown()
+            for pid in family:
+                await_gone(pid)

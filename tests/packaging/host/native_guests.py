@@ -1,0 +1,75 @@
+"""Guests of the native host, used from here as a program in one of them uses the others."""
+
+from __future__ import annotations
+
+import importlib.util
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import partial
+from pathlib import Path
+from typing import Any
+from unittest.mock import patch
+
+from pymw_bridge.interpreter.images import Image
+from pymw_bridge.interpreter.nested import STAND_INS
+
+from .native import LIBRARY, SANITIZERS, SOURCES, bring_code, compiled
+
+
+class Refused(Exception):
+    """The host ends whoever asks such a thing."""
+
+
+class Talk:
+    """Stands for `wit_world`: its functions are those of `program.c`."""
+
+    def __init__(self, process: subprocess.Popen[bytes]) -> None:
+        self._to, self._from = process.stdin, process.stdout
+        self._hear()
+
+    def __getattr__(self, name: str) -> Any:
+        return partial(self._ask, name.replace("_", "-"))
+
+    def _ask(self, name: str, *arguments: int | str) -> str:
+        self._to.write(f"{name}\n".encode())
+        for value in arguments:
+            if isinstance(value, str):
+                data = value.encode()
+                self._to.write(f"s {len(data)}\n".encode() + data)
+            else:
+                self._to.write(f"n {value}\n".encode())
+        self._to.write(b"\n")
+        self._to.flush()
+        return self._hear()
+
+    def _hear(self) -> str:
+        word, size = self._from.readline().split()
+        text = self._from.read(int(size)).decode()
+        if word != b"ok":
+            raise Refused(text)
+        return text
+
+
+@contextmanager
+def talk(image: Image, folder: Path) -> Iterator[Talk]:
+    """A host with an image; ``folder`` gets its machine code."""
+    sources = [path for path in sorted(SOURCES.glob("*.c")) if path.name != "main.c"]
+    program = compiled("talk", [*sources, Path(__file__).with_name("talk.c")], *SANITIZERS)
+    command = [program, LIBRARY, bring_code(image, folder / "code"), image.path]
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+    with subprocess.Popen(command, cwd=folder, **pipes) as process:
+        yield Talk(process)
+        process.stdin.close()
+        assert process.wait() == 0
+
+
+def guest_class(wit_world: Talk) -> Any:
+    """`Guest` as a program in a guest has it, for guests of this host."""
+    path = STAND_INS["pymw_bridge.interpreter.wasm"]
+    spec = importlib.util.spec_from_file_location("remote_wasm", path)
+    module = importlib.util.module_from_spec(spec)
+    with patch.dict(sys.modules, wit_world=wit_world):
+        spec.loader.exec_module(module)
+    return module.Guest

@@ -1,0 +1,118 @@
+"""What a page asks of the game: the same answers as the site and the command line have."""
+
+from __future__ import annotations
+
+import base64
+import io
+import json
+import zipfile
+
+import pytest
+
+from pacman_engine import practice
+from pacman_engine.check import check_agent
+from pacman_engine.digests import evidence_digest
+from pacman_engine.in_image import browser_api
+from pacman_engine.layout import load_layout
+from pacman_engine.runtime import current_image
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
+
+BOARD = load_layout("glowworm")
+MATCH = {"board": BOARD.name, "layout": BOARD.text, "seed": "7", "side": "blue", "opponent": "x"}
+SOURCE = b"""\
+from captureAgents import CaptureAgent
+def createTeam(first, second, isRed):
+    return [Late(first), Late(second)]
+class Late(CaptureAgent):
+    def chooseAction(self, state):
+        print("left", state.data.timeleft)
+        open("learnt.txt", "w").close()
+        return "Stop" if state.data.timeleft > 1180 else max([])
+"""
+TEAM, GREEDY = TeamArchive({"myTeam.py": SOURCE}, "myTeam.py"), find_team("greedy")
+
+
+def ask(do, files, told=None, **more):
+    """The answer as it arrives; ``told`` gets what came before."""
+    question = {"do": do, "name": "agent.zip", "main": "", "image": current_image().sha256, **more}
+    slot = browser_api.Slot(
+        files.__getitem__, ([] if told is None else told).append, lambda share: None
+    )
+    return json.loads(json.dumps(browser_api.answer(question, slot)))
+
+
+def play(told=None, opponent=GREEDY):
+    files = {"upload": TEAM.to_zip(), "opponent": opponent.to_zip() if opponent else b""}
+    return ask("play", files, told, match=MATCH)
+
+
+def prove(replay, red=GREEDY, agents=True):
+    files = {"red": red.to_zip(), "blue": TEAM.to_zip()}
+    return ask("prove", files, replay=replay, agents=agents)["difference"]
+
+
+def zipped(files):
+    with zipfile.ZipFile(buffer := io.BytesIO(), "w") as archive:
+        for name, data in files.items():
+            archive.writestr(name, data)
+    return {"upload": buffer.getvalue()}
+
+
+def test_a_match_is_shown_while_it_is_played_and_is_no_other_for_that(monkeypatch):
+    seldom = play()
+    monkeypatch.setattr(practice, "_REST", 0)
+    monkeypatch.setattr(practice, "_SHARE", 1e9)
+    assert play(told := []) == seldom
+    assert [part["film"]["moves"] for part in told] == list(range(seldom["film"]["moves"] + 1))
+    assert {part["film"]["end"]["winner"] for part in told} == {""}
+    assert len(told[8]["notes"]["blue"]["calls"]) == 4
+
+
+def test_an_author_gets_fault_line_hint_and_warnings_and_no_notes_of_others():
+    played = play()
+    assert played["film"]["end"]["winner"] == "red"
+    assert played["fault"]["traceback"][-1]["line"] == 8
+    assert "[empty-list]" in played["fault"]["hint"]
+    assert "learnt.txt" in played["warnings"][0]
+    assert played["warnings"][0].endswith("[files-not-saved]")
+    assert list(played["notes"]) == ["blue"]
+    assert list(play(opponent=None)["notes"]) == ["red", "blue"]
+
+
+@pytest.mark.slow
+def test_the_check_is_that_of_the_site():
+    files = {"upload": TEAM.to_zip(), "opponent": find_team("baseline").to_zip()}
+    report = ask("check", files, layouts=[[BOARD.name, BOARD.text]])
+    assert report["verdict"] == "rejected"
+    assert report == check_agent(TEAM, backend="wasm", layouts=[BOARD])
+
+
+def test_a_zip_is_opened_as_an_upload_is():
+    files = {"team/myTeam.py": SOURCE.decode().encode("utf-16"), "team/.DS_Store": b"x"}
+    ((name, content),) = ask("open", zipped(files))["files"]
+    assert (name, base64.b64decode(content)) == ("myTeam.py", SOURCE)
+    two = zipped({"a.py": SOURCE, "b.py": SOURCE + b"\n"})
+    assert ask("open", two)["choices"] == ["a.py", "b.py"]
+    assert ask("open", two, main="b.py")["main"] == "b.py"
+
+
+def test_an_honest_match_is_proved_by_its_own_agents_only():
+    replay = play()["replay"]
+    assert prove(replay) is None
+    assert "does not match the code that played" in prove(replay, red=TEAM)
+
+
+@pytest.mark.parametrize("agents", [False, True])
+def test_another_score_is_found_with_and_without_agents(agents):
+    assert "the replay records 9" in prove({**play()["replay"], "score": 9}, agents=agents)
+
+
+def test_legal_moves_that_another_agent_made_are_found_only_with_the_agents():
+    replay, other = play()["replay"], find_team("wanderer")
+    told = replay["evidence"]
+    told["archives"][0] = other.sha256
+    told["evidence_digest"] = evidence_digest(
+        replay, runtime=told["runtime"], archives=told["archives"], fuel=told["fuel"]["moves"]
+    )
+    assert prove(replay, other, agents=False) is None
+    assert prove(replay, other).startswith("Agent 0 used")

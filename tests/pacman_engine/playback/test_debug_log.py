@@ -1,0 +1,125 @@
+"""The notes of a team: what it printed, drew, saw and how long it took, at each frame."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from pacman_engine.evidence import build_evidence
+from pacman_engine.faults import Fault, FaultKind, Side
+from pacman_engine.fuel import fuel_document
+from pacman_engine.match_log import TeamLog
+from pacman_engine.observation import in_sight, match_noise, observe
+from pacman_engine.playback import as_json, notes_of
+from pacman_engine.playback.debug_log import SHOWN_TEXT
+from pacman_engine.playback.rle import unpacked
+from pacman_engine.replay import play_through
+from pacman_engine.teams.interface import Output
+from pacman_engine.teams.limits import TimeLimits
+from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
+from tests.pacman_engine.playback.matches import match
+
+EMPTY = TeamLog().document()
+
+
+def call(**changes):
+    nothing = {"call": "act", "agent": 0, "move": 4, "stdout": "", "stderr": "", "drawn": ""}
+    return {**nothing, "truncated": False, **changes}
+
+
+def log(*calls):
+    written = TeamLog()
+    written.printed(Output(calls=calls))
+    return written.document()
+
+
+def called(*calls):
+    """What the notes have of these calls of red."""
+    return notes_of(match({0: "EEE"}), Side.RED, log(*calls))["calls"]
+
+
+def timed(replay, seconds):
+    """The replay with evidence that says how long its moves took."""
+    fuel = fuel_document([0] * 4, [round(s * FUEL_PER_SECOND) for s in seconds], 0)
+    evidence = build_evidence(
+        replay,
+        backend="wasm",
+        pinned={"image": "0" * 64, "wasmtime": "1"},
+        archives=["0" * 64] * 2,
+        options=[{}, {}],
+        limits=TimeLimits(),
+        fuel=fuel,
+    )
+    return {**replay, "evidence": evidence}
+
+
+@pytest.mark.parametrize("side", list(Side))
+def test_a_team_saw_and_was_told_what_the_referee_let_it_know(side):
+    replay = match({0: "EEEEE", 1: "WWW"})
+    states = list(play_through(replay))
+    notes = json.loads(as_json(notes_of(replay, side, EMPTY)))
+    for agent, told in notes["agents"].items():
+        assert told["turns"] == list(range(int(agent), 20, 4))
+        for number, turn in enumerate(told["turns"]):
+            known = observe(states[turn], int(agent), match_noise("5eed", turn, int(agent)))
+            for enemy, distances in told["told"].items():
+                assert distances[number] == known.distances[int(enemy)]
+                seen = list(unpacked(notes["seen"][enemy]))[turn]
+                assert bool(seen) == known.state.agents[int(enemy)].visible
+    assert {bool(in_sight(state, 0, 1)) for state in states} == {True, False}
+
+
+def test_each_move_has_its_time_and_slow_ones_are_moments():
+    seconds = [0.01] * 12
+    seconds[4], seconds[8], seconds[5] = 0.75, 1.5, 0.9
+    written = TeamLog()
+    written.warn(0, 8, 1.5)
+    replay = timed(match({0: "EEE"}), seconds)
+    notes = notes_of(replay, Side.RED, written.document())
+    assert notes["agents"]["0"]["seconds"] == [0.01, 0.75, 1.5]
+    assert notes["moments"] == [
+        [4, "slow", 0, "Agent 0 took 0.75 s"],
+        [8, "warning", 0, "Agent 0 took 1.50 s and got a time warning"],
+    ]
+
+
+def test_a_move_that_was_not_done_in_time_is_a_turn_too():
+    late = Fault(Side.RED, 0, 12, FaultKind.MOVE_TIME)
+    written = TeamLog()
+    written.moved(12, 3.0)
+    notes = notes_of(match({0: "EEE"}, [late]), Side.RED, written.document())
+    assert notes["agents"]["0"]["turns"] == [0, 4, 8, 12]
+    assert notes["agents"]["0"]["seconds"] == [None, None, None, 3.0]
+
+
+def test_what_was_printed_is_kept_as_text_that_does_nothing():
+    (one,) = called(call(stdout="<b>left</b>\t\x1b[2J\u202eright\n", stderr="oh"))
+    assert one["stdout"] == "<b>left</b>\t\\x1b[2J\\u202eright\n"
+    assert one["stderr"] == "oh"
+    assert not one["cut"]
+
+
+def test_a_million_prints_in_a_move_are_cut_and_say_so():
+    (one,) = called(call(stdout="again\n" * 1_000_000))
+    assert one["cut"]
+    assert "5,992,000 characters omitted" in one["stdout"]
+    assert len(one["stdout"]) < SHOWN_TEXT + 100
+
+
+def test_drawings_outside_of_the_board_are_left_out():
+    drawn = "clear;cells ff8000 3.4 60.4 3.63;cells 00ff00 60.60;distributions A|5A/63A||;"
+    (one,) = called(call(drawn=drawn))
+    assert one["cleared"]
+    assert one["coloured"] == {"ff8000": [3 * 6 + 4]}
+    assert one["maybe"] == [[0, 10_000], [5 * 6, 10_000], [], []]
+
+
+def test_a_log_from_elsewhere_says_nothing_of_other_agents_or_moves_that_were_not_made():
+    assert called(call(agent=1, stdout="x"), call(move=13, stdout="x"), call(move=-1)) == []
+
+
+def test_an_older_log_has_its_output_as_a_whole():
+    older = {**{k: v for k, v in EMPTY.items() if k != "calls"}, "stdout": "all of it"}
+    (one,) = notes_of(match({0: "E"}), Side.BLUE, older)["calls"]
+    assert (one["call"], one["stdout"]) == ("match", "all of it")

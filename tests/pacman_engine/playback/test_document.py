@@ -1,0 +1,91 @@
+"""The film document: every position of a match, its moments, and what decided it."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from pacman_engine.faults import Fault, FaultKind, Side
+from pacman_engine.playback import as_json, film_of
+from pacman_engine.playback.frames import frames
+from pacman_engine.replay import ReplayError, play_through, verify
+from pacman_engine.rules import CLASSIC, MODERN
+from tests.pacman_engine.playback.matches import match
+from tests.pacman_engine.playouts import random_replay
+
+RAID = "EEEEEESWW"  # two dots, and home with the ninth step
+
+
+def seen(position):
+    agents = [(a.cell, a.direction, a.is_pacman, a.scared, a.carrying) for a in position.agents]
+    return agents, position.food, set(position.capsules), position.score
+
+
+@pytest.mark.parametrize("rules", [CLASSIC, MODERN])
+def test_the_frames_are_the_positions_of_the_match(rules):
+    for seed in range(5):
+        replay = random_replay(seed, rules)
+        told = json.loads(as_json(film_of(replay)))
+        assert list(map(seen, frames(told))) == list(map(seen, play_through(replay)))
+
+
+def test_the_same_match_has_the_same_bytes():
+    assert as_json(film_of(match({0: RAID}))) == as_json(film_of(match({0: RAID})))
+
+
+def test_dots_that_come_home_and_change_who_leads_are_a_moment():
+    replay = match({0: RAID})
+    assert verify(replay) == []
+    assert film_of(replay)["moments"] == [
+        [33, "lead", 0, "Agent 0 (red) brings 2 food home and red leads by 2"]
+    ]
+
+
+def test_capsules_and_deaths_are_moments_also_of_a_ghost_on_its_own_start():
+    assert film_of(match({0: "EEEEEEEESSENN"}))["moments"] == [
+        [41, "capsule", 0, "Agent 0 (red) eats a capsule"],
+        [49, "death", 1, "Agent 1 (blue) is eaten"],
+        [50, "death", 0, "Agent 0 (red) is eaten and loses 1 food"],
+    ]
+    assert film_of(match({0: "EEEEEES", 1: "WWW"}))["moments"] == [
+        [21, "death", 0, "Agent 0 (red) is eaten and loses 1 food"]
+    ]
+
+
+def test_what_decided_a_match_is_the_winners_largest_return():
+    film = film_of(match({0: RAID + "EEWW"}))
+    assert film["decided"] == {
+        "move": 33,
+        "text": ["red", " brought 2 food home at move 33 and led by 2"],
+    }
+
+
+def test_a_fault_decided_the_match_whatever_came_before():
+    crash = Fault(Side.RED, 0, 36, FaultKind.CRASH)
+    film = film_of(match({0: RAID}, [crash]))
+    assert film["decided"] == {"move": 36, "text": ["red", " crashed at move 36"]}
+    assert film["moments"][-1] == [36, "fault", 0, "Agent 0 (red) crashed at move 36"]
+    assert film["end"] == {
+        "score": -1,
+        "winner": "blue",
+        "headline": ("blue", " wins by forfeit"),
+        "reason": ("red", " crashed at move 36"),
+    }
+
+
+def test_nothing_decided_a_draw():
+    assert film_of(match({0: "E", 1: "W"}))["decided"] is None
+
+
+def test_a_match_under_other_rules_says_so_and_has_no_moments_that_did_not_happen():
+    replay = {**match({0: "EE"}), "rules_version": "0", "moves": "E---W---N---N---S---N---"}
+    film = film_of(replay)
+    assert "rules version '0'" in film["remark"]
+    assert film["moments"] == []
+    assert film["moves"] == 24
+
+
+def test_a_match_that_cannot_be_played_has_no_film():
+    with pytest.raises(ReplayError, match="illegal"):
+        film_of({**match({0: "EE"}), "moves": "WWWW"})

@@ -1,0 +1,50 @@
+"""Large tables in a source mean the same as small ones."""
+
+from __future__ import annotations
+
+import pytest
+
+from pacman_engine.teams.loader.large_literals import LARGE, TableLoader, without_tables
+
+ROWS = [f"(({n}, 'a}},b'), North): {n / 2}" for n in range(LARGE // 20)]
+NUMBERS = ", ".join(map(str, range(LARGE // 5)))
+LARGE_ONES = {
+    "a dictionary": f"{{{', '.join(ROWS)}}}",
+    "one with a row a line, and comments": "{  # don't {\n    "
+    + ",  # [\n    ".join(ROWS)
+    + ",\n}",
+    "an argument": f"Counter({{{', '.join(ROWS)}}})",
+    "a list": f"[{NUMBERS}]",
+    "a tuple": f"({NUMBERS})",
+    "a set": f"{{{NUMBERS}}}",
+}
+WHOLE = {
+    "a comprehension": f"[(a, b) for a, b in [{', '.join(['(1, 2)'] * (LARGE // 8))}]]",
+    "a function": f"[{', '.join(['lambda a, b: a'] * (LARGE // 15))}]",
+}
+
+
+def source_of(literal):
+    return f"from collections import Counter\nNorth = 'N'\nQ = {literal}\ndef fail(): 1 / 0\n"
+
+
+def run(source, path):
+    module = type(pytest)("learnt")
+    path.write_text(source)
+    TableLoader("learnt", str(path)).exec_module(module)
+    return module
+
+
+@pytest.mark.parametrize("literal", LARGE_ONES.values(), ids=LARGE_ONES)
+def test_a_large_literal_is_the_same_in_pieces(tmp_path, literal):
+    short, found = without_tables(source_of(literal))
+    assert len(short) < len(literal) / 10
+    assert len(found[0][1]) > 2
+    module = run(source_of(literal), tmp_path / "learnt.py")
+    assert eval(literal, vars(module)) == module.Q
+    assert module.fail.__code__.co_firstlineno == source_of(literal).count("\n")
+
+
+@pytest.mark.parametrize("literal", WHOLE.values(), ids=WHOLE)
+def test_what_cannot_be_cut_stays_whole(tmp_path, literal):
+    assert len(run(source_of(literal), tmp_path / "learnt.py").Q) > 1000

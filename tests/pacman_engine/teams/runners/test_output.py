@@ -1,0 +1,201 @@
+"""What agents print and draw is kept with the call in which they did, in every backend alike."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from pacman_engine.debug_draw import read_drawing
+from pacman_engine.match_log import opened_log, stored_log
+from pacman_engine.referee import Contestant, MatchSpec, play_match
+from pacman_engine.replay import MAX_LENGTH
+from pacman_engine.rules import Rules
+from pacman_engine.teams.backends import opener
+from pacman_engine.teams.check_teams import Bystander
+from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.teams.runners.output import OUTPUT_BYTES, ROOM, OutputByCall
+from tests.pacman_engine.teams.conftest import archive_of, setup
+from tests.timeouts import PATIENT, PLENTY
+
+pytestmark = pytest.mark.usefixtures("light_isolation")
+
+CHATTY = """
+import sys
+from captureAgents import CaptureAgent
+from util import Counter
+print("loaded", end="")
+def createTeam(first, second, isRed):
+    print("made")
+    return [Agent(first), Agent(second)]
+class Agent(CaptureAgent):
+    def registerInitialState(self, state):
+        CaptureAgent.registerInitialState(self, state)
+        print("half a character \\ud83d", self.index, file=sys.stderr, end="")
+        self.debugDraw([(1, 1), (2, 1)], [1, 0, 0])
+    def chooseAction(self, state):
+        if self.index == 0:
+            self.debug_draw((3, 2), (0, 0.5, 9), clear=True)
+            self.displayDistributionsOverPositions([None, Counter({(8, 1): 3, (8, 2): 1}), None])
+            sys.stdout.buffer.write(b"no line\\xff")
+        else:
+            self.debugClear()
+        return "Stop"
+    def final(self, state):
+        print("the end")
+"""
+
+
+def played(source, backend="none", limits=PATIENT, length=8):
+    """The record of a team that begins as agent 0 beside one that stands still."""
+    team = Contestant("team", opener(backend, archive_of(source)), {})
+    spec = MatchSpec(setup().layout, Rules.named("modern"), "5eed", 0, length)
+    return play_match(spec, team, Contestant("nobody", Bystander, {}), limits=limits)
+
+
+@pytest.mark.parametrize("backend", ["wasm", "native", "process", "none"])
+def test_each_call_has_what_was_printed_and_drawn_in_it(backend):
+    log = played(CHATTY, backend).logs["red"]
+    first = log["calls"][4]["drawn"]
+    assert [
+        (c["call"], c["agent"], c["move"], c["stdout"], c["stderr"], c["drawn"])
+        for c in log["calls"]
+    ] == [
+        ("load", 0, 0, "loaded", "", ""),
+        ("create", 0, 0, "made\n", "", ""),
+        ("start", 0, 0, "", "half a character \\ud83d 0", "cells ff0000 1.1 2.1;"),
+        ("start", 2, 0, "", "half a character \\ud83d 2", "cells ff0000 1.1 2.1;"),
+        ("act", 0, 0, "no line\ufffd", "", first),
+        ("act", 2, 2, "", "", "clear;"),
+        ("act", 0, 4, "no line\ufffd", "", first),
+        ("act", 2, 6, "", "", "clear;"),
+        ("final", 0, 8, "the end\n", "", ""),
+        ("final", 2, 8, "the end\n", "", ""),
+    ]
+    assert log["stdout"] == "".join(call["stdout"] for call in log["calls"])
+    drawing = read_drawing(first)
+    assert (drawing.cleared, drawing.colours) == (True, {(3, 2): "0080ff"})
+    nobody, enemy, *_ = drawing.distributions
+    assert (nobody, set(enemy)) == ({}, {(8, 1), (8, 2)})
+    assert enemy[8, 1] == pytest.approx(0.75, rel=0.1)
+
+
+NEVER_DONE = """
+from captureAgents import CaptureAgent
+def createTeam(first, second, isRed):
+    return [Agent(first), Agent(second)]
+class Agent(CaptureAgent):
+    def chooseAction(self, state):
+        self.debugDraw((1, 1), (1, 1, 1))
+        print("I begin")
+        while True:
+            pass
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("backend", ["wasm", "native"])
+def test_a_move_that_is_not_done_in_time_keeps_what_it_printed_and_drew(backend):
+    record = played(NEVER_DONE, backend, TimeLimits(startup=PLENTY, move=0.5))
+    assert record.replay["faults"][0]["kind"] == "move_time"
+    (call,) = record.logs["red"]["calls"]
+    assert (call["call"], call["stdout"]) == ("act", "I begin\n")
+    assert call["drawn"] == "cells ffffff 1.1;"
+
+
+def by_call(pieces, length=1200):
+    """The calls of a team that prints one of these pieces in each of its moves."""
+    output = OutputByCall(length)
+    for number, piece in enumerate(pieces):
+        output.begin("act", 0, 2 * number)
+        output.outputs.keep(1, piece)
+    return output.so_far().calls
+
+
+def test_a_flood_in_one_move_leaves_room_for_all_later_ones():
+    line = b"a line of sixty characters, as agents print them every move\n"
+    flooded, *others = by_call([b"x" * 10**7, *[line] * 599])
+    assert flooded["truncated"]
+    assert flooded["stdout"].startswith("xxx")
+    assert flooded["stdout"].endswith("xxx")
+    assert {call["stdout"] for call in others} == {line.decode()}
+
+
+def test_of_a_team_that_floods_every_move_each_beginning_and_end_is_kept():
+    calls = by_call([b"the first" + b"x" * 10**5 + b"the last"] * 600)
+    assert len(calls) == 600
+    assert all(call["stdout"].startswith("the first") for call in calls)
+    assert all(call["stdout"].endswith("the last") for call in calls)
+    assert len(json.dumps(calls)) < ROOM + 600 * 200
+
+
+@pytest.mark.parametrize("piece", [b"\x01", b"\xff", "ż".encode(), "🙂".encode(), b'"'])
+def test_characters_that_grow_in_a_document_get_no_more_room(piece):
+    calls = by_call([piece * 10**5] * 40, length=80)
+    texts = [len(json.dumps(call["stdout"])) for call in calls]
+    assert sum(texts) <= ROOM + 2 * len(texts)
+    assert min(texts) > 1_000
+
+
+def test_an_agent_that_draws_all_day_is_seen_in_every_move():
+    spread = "distributions |" + "/".join(["iiiii3" * 5] * 14) + f"||{'i' * 200};"
+    output = OutputByCall(1200)
+    for number in range(600):
+        output.begin("act", 0, 2 * number)
+        output.outputs.keep(3, spread.encode())
+    assert {call["drawn"] for call in output.so_far().calls} == {spread}
+
+
+def test_a_log_says_the_same_after_it_was_stored():
+    log = played(CHATTY).logs["red"]
+    assert opened_log(stored_log(log, by_call=True)) == log
+    former = stored_log(log, by_call=False)
+    assert "calls" not in former
+    assert opened_log(former) == {**log, "calls": []}
+
+
+def test_what_was_kept_by_call_is_no_larger_as_a_whole():
+    output = OutputByCall(MAX_LENGTH)
+    for number in range(8):
+        output.begin("act", 0, number)
+        output.outputs.keep(1, b"x" * 10**5)
+    calls = list(output.so_far().calls)
+    whole = opened_log({"calls": calls})
+    assert whole["truncated"]
+    assert len(whole["stdout"]) < 2 * OUTPUT_BYTES + 100
+
+
+NONSENSE = """
+class Hostile:
+    def __iter__(self): raise ValueError("no")
+    def __str__(self): raise ValueError("no")
+    __repr__ = __float__ = __int__ = __len__ = __getitem__ = __str__
+nan, inf = float("nan"), float("inf")
+hostile, endless = Hostile(), iter(int, 1)
+cells = [None, 5, "ab", (1,), (1, 2, 3), (nan, 1), (inf, 1), (-1, 1), (10**30, 1), ("a", "b"),
+         [], [[]], [None, (1, "x")], hostile, [hostile], (hostile, 1), {}, [(64, 0)], endless]
+for cell in cells:
+    agent.debugDraw(cell, (1, 1, 1))
+for colour in [None, 5, "red", (1, 1), (nan, 0, 0), (1, None, 1), hostile, "#ff0000", (1,) * 9]:
+    agent.debugDraw((1, 1), colour)
+assert next(endless) == 0
+agent.debugDraw([(1, 2)] * 10**6, (-1, 300, 1))
+many = Counter({(x, y): 1 for x in range(66) for y in range(48)})
+odd = Counter({None: 1, (1, 1): nan})
+agent.displayDistributionsOverPositions([many, odd, Counter({(1, 1): -1, (2, 2): 0}), None, many])
+return "Stop"
+"""
+
+
+@pytest.mark.parametrize("backend", ["wasm", "none"])
+def test_an_agent_that_draws_nonsense_plays_on_and_the_rest_is_drawn(backend):
+    source = CHATTY.partition("class Agent")[0] + (
+        "class Agent(CaptureAgent):\n"
+        "    def chooseAction(agent, state):\n"
+        + "".join(f"        {line}\n" for line in NONSENSE.splitlines())
+    )
+    record = played(source, backend, length=1)
+    assert record.replay["faults"] == [], record.logs["red"]["fault"]
+    drawing = read_drawing(record.logs["red"]["calls"][-1]["drawn"])
+    assert drawing.colours == {(1, 2): "00ffff"}
+    assert [len(each) for each in drawing.distributions] == [64 * 48, 0, 0, 0]

@@ -1,0 +1,97 @@
+"""Sources in the encodings in which editors save them."""
+
+from __future__ import annotations
+
+import contextlib
+import time
+
+import pytest
+
+from pacman_engine.teams.upload.errors import ArchiveError
+from pacman_engine.teams.upload.source_encoding import readable
+
+SOURCE = "# {0}\nWORD = '{0}'\n"
+
+
+@pytest.mark.parametrize(
+    "encoding", ["utf-8", "latin-1", "cp1252", "us-ascii", "iso-8859-15", "utf-8-unix"]
+)
+def test_what_the_sandbox_can_read_is_left_as_it_is(encoding):
+    source = f"# -*- coding: {encoding} -*-\nx = 1\n".encode()
+    assert readable("x.py", source) == (source, "")
+
+
+@pytest.mark.parametrize(
+    ("encoding", "word"),
+    [
+        *(("gbk", "说明"), ("big5", "說明"), ("euc-kr", "보고서"), ("shift_jis", "レポート")),
+        *(("koi8-r", "отчёт"), ("cp1251", "отчёт"), ("cp1250", "řešení"), ("mac-roman", "año")),
+        *(("gb2312-dos", "说明"), ("euc_jp", "レポート"), ("ISO-8859-9", "öğrenci")),
+    ],
+)
+def test_a_declared_encoding_becomes_utf_8_line_for_line(encoding, word):
+    first = f"#!/usr/bin/python\r\n# -*- coding: {encoding} -*-\r\n"
+    data = (first + SOURCE.format(word)).encode(encoding.removesuffix("-dos"))
+    text = first.replace(encoding, "utf-8") + SOURCE.format(word)
+    assert readable("x.py", data) == (text.encode(), "")
+
+
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-16-le", "utf-16-be", "utf-32"])
+def test_wide_text_is_known_without_a_declaration(encoding):
+    text = "# coding: utf-16\n" + SOURCE.format("año")
+    assert readable("x.py", text.encode(encoding)) == (text.replace("16", "8").encode(), "")
+
+
+@pytest.mark.parametrize("declared", ["gbk", "cp65001", "mbcs", "ascii"])
+def test_utf_8_that_declares_something_else_is_utf_8(declared):
+    text = f"# coding: {declared}\nx = 'año €'"
+    expected = text.replace(declared, "utf-8").encode()
+    assert readable("x.py", b"\xef\xbb\xbf" + text.encode()) == (expected, "")
+    if declared != "gbk":  # in which these bytes mean something, as they do at home
+        assert readable("x.py", text.encode()) == (expected, "")
+
+
+def test_unreadable_letters_in_comments_are_lost_with_a_note():
+    data, note = readable("x.py", b"x = '#'  # \xe9t\xe9 'a'\n# \xe9\ny = 'a\xc3\xb1o'\n")
+    assert data.decode() == "x = '#'  # �t� 'a'\n# �\ny = 'año'\n"
+    assert note.startswith("'x.py' is not saved as UTF-8")
+
+
+@pytest.mark.parametrize(
+    ("data", "words"),
+    [
+        (b"x = 1\r\ny = '# \xe9'", "line 2, .*UTF-8"),
+        (b'"""\n\xe9"""', "line 2, .*UTF-8"),
+        (b"x = 1\ny = 2\0", "line 2, .*null bytes"),
+        (b"# coding: klingon\n", "encoding 'klingon'"),
+        (b"# coding: punycode\n" + b"a" * 1_000_000, "encoding 'punycode'"),
+    ],
+)
+def test_what_nobody_can_know_is_refused_with_its_line(data, words):
+    with pytest.raises(ArchiveError, match=words):
+        readable("x.py", data)
+
+
+@pytest.mark.parametrize(
+    ("data", "words"),
+    [
+        (b"\n<!DOCTYPE html>\n<html>", "web page"),
+        (b"{\\rtf1\\ansi", "RTF"),
+        (b"%PDF-1.5\n", "a PDF document"),
+        (b'{\n "cells": [', "notebook"),
+    ],
+)
+def test_what_is_saved_instead_of_a_source_is_called_by_its_name(data, words):
+    with pytest.raises(ArchiveError, match=words):
+        readable("x.py", data)
+
+
+@pytest.mark.parametrize(
+    "piece", [b"'", b"\\", b"#", b"a\r", b"#\xff\n", b"# coding", b"'\\'", b"coding:", b"\0"]
+)
+def test_no_text_takes_long(piece):
+    data = piece * (2_000_000 // len(piece)) + b"\xff"
+    began = time.process_time()
+    with contextlib.suppress(ArchiveError):
+        readable("x.py", data)
+    assert time.process_time() - began < 5

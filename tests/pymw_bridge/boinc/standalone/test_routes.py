@@ -1,0 +1,76 @@
+"""What the addresses of a stand-alone project answer, files apart; and there are no others."""
+
+from __future__ import annotations
+
+import pytest
+
+from pymw_bridge.boinc.protocol.account_rpc import find_schedulers
+from tests.pymw_bridge.boinc.standalone.volunteer import LINUX, everything, publish
+
+
+def test_the_master_page_leads_to_the_scheduler(project, ask):
+    response, page = ask("GET", "")
+    assert (response.status, response.headers.get_content_type()) == (200, "text/html")
+    assert find_schedulers(page.decode()) == [f"{project.settings.master_url}scheduler"]
+    assert b"Tests &amp; Co" in page
+
+
+def test_the_configuration_names_the_platforms_that_have_a_program(project, tmp_path, ask):
+    _, before = ask("GET", "get_project_config.php")
+    publish(project, tmp_path)
+    _, after = ask("GET", "get_project_config.php")
+    assert LINUX.encode() not in before
+    assert LINUX.encode() in after
+    assert b"<account_creation_disabled/>" in after
+    assert b"Tests &amp; Co" in after
+
+
+@pytest.mark.parametrize(("page", "number"), [("lookup", b"-136"), ("create", b"-208")])
+def test_accounts_are_neither_found_nor_made_by_e_mail(ask, page, number):
+    response, reply = ask("GET", f"{page}_account.php?email_addr=a%40b.c&passwd_hash=" + "0" * 32)
+    assert response.status == 200
+    assert b"<error_num>" + number + b"</error_num>" in reply
+
+
+@pytest.mark.parametrize(
+    "address",
+    [
+        "nothing",
+        "download/",
+        "download/nothing",
+        "download/..%2fproject.json",
+        "download/../project.json",
+        "download/%2e%2e/keys/secret",
+        "download/a/b/c/d",
+        "scheduler/more",
+        "file_upload_handler/a",
+        "%00",
+        "download/%ff%00",
+    ],
+)
+def test_there_is_nothing_at_other_addresses(ask, address):
+    assert ask("GET", address)[0].status == 404
+
+
+def test_there_is_nothing_outside_of_the_projects_address(raw):
+    for path in (b"/", b"/scheduler", b"http://127.0.0.1/boinc/"):
+        reply = everything(raw(b"GET " + path + b" HTTP/1.1\r\nConnection: close\r\n\r\n"))
+        assert reply.startswith(b"HTTP/1.1 404 "), path
+
+
+@pytest.mark.parametrize(
+    ("method", "address", "allowed"),
+    [
+        ("POST", "", "GET, HEAD"),
+        ("GET", "scheduler", "POST"),
+        ("GET", "file_upload_handler/a/b", "POST"),
+        ("POST", "download/a", "GET, HEAD"),
+    ],
+)
+def test_a_wrong_method_is_told_the_right_ones(ask, method, address, allowed):
+    response, _ = ask(method, address)
+    assert (response.status, response.headers["Allow"]) == (405, allowed)
+
+
+def test_an_unknown_method_is_refused(ask):
+    assert ask("DELETE", "scheduler")[0].status == 501

@@ -1,0 +1,23 @@
+"""A running project in a folder of its own."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.pymw_bridge.boinc.validation.running_project import Running
+
+
+@pytest.fixture
+def project(tmp_path):
+    """Makes running projects; options as for `Running`."""
+    made = []
+
+    def make(**options):
+        folder = tmp_path / str(len(made))
+        folder.mkdir()
+        made.append(Running(folder, **options))
+        return made[-1]
+
+    yield make
+    for running in made:
+        running.store.close()

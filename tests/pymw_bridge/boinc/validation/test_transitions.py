@@ -1,0 +1,234 @@
+"""What the transitioner decides, rule by rule."""
+
+from __future__ import annotations
+
+import pytest
+
+from pymw_bridge.boinc.states import (
+    AssimilateState,
+    ErrorMask,
+    FileDeleteState,
+    Outcome,
+    Reach,
+    ServerState,
+    ValidateState,
+)
+from pymw_bridge.boinc.validation.transitioner import (
+    LONGEST_DELAY,
+    NEVER,
+    assimilated,
+    cancelled,
+    transition,
+)
+from tests.pymw_bridge.boinc.validation.factories import (
+    NOW,
+    SETTINGS,
+    a_result,
+    a_success,
+    a_workunit,
+    after,
+)
+
+
+def move(workunit, results=(), now=NOW):
+    return transition(workunit, list(results), now=now, settings=SETTINGS)
+
+
+def in_progress(number, **fields):
+    known = {"host": number, "owner": number, "sent": NOW - 600, "deadline": NOW + 100}
+    return a_result(number, server_state=ServerState.IN_PROGRESS, **{**known, **fields})
+
+
+def over(number, outcome, **fields):
+    return a_result(number, server_state=ServerState.OVER, outcome=outcome, **fields)
+
+
+def test_a_new_workunit_gets_its_results_side_by_side():
+    new = move(a_workunit(target_nresults=3, priority=7, reach=Reach.TRUSTED)).new
+    assert [result.name for result in new] == ["app_1_0", "app_1_1", "app_1_2"]
+    assert {(result.priority, result.reach, result.created) for result in new} == {
+        (7, Reach.TRUSTED, NOW)
+    }
+    assert not any(result.for_trusted for result in new)
+
+
+def test_a_result_that_fails_is_replaced_under_a_new_name():
+    failed = over(5, Outcome.CLIENT_ERROR)
+    (new,) = move(a_workunit(), [in_progress(2), failed]).new
+    assert new.name == "app_1_5"
+
+
+def test_a_missed_deadline_ends_a_result_and_is_held_against_its_host():
+    step = move(a_workunit(), [in_progress(1), in_progress(2, deadline=NOW)])
+    (missed,) = step.changed
+    assert (missed.id, missed.server_state, missed.outcome) == (
+        2,
+        ServerState.OVER,
+        Outcome.NO_REPLY,
+    )
+    assert step.was == {2: (ServerState.IN_PROGRESS, Outcome.INIT)}
+    assert [(mark.host, mark.missed) for mark in step.marks] == [(2, 1)]
+    assert len(step.new) == 1
+
+
+def test_each_miss_doubles_the_time_of_the_next_up_to_a_limit():
+    workunit, results = a_workunit(target_nresults=1, max_total_results=99), []
+    now, bounds = NOW, []
+    while len(bounds) < 15:
+        step = move(workunit, results, now)
+        workunit, results = step.workunit, after(results, step)
+        bounds.append(workunit.delay_bound)
+        last = results[-1]
+        last.server_state = ServerState.IN_PROGRESS
+        last.deadline = now = now + workunit.delay_bound
+    assert bounds[:4] == [600, 1200, 2400, 4800]
+    assert bounds[-1] == LONGEST_DELAY
+
+
+def test_a_delay_bound_above_the_limit_is_left_as_it_is():
+    long = a_workunit(delay_bound=3 * LONGEST_DELAY)
+    assert move(long, [in_progress(1, deadline=NOW - 1)]).workunit.delay_bound == 3 * LONGEST_DELAY
+
+
+def test_nobody_is_blamed_for_missing_what_nobody_needs():
+    step = move(a_workunit(error_mask=ErrorMask.CANCELLED), [in_progress(1, deadline=NOW - 1)])
+    assert step.changed[0].outcome == Outcome.NO_REPLY
+    assert not step.marks
+
+
+def test_the_first_result_that_comes_is_looked_at():
+    assert move(a_workunit(), [a_success(1), in_progress(2)]).workunit.need_validate
+
+
+def test_what_was_looked_at_is_not_looked_at_again():
+    seen = a_success(1, validate_state=ValidateState.INCONCLUSIVE)
+    assert not move(a_workunit(need_validate=True), [seen, in_progress(2)]).workunit.need_validate
+
+
+def test_too_many_errors_end_a_workunit():
+    failures = [over(number, Outcome.CLIENT_ERROR) for number in (1, 2)]
+    failures.append(over(3, Outcome.VALIDATE_ERROR))
+    assert not move(a_workunit(max_error_results=3), failures).workunit.error_mask
+    ended = move(a_workunit(max_error_results=2), failures).workunit
+    assert ended.error_mask == ErrorMask.TOO_MANY_ERRORS
+    assert ended.assimilate_state == AssimilateState.READY
+
+
+@pytest.mark.parametrize("exit_status", [202, 203])
+def test_an_abort_is_nobodys_error(exit_status):
+    aborted = [over(n, Outcome.CLIENT_ERROR, exit_status=exit_status) for n in (1, 2, 3)]
+    step = move(a_workunit(max_error_results=0), aborted)
+    assert not step.workunit.error_mask
+    assert len(step.new) == 2
+
+
+def test_a_result_that_could_not_be_sent_ends_a_workunit():
+    ended = move(a_workunit(), [over(1, Outcome.COULDNT_SEND)]).workunit
+    assert ended.error_mask == ErrorMask.COULDNT_SEND
+
+
+def test_there_are_never_more_results_than_allowed():
+    gone = [over(number, Outcome.NO_REPLY) for number in (1, 2)]
+    assert len(move(a_workunit(max_total_results=3), gone).new) == 1
+    step = move(a_workunit(max_total_results=2), gone)
+    assert step.workunit.error_mask == ErrorMask.TOO_MANY_TOTAL
+    assert not step.new
+
+
+def test_a_result_that_may_be_the_end_is_looked_at_before_a_workunit_is_given_up():
+    results = [over(number, Outcome.CLIENT_ERROR) for number in (1, 2)] + [a_success(3)]
+    step = move(a_workunit(max_error_results=1, max_total_results=3), results)
+    assert step.workunit.need_validate
+    assert not step.workunit.error_mask
+
+
+def test_the_end_of_a_workunit_ends_what_was_not_sent():
+    unsent = a_result(3)
+    step = move(a_workunit(canonical=1), [a_success(1, validate_state=ValidateState.VALID), unsent])
+    assert [(r.id, r.outcome) for r in step.changed] == [(3, Outcome.DIDNT_NEED)]
+
+
+def test_what_is_under_way_goes_on_until_its_client_aborts_it():
+    running = in_progress(2)
+    step = move(a_workunit(error_mask=ErrorMask.CANCELLED), [a_result(1), running])
+    assert [result.id for result in step.changed] == [1]
+    assert step.workunit.transition_time == running.deadline
+
+
+def test_a_cancelled_workunit_ends_and_a_finished_one_cannot_be_cancelled():
+    ended = move(cancelled(a_workunit(), now=NOW), [a_result(1), a_success(2)])
+    assert ended.workunit.error_mask == ErrorMask.CANCELLED
+    assert ended.workunit.assimilate_state == AssimilateState.READY
+    assert {result.id: result.validate_state for result in ended.changed} == {
+        1: ValidateState.INIT,
+        2: ValidateState.NO_CHECK,
+    }
+    finished = a_workunit(canonical=1)
+    assert cancelled(finished, now=NOW + 1) == finished
+
+
+def test_a_trusted_host_is_asked_once_the_validator_has_looked():
+    seen = [a_success(n, validate_state=ValidateState.INCONCLUSIVE) for n in (1, 2)]
+    workunit = a_workunit(needs_trusted=True, target_nresults=3)
+    first = move(workunit, seen)
+    assert [result.for_trusted for result in first.new] == [True]
+    assert not move(first.workunit, after(seen, first)).new
+
+
+def test_nobody_else_is_asked_while_a_trusted_host_is():
+    seen = a_success(1, validate_state=ValidateState.INCONCLUSIVE)
+    asked = in_progress(2, for_trusted=True)
+    workunit = a_workunit(needs_trusted=True, target_nresults=5)
+    assert not move(workunit, [seen, asked]).new
+    (again,) = move(workunit, [seen, over(2, Outcome.NO_REPLY, for_trusted=True)]).new
+    assert again.for_trusted
+
+
+def test_a_workunit_that_will_be_replayed_goes_to_volunteers_first():
+    assert not any(result.for_trusted for result in move(a_workunit(needs_trusted=True)).new)
+
+
+def test_a_late_result_of_a_finished_workunit_is_looked_at():
+    results = [a_success(1, validate_state=ValidateState.VALID), a_success(2)]
+    assert move(a_workunit(canonical=1), results).workunit.need_validate
+
+
+def test_a_late_result_comes_too_late_once_the_files_are_gone():
+    late = a_success(2, file_delete_state=FileDeleteState.DONE)
+    gone = a_workunit(
+        canonical=1,
+        assimilate_state=AssimilateState.DONE,
+        file_delete_state=FileDeleteState.DONE,
+    )
+    valid = a_success(1, validate_state=ValidateState.VALID, file_delete_state=FileDeleteState.DONE)
+    step = move(gone, [valid, late])
+    assert step.changed[0].validate_state == ValidateState.TOO_LATE
+    assert not step.workunit.need_validate
+    later = move(step.workunit, after([valid, late], step), step.workunit.transition_time)
+    assert later.workunit.file_delete_state == FileDeleteState.READY
+    assert [(r.id, r.file_delete_state) for r in later.changed] == [(2, FileDeleteState.READY)]
+
+
+def test_files_go_when_all_is_over_and_a_while_has_passed():
+    valid = a_success(1, validate_state=ValidateState.VALID)
+    finished = assimilated(a_workunit(canonical=1), now=NOW)
+    waiting = move(finished, [valid])
+    due = valid.received + SETTINGS.delete_delay
+    assert waiting.workunit.file_delete_state == FileDeleteState.INIT
+    assert waiting.workunit.transition_time == due
+    ready = move(waiting.workunit, [valid], due)
+    assert ready.workunit.file_delete_state == FileDeleteState.READY
+    assert ready.changed[0].file_delete_state == FileDeleteState.READY
+    assert ready.workunit.transition_time == NEVER
+
+
+def test_files_stay_while_anybody_needs_them():
+    valid = a_success(1, validate_state=ValidateState.VALID)
+    much_later = NOW + 10 * SETTINGS.delete_delay
+    wanted = a_workunit(canonical=1, assimilate_state=AssimilateState.READY)
+    done = a_workunit(canonical=1, assimilate_state=AssimilateState.DONE)
+    running = in_progress(2, deadline=much_later + 1)
+    for workunit, results in ((wanted, [valid]), (done, [valid, running])):
+        kept = move(workunit, results, much_later).workunit
+        assert kept.file_delete_state == FileDeleteState.INIT
+    assert move(wanted, [valid], much_later).workunit.transition_time == NEVER

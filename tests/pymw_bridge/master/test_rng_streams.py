@@ -1,0 +1,109 @@
+"""Each task has its own random numbers, and a seed still decides them all."""
+
+from __future__ import annotations
+
+import random
+import subprocess
+import sys
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from pymw_bridge.shipping.rng_streams import just_seeded
+from tests.live_site import ROOT
+from tests.pymw_bridge.master.test_everyday import results_of
+from tests.subprocesses import Program
+
+HEAD = """
+import random
+RNG, STREAMS = random.Random(7), [random.Random(n) for n in range(3)]
+def throw(_=None): return RNG.random()
+def of_stream(n): return STREAMS[n].random()
+def step(lots): return lots.random(), lots
+def deeper(): return master.submit(throw).result()
+"""
+NUMPY = """
+import numpy as np
+from pymw_bridge import Master, get_interface
+NEW, SEEDED, OLD = np.random.default_rng(), np.random.default_rng(1), np.random.RandomState(1)
+STREAMS, DO = np.random.default_rng(2).spawn(2), {"tanh": np.tanh, "mean": np.mean}
+def f(given):
+    assert DO["tanh"](0) == DO["mean"]([-1, 1])
+    return [one.random() for one in (SEEDED, OLD, NEW, NEW.spawn(1)[0], given)]
+def of_stream(n):
+    return STREAMS[n].random()
+with Master(get_interface("generic", workers=2)) as master:
+    rows = list(master.map(f, 3 * [np.random.default_rng()]))
+    rows.append([master.submit(np.random.rand).result() for _ in range(3)])
+    assert list(master.map(of_stream, (0, 1))) == [one.random() for one in STREAMS]
+assert rows[0][:2] == [SEEDED.random(), OLD.random()]
+print(len({NEW.random(), *sum(rows, [])}))
+"""
+
+
+@pytest.fixture
+def result(make_master, tmp_path):
+    """What some lines after `HEAD` leave in `result`, as the main program."""
+
+    def run(lines, interface="multicore", workers=1):
+        master = make_master(interface, workers=workers)
+        name = f"on {interface}"
+        return results_of(master, {name: (HEAD + lines, None)}, tmp_path)[name]
+
+    return run
+
+
+def test_a_seeded_program_draws_the_same_on_any_workers(result):
+    lines = "result = list(master.map(throw, range(6)))"
+    drawn = result(lines)
+    assert len(set(drawn)) == 6
+    assert result(lines, "generic", 2) == drawn
+
+
+@pytest.mark.parametrize(
+    "task",
+    [
+        "RNG.seed(n) or master.submit(throw).result()",
+        "master.submit(of_stream, n).result()",
+        "master.submit(step, STREAMS[n]) and master.submit(step, STREAMS[n]).result()[0]",
+    ],
+)
+def test_seeds_that_a_program_gives_to_its_tasks_stay(result, task):
+    expected = [random.Random(n).random() for n in range(3)]
+    assert result(f"result = [{task} for n in range(3)]") == expected
+
+
+def test_a_generator_that_is_handed_from_task_to_task_goes_on(result):
+    here = random.Random(7)
+    lines = "result = master.submit(step, master.submit(step, RNG).result()[1]).result()[0]"
+    assert result(lines) == [here.random(), here.random()][1]
+
+
+def test_tasks_do_not_draw_what_their_program_draws_between_them(result):
+    lines = "result = [(RNG.random(), master.submit(throw).result()) for _ in range(4)]"
+    assert len({number for pair in result(lines) for number in pair}) == 8
+
+
+def test_a_task_is_told_that_the_master_of_its_program_does_not_travel(result):
+    told = result("result = master.submit(deeper).result()")
+    assert "a Master works only in the process that created it" in told
+
+
+@given(st.integers() | st.text(max_size=100) | st.floats(allow_nan=False))
+def test_a_seed_shows_until_something_is_drawn(seed):
+    lots = random.Random(seed)
+    assert just_seeded(lots)
+    lots.getrandbits(32 * 624)
+    assert not just_seeded(lots)
+    assert not just_seeded(random.Random())
+
+
+@pytest.mark.system
+def test_generators_and_functions_of_numpy_travel_like_others(tmp_path):
+    pinned = (ROOT / "pymw_bridge/interpreter/packages/numpy.txt").read_text()
+    (release,) = [word for word in pinned.split() if word.startswith("numpy==")]
+    pip = [sys.executable, "-m", "pip", "install", "-q", "--no-compile", "--target", tmp_path]
+    subprocess.run([*pip, release], check=True)
+    with Program([sys.executable, "-c", NUMPY], {"PYTHONPATH": f"{tmp_path}:{ROOT}"}) as program:
+        assert (program.await_end(), program.lines) == (0, ["19"])

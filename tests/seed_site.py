@@ -1,0 +1,111 @@
+"""Fills a site in another process, through the services that its pages use.
+
+python -m tests.seed_site people               ada (instructor), bob and eve, with PASSWORD
+python -m tests.seed_site teams (USER NAME TEAM)...
+                                          founds NAME for USER and uploads our sample TEAM,
+                                          which thinks for seconds if it is called slow-TEAM,
+                                          and not so long if it is called pensive-TEAM
+python -m tests.seed_site start NAME LENGTH [WHO [ROUNDS]]
+                                          starts a tournament of all ready agents, which WHO
+                                          computes (server, trusted, volunteers, deadline)
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+
+import django
+
+PASSWORD = "correct horse battery"
+PACES = {"slow": 4, "pensive": 2}  # slow moves of a team in a match
+SLOW = """\
+import time
+
+import {name}
+
+slow_moves = {moves}
+
+
+def createTeam(firstIndex, secondIndex, isRed):
+    agents = {name}.createTeam(firstIndex, secondIndex, isRed)
+    for agent in agents:
+        agent.chooseAction = slowed(agent.chooseAction)
+    return agents
+
+
+def slowed(choose):
+    def choose_late(gameState):
+        global slow_moves
+        began = time.time()
+        while slow_moves > 0 and time.time() - began < 0.3:
+            sum(range(10_000))
+        slow_moves -= 1
+        return choose(gameState)
+
+    return choose_late
+"""
+
+
+def people() -> None:
+    from django.contrib.auth.hashers import PBKDF2PasswordHasher
+
+    from tournament.classroom import accounts
+
+    PBKDF2PasswordHasher.iterations = 1  # a real hash takes seconds; nobody guesses these passwords
+    for name in ("ada", "bob", "eve", "kim"):
+        accounts.sign_up(username=name, email=f"{name}@uni.example", password=PASSWORD)
+    accounts.make_instructor(name="ada")
+
+
+def teams(*words: str) -> None:
+    for place in range(0, len(words), 3):
+        team(*words[place : place + 3])
+
+
+def team(user: str, name: str, sample: str) -> None:
+    from tournament.classroom.teams import membership
+    from tournament.domain.accounts.models import User
+    from tournament.pipeline.submissions import uploads
+
+    member = User.objects.get(username=user)
+    founded = membership.found_team(user=member, name=name)
+    uploads.upload(team=founded, user=member, filename=f"{sample}.zip", data=archive(sample))
+
+
+def archive(sample: str) -> bytes:
+    from pacman_engine.teams.upload.archive import TeamArchive, find_team
+
+    pace, _, name = sample.rpartition("-")
+    if not pace:
+        return find_team(sample).to_zip()
+    inner = find_team(name)
+    files = {
+        "myTeam.py": SLOW.format(name=name, moves=PACES[pace]).encode(),
+        f"{name}.py": inner.files[inner.main],
+    }
+    return TeamArchive(files, "myTeam.py").to_zip()
+
+
+def start(name: str, length: str, computed_by: str = "deadline", rounds: str = "1") -> None:
+    from pacman_engine.layout import layout_names
+    from tournament.domain.accounts.models import User
+    from tournament.pipeline.planning.drafts import create_tournament
+    from tournament.pipeline.planning.start import start_tournament
+
+    ada = User.objects.get(username="ada")
+    made = create_tournament(
+        name=name,
+        actor=ada,
+        layouts=layout_names()[:3],
+        length=int(length),
+        computed_by=computed_by,
+        rounds=int(rounds),
+    )
+    start_tournament(tournament=made, actor=ada)
+
+
+if __name__ == "__main__":
+    os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
+    django.setup()
+    {"people": people, "teams": teams, "start": start}[sys.argv[1]](*sys.argv[2:])

@@ -1,0 +1,65 @@
+"""Guests that hold few addresses, as those of volunteers do where their client counts addresses.
+
+python -m tests.small_address_space IMAGE compiles an image for them, once for all tests.
+"""
+
+from __future__ import annotations
+
+import fcntl
+import subprocess
+import sys
+from pathlib import Path
+from unittest.mock import patch
+
+import wasmtime
+
+from pacman_engine.runtime import find_image
+from pymw_bridge.interpreter import wasm
+from pymw_bridge.interpreter.constants import MEMORY
+from pymw_bridge.interpreter.images import Image
+
+
+class FewAddresses(wasmtime.Config):
+    """What `hold_little` in `packaging/worker/host/image.c` says."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.memory_reservation, self.memory_reservation_for_growth = 0, MEMORY // 16
+        self.memory_guard_size = 64 * 1024
+
+
+def hold_few_addresses() -> None:
+    """Let all guests that this process makes from now on do so."""
+    common = wasm._code_path
+
+    def code_path(image: Image) -> Path:
+        path = common(image)
+        return path.with_name(f"{path.stem}-few{path.suffix}")
+
+    for name, new in {
+        "wasmtime.Config": FewAddresses,
+        f"{wasm.__name__}._code_path": code_path,
+    }.items():
+        patch(name, new).start()
+
+
+def code_of(image: Image) -> Path:
+    """The file, which lies beside the code for common guests."""
+    with image.path.with_name("few-addresses.lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        # In a process of its own, for what is held holds for a whole process.
+        command = [sys.executable, "-m", "tests.small_address_space", image.path]
+        done = subprocess.run(command, check=True, capture_output=True, text=True)
+    return Path(done.stdout.strip())
+
+
+def main(file: str) -> None:
+    """Compile it unless it is there, and say where it is."""
+    image = find_image(file)
+    hold_few_addresses()
+    wasm.prepare(image)
+    print(wasm._code_path(image))
+
+
+if __name__ == "__main__":
+    main(sys.argv[1])

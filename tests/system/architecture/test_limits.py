@@ -1,0 +1,47 @@
+"""The limits for agents agree between backends, the site and docs/rules.md."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from django.conf import settings
+
+from pacman_engine.teams.limits import TimeLimits
+from pacman_engine.teams.runners.output import OUTPUT_BYTES, ROOM
+from pacman_engine.teams.runners.wasm import REPLY_CHARACTERS
+from pacman_engine.teams.upload.unzip import RATIO_FLOOR, Limits
+from pymw_bridge.interpreter.constants import MEMORY
+from pymw_bridge.interpreter.guest.bootstrap import MAX_RECURSION
+from pymw_bridge.interpreter.guest.files import MAX_DEPTH, MAX_ENTRIES, OVERLAY_BYTES
+from pymw_bridge.interpreter.guest.open_files import MAX_OPEN
+from pymw_bridge.interpreter.native.limits import ProcessLimits
+
+JAIL = ProcessLimits()
+ROOT = Path(__file__).parents[3]
+PAGE = (ROOT / "docs" / "rules.md").read_text(encoding="utf-8")
+
+
+def test_the_documented_limits_have_the_values_of_the_code() -> None:
+    times, upload = TimeLimits(), Limits()
+    megabytes = [JAIL.memory, OVERLAY_BYTES, ROOM, upload.upload_bytes, upload.unpacked_bytes]
+    counts = [MAX_ENTRIES, MAX_DEPTH, MAX_OPEN, MAX_RECURSION, REPLY_CHARACTERS, JAIL.open_files]
+    counts += [JAIL.folder_entries, upload.files, upload.depth, upload.ratio]
+    values = [
+        *(f"{one:.0f} s" for one in (times.startup, times.move, times.total, times.final)),
+        *(f"{size // 1_000_000} MB" for size in megabytes),
+        *(f"{size // 1_000} kB" for size in (OUTPUT_BYTES, RATIO_FLOOR)),
+        *(f"{count} " for count in (*counts, settings.UPLOADS_PER_HOUR)),
+        f"{MEMORY >> 20} MiB",
+    ]
+    text = re.sub(r"(?<=\d)[ ,](?=\d{3}\b)", "", PAGE).replace(",", " ")
+    assert [value for value in values if not re.search(rf"\b{value}", text)] == []
+
+
+def test_a_file_that_the_check_at_home_takes_is_not_too_large_for_the_site() -> None:
+    assert Limits().upload_bytes == settings.UPLOAD_MAX_BYTES
+
+
+def test_where_no_other_limit_is_told_a_native_team_has_the_same() -> None:
+    assert JAIL.file_bytes == JAIL.folder_bytes == OVERLAY_BYTES
+    assert (JAIL.output_bytes, JAIL.reply_bytes) == (OUTPUT_BYTES, REPLY_CHARACTERS)

@@ -1,0 +1,32 @@
+"""`make pins` raises what is pinned; pip itself is asked by whoever types it."""
+
+from __future__ import annotations
+
+import importlib.util
+
+from packaging.specifiers import SpecifierSet
+
+from tests.system.architecture.test_requirements import ROOT
+
+_spec = importlib.util.spec_from_file_location("raise_pins", ROOT / "scripts" / "raise_pins.py")
+assert _spec is not None
+assert _spec.loader is not None
+raise_pins = importlib.util.module_from_spec(_spec)
+_spec.loader.exec_module(raise_pins)
+
+
+def allows(name: str, version: str, later: str) -> bool:
+    return later in SpecifierSet(raise_pins.wanted(name, version).removeprefix(name))
+
+
+def test_only_patch_releases_are_taken_and_the_sandbox_stays():
+    assert allows("Django", "5.2.19", "5.2.20")
+    assert not allows("Django", "5.2.19", "5.3")
+    assert allows("pycparser", "3.12", "3.12.1")
+    assert not allows("wasmtime", "50.0.1", "50.0.2")
+
+
+def test_a_raised_pin_keeps_its_reason_in_its_column():
+    text = "# What\nDjango==5.2.9  # the site\nmypy_extensions==1.2.0\nnew-one==1.0\n"
+    raised = raise_pins.raised(text, {"django": "5.2.20", "mypy-extensions": "1.2.1"})
+    assert raised == "# What\nDjango==5.2.20 # the site\nmypy_extensions==1.2.1\nnew-one==1.0\n"

@@ -1,0 +1,196 @@
+"""A real site and a real Chromium, once for all browser tests.
+
+Every page that a test opens is watched: an error on the console, an exception in a script or a
+request to anywhere but the site fails the test.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+from collections.abc import Callable, Generator, Iterator
+from contextlib import ExitStack, contextmanager
+from functools import cache
+from typing import Any
+
+import pytest
+from playwright.sync_api import Browser, Page, expect, sync_playwright
+
+from tests.live_site import ROOT, Site
+from tests.seed_site import PASSWORD
+
+ARTEFACTS = ROOT / "var" / "test-artefacts"
+FLAGS = [
+    "--disable-gpu",
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-sync",
+    "--disable-quic",
+    "--no-first-run",
+]
+AT_REST = "/static/img/mark.svg"
+"""Where a tab waits for the next test: leaving the site would cost it its process."""
+LIMIT_MS = 120_000
+"""The longest wait for anything, in milliseconds; also for what a test expects to see."""
+
+
+@pytest.fixture(scope="package")
+def browser() -> Iterator[Browser]:
+    """It ends with this folder's tests: beside its event loop Django touches no database."""
+    path = shutil.which("chromium-headless-shell") or shutil.which("chromium")
+    assert path, "chromium is missing: apt-get install chromium-headless-shell"
+    flags = [*FLAGS, *(["--no-sandbox"] if os.geteuid() == 0 else [])]
+    expect.set_options(timeout=LIMIT_MS)
+    with sync_playwright() as playwright:
+        chromium = playwright.chromium.launch(
+            executable_path=path, headless=True, args=flags, timeout=LIMIT_MS
+        )
+        yield chromium
+        chromium.close()
+
+
+@pytest.fixture(scope="session")
+def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
+    """A running site where two teams have played a short tournament, the "Warm-up cup"."""
+    with Site(tmp_path_factory.mktemp("site")) as running:
+        running.run("-m", "tests.seed_site", "people")
+        owls, birds = ("bob", "Night Owls", "greedy"), ("eve", "Early Birds", "crasher")
+        running.run(
+            "-m", "tests.seed_site", "teams", *owls, *birds, "kim", "Late Risers", "wanderer"
+        )
+        over = "SELECT COUNT(*) FROM agents_agent WHERE state IN ('ready', 'rejected')"
+        running.wait_for(lambda: running.value(over) == 3, "the agents are checked")
+        running.run("-m", "tests.seed_site", "start", "Warm-up cup", "160")
+        drawn = "SELECT COUNT(*) FROM replays_gif WHERE state = 'done'"
+        running.wait_for(lambda: running.value(drawn) == 1, "the pictures are drawn")
+        state = "SELECT state FROM tournaments_tournament"
+        running.wait_for(lambda: running.value(state) == "finished", "the tournament is finished")
+        rated = "SELECT COUNT(*) FROM ratings_teamrating"
+        running.wait_for(lambda: running.value(rated) == 2, "the teams are rated")
+        yield running
+
+
+OpenPage = Callable[..., Page]
+FAILED = pytest.StashKey[bool]()
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestReport]:
+    """Whoever ends a test may want to know how it went."""
+    report = yield
+    item.stash[FAILED] = item.stash.get(FAILED, False) or report.failed
+    return report
+
+
+@contextmanager
+def watched(
+    page: Page, test: pytest.Item, rest: str = "about:blank", **watches: Callable[[Any], object]
+) -> Iterator[None]:
+    """watched(page, test, console=note, ...): calls `note` for each such event of the test, and
+    keeps a picture if it fails. In the end the tab goes to ``rest``."""
+    for event, watch in watches.items():
+        page.on(event, watch)  # type: ignore[call-overload]
+    yield
+    if test.stash.get(FAILED, False):
+        _keep(page, re.sub(r"\W+", "-", test.name))
+    page.context.set_offline(False)
+    page.goto(rest)  # or it would go on asking its site
+    for event, watch in watches.items():
+        page.remove_listener(event, watch)
+
+
+@pytest.fixture(scope="package")
+def tab_of(browser: Browser, site: Site) -> Callable[[str, bool], Page]:
+    """tab_of(user, scripts): the same one for all tests, because each new tab is a new process."""
+
+    @cache
+    def tab_of(user: str, scripts: bool) -> Page:
+        context = browser.new_context(base_url=site.url, java_script_enabled=scripts)
+        context.set_default_timeout(LIMIT_MS)
+        page = context.new_page()
+        if user:
+            sign_in(page, user)
+        return page
+
+    return tab_of
+
+
+@pytest.fixture
+def open_page(site: Site, tab_of: Callable[[str, bool], Page], request: Any) -> Iterator[OpenPage]:
+    """open_page(user="", width=1280, scheme="light", scripts=True): a tab, and a watch on it."""
+    complaints: list[str] = []
+
+    def open_page(
+        user: str = "", *, width: int = 1280, scheme: Any = "light", scripts: bool = True
+    ) -> Page:
+        page = tab_of(user, scripts)
+        page.set_viewport_size({"width": width, "height": 800})
+        page.emulate_media(color_scheme=scheme)
+        watch = watched(
+            page,
+            request.node,
+            AT_REST,
+            pageerror=lambda error: complaints.append(f"{page.url}: {error}"),
+            console=lambda line: complaints.extend(_complaint(page, line)),
+            request=lambda asked: complaints.extend(_stranger(site, asked.url)),
+        )
+        opened.callback(leave, page, user)
+        opened.enter_context(watch)
+        return page
+
+    def leave(page: Page, user: str) -> None:
+        page.unroute_all()
+        for other in page.context.pages[1:]:
+            other.close()
+        if not user:  # somebody may have signed in
+            page.context.clear_cookies()
+
+    with ExitStack() as opened:
+        yield open_page
+    assert complaints == []
+
+
+@pytest.fixture
+def stranger(open_page: OpenPage, browser: Browser, site: Site) -> Iterator[Page]:
+    """A browser that was never here, and whose console may tell of what goes wrong.
+
+    Also for what no tab gets rid of, such as another clock or a script in every page.
+    """
+    with browser.new_context(base_url=site.url) as context:
+        context.set_default_timeout(LIMIT_MS)
+        yield context.new_page()
+
+
+def _complaint(page: Page, line: Any) -> list[str]:
+    # Chromium reports answers that a test asks for: a missing page, a refused upload.
+    place = line.location.get("url", "")
+    wanted = place.endswith(("/no-such-page/", "/my-team/upload/"))
+    cut = any(f"ERR_{why}" in line.text for why in ("INTERNET_DISCONNECTED", "CONNECTION_REFUSED"))
+    if wanted or cut or line.type not in ("error", "warning"):
+        return []
+    return [f"{page.url}: {line.type}: {line.text}"]
+
+
+def _stranger(site: Site, url: str) -> list[str]:
+    own = url.startswith((f"{site.url}/", "data:", "blob:"))
+    return [] if own else [f"a request to {url}"]
+
+
+def sign_in(page: Page, user: str) -> None:
+    page.goto("/accounts/sign-in/")
+    page.get_by_label("Username").fill(user)
+    page.get_by_label("Password").fill(PASSWORD)
+    page.locator("main").get_by_role("button", name="Sign in").click()
+    page.wait_for_url(re.compile(r"(?<!/accounts/sign-in/)$"))
+
+
+def picture(page: Page, name: str) -> None:
+    """Keep a screenshot of the whole page among the artefacts, if PICTURES=1 asks for them."""
+    if os.environ.get("PICTURES") == "1":
+        _keep(page, name)
+
+
+def _keep(page: Page, name: str) -> None:
+    ARTEFACTS.mkdir(mode=0o700, parents=True, exist_ok=True)
+    page.screenshot(path=ARTEFACTS / f"{name}.png", full_page=True)

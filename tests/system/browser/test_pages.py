@@ -1,0 +1,260 @@
+"""What holds for every page: it fits a phone, says what it is, and stays small."""
+
+from __future__ import annotations
+
+from itertools import pairwise, product
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from pacman_engine.layout import load_layout
+from pacman_engine.teams.limits import TimeLimits
+from tests.live_site import Site
+from tests.system.browser.conftest import OpenPage, picture, sign_in
+from tournament.domain.tournaments.formats import Schedule, System
+from tournament.pipeline.planning.worst_case import WorstCase
+
+pytestmark = [pytest.mark.stack, pytest.mark.browser]
+
+CUP = "/tournaments/warm-up-cup/"
+PAGES = {
+    "home": ("", "/"),
+    "home-signed-in": ("bob", "/"),
+    "play": ("", "/play/"),
+    "guide": ("", "/guide/"),
+    "guide-text": ("", "/guide/api/"),
+    "guide-search": ("", "/guide/search/?q=submitt+my+agent+qqqqqq"),
+    "runtime": ("", "/runtime/"),
+    "sign-up": ("", "/accounts/sign-up/"),
+    "sign-in": ("", "/accounts/sign-in/"),
+    "account": ("bob", "/accounts/"),
+    "my-team": ("bob", "/my-team/"),
+    "team": ("", "/teams/night-owls/"),
+    "report-ready": ("bob", "/agents/1/"),
+    "report-rejected": ("eve", "/agents/2/"),
+    "leaderboard": ("bob", "/leaderboard/"),
+    "two-teams": ("", "/leaderboard/compare/?team=night-owls&team=late-risers"),
+    "practice": ("bob", "/my-team/practice/"),
+    "statistics": ("", "/leaderboard/statistics/"),
+    "tournaments": ("", "/tournaments/"),
+    "standings": ("bob", CUP),
+    "cross-table": ("", f"{CUP}cross-table/"),
+    "jobs": ("", f"{CUP}jobs/"),
+    "audit": ("ada", f"{CUP}audit/"),
+    "job": ("bob", "/jobs/1/"),
+    "instructor": ("ada", "/instructor/"),
+    "people": ("ada", "/instructor/people/"),
+    "person": ("ada", "/people/2/"),
+    "roster": ("ada", "/instructor/people/import/"),
+    "course": ("ada", "/instructor/course/"),
+    "baselines": ("ada", "/instructor/baselines/"),
+    "similar": ("ada", f"{CUP}similar/"),
+    "teams": ("ada", "/instructor/teams/"),
+    "volunteer": ("", "/volunteer/"),
+    "volunteer-signed-in": ("bob", "/volunteer/"),
+    "my-hosts": ("bob", "/volunteer/hosts/"),
+    "volunteers": ("", "/volunteer/everybody/"),
+    "volunteers-people": ("ada", "/instructor/volunteers/"),
+    "volunteers-hosts": ("ada", "/instructor/volunteers/hosts/"),
+    "volunteers-queue": ("ada", "/instructor/volunteers/queue/"),
+    "new-tournament": ("ada", "/tournaments/new/"),
+    "new-series": ("ada", "/series/new/"),
+    "extensions": ("ada", f"{CUP}extensions/"),
+    "rule-for-grades": ("ada", f"{CUP}grades/"),
+    "notices": ("bob", "/my-team/notices/"),
+    "layouts": ("ada", "/layouts/"),
+    "new-layout": ("ada", "/layouts/new/"),
+    "settings": ("ada", f"{CUP}settings/"),
+    "not-found": ("", "/no-such-page/"),
+}
+LARGEST = 150_000
+"""Bytes of a page with its styles and scripts, without GIFs."""
+WITH_EDITOR = 750_000  # and with the scripts of both Workers, which may have begun
+
+LOOK = """() => ({
+    headings: [...document.querySelectorAll('h1,h2,h3,h4')].map(h => Number(h.tagName[1])),
+    unlabelled: [...document.querySelectorAll('input, select, textarea')]
+        .filter(e => e.type !== 'hidden' && !e.labels?.length && !e.getAttribute('aria-label'))
+        .map(e => e.outerHTML),
+    sizes: performance.getEntries()
+        .filter(e => e.decodedBodySize && !e.name.endsWith('.gif'))
+        .map(e => [e.name, e.decodedBodySize]),
+})"""
+OVERFLOW = """() => [document.documentElement.scrollWidth, document.documentElement.clientWidth]"""
+
+
+def visit(page: Page, address: str) -> None:
+    answer = page.goto(address)
+    assert answer is not None
+    assert answer.status == (404 if "no-such" in address else 200)
+
+
+@pytest.mark.parametrize("name", PAGES)
+def test_a_page_fits_every_screen_is_made_for_every_reader_and_small(
+    open_page: OpenPage, name: str
+):
+    user, address = PAGES[name]
+    page = open_page(user, width=360)
+    visit(page, address)
+    page.wait_for_load_state("networkidle")
+    found = page.evaluate(LOOK)
+    headings = found["headings"]
+    assert headings.count(1) == 1
+    assert headings[0] == 1
+    assert all(after - before <= 1 for before, after in pairwise(headings))
+    assert found["unlabelled"] == []
+    assert page.title()
+    largest = WITH_EDITOR if name == "play" else LARGEST
+    assert 0 < sum(size for _, size in found["sizes"]) < largest, found["sizes"]
+    for width, scheme in product((360, 768, 1280), ("light", "dark")):
+        page.set_viewport_size({"width": width, "height": 800})
+        page.emulate_media(color_scheme=scheme)  # type: ignore[arg-type]
+        wide, seen = page.evaluate(OVERFLOW)
+        picture(page, f"{name}-{width}-{scheme}")
+        assert wide <= seen, f"{address} is {wide} wide on a screen of {seen}, {scheme}"
+
+
+def test_pages_work_without_scripts(open_page: OpenPage):
+    page = open_page(scripts=False)
+    for name in ("home", "leaderboard", "standings", "cross-table", "job", "sign-in"):
+        visit(page, PAGES[name][1])
+        expect(page.locator("h1")).to_be_visible()
+
+
+def test_the_keyboard_reaches_the_content_first_and_shows_where_it_is(open_page: OpenPage):
+    page = open_page()
+    visit(page, "/leaderboard/")
+    page.keyboard.press("Tab")
+    focused = page.locator(":focus")
+    expect(focused).to_have_attribute("href", "#main")
+    expect(focused).to_be_in_viewport()
+
+
+def test_a_signed_out_visitor_sees_no_logs(open_page: OpenPage, site: Site):
+    member, page = open_page("bob"), open_page()
+    visit(member, "/jobs/1/")
+    expect(member.locator(".job-logs")).to_be_visible()
+    visit(page, "/jobs/1/")
+    assert page.locator(".job-logs").count() == 0
+    page.goto("/agents/2/")
+    assert "/accounts/sign-in/" in page.url
+
+
+def test_agents_output_is_shown_as_text_never_as_markup(open_page: OpenPage):
+    page = open_page("eve")
+    visit(page, "/agents/2/")
+    expect(page.get_by_text("ZeroDivisionError").first).to_be_visible()
+    assert page.locator("main script").count() == 0
+
+
+def test_a_layout_is_shown_while_it_is_drawn(open_page: OpenPage):
+    page = open_page("ada")
+    visit(page, "/layouts/new/")
+    board = load_layout("glowworm").text.replace(".", " ", 1)
+    file = {"name": "Dim.lay", "mimeType": "", "buffer": board.encode("utf-16")}
+    page.locator("main input[type=file]").set_input_files(file)
+    expect(page.locator("main textarea")).to_have_value(board)
+    expect(page.get_by_label("Name")).to_have_value("Dim")
+    looks = page.locator("[data-looks]")
+    expect(looks).to_contain_text("not symmetric")
+    page.locator("main textarea").fill(board.replace("o", "#"))
+    expect(looks).to_contain_text("%")
+    expect(looks.locator(".layout-unknown")).to_be_visible()
+
+
+def test_a_dropped_roster_is_read_at_once_and_its_plan_follows_each_choice(open_page: OpenPage):
+    page = open_page("ada", width=360)
+    visit(page, "/instructor/people/import/")
+    dropped = page.evaluate_handle(
+        "text => { const d = new DataTransfer(); d.items.add(new File([text], 'a')); return d; }",
+        "Name;Vorname;E-Mail;Tisch\nGröße;Zoë;zoe@uni.example;7",
+    )
+    with page.expect_navigation():
+        page.dispatch_event("main", "drop", {"dataTransfer": dropped})
+    expect(page.get_by_role("rowheader")).to_have_text("Größe")
+    page.get_by_label("Tisch").select_option("Team")
+    expect(page.get_by_role("cell", name="Team 7")).to_be_visible()
+    wide, seen = page.evaluate(OVERFLOW)
+    assert wide <= seen
+
+
+def test_the_worst_case_follows_what_is_typed(open_page: OpenPage):
+    page = open_page("ada")
+    visit(page, "/tournaments/new/")
+    page.locator("#time-limits summary").click()
+    told = page.locator("[data-worst-case]")
+    told.evaluate("box => Object.assign(box.dataset, {teams: 23, baselines: 2})")
+    typed = ((1, 1200, 3), (2, 400, 3), (3, 400, 1.5))
+    for system, (rounds, length, move) in zip(System, typed, strict=True):
+        page.locator(f"[name=system][value={system}]").check()
+        for name, value in (("rounds", rounds), ("length", length), ("move", move)):
+            page.locator(f"[name={name}]").fill(str(value))
+        limits = TimeLimits(move=move).document()
+        worst = WorstCase.of(
+            jobs=Schedule(system, rounds).jobs(23, 2), length=length, limits=limits
+        )
+        expect(told.locator("[data-hours]")).to_have_text(worst.words)
+        expect(told.locator("[data-jobs]")).to_have_text(str(worst.jobs))
+
+
+def test_a_deadline_counts_down_whatever_the_visitors_clock_says(stranger: Page):
+    page = stranger
+    page.clock.install(time=0)
+    visit(page, "/leaderboard/")
+    page.clock.pause_at(3600)
+    page.locator("main").evaluate("""main => {
+        main.innerHTML = '<b role="timer" data-left="3725"></b>';
+        main.dispatchEvent(new CustomEvent("live:changed", {bubbles: true, detail: {old: main}}));
+    }""")
+    for words in ("in 1 h 2 min", "in 2 min 5 s", "closed"):
+        expect(page.get_by_role("timer")).to_have_text(words)
+        page.clock.fast_forward("01:00:00")
+
+
+def test_the_countdown_omits_a_unit_that_is_zero(stranger: Page):
+    page = stranger
+    page.clock.install(time=0)
+    visit(page, "/leaderboard/")
+    page.clock.pause_at(3600)
+    expected = {345_660: "in 4 days", 7205: "in 2 h", 120: "in 2 min", 45: "in 45 s"}
+    page.locator("main").evaluate(
+        """(main, seconds) => {
+        main.innerHTML = seconds.map((left) => `<b role="timer" data-left="${left}"></b>`).join("");
+        main.dispatchEvent(new CustomEvent("live:changed", {bubbles: true, detail: {old: main}}));
+    }""",
+        list(expected),
+    )
+    expect(page.get_by_role("timer")).to_have_text(list(expected.values()))
+
+
+def test_ticking_two_teams_compares_them(open_page: OpenPage):
+    page = open_page()
+    visit(page, "/leaderboard/")
+    page.get_by_label("Compare Night Owls").check()
+    page.get_by_label("Compare Late Risers").click()
+    expect(page.get_by_role("heading", name="Head-to-head")).to_be_visible()
+
+
+def test_signing_out_ends_the_session(open_page: OpenPage):
+    page = open_page()
+    sign_in(page, "bob")
+    visit(page, "/accounts/")
+    page.get_by_role("button", name="Sign out").click()
+    visit(page, "/leaderboard/")
+    expect(page.get_by_role("link", name="Sign in").first).to_be_visible()
+
+
+@pytest.mark.parametrize(
+    ("old", "heading"),
+    [
+        ("/guide/agents/#limits", "#limits"),
+        ("/guide/agents/#spellings", "#naming-styles"),
+        ("/guide/term/#grades", "#create-a-grading-scheme"),
+    ],
+)
+def test_an_old_link_to_the_guide_opens_the_section_where_it_is_now(
+    open_page: OpenPage, old: str, heading: str
+):
+    page = open_page()
+    page.goto(old, wait_until="commit")
+    expect(page.locator(heading)).to_be_in_viewport()

@@ -1,0 +1,246 @@
+"""The drop zone says what really became of a file, and takes what people drop on it."""
+
+from __future__ import annotations
+
+import os
+import time
+import zipfile
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Locator, Page, expect
+
+from tests.system.browser.conftest import OpenPage, picture, sign_in
+from tests.tournament.pipeline.submissions.uploads import SOURCE
+
+pytestmark = [pytest.mark.stack, pytest.mark.browser]
+
+TARGET = "**/my-team/upload/"
+NO_TEAM_IN_IT = SOURCE.replace(b"createTeam", b"makeTeam")
+Drop = Callable[..., None]
+
+
+@pytest.fixture
+def mine(tmp_path: Path) -> Path:
+    path = tmp_path / "myTeam.py"
+    path.write_bytes(NO_TEAM_IN_IT)
+    return path
+
+
+def choose(page: Page, *paths: Path) -> None:
+    page.goto("/my-team/")
+    page.locator("input[type=file]").set_input_files(paths)
+    page.get_by_label("I agree").check()
+
+
+def drag(page: Page, zone: Locator, *paths: Path) -> None:
+    """Files and folders come from the file manager."""
+    zone.scroll_into_view_if_needed()
+    box = zone.bounding_box()
+    assert box is not None
+    place = {"x": box["x"] + box["width"] / 2, "y": box["y"] + 12}
+    data = {"items": [], "files": [str(path) for path in paths], "dragOperationsMask": 1}
+    session = page.context.new_cdp_session(page)
+    for kind in ("dragEnter", "dragOver", "drop"):
+        session.send("Input.dispatchDragEvent", {"type": kind, **place, "data": data})
+
+
+def drop(page: Page, *paths: Path) -> None:
+    page.goto("/my-team/")
+    drag(page, page.locator("[data-drop]"), *paths)
+    expect(page.locator("[data-drop-name]")).to_contain_text(paths[0].name)
+    page.get_by_label("I agree").check()
+
+
+def send(page: Page) -> None:
+    page.get_by_role("button", name="Submit", exact=True).click()
+
+
+def expect_words(page: Page, words: str) -> None:
+    expect(page.locator("[data-upload-words]")).to_contain_text(words)
+
+
+def mend(path: Path, content: bytes = SOURCE) -> None:
+    """The file gets other content and, whatever the clock's grain, another time."""
+    path.write_bytes(content)
+    later = time.time() + 5
+    os.utime(path, (later, later))
+
+
+def test_a_chosen_file_that_was_mended_has_to_be_chosen_again(open_page: OpenPage, mine: Path):
+    page = open_page("kim")
+    choose(page, mine)
+    send(page)
+    expect_words(page, "createTeam")
+    mend(mine)
+    send(page)
+    expect_words(page, "myTeam.py has changed since you chose it")
+    picture(page, "upload-mended")
+
+
+def test_a_dropped_file_that_was_mended_is_sent_as_it_is_now(open_page: OpenPage, mine: Path):
+    page = open_page("kim")
+    drop(page, mine)
+    send(page)
+    expect_words(page, "createTeam")
+    mend(mine, b"")
+    send(page)
+    expect_words(page, "The file is empty")
+
+
+def test_who_goes_back_from_the_report_sends_the_mended_file(open_page: OpenPage, mine: Path):
+    page = open_page("kim")
+    answer = {"status": 201, "json": {"location": "/guide/"}}
+    page.route(TARGET, lambda route: route.fulfill(**answer))
+    choose(page, mine)
+    for _ in range(2):
+        send(page)
+        page.wait_for_url("**/guide/")
+        mend(mine)
+        page.go_back()
+        expect(page.locator("[data-drop-name]")).to_contain_text("myTeam.py")
+
+
+def test_a_dropped_folder_is_packed_by_the_page_and_one_of_its_teams_chosen(
+    open_page: OpenPage, tmp_path: Path
+):
+    folder = tmp_path / "owls"
+    files = {
+        "first/myTeam.py": SOURCE,
+        "second/myTeam.py": b"import plans\n" + SOURCE,
+        "second/plans.py": b"A = open('data/weights.txt').read()\n",
+        "second/data/weights.txt": b"1 2 3\n",
+        "second/__pycache__/plans.cpython-311.pyc": b"\0",
+        "pyvenv.cfg": b"x",
+        "bin/python": b"x",
+        "readme.txt": b"x",
+    }
+    for name, content in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(content)
+    page = open_page("kim")
+    drop(page, folder)
+    expect(page.locator("[data-drop-name]")).to_have_text(
+        "owls/ · 6 files, uploaded as one zip file"
+    )
+    picture(page, "upload-folder")
+    send(page)
+    expect_words(page, "Several files define a team")
+    page.get_by_label("Main file").select_option("second/myTeam.py")
+    picture(page, "upload-choice")
+    send(page)
+    page.wait_for_url("**/agents/*/")
+    expect(page.get_by_text("Main file: second/myTeam.py")).to_be_visible()
+    expect(page.locator("#report [data-active]")).to_be_visible()
+
+
+def test_a_large_film_beside_an_agent_is_not_sent(open_page: OpenPage, tmp_path: Path):
+    folder = tmp_path / "owls"
+    folder.mkdir()
+    (folder / "myTeam.py").write_bytes(NO_TEAM_IN_IT)
+    (folder / "film.mp4").write_bytes(bytes(51_000_000))
+    packed = tmp_path / "packed.zip"
+    with zipfile.ZipFile(packed, "w") as archive:
+        for path in folder.iterdir():
+            archive.write(path, f"owls/{path.name}")
+    page = open_page("kim")
+    for brought in (folder, packed):
+        drop(page, brought)
+        send(page)
+        expect_words(page, "createTeam")
+
+
+def test_several_files_are_packed_by_the_page(open_page: OpenPage, mine: Path, tmp_path: Path):
+    plans = tmp_path / "plans.py"
+    plans.write_bytes(b"\xff\xfe")
+    page = open_page("kim")
+    for bring in (drop, choose):
+        bring(page, mine, plans)
+        expect(page.locator("[data-drop-name]")).to_have_text(
+            "myTeam.py, plans.py · 2 files, uploaded as one zip file"
+        )
+        send(page)
+        expect_words(page, "UTF-8")
+
+
+def test_who_signed_out_signs_in_and_sends_the_same_file_but_not_for_somebody_else(
+    open_page: OpenPage, mine: Path
+):
+    page = open_page()
+    sign_in(page, "kim")
+    choose(page, mine)
+    other = page.context.new_page()
+    other.goto("/accounts/")
+    other.get_by_role("button", name="Sign out").click()
+    other.wait_for_url("**/")
+    send(page)
+    expect_words(page, "You have been signed out.")
+    picture(page, "upload-signed-out")
+    page.context.clear_cookies()
+    send(page)
+    expect_words(page, "You have been signed out.")
+    with page.context.expect_page() as opened:
+        page.get_by_role("link", name="Sign in (opens a new tab)").click()
+    sign_in(opened.value, "kim")
+    send(page)
+    expect_words(page, "createTeam")
+
+    page.context.clear_cookies()
+    sign_in(opened.value, "bob")
+    send(page)
+    expect_words(page, "signed in as bob, in the team Night Owls.")
+    page.get_by_role("link", name="Reload this page").click()
+    expect(page.get_by_role("heading", name="Night Owls")).to_be_visible()
+
+
+ANSWERS = {
+    200: "did not come from this site",
+    400: "could not read the upload",
+    403: "Reload the page",
+    413: "too large",
+    429: "Wait a minute",
+    500: "server error",
+    502: "not responding",
+    503: "not responding",
+    504: "not responding",
+    507: "server error",
+}
+
+
+def test_every_answer_has_its_sentence(open_page: OpenPage, mine: Path):
+    page = open_page("kim")
+    left = list(ANSWERS)
+    page.route(TARGET, lambda route: route.fulfill(status=left.pop(0), body="<h1>Sorry</h1>"))
+    choose(page, mine)
+    for words in ANSWERS.values():
+        send(page)
+        expect_words(page, words)
+    assert left == []
+
+
+def test_only_a_lost_network_is_called_the_connection(open_page: OpenPage, mine: Path):
+    page = open_page("kim")
+    page.route(TARGET, lambda route: route.abort("connectionreset"))
+    choose(page, mine)
+    send(page)
+    expect_words(page, "The site is reachable")
+    page.route("**/my-team/", lambda route: route.abort("connectionrefused"))
+    send(page)
+    expect_words(page, "cannot be reached")
+    page.context.set_offline(True)
+    send(page)
+    expect_words(page, "connection was lost")
+
+
+def test_a_file_over_the_limit_is_not_even_sent(open_page: OpenPage, mine: Path):
+    page = open_page("kim")
+    sent: list[str] = []
+    page.on("request", lambda request: sent.append(request.method))
+    page.goto("/my-team/")
+    most = int(page.locator("[data-most]").get_attribute("data-most") or 0)
+    mine.write_bytes(b"#" * (most + 1))
+    choose(page, mine)
+    send(page)
+    expect_words(page, "The file is larger than")
+    assert "POST" not in sent

@@ -1,0 +1,191 @@
+"""The viewer: a match move by move in the browser, from one page that asks nobody for anything."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+from playwright.sync_api import Browser, Page, expect
+
+from pacman_engine.faults import Fault, FaultKind, Side
+from pacman_engine.match_log import TeamLog
+from pacman_engine.playback import film_of, notes_of
+from pacman_engine.playback.html_export import comparison
+from pacman_engine.playback.html_export import page as page_of
+from pacman_engine.teams.interface import CallOutput, Output, TeamFault
+from tests.pacman_engine.playback.matches import match
+from tests.system.browser.conftest import picture, watched
+
+pytestmark = [pytest.mark.browser, pytest.mark.xdist_group("viewer")]
+RAID = "EEEEEESWW"
+CRASH = Fault(Side.RED, 0, 36, FaultKind.CRASH)
+Open = Callable[..., Page]
+
+
+def printed(move: int, text: str, drawn: str = "") -> CallOutput:
+    return {"call": "act", "agent": 0, "move": move, "stdout": text, "stderr": "", "drawn": drawn,
+            "truncated": False}  # fmt: skip
+
+
+def lost_match() -> str:
+    """Red brings two dots home and crashes at its next move; it talked and drew."""
+    log = TeamLog()
+    log.moved(36, 0.2)
+    frames = [
+        {"file": "owls.py", "line": 38, "function": "act", "code": "dots[0]", "own": True},
+        {"file": "game.py", "line": 9, "function": "__getitem__", "code": "", "own": False},
+    ]
+    error = "IndexError: list index out of range"
+    log.fault(TeamFault(FaultKind.CRASH, error, traceback=frames), 0, 36)
+    calls = (
+        printed(32, "all is well"),
+        printed(
+            36, "<img src=x onerror=alert(1)>\x1b[2J" + "flood\n" * 100_000, "cells ff0000 3.3;"
+        ),
+    )
+    log.printed(Output(calls=calls))
+    replay = match({0: RAID}, [CRASH])
+    return page_of(film_of(replay), [notes_of(replay, Side.RED, log.document())])
+
+
+@pytest.fixture(scope="module")
+def tab(browser: Browser) -> Iterator[Page]:
+    with browser.new_context() as context:
+        yield context.new_page()
+
+
+@pytest.fixture
+def open_viewer(tab: Page, tmp_path: Path, request: Any) -> Iterator[Open]:
+    """open_viewer(html, "#move=3", width=1280, scheme="light"): the page, and a watch on it."""
+    complaints: list[str] = []
+
+    def open_viewer(html: str, move: str = "", width: int = 1280, scheme: Any = "light") -> Page:
+        file = tmp_path / "match.html"
+        file.write_text(html, "utf-8")
+        tab.set_viewport_size({"width": width, "height": 800})
+        tab.emulate_media(color_scheme=scheme)
+        tab.goto(file.as_uri() + move)
+        return tab
+
+    with watched(
+        tab,
+        request.node,
+        pageerror=lambda error: complaints.append(str(error)),
+        console=lambda line: complaints.append(line.text),
+        request=lambda request: complaints.extend(stranger(request.url)),
+    ):
+        yield open_viewer
+    assert complaints == []
+
+
+def stranger(url: str) -> list[str]:
+    return [] if url.startswith(("file:", "data:", "blob:")) else [url]
+
+
+def at(page: Page, move: int, last: int = 36) -> None:
+    expect(page.locator(".viewer-move")).to_have_text(f"{move} / {last}")
+
+
+def test_a_match_that_a_crash_decided_opens_there_with_the_error_and_its_line(
+    open_viewer: Open,
+) -> None:
+    page = open_viewer(lost_match())
+    at(page, 36)
+    verdict = page.locator(".viewer-stage .viewer-verdict")
+    expect(verdict).to_contain_text("IndexError: list index out of range owls.py, line 38")
+    page.keyboard.press("Home")
+    page.get_by_role("button", name="Ada's crashed at move 36.").click()
+    at(page, 36)
+    card = page.locator(".viewer-card").first
+    expect(card).to_contain_text("IndexError: list index out of range")
+    expect(card).to_contain_text("<img src=x onerror=alert(1)>\\x1b[2J")
+    expect(card).to_contain_text("characters omitted")
+    assert page.locator(".viewer img").count() == 0
+
+
+def test_a_match_that_was_lost_otherwise_opens_before_what_decided_it(open_viewer: Open) -> None:
+    replay = match({0: RAID})
+    notes = notes_of(replay, Side.BLUE, TeamLog().document())
+    at(open_viewer(page_of(film_of(replay), [notes])), 17)
+
+
+def test_who_cannot_see_the_board_is_told_of_it(open_viewer: Open) -> None:
+    page = open_viewer(lost_match(), "#move=32")
+    board = page.get_by_role("img", name="on the layout")
+    expect(board).to_have_accessible_description(re.compile("^Move 32 of 36. The score is tied."))
+    page.keyboard.press("ArrowRight")
+    expect(board).to_have_accessible_description(re.compile("^Move 33 of 36. Ada's leads by 2."))
+    told = page.get_by_role("status").filter(has_text="brings 2 food home")
+    expect(told).to_have_text(re.compile("^Move 33. Agent 0"))
+
+
+def test_the_keys_step_jump_and_play(open_viewer: Open) -> None:
+    page = open_viewer(lost_match(), "#move=3")
+    at(page, 3)
+    for key, move in (("ArrowRight", 4), ("ArrowLeft", 3), (".", 4), (",", 2), ("End", 36),
+                      ("ArrowUp", 33), ("Home", 0)):  # fmt: skip
+        page.keyboard.press(key)
+        at(page, move)
+    page.get_by_role("button", name="Next move", exact=True).click()
+    at(page, 1)
+    page.get_by_label("Speed").select_option(value="4")
+    page.keyboard.press("Space")
+    expect(page.get_by_role("button", name="Pause")).to_be_visible()
+    at(page, 36)
+    expect(page.get_by_role("button", name="Play")).to_be_visible()
+
+
+def test_marks_and_the_axis_lead_to_their_moves(open_viewer: Open) -> None:
+    page = open_viewer(lost_match())
+    page.get_by_role("button", name="Move 33: Agent 0 (red) brings 2 food home").click()
+    at(page, 33)
+    axis = page.get_by_role("slider", name="Move")
+    box = axis.bounding_box()
+    assert box
+    axis.click(position={"x": box["width"] / 2, "y": 20})
+    at(page, 18)
+    page.get_by_role("button", name="Copy link to this move").click()
+    assert page.url.endswith("#move=18")
+
+
+def test_what_the_team_did_not_see_can_be_taken_off_the_board(open_viewer: Open) -> None:
+    page = open_viewer(lost_match(), "#move=0")
+    layer = "document.querySelector('[data-viewer]').player.panel.layer(0)"
+    assert page.evaluate(layer)["hidden"] == []
+    page.get_by_label("Agent's view").check()
+    seen = page.evaluate(layer)
+    assert seen["hidden"] == [1, 3]
+    assert [ring["agent"] for ring in seen["rings"]] == [1, 3]
+
+
+def test_two_matches_move_together_from_before_they_part(open_viewer: Open) -> None:
+    films = [film_of(match({0: walk})) for walk in (RAID, "EEEEEEWW")]
+    page = open_viewer(comparison((film, []) for film in films))
+    moves = page.locator(".viewer-move")
+    expect(moves).to_have_text(["17 / 36", "17 / 32"])
+    page.get_by_role("button", name="from move 25").click()
+    expect(moves).to_have_text(["25 / 36", "25 / 32"])
+    page.get_by_role("button", name="Next move", exact=True).last.click()
+    expect(moves).to_have_text(["26 / 36", "26 / 32"])
+    page.keyboard.press("End")
+    page.set_viewport_size({"width": 700, "height": 600})
+    expect(moves).to_have_text(["36 / 36", "32 / 32"])
+
+
+@pytest.mark.parametrize(("width", "scheme"), [(360, "light"), (1280, "dark")])
+def test_it_fits_a_phone_and_a_desk(open_viewer: Open, width: int, scheme: str) -> None:
+    page = open_viewer(lost_match(), width=width, scheme=scheme)
+    at(page, 36)
+    assert page.evaluate("document.documentElement.scrollWidth") <= width
+    for part in ("canvas", ".viewer-axis", ".viewer-play"):
+        expect(page.locator(part)).to_be_in_viewport(ratio=1)
+    assert page.evaluate("document.querySelector('[data-viewer]').player.board.size") >= 25
+    picture(page, f"viewer-{width}-{scheme}")
+
+
+def test_a_film_of_another_version_is_a_sentence(open_viewer: Open) -> None:
+    page = open_viewer(lost_match().replace('"format":"pacman-film/1"', '"format":"pacman-film/9"'))
+    expect(page.locator("main")).to_contain_text(re.compile("pacman-film/1 .* pacman-film/9"))

@@ -1,0 +1,114 @@
+"""A match is a pure function: the same digest, the same fuel, wherever and whenever it is played.
+
+Twenty teams that use what differs from run to run elsewhere play fifty moves each, again and
+again, each time under other circumstances. What is compared is moves, fuel per move, and output.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+from importlib.metadata import distribution
+from pathlib import Path
+
+import pytest
+
+from pacman_engine.runtime import current_image
+from tests.small_address_space import code_of
+from tests.subprocesses import busy_core
+
+from .agents import AGENTS
+from .record import record
+
+ROOT = Path(__file__).resolve().parents[3]
+CODE = ("pacman_engine", "pymw_bridge", "tests")
+NOBODY = 65_534
+
+
+@pytest.fixture(scope="session")
+def here():
+    """What the matches come to in this process."""
+    return record(AGENTS, current_image())
+
+
+@pytest.mark.slow
+def test_there_are_twenty_teams_and_no_two_play_the_same_match(here):
+    assert len(here) == len(AGENTS) == 20
+    digests, evidences, _ = zip(*here.values(), strict=True)
+    assert len(set(digests)) == len(set(evidences)) == 20
+
+
+@pytest.mark.slow
+def test_a_match_is_the_same_again_in_the_same_process(here):
+    some = ["until 0.005 s are over", "a set of objects", "memory", "collecting garbage", "files"]
+    assert record(some, current_image()) == {name: here[name] for name in some}
+
+
+def far_away(*arguments, home=ROOT, **environment):
+    """What they come to in a process of its own, that plays with the code in `home`.
+
+    Much is different there at once: if any of it mattered, the matches would differ.
+    """
+    other = {"PYTHONHASHSEED": "12345", "TZ": "Asia/Tokyo", "LC_ALL": "C", "LANG": "C"}
+    python = {"PYTHONOPTIMIZE": "1", "PYTHONMALLOC": "malloc"}
+    module = "tests.system.determinism.record"
+    with busy_core():
+        done = subprocess.run(
+            [sys.executable, "-m", module, "--clock", "300000000", *arguments],
+            cwd=home,
+            env={**os.environ, **other, **python, **environment},
+            capture_output=True,
+            text=True,
+        )
+    assert done.returncode == 0, done.stderr
+    return json.loads(done.stdout)
+
+
+@pytest.fixture
+def open_folder():
+    """A folder that every user can reach, which those of pytest are not."""
+    with tempfile.TemporaryDirectory(prefix="everybodys-") as name:
+        os.chmod(name, 0o755)
+        yield Path(name)
+
+
+@pytest.fixture
+def code_for_everybody(open_folder):
+    """A copy of all that a match needs: our own may lie where nobody else may enter."""
+    home = open_folder / "code"
+    wasmtime = distribution("wasmtime")
+    parts = {file.parts[0] for file in wasmtime.files} - {".."}
+    for path in [*(ROOT / name for name in CODE), *map(wasmtime.locate_file, parts)]:
+        shutil.copytree(path, home / path.name, ignore=shutil.ignore_patterns("__pycache__"))
+    for path in (home, *home.rglob("*")):
+        path.chmod(0o755)
+    return home
+
+
+@pytest.fixture
+def images(open_folder):
+    """The runtime image, with code for few addresses, as the other user's own."""
+    folder = open_folder / "images"
+    (folder / "compiled").mkdir(parents=True, mode=0o700)
+    shutil.copy(current_image().path, folder)
+    shutil.copy(code_of(current_image()), folder / "compiled")
+    if os.geteuid() == 0:
+        for path in (folder, *folder.rglob("*")):
+            os.chown(path, NOBODY, NOBODY)
+    return folder
+
+
+@pytest.mark.slow
+def test_a_match_is_the_same_elsewhere_for_another_user_with_other_code_for_few_addresses(
+    here, images, code_for_everybody
+):
+    image = images / current_image().path.name
+    user = ["--user", str(NOBODY)] if os.geteuid() == 0 else []
+    options = ["--image", str(image), "--few-addresses", *user]
+    compiled = os.listdir(images / "compiled")
+    assert far_away(*options, home=code_for_everybody, IMAGES_DIR=str(images)) == here
+    assert os.listdir(images / "compiled") == compiled

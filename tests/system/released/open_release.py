@@ -1,0 +1,201 @@
+"""Opens the data of a release with this checkout and prints every difference.
+
+python -m tests.system.released.open_release tests/system/released/0.1.0.tar.xz [--work | --play]
+
+The archive contains a site's VAR_DIR on SQLite, the same rows as a MariaDB dump (used when
+DATABASE_URL is set), downloaded exports, a PyMW journal with its program, a standalone BOINC
+project, and `expected.json` with these keys:
+
+    counts, values    number of rows and field values, by model
+    pages             status code of each URL, by user
+    exports, private  URL of each public and each staff-only export in the archive
+    held              cookies, links and keys that users hold, with text that must (not) appear
+    image, end        runtime image and final digests of the interrupted tournament
+    after, mails      rows and email recipients once the queued work is done
+
+Older releases lack `private`, `held`, `after` and `mails`. The exit code is 0 if nothing differs.
+"""
+
+from __future__ import annotations
+
+import argparse
+import html
+import json
+import logging
+import lzma
+import os
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+from typing import Any
+from urllib.parse import parse_qs, urlsplit
+
+import django
+from django.apps import apps
+from django.test import Client
+
+from pacman_engine.runtime import images_folder
+from tests.system.released.comparing import applies_today, csv_difference, difference, stored_rows
+from tests.system.released.resuming import resume_everything, resume_work
+
+PASSWORD = "correct horse battery"
+HOST = {"host": "127.0.0.1:8000"}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser()
+    parser.add_argument("archive")
+    parser.add_argument("--work", action="store_true", help="run queued checks and emails")
+    parser.add_argument("--play", action="store_true", help="also finish tournaments (old image)")
+    options = parser.parse_args()
+    with tempfile.TemporaryDirectory(prefix="released-") as name:
+        folder = Path(name)
+        archive = lzma.decompress(Path(options.archive).read_bytes())  # xz may not be installed
+        subprocess.run(["tar", "-xf-", "--no-same-owner", "-C", folder], input=archive, check=True)
+        expected = json.loads((folder / "expected.json").read_text("utf-8"))
+        upgrade(folder)
+        differences = list(site(folder, expected))
+        if options.play:
+            differences += resume_everything(expected)
+        elif options.work:
+            differences += resume_work(expected)
+        if not os.environ.get("DATABASE_URL"):  # these files do not depend on the database
+            differences += files(folder)
+    print(*differences or ["All of it is there."], sep="\n")
+    return bool(differences)
+
+
+def upgrade(folder: Path) -> None:
+    """Migrate the unpacked site and configure Django for it."""
+    (folder / "site").chmod(0o700)
+    os.environ["IMAGES_DIR"] = str(images_folder())
+    os.environ.update(VAR_DIR=str(folder / "site"), SITE_URL="http://127.0.0.1:8000", TZ="UTC")
+    os.environ.update(DJANGO_SETTINGS_MODULE="tournament.settings", NUMPY="0", WHOLE_MATCHES="0")
+    if os.environ.get("DATABASE_URL"):
+        load_dump(folder / "site.sql")
+    run("manage.py", "migrate", "--no-input")
+    django.setup()
+    logging.disable(logging.WARNING)  # some requests are expected to be refused
+
+
+def run(*words: str | Path) -> str:
+    """The output of a Python command of this checkout; ends everything if it fails."""
+    environment = {**os.environ, "PYTHONPATH": os.getcwd()}
+    command = [sys.executable, *map(str, words)]
+    done = subprocess.run(command, env=environment, capture_output=True, text=True)
+    if done.returncode:
+        raise SystemExit(f"{command}:\n{done.stdout}{done.stderr}")
+    return done.stdout
+
+
+def load_dump(path: Path) -> None:
+    socket = parse_qs(urlsplit(os.environ["DATABASE_URL"]).query)["unix_socket"][0]
+    client = ["mariadb", "--no-defaults", "-uroot", f"--socket={socket}", "contest"]
+    subprocess.run(client, input=path.read_bytes(), check=True)
+
+
+def site(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
+    """Yield the differences in rows, pages, exports and credentials."""
+    yield from rows(expected)
+    if "agents.Choice" not in expected["counts"]:
+        yield from versions()
+    if "courses.Course" not in expected["counts"]:
+        yield from course()
+    for user, addresses in expected["pages"].items():
+        for address, status in addresses.items():
+            found = client_of(user).get(address)
+            found.close()
+            yield from difference(f"{address} for {user or 'everybody'}", found.status_code, status)
+    yield from exports(folder, expected)
+    for held in filter(applies_today, expected.get("held", [])):
+        yield from credential(held)
+
+
+@cache
+def client_of(user: str) -> Client:
+    """Return a signed-in client, or an anonymous client for an empty username."""
+    client = Client(headers=HOST)
+    if user and not client.login(username=user, password=PASSWORD):
+        raise SystemExit(f"{user} cannot sign in")
+    return client
+
+
+def rows(expected: dict[str, Any]) -> Iterator[str]:
+    for label, count in expected["counts"].items():
+        found = apps.get_model(label)._base_manager.count()
+        yield from difference(f"rows of {label}", found, count)
+    for label, values in expected["values"].items():
+        found = stored_rows(label, values["fields"])
+        yield from difference(f"values of {label}", found, values["rows"])
+
+
+def exports(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
+    public = {f"exports/{name}": ("", address) for name, address in expected["exports"].items()}
+    for name, (user, address) in (public | expected.get("private", {})).items():
+        new, old = client_of(user).get(address).getvalue(), (folder / name).read_bytes()
+        if name.endswith(".csv"):
+            yield from csv_difference(address, new, old)
+        else:
+            yield from difference(address, json.loads(new), json.loads(old))
+
+
+def credential(held: dict[str, Any]) -> Iterator[str]:
+    """Check that a cookie, link or key still gives the same access."""
+    client = client_of(held["user"]) if "user" in held else Client(headers=HOST)
+    client.cookies.load(held.get("cookies", {}))
+    if "post" in held:
+        answer = client.post(held["address"], held["post"], content_type="text/xml")
+    else:
+        answer = client.get(held["address"], follow=True)
+    text = html.unescape(answer.getvalue().decode())
+    yield from difference(held["what"], answer.status_code, 200)
+    yield from (f"{held['what']} lacks {one}" for one in held.get("has", []) if one not in text)
+    yield from (f"{held['what']} shows {one}" for one in held.get("lacks", []) if one in text)
+
+
+def course() -> Iterator[str]:
+    """Data from before courses existed becomes one course, and users keep their roles."""
+    from tournament.domain.accounts.models import User
+    from tournament.domain.courses.models import Course
+    from tournament.domain.tournaments.models import Match
+    from tournament.results.standings.statistics import statistics
+    from tournament.volunteers.models import Volunteer
+
+    only = Course.objects.get()
+    roles = {one.pk: "owner" if one.is_instructor else "student" for one in User.objects.all()}
+    yield from difference("roles", dict(only.enrolments.values_list("user", "role")), roles)
+    admitted = list(Volunteer.objects.filter(admitted=True))
+    yield from difference("volunteers", list(Volunteer.objects.filter(courses=only)), admitted)
+    matches = Match.objects.exclude(job__tournament__state="cancelled").count()
+    yield from difference("statistics", statistics(course=only).total.matches, matches)
+
+
+def versions() -> Iterator[str]:
+    """Teams from before submissions could be chosen play their newest ready submission."""
+    from tournament.domain.agents.models import Team
+    from tournament.domain.agents.selectors import latest_ready_agent, playing_agent
+
+    for team in Team.objects.all():
+        found, newest = playing_agent(team), latest_ready_agent(team)
+        yield from difference(f"the version of {team} that plays", found, newest)
+
+
+def files(folder: Path) -> Iterator[str]:
+    """What differs in documents outside of a site."""
+    replays = sorted((folder / "exports").glob("replay-*.json"))
+    run("-m", "pacman_engine", "verify", *replays)
+    run("-m", "pacman_engine", "gif", replays[0], folder / "film.gif")
+    journal = folder / "results.journal"
+    before = journal.read_bytes()
+    told = run(folder / "programs.py", journal)
+    yield from difference("results in the journal", told, (folder / "results.txt").read_text())
+    yield from difference("tasks computed again", journal.read_bytes()[len(before) :], b"")
+    told = run("-m", "pymw_bridge.boinc", "status", "--dir", folder / "project")
+    yield from difference("the BOINC project", told, (folder / "project.txt").read_text())
+
+
+if __name__ == "__main__":
+    sys.exit(main())

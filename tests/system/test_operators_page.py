@@ -1,0 +1,129 @@
+"""The page for operators can be followed: its files and commands do what it says, here and now."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import sqlite3
+import subprocess
+import sys
+import textwrap
+from getpass import getuser
+from pathlib import Path
+
+import pytest
+
+from tests.live_site import ROOT
+
+BLOCK = re.compile(r"^( *)```(\w+)\n(.*?)^\1```$", re.DOTALL | re.MULTILINE)
+PAGE = "".join(
+    (ROOT / "docs" / name).read_text("utf-8") for name in ("installation.md", "maintenance.md")
+)
+SETTINGS = (ROOT / "docs" / "settings.md").read_text("utf-8")
+BLOCKS = [(kind, textwrap.dedent(text)) for _, kind, text in BLOCK.findall(PAGE)]
+
+
+def block(words: str) -> str:
+    """The one block of the page with these words."""
+    (found,) = [text for _, text in BLOCKS if words in text]
+    return found
+
+
+class Server:
+    """The machine of the page, under a folder: no root, no services, SQLite."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder, self.var = folder, folder / "srv/contest/var"
+        self.var.mkdir(parents=True)
+        (folder / "etc").mkdir()
+        settings = self.here(block("# /etc/contest.env"))
+        self.settings = re.sub(r"^DATABASE_URL=.*\n", "", settings, flags=re.MULTILINE)
+        (folder / "etc/contest.env").write_text(self.settings)
+
+    def here(self, text: str) -> str:
+        """Replace the page's paths in one pass: the checkout may itself be under /srv."""
+        moved = {"/srv/contest/site": str(ROOT), "/": f"{self.folder}/"}
+        text = re.sub(r"(?<![\w.])/(srv/contest/site|(?=(srv|etc)/))", lambda m: moved[m[0]], text)
+        return text.replace("runuser -u contest -- ", "").replace("contest: ", f"{getuser()}: ")
+
+    def run(self, script: str, *words: str) -> str:
+        done = subprocess.run(
+            ["/bin/sh", "-euc", self.here(script), "contest", *words],
+            env={"PATH": os.environ["PATH"]},
+            capture_output=True,
+            text=True,
+        )
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+
+@pytest.fixture
+def server(tmp_path: Path) -> Server:
+    return Server(tmp_path)
+
+
+@pytest.mark.parametrize("page", sorted((ROOT / "docs").glob("*.md")), ids=lambda page: page.name)
+def test_what_is_to_be_typed_into_a_shell_is_of_its_language(page: Path):
+    for _, kind, text in BLOCK.findall(page.read_text("utf-8")):
+        if kind == "sh":
+            subprocess.run(["/bin/sh", "-n"], input=textwrap.dedent(text), text=True, check=True)
+
+
+def test_the_packages_of_the_page_are_all_that_the_set_up_looks_for():
+    wanted = re.findall(r"need ([\w-]+) ", (ROOT / "scripts/setup.sh").read_text("utf-8"))
+    of_the_site = {name for name in wanted[: wanted.index("python3-venv") + 1] if name != "PACKAGE"}
+    assert len(of_the_site) >= 5
+    assert of_the_site <= set(block("apt-get install git").splitlines()[0].split())
+
+
+def test_a_shell_has_the_settings_of_the_services(server: Server):
+    """Of systemd's quoting and the shell's only this much is the same."""
+    lines = [line for line in server.settings.splitlines() if not line.startswith("#")]
+    assert all(re.fullmatch(r"[A-Z_]+=([\w:/.@-]*|'[^']*')", line) for line in lines)
+    assert f"`{lines[0].partition('=')[0]}`" in SETTINGS
+    wanted = "[s.SITE_URL, s.HTTPS, str(s.VAR), s.EMAIL_HOST_PASSWORD]"
+    ask = f"import json; from tournament import settings as s; print(json.dumps({wanted}))"
+    told = server.run(block("# /usr/local/bin/contest"), sys.executable, "-c", ask)
+    assert json.loads(told) == ["https://contest.example", True, str(server.var), "PASSWORD"]
+
+
+def test_the_settings_reference_lists_every_variable_that_the_site_reads():
+    files = ("settings.py", "sso/config.py")
+    source = "".join((ROOT / "tournament" / name).read_text("utf-8") for name in files)
+    names = set(re.findall(r'(?:env\.\w+|_needed|_address|read_rules)\(\s*"([A-Z_]+)"', source))
+    assert len(names) > 50
+    assert {name for name in names if f"`{name}`" not in SETTINGS} == set()
+
+
+@pytest.mark.system
+def test_systemd_takes_the_service(server: Server):
+    unit = server.folder / "contest.service"
+    unit.write_text(server.here(block("[Service]")).replace("User=contest", "User=root"))
+    done = subprocess.run(
+        ["systemd-analyze", "verify", "--man=no", "--recursive-errors=no", unit],
+        capture_output=True,
+        text=True,
+    )
+    assert (done.returncode, done.stderr) == (0, "")
+
+
+@pytest.mark.system
+def test_a_backup_works_before_the_first_upload_and_brings_everything_back(server: Server):
+    with sqlite3.connect(server.var / "site.sqlite3") as database:
+        database.execute("CREATE TABLE people (name)")
+        database.execute("INSERT INTO people VALUES ('ada')")
+    save, restore = block("# /etc/cron.daily/contest"), block('"$BACKUP/store" "$VAR_DIR/"')
+    server.run(save)
+    upload = server.var / "store/ab/abcd"
+    upload.parent.mkdir(parents=True)
+    upload.write_text("an agent")
+    server.run(save)
+    server.run(save)
+    shutil.rmtree(server.var)
+    server.var.mkdir()
+    server.run(restore)
+    assert upload.read_text() == "an agent"
+    with sqlite3.connect(server.var / "site.sqlite3") as database:
+        assert database.execute("SELECT name FROM people").fetchall() == [("ada",)]

@@ -1,0 +1,57 @@
+"""What people stored with a release opens whole in this version, and looks as it did."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from pacman_engine.runtime import store
+from tests.live_site import ROOT
+
+pytestmark = pytest.mark.stack
+FOLDER = Path(__file__).with_name("released")
+IMAGES = {
+    "0.1.0": "3a0b16e8355eab4cc7ac26717e6d4977205e6106270ea47b1e49fc84429ed731",
+    "192e047": "de2e5281c6c0dc566b85b1a449f5e0232c3ea43742b361ca18bf79941ce98fcc",
+    "2e996a7": "12cc1521a83311862d07606756d32a06e5c39968f91912f4ecf7e5eeb5fe5821",
+}
+LATEST = list(IMAGES)[-1]
+
+
+def has_image(release: str) -> bool:
+    return store().get(IMAGES[release]) is not None
+
+
+@pytest.mark.parametrize("database", [pytest.param("sqlite", marks=pytest.mark.journey), "mariadb"])
+@pytest.mark.parametrize("release", IMAGES)
+def test_the_data_of_a_release_opens_whole(release: str, database: str) -> None:
+    assert opened(release, database) == "All of it is there.\n"
+
+
+def test_every_archive_is_tested() -> None:
+    assert {path.name.removesuffix(".tar.xz") for path in FOLDER.glob("*.tar.xz")} == set(IMAGES)
+
+
+@pytest.mark.parametrize("release", [one for one in IMAGES if one == LATEST or has_image(one)])
+def test_work_that_a_release_left_unfinished_is_completed(release: str) -> None:
+    """Tournaments resume only if the release's image, too large for Git, is in IMAGES_DIR."""
+    option = "--play" if has_image(release) else "--work"
+    assert opened(release, "sqlite", option) == "All of it is there.\n"
+
+
+def opened(release: str, database: str, *options: str) -> str:
+    """What `released/opening.py` says."""
+    server = ["-m", "tests.mariadb", sys.executable] if database == "mariadb" else []
+    archive = FOLDER / f"{release}.tar.xz"
+    done = subprocess.run(
+        [sys.executable, *server, "-m", "tests.system.released.open_release", archive, *options],
+        cwd=ROOT,
+        stdin=subprocess.DEVNULL,
+        capture_output=True,
+        text=True,
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout

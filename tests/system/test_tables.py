@@ -1,0 +1,23 @@
+"""The database that all tests begin with is never that of other code."""
+
+from tests.migrated_db import migrated
+
+MANAGE = """
+import os, pathlib
+here = pathlib.Path(__file__).parent
+with open(here / "runs", "a") as runs:
+    runs.write("+")
+code = (here / "tournament" / "a.py").read_text()
+pathlib.Path(os.environ["VAR_DIR"], "site.sqlite3").write_text(code)
+"""
+
+
+def test_it_is_migrated_once_and_again_when_the_code_has_changed(tmp_path):
+    (tmp_path / "tournament").mkdir()
+    (tmp_path / "manage.py").write_text(MANAGE)
+    (tmp_path / "requirements.txt").touch()
+    for code in (b"first", b"first", b"second", b"second"):
+        (tmp_path / "tournament" / "a.py").write_bytes(code)
+        assert migrated(tmp_path, tmp_path / "kept") == code
+    assert (tmp_path / "runs").read_text() == "++"
+    assert len(list((tmp_path / "kept").glob("*.sqlite3"))) == 1

@@ -1,0 +1,76 @@
+"""An unmodified client plays a tournament of the real site."""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+
+from tests.pymw_bridge.boinc.real_client import RealClient
+from tests.system.volunteers.computers import attach
+from tests.system.volunteers.project import ProjectSite
+from tests.system.volunteers.visitor import Visitor
+
+pytestmark = [pytest.mark.stack, pytest.mark.journey, pytest.mark.long]
+LIMIT = 600.0  # a slow computer plays a job for minutes
+TEAMS = (
+    ("bob", "Night Owls", "pensive-greedy"),
+    ("eve", "Early Birds", "wanderer"),
+    ("kim", "Late Risers", "baseline"),
+)
+JOBS = 3
+
+
+def shown_progress(site: ProjectSite, reader: Visitor, task: str) -> float:
+    """How far the host is with this task, as the page of the job says."""
+    query = """SELECT workunit.key FROM volunteers_workunit AS workunit
+        JOIN volunteers_result AS result ON result.workunit_id = workunit.id
+        WHERE result.name = %s"""
+    key = str(site.value(query, task)).rpartition("#")[0]
+    job = site.value("SELECT id FROM tournaments_job WHERE `key` = %s", key)
+    found = re.search(r'<progress value="([\d.]+)"[^>]*"Progress on', reader.get(f"/jobs/{job}/"))
+    return float(found[1]) if found else 0.0
+
+
+def any_progress(site: ProjectSite, reader: Visitor, client: RealClient) -> float:
+    """The same of whatever the client has begun. It is paused until the site has heard of that:
+    a quick computer ends its jobs between two calls."""
+    task = next((task for task in client.tasks() if 0 < task.fraction_done < 1), None)
+    client.command("--set_run_mode", "never" if task else "always")
+    return shown_progress(site, reader, task.name) if task else 0.0
+
+
+def test_a_volunteers_computer_plays_a_tournament_to_the_leaderboard(run_site, tmp_path):
+    site = run_site()
+    ada = site.people()
+    ada.post("/new-course/", name="Another", best="0")  # so admission is asked by course
+    assert site.value("SELECT COUNT(*) FROM courses_course") == 2
+    site.enter(*TEAMS)
+    (key,) = site.volunteer(ada, "vera")
+    with RealClient(tmp_path / "client") as client:
+        attach(client, f"{site.url}/", key, site.image())
+        host = client.wait_for(lambda: site.host_of(key), "the project knows the host")
+        ada.post(f"/volunteer/hosts/{host}/trust/")
+        cup = site.start_cup(200, "trusted")
+        progress = client.wait_for(
+            lambda: any_progress(site, ada, client), "client and site show progress", LIMIT
+        )
+        client.command("--set_run_mode", "always")
+        client.wait_for(site.is_finished, "the tournament is finished", LIMIT)
+    assert 0 < progress < 1
+    (server,) = site.rows("SELECT id FROM volunteers_host WHERE user_id IS NULL")[0]
+    hosts = [json.loads(row) for (row,) in site.rows("SELECT hosts FROM tournaments_job")]
+    assert hosts == [[server, host]] * JOBS
+    assert site.evidence() == site.played_here()
+    check_leaderboard(ada, cup)
+
+
+def check_leaderboard(reader: Visitor, cup: str) -> None:
+    """The page shows all teams, in the order of the points that they have from all jobs."""
+    standings = json.loads(reader.get(f"{cup}standings.json"))["standings"]
+    assert [team["jobs"] for team in standings] == [2, 2, 2]
+    ranked = sorted(standings, key=lambda team: -team["points"])
+    names = re.findall(r'<th scope="row" class="name" data-value="([^"]+)"', reader.get(cup))
+    assert names == [team["team"] for team in ranked]
+    assert set(names) == {name for _, name, _ in TEAMS}

@@ -1,0 +1,116 @@
+"""From a line of the roster to somebody who is there."""
+
+from __future__ import annotations
+
+import re
+from datetime import timedelta
+
+import pytest
+import time_machine
+from django.utils import timezone
+
+from tests.conftest import PASSWORD
+from tests.live_site import free_port
+from tests.tournament.classroom.rosters.importing import imported, place, teams, text_of
+from tests.tournament.factories import enter, give_agent, keep, make_tournament
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Team
+
+pytestmark = pytest.mark.database
+WORDS = "ada invited you to join the course Pacman. Your team is Foxes."
+NEW = {"username": "zoe", "email": "zoe@home.example", "password": PASSWORD}
+
+
+@pytest.fixture(autouse=True)
+def staff(client_of, ada):
+    imported(client := client_of(ada))
+    return client
+
+
+def test_an_invitation_says_who_invites_into_what_and_works_once(
+    client, anonymous, finish_work, mailoutbox, settings
+):
+    settings.REGISTRATION = "invite"  # the link is invitation enough
+    finish_work()
+    link = place("zoe").link
+    (mail,) = (one for one in mailoutbox if link in one.body)
+    assert (mail.to, WORDS in mail.body) == (["zoe@uni.example"], True)
+    assert WORDS in text_of(client.get(link))
+    assert WORDS in text_of(client.get(f"/accounts/sign-in/?next=/join/{place('zoe').token}/"))
+    page = text_of(client.post(link, NEW, follow=True))
+    assert WORDS in page
+    assert "Yan Li" in page
+    assert place("zoe").user.memberships.get().is_lead
+    assert User.objects.filter(is_placeholder=True).count() == 2
+    assert anonymous.post(link, NEW | {"username": "x", "email": "x@x.example"}).status_code == 404
+    assert "Yan" not in text_of(anonymous.get("/teams/foxes/"))
+
+
+def test_an_account_takes_one_place_and_keeps_its_team(client_of, bob, bobs_team):
+    client = client_of(bob)
+    assert WORDS in text_of(client.get(place("zoe").link))
+    client.post(place("zoe").link)
+    assert "already on the roster" in text_of(client.post(place("yan").link, follow=True))
+    assert teams() == {"Night Owls": {"Zoë"}, "Foxes": {"Yan"}, "Hares": {"Uma"}}
+
+
+def test_typing_an_address_of_the_roster_takes_nobodys_place(client, staff):
+    page = client.post("/accounts/sign-up/", NEW | {"email": "zoe@uni.example"}, follow=True)
+    assert 'action="/join/"' in text_of(page)
+    imported(staff)
+    assert place("zoe").user.is_placeholder
+    staff.post(f"/people/{place('zoe').pk}/account/", {"account": "zoe"})
+    assert User.objects.get(username="zoe").teams.get().name == "Foxes"
+
+
+def test_one_click_reminds_those_who_have_not_come_once(staff, client, finish_work, mailoutbox):
+    finish_work()
+    client.post(place("zoe").link, NEW)
+    assert "Zoë" not in text_of(staff.get("/instructor/people/?show=absent"))
+    with time_machine.travel(timezone.now() + timedelta(days=1)):
+        for _ in range(2):
+            staff.post("/instructor/people/remind/")
+            finish_work()
+    assert [mail.subject for mail in mailoutbox[3:]] == ["Reminder: your invitation to Pacman"] * 2
+
+
+def test_mails_wait_for_a_server_that_is_away(staff, settings, finish_work):
+    settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
+    settings.EMAIL_HOST, settings.EMAIL_PORT = "127.0.0.1", free_port()
+    finish_work()
+    (need,) = staff.get("/instructor/").context["needs"]
+    assert re.search(r"\b3\b.*mail server", need.sentence)
+    assert "course invitation emails" in need.sentence.lower()
+    assert need.sentence in text_of(staff.get("/instructor/"))
+
+
+def test_grades_name_whoever_was_in_the_team_however_late_they_come_or_early_they_go(staff, client):
+    cup = make_tournament(state="finished")
+    enter(cup, [give_agent(team).team for team in Team.objects.all()])
+    keep(cup)
+    client.post(place("zoe").link, NEW)
+    client.post("/my-team/leave/")
+    staff.post(f"/people/{place('yan').pk}/remove/")
+    grades = b"".join(staff.get("/tournaments/spring-cup/people.csv")).decode()
+    assert "zoe,Zoë Größe,zoe@uni.example,student,Foxes" in grades
+    assert ",,Yan Li,yan@uni.example,student,Foxes" in grades
+    assert "yl2,0012346" in grades
+    assert "Yan Li" in text_of(staff.get(f"{cup.get_absolute_url()}settings/"))
+    assert "<bdi>zoe</bdi>" in text_of(staff.get(cup.get_absolute_url()))
+    assert client.get(place("yan").link).status_code == 404
+
+
+def test_the_lot_can_keep_to_the_roster(staff, vic):
+    imported(staff, "First name,Email\nAl,al@uni.example")
+    assert staff.get("/instructor/teams/").context["lot"]["roster_only"].value()
+    staff.post("/instructor/teams/draw/", {"size": 2, "roster_only": "on"})
+    assert teams()["Team 1"] == {"Al"}
+
+
+def test_whoever_signed_up_by_themselves_has_the_link_sent(staff, client, finish_work, mailoutbox):
+    imported(staff, "al@uni.example", invite="")
+    finish_work()
+    client.post("/accounts/sign-up/", NEW | {"email": "al@uni.example"})
+    client.post("/join/")
+    assert finish_work() == 1
+    assert place("al").link in mailoutbox[-1].body

@@ -1,0 +1,96 @@
+"""What staff does to teams and roles."""
+
+from __future__ import annotations
+
+import pytest
+from django.core.management import CommandError, call_command
+
+from tests.tournament.classroom.rosters.importing import teams, text_of
+from tournament.classroom.teams.membership import BY_STAFF, TAKEN
+from tournament.domain.courses.enrolment import appoint
+
+
+@pytest.fixture
+def do(client_of, ada):
+    """do(path, as_whom, field=...) -> the text of the page after it."""
+    return lambda path, user=ada, **fields: text_of(client_of(user).post(path, fields, follow=True))
+
+
+def page_of(user):
+    return user.enrolments.get().get_absolute_url()
+
+
+@pytest.mark.database
+@pytest.mark.parametrize(
+    ("number", "size", "sizes"), [(5, 2, [2, 3]), (7, 3, [2, 2, 3]), (6, 5, [3, 3]), (1, 2, [1])]
+)
+def test_the_lot_makes_even_teams_of_those_without_one(
+    do, make_user, make_team, bob, number, size, sizes
+):
+    make_team("Team 1", bob)
+    for n in range(number):
+        make_user(f"s{n}")
+    do("/instructor/teams/draw/", size=size)
+    found = teams()
+    assert found.pop("Team 1") == {"bob"}
+    assert sorted(map(len, found.values())) == sizes
+    assert "already in a team" in do("/instructor/teams/draw/", size=size)
+
+
+@pytest.mark.database
+def test_teams_are_merged_led_renamed_and_given_back(do, bobs_team, eves_team, eve, vic):
+    do("/teams/early-birds/merge/", into=bobs_team.pk)
+    do(f"/memberships/{eve.memberships.get().pk}/lead/")
+    assert bobs_team.memberships.get(is_lead=True).user == eve
+    assert TAKEN in do("/teams/night-owls/rename/", name="early BIRDS")
+    do("/teams/early-birds/add/", person=vic.enrolments.get().pk)
+    assert teams() == {"Night Owls": {"bob", "eve"}, "Early Birds": {"vic"}}
+    do(f"{page_of(eve)}team/", team=eves_team.pk)
+    assert bobs_team.memberships.get().is_lead
+    assert eves_team.memberships.get(is_lead=True).user == vic
+
+
+def test_a_merge_that_is_too_large_changes_nothing(do, make_team, make_user, bobs_team):
+    full = make_team("Full", *map(make_user, "abcde"))
+    assert "6 members, but the limit is 5" in do("/teams/night-owls/merge/", into=full.pk)
+    assert teams()["Night Owls"] == {"bob"}
+
+
+def test_a_course_can_keep_teams_to_its_staff(do, bob, bobs_team, vic):
+    do("/instructor/course/", name="AI", anyone_joins="on")
+    for path, user in (("found", vic), ("leave", bob)):
+        assert BY_STAFF in do(f"/my-team/{path}/", user, name="Mine")
+    assert teams() == {"Night Owls": {"bob"}}
+
+
+def test_strangers_and_those_who_were_taken_out_found_no_team(do, make_user, vic):
+    do("/instructor/course/", name="AI", students_choose_teams="on")
+    assert "Only people on the roster" in do("/my-team/found/", make_user("sam"), name="A")
+    do(f"{page_of(vic)}remove/")
+    assert "no longer in AI" in do("/my-team/found/", vic, name="B")
+    do(f"{page_of(vic)}role/", role="student")
+    do("/my-team/found/", vic, name="C")
+    assert teams() == {"C": {"vic"}}
+
+
+def test_a_course_keeps_an_owner_and_only_owners_make_them(do, course, ada, bob):
+    appoint(course=course, user=ada, role="owner")
+    assert "only owner" in do(f"{page_of(ada)}role/", role="student")
+    do(f"{page_of(bob)}role/", role="instructor")
+    assert "Only an owner" in do(f"{page_of(bob)}role/", bob, role="owner")
+    assert "Only an owner" in do(f"{page_of(ada)}remove/", bob)
+    do(f"{page_of(bob)}role/", role="owner")
+    for role in ("assistant", "student"):
+        do(f"{page_of(ada)}role/", role=role)
+        ada.refresh_from_db()
+        assert (ada.enrolments.get().role, ada.role) == (role, "student")
+
+
+def test_the_operator_names_the_course(bob, robotics):
+    call_command("make_instructor", "bob", course="robotics", owner=True)
+    assert dict(bob.enrolments.values_list("course__slug", "role")) == {
+        "first": "student",
+        "robotics": "owner",
+    }
+    with pytest.raises(CommandError, match="one of first, robotics"):
+        call_command("make_instructor", "bob", course="ai")

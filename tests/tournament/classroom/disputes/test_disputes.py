@@ -1,0 +1,133 @@
+"""Contesting and ruling. The whole term has a match that the real master plays again."""
+
+import json
+import re
+from concurrent.futures import Future
+from types import SimpleNamespace
+
+import pytest
+
+from tests.tournament.pipeline.real_tournament import started
+from tests.tournament.simulated_term import HOUR, play_out, told
+from tournament.classroom.disputes.models import Contest
+from tournament.classroom.disputes.rerun import Replayer
+from tournament.classroom.disputes.services import rule
+from tournament.core.files import store
+from tournament.domain.agents.models import Agent
+from tournament.domain.tournaments.models import Job, Match
+from tournament.pipeline import controls
+from tournament.results.ratings.leaderboard import leaderboard
+from tournament.results.replays.models import Gif
+from tournament.volunteers.jobs.terms import terms_of
+
+REPLAY = {"moves": "NS", "starter": 0, "end": "length", "faults": [], "score": 3, "digest": "d"}
+REPLAY["evidence"] = {"fuel": None, "evidence_digest": "e"}
+
+
+@pytest.fixture
+def matches(clock, rivals):
+    """Night Owls won all three: as blue, red and blue, by 3, 1 and 2."""
+    Agent.objects.update(sha256=store.put(b"agent"))
+    started(rivals)
+    play_out()
+    Match.objects.update(replay_sha256=store.put(json.dumps(REPLAY).encode()))
+    return list(Match.objects.all())
+
+
+class Machine:
+    """PyMW, whose tasks end as the test says."""
+
+    def submit_task(self, _, input_data, **__):
+        self.task = Future()
+        self.task.call = SimpleNamespace(args=input_data)
+        return self.task
+
+
+def decide(match, ruling):
+    rule(match=match, ruling=ruling, reason="Our board was wrong", actor=None)
+    job = Job.objects.get()
+    return job.outcome, job.first_wins, job.second_wins, job.score
+
+
+@pytest.mark.database
+def test_a_contest_outlives_its_master_and_names_the_first_difference(
+    matches, clock, client_of, eve, ada, vic
+):
+    page, machine, student = matches[0].get_absolute_url(), Machine(), client_of(eve)
+    student.post(f"{page}contest/", {"reason": "<b>Odd</b>"})
+    assert "already been requested" in student.post(f"{page}contest/", follow=True).text
+    Replayer(machine).step()
+    assert terms_of([machine.task]) == [None], "no host gets it"
+    clock.shift(HOUR)
+    master = Replayer(machine)
+    master.step()
+    machine.task.set_result({"matches": [{"replay": REPLAY | {"moves": "NW"}}]})
+    assert (master.step(), master.step()) == (True, False)
+    assert re.search(r"differed .* Move 1 .*agent 1.* is W .* S\.", told(eve)[-1])
+    assert "&lt;b&gt;Odd" in client_of(ada).get(page).text
+    assert (
+        "Odd" not in client_of(vic).get(page).text + client_of(vic).get(f"{page}contest/live/").text
+    )
+    assert "Early Birds has disputed" in client_of(ada).get("/").text
+    student.post(f"{page}contest/", {"accept": ""})
+    assert "has disputed" not in client_of(ada).get("/").text
+
+
+def test_a_contest_that_no_machine_can_play_says_so_and_can_be_tried_again(matches, client_of, ada):
+    page, machine = matches[0].get_absolute_url(), Machine()
+    client_of(ada).post(f"{page}contest/")
+    master = Replayer(machine)
+    while master.step():
+        machine.task.set_exception(OSError())
+        master.step()
+    assert "could not be re-run. A server error" in client_of(ada).get(page).text
+    assert "waiting to be re-run" in client_of(ada).post(f"{page}contest/", follow=True).text
+
+
+def test_a_team_has_three_open_contests_at_most(matches, rivals, client_of, eve):
+    started(rivals, name="Second")
+    play_out()
+    for match in Match.objects.all()[:4]:
+        answer = client_of(eve).post(f"/matches/{match.pk}/contest/", follow=True)
+    assert "3 open disputes" in answer.text
+    rule(match=matches[0], ruling="", reason="It was fair", actor=None)
+    assert Contest.objects.filter(is_open=True).count() == 2
+
+
+@pytest.mark.database
+def test_a_ruling_is_shown_first_and_then_read_by_both_teams(matches, client_of, ada, bob, eve):
+    decide(matches[0], "red")
+    staff, address = client_of(ada), f"/matches/{matches[2].pk}/ruling/"
+    given = {"ruling": "red", "reason": "The same {board}"}
+    preview = staff.post(address, given).text
+    assert "Early Birds beat Night Owls 2\N{EN DASH}1" in preview
+    assert "2 → <strong>1</strong>" in preview
+    staff.post(address, given | {"publish": "", "reason": " "})
+    assert leaderboard()[0].team.name == "Night Owls"
+    staff.post(address, given | {"publish": ""})
+    assert leaderboard()[0].team.name == "Early Birds"
+    for user in (bob, eve):
+        assert told(user)[-1].endswith("awarded to Early Birds. Reason: The same {board}")
+    assert "The same {board}" in client_of(bob).get(matches[0].job.get_absolute_url()).text
+    assert b"red,The same {board}" in staff.get("/tournaments/tiny-cup/matches.csv").getvalue()
+
+
+def test_a_job_is_what_its_matches_count_as_and_rulings_can_be_taken_back(matches, anonymous):
+    assert decide(matches[0], "annulled") == ("second", 0, 2, -3)
+    anonymous.get(matches[0].job.get_absolute_url())
+    assert Gif.objects.get().match == matches[2]
+    assert decide(matches[2], "draw") == ("second", 0, 1, -1)
+    assert decide(matches[1], "annulled") == ("draw", 0, 0, 0)
+    decide(matches[2], "annulled")
+    assert leaderboard()[0].tally.jobs == 0
+    # Existing databases contain this text, and the code recognises it.
+    assert Job.objects.get().annulled == "all three matches are annulled."
+    assert [decide(match, "") for match in matches][-1] == ("second", 0, 3, -6)
+    assert leaderboard()[0].tally.points == 3
+
+
+def test_a_match_that_is_played_again_the_same_keeps_its_ruling(matches):
+    decide(matches[0], "annulled")
+    controls.requeue(job=matches[0].job, actor=None)
+    play_out()
+    assert (Job.objects.get().second_wins, Match.objects.first().ruling) == (2, "annulled")

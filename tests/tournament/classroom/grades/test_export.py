@@ -1,0 +1,181 @@
+"""The questions and warnings of the export page, and the file that results."""
+
+import csv
+import io
+from decimal import Decimal
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from xlsxwriter import Workbook
+
+from tests.tournament.pipeline.real_tournament import started
+from tests.tournament.simulated_term import baselines, play_out
+from tournament.classroom.grades.feedback import teachers_comment
+from tournament.classroom.grades.gradebook import NEW
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.rule import ABSENT, grades_of
+from tournament.classroom.rosters.xlsx_reader import LONGEST
+
+CANVAS = "Student,ID,SIS Login ID,Section,{} (7)\n  Points Possible,,,,{}\nBob,1,bob,A,{}\n"
+MOODLE = "Email address,Cup (Real),Cup (Feedback)\nbob@uni.example,{},{}\n"
+SAKAI = "Student ID,Student Name,Cup [{}],* Cup\nbob,Bob,,{}\n"
+WORKSHEET = (
+    "Identifier,Email address,Grade,Maximum grade,Last modified (grade),Feedback comments\n"
+    "Participant 5,bob@uni.example,,18.00,-,{}\n"
+)
+
+
+@pytest.fixture
+def grading(rivals):
+    """A scheme worth 18 points, all of which bob gets."""
+    cup = started([*rivals, *baselines(1)])
+    play_out()
+    return Grading.objects.create(tournament=cup, name="Cup", for_playing=18)
+
+
+class Page:
+    def __init__(self, client, grading, export):
+        self.client, self.url = client, f"/gradings/{grading.pk}/fill/"
+        data = export if isinstance(export, bytes) else export.encode()
+        self.response = client.post(self.url, {"file": SimpleUploadedFile("export", data)})
+
+    def __getitem__(self, name):
+        return self.response.context.get(name)
+
+    def answer(self, **answers):
+        self.response = self.client.post(self.url, self["form"].data.dict() | answers)
+        return self
+
+    def download(self):
+        data = self["form"].data.dict() | {"download": self["seal"]}
+        content = self.client.post(self.url, data).getvalue().decode("utf-8-sig")
+        return list(csv.reader(io.StringIO(content)))
+
+    @property
+    def above_the_button(self):
+        above, button, _ = self.response.text.partition('name="download"')
+        assert button
+        return above
+
+
+@pytest.fixture
+def upload(client_of, ada, grading):
+    client = client_of(ada)
+    return lambda export: Page(client, grading, export)
+
+
+def test_moodle_gets_no_file_before_the_maximum_is_confirmed(upload):
+    page = upload(MOODLE.format("-", ""))
+    assert page["seal"] is None
+    assert page.answer().download()[1][1] == "100.00"
+    assert page.answer(most="12,5").download()[1][1] == "12.50"
+    assert page.answer(most="")["seal"] is None
+    assert page.answer(most="20", column=NEW)["export"].warnings
+
+
+def test_a_missing_maximum_is_asked_for(upload):
+    page = upload("Username,Cup Points Grade,End-of-Line Indicator\n#bob,,#\n")
+    assert (page["seal"], list(page["form"].errors)) == (None, ["most"])
+    assert page.answer(most="5").download()[1][1] == "5.00"
+    assert page.answer(most="", column=NEW)["seal"] is None
+
+
+def test_sakai_is_asked_for_points_or_percent_where_they_differ(upload):
+    page = upload(SAKAI.format(20, ""))
+    assert (page["seal"], list(page["form"].errors)) == (None, ["unit"])
+    assert page.answer(unit="points").download()[1][2] == "20.00"
+    assert page.answer(unit="percent").download()[1][2] == "100.00"
+    header, row = page.answer(column=NEW).download()
+    assert (header[2], row[2]) == ("Cup [18]", "100.00")
+    assert upload(SAKAI.format(100, "")).download()[1][2] == "100.00"
+
+
+def test_an_ordinary_export_needs_no_answers(upload):
+    page = upload(CANVAS.format("Cup", "50.00", ""))
+    assert (page.download()[2][4], page["export"].warnings) == ("50.00", [])
+
+
+def test_grades_that_will_be_overwritten_are_named_above_the_button(upload):
+    page = upload(CANVAS.format("Homework", "20.00", "11.25"))
+    assert page["seal"] is None
+    assert "11.25" in page.answer(column=4).above_the_button
+
+
+def test_extra_credit_is_filled_with_a_warning(upload):
+    page = upload(CANVAS.format("Cup", "0.00", ""))
+    assert [row[4] for row in page.download()[1:]] == ["0.00", "18.00"]
+    assert page.answer(most=3).download()[2][4] == "3.00"
+    assert "extra credit" in page.above_the_button
+    page = upload(CANVAS.format("Cup", "10.00", "")).answer(most=12)
+    assert (page.download()[2][4], "extra credit" in page.above_the_button) == ("12.00", True)
+    assert upload(WORKSHEET.format("")).answer(most=20)["filled"] == 0
+
+
+@pytest.mark.parametrize(
+    "export", [MOODLE.format("3", "{}"), SAKAI.format(100, "{}"), WORKSHEET.format("{}")]
+)
+def test_a_teachers_comment_is_kept_unless_replacing_is_chosen(upload, export):
+    comment = "- Report: 8 of 10.\n- Ask a@uni.example\n- or b@uni.example " + "now " * 100 + "!"
+    page = upload(export.format(f'"{comment}"')).answer()
+    header, row = page.download()
+    assert comment in row[-1]
+    assert grades_of(Grading.objects.get())[0].reason in row[-1]
+    assert not row[-1].startswith("'")
+    assert upload(export.format(f'"{row[-1]}"')).answer().download()[1][-1] == row[-1]
+    assert page.answer(feedback="none").download()[0] == header[:-1]
+    assert "Report" not in page.answer(feedback="replace").download()[1][-1]
+    assert "1 existing comment will be replaced" in page.above_the_button
+
+
+def test_comments_that_cannot_be_read_are_not_overwritten(upload):
+    page = upload("Email address,Cup (Real)\nbob@uni.example,3\n").answer()
+    assert page.download()[0] == ["Email address", "Cup (Real)"]
+    data = io.BytesIO()
+    with Workbook(data) as book:
+        sheet = book.add_worksheet()
+        for at, row in enumerate(csv.reader(io.StringIO(MOODLE.format("-", "long " * LONGEST)))):
+            sheet.write_row(at, 0, row)
+    assert upload(data.getvalue()).answer().download()[0] == ["Email address", "Cup (Real)"]
+
+
+def test_the_explanation_of_an_earlier_export_is_not_taken_for_a_comment(grading):
+    grading.for_place = grading.for_points = grading.for_baselines = Decimal("12.5")
+    grading.baselines = [grading.tournament.entries.get(team__is_baseline=True).team_id]
+    for grade in grades_of(grading):
+        earlier = grade.reason.replace("\n", " ")
+        assert teachers_comment(f"Well done.\n{earlier}", "Another reason") == "Well done."
+
+
+@pytest.mark.parametrize(
+    "explanation",
+    [
+        "Participation: 10 of 10 marks. The team played with submission v12.",
+        "Baselines beaten: 20 of 40 marks. The team beat 1 of 2 baselines with at least 90%"
+        " confidence on the layouts played (Boss (2026): 98%, Greedy: 4%).",
+        "Baselines beaten: 0 of 40 marks. The team beat 0 of 0 baselines with at least 90%"
+        " confidence on the layouts played.",
+        "Rank: 15 of 30 marks. The team ranked 2nd of 3. Total: 15.00 of 30, scaled to 5.00 of 10.",
+        "Tournament points: 13.33 of 20 marks. The team won 6 of 9 possible points in the group"
+        " stage, counting removed opponents as wins.",
+        "The team was disqualified.",
+        ABSENT,
+        # Earlier releases wrote these, and they are still in instructors' gradebooks.
+        "Played with v1: 10 of 10. 2nd of 3: 15 of 30. 6 of 9 points: 13.33 of 20.",
+        "1 of 1 baselines beaten with 90 % confidence (Boss 98 %): 40 of 40.",
+        "1 of 1 baselines beaten with 90 % confidence on the layouts played (Boss 98 %): 40 of 40.",
+        "6 of 9 points in the group stage: 2 of 3. Together 2.00 of 3, which is 6.67 of 10.",
+        "6 of 9 points in the group stage, counting removed opponents as wins: 2 of 3.",
+        "Was in no team that played.",
+    ],
+)
+def test_current_and_earlier_wordings_of_an_explanation_are_recognised(explanation):
+    comment = "Participation: 8 of 10 marks. The team worked well."
+    assert teachers_comment(f"{comment}\n{explanation}", "Another reason") == comment
+
+
+def test_a_scheme_takes_a_decimal_comma_and_shows_its_total(grading, client_of, ada):
+    client, url = client_of(ada), f"/gradings/{grading.pk}/edit/"
+    parts = {"for_baselines": 0, "for_place": "12,5", "for_points": "0,5", "for_playing": "25.000"}
+    client.post(url, {"name": "Cup", "confidence": 90, **parts})
+    assert Grading.objects.get().most == 38
+    assert ">38</output>" in client.get(url).text

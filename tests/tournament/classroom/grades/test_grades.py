@@ -1,0 +1,138 @@
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+from tests.tournament.classroom.rosters.importing import imported, place
+from tests.tournament.factories import make_teams
+from tests.tournament.pipeline.real_tournament import started
+from tests.tournament.simulated_term import DAY, FORM, baselines, play_out, told
+from tournament.classroom.courses.members import claim
+from tournament.classroom.grades.models import Grading
+from tournament.classroom.grades.rule import grades_of
+from tournament.domain.agents.models import Membership
+from tournament.domain.tournaments.models import HIDDEN, Tournament
+from tournament.pipeline import controls
+
+RULE = {"name": "Agent cup", "for_baselines": 40, "for_place": 30, "for_points": 20}
+RULE |= {"for_playing": 10, "confidence": 90}
+
+
+@pytest.fixture
+def staff(client_of, ada):
+    return client_of(ada)
+
+
+@pytest.fixture
+def grading(rivals, staff, vic):
+    others, (baseline,) = make_teams(1), baselines(1)
+    started([*rivals, *others, baseline])
+    play_out()
+    staff.post("/tournaments/tiny-cup/grades/", RULE | {"baselines": [baseline.pk]})
+    return Grading.objects.get()
+
+
+def values(grading):
+    return {str(one.person): float(one.value) for one in grades_of(grading)}
+
+
+def publish(staff, grading, seen=None):
+    seen = seen or staff.get(grading.get_absolute_url()).context["preview"].seal
+    return staff.post(f"/gradings/{grading.pk}/publish/", {"seen": seen}, follow=True).text
+
+
+def test_each_grade_has_its_reason_and_goes_to_the_team_as_it_was(grading, eve, vic, rivals):
+    Membership.objects.filter(user=eve).update(user=vic)
+    assert values(grading) == {"bob": 100, "eve": 78.33}
+    assert grades_of(grading)[1].reason.splitlines() == [
+        "Participation: 10 of 10 marks. The team played with submission v1.",
+        "Baselines beaten: 40 of 40 marks. The team beat 1 of 1 baseline with at least 90%"
+        " confidence on the layouts played (Baseline 003: 98%).",
+        "Rank: 15 of 30 marks. The team ranked 2nd of 3.",
+        "Tournament points: 13.33 of 20 marks. The team won 6 of 9 possible points.",
+    ]
+
+
+def test_who_did_not_take_part_has_no_grade_unless_the_rule_says_zero(grading, rivals, staff):
+    for team, state in zip(rivals, ("withdrawn", "disqualified"), strict=True):
+        controls.take_out(entry=team.entries.get(), state=state, reason="", actor=None)
+    assert values(grading) == {"eve": 0}
+    assert "2 students did not take part" in staff.get(grading.get_absolute_url()).text
+    grading.absent_get_zero = True
+    assert values(grading) == {"bob": 0, "eve": 0, "vic": 0}
+
+
+@pytest.mark.slow
+def test_more_nights_make_it_surer_that_a_baseline_is_beaten(clock, rivals, staff):
+    keys = [baselines(1)[0].pk]
+    staff.post("/series/new/", FORM | {"last_day": "2026-10-28"})
+    clock.shift(7 * DAY)
+    play_out()
+    last = Tournament.objects.latest("night")
+    grading = Grading(tournament=last, for_baselines=10, baselines=keys, confidence=97)
+    assert values(grading)["eve"] == 0
+    grading.nights = 5
+    assert values(grading)["eve"] == 10
+
+
+@pytest.mark.database
+def test_what_an_annulled_job_changes_is_shown_before_students_see_it(
+    grading, staff, client_of, eve
+):
+    student = client_of(eve)
+    assert "78.33" not in student.get("/my-team/grades/").text
+    seen = staff.get(grading.get_absolute_url()).context["preview"].seal
+    assert "2 new or changed" in publish(staff, grading, seen)
+    job = grading.tournament.jobs.get(first__number__in=[2, 3], second__number__in=[2, 3])
+    controls.drop(job=job, actor=None, reason="Wrong board")
+    page = staff.get(grading.get_absolute_url()).text
+    assert "78.33 of 100 → <strong>100.00 of 100" in page
+    assert "Wrong board" in page
+    link = f'href="{grading.get_absolute_url()}"'
+    assert link in staff.get("/").text
+    assert "grades have changed" in publish(staff, grading, seen)
+    own = student.get("/my-team/grades/").text
+    assert ("78.33" in own, "100.00" in own) == (True, False)
+    assert b"Early Birds,78.33,100" in staff.get(f"/gradings/{grading.pk}/grades.csv").getvalue()
+    assert "1 new or changed" in publish(staff, grading)
+    assert told(eve)[-1] == "Your grade has changed."
+    assert link not in staff.get("/").text
+
+
+def test_grades_of_what_is_hidden_or_still_played_are_not_published(grading, staff):
+    controls.show(tournament=grading.tournament, actor=None, shown_until=HIDDEN)
+    assert "not public" in publish(staff, grading)
+    assert values(Grading.objects.get())["bob"] == 100
+    controls.requeue(job=grading.tournament.jobs.first(), actor=None)
+    assert "not finished" in publish(staff, grading)
+    assert not grading.grades.exists()
+
+
+def test_a_grade_follows_its_person_onto_the_roster(grading, staff, bob, client_of):
+    imported(staff)
+    Grading.objects.update(absent_get_zero=True)
+    publish(staff, grading)
+    claim(place=place("zoe"), user=bob)
+    assert place("zoe").grades.get().value == 100
+
+
+def test_an_export_comes_back_as_it_was_shown(grading, staff):
+    address = f"/gradings/{grading.pk}/fill/"
+    export = b"Email address,Quiz (Real),Cup (Real)\nEVE@uni.example,3,-\nx@uni.example,4,-\n"
+    page = staff.post(address, {"file": SimpleUploadedFile("a", export)})
+    assert "column" in page.context["form"].errors
+    form = page.context["form"].data.dict() | {"column": 2, "most": 10}
+    page = staff.post(address, form | {"download": "unseen"})
+    for words in (
+        "1 of 2 rows",
+        "Nobody in this course",
+        "not in your file: <bdi>bob",
+        "not been published",
+    ):
+        assert words in page.text
+    file = staff.post(address, form | {"download": page.context["seal"]}).getvalue()
+    assert file.startswith(b"Email address,Cup (Real),Cup feedback\r\nEVE@uni.example,7.83,")
+
+
+def test_a_blank_part_of_a_scheme_counts_as_zero(grading, staff):
+    blank = {"for_baselines": "", "for_place": " ", "for_points": "12,5", "for_playing": ""}
+    staff.post(f"/gradings/{grading.pk}/edit/", RULE | blank)
+    assert Grading.objects.get().most == 12.5

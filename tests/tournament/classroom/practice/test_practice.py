@@ -1,0 +1,255 @@
+"""Practice and comparisons on the server, from the form to the viewer."""
+
+import itertools
+import threading
+from concurrent.futures import Future
+
+import pytest
+
+from pacman_engine.agents import team_path
+from pacman_engine.teams.upload.archive import TeamArchive
+from tests.tournament.factories import finish, give_agent, make_teams
+from tests.tournament.permission_matrix import A, I, M, S, Stop, T, to, trespass, unwalked, walk
+from tests.tournament.pipeline.real_tournament import play, started
+from tests.tournament.simulated_term import DAY, baselines, play_out
+from tournament.classroom.courses.lifecycle import create_course
+from tournament.classroom.practice import opponents, services
+from tournament.classroom.practice.models import Practice
+from tournament.classroom.practice.runner import Practiser
+from tournament.core.files import store
+from tournament.domain.agents.models import Agent, Check, Team
+from tournament.domain.courses.models import Course
+from tournament.domain.permissions import Audience
+from tournament.domain.tournaments import master_lease
+from tournament.pipeline.dispatch.dispatcher import Dispatcher
+
+PAGE = "/my-team/practice/"
+
+
+class Machine:
+    """PyMW, whose matches end as the test says."""
+
+    def __init__(self):
+        self.tasks, self.left, self.moves = [], 0, itertools.count()
+        self.master = Practiser(1, lambda: None, lambda workers: self)
+
+    def submit_task(self, _, input_data, **__):
+        self.tasks.append((Future(), input_data[0]))
+        return self.tasks[-1][0]
+
+    def leave(self):
+        self.left += 1
+        self.tasks.clear()
+
+    def end(self, place=0, score=1):
+        task, match = self.tasks.pop(place)
+        replay = {"layout": "", "faults": [], "starter": 0, "moves": str(next(self.moves))}
+        replay["score"] = score if match["side"] == "red" else -score
+        if not task.cancelled():
+            task.set_result({"replay": replay, "logs": {"red": {}, "blue": {}}, "seconds": 30})
+
+    def play_all(self, score=lambda match: 1):
+        while self.master.step():
+            self.end(score=score(self.tasks[0][1]))
+
+
+@pytest.fixture
+def machine(rivals):
+    Agent.objects.update(sha256=store.put(b"agent"))
+    return Machine()
+
+
+@pytest.fixture
+def ask(client_of, rivals):
+    def ask(user, opponent="greedy", boards=("glowworm",), **more):
+        agent = Agent.objects.filter(team__members=user).first()
+        form = {"agent": agent.pk, "opponent": opponent, "boards": boards, **more}
+        return client_of(user).post(PAGE, form, follow=True).text
+
+    return ask
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_team_practises_against_one_that_allows_it_and_each_reads_only_its_own_notes(
+    rivals, ask, client_of, bob, eve, vic
+):
+    for team, name in zip(rivals, ("crasher", "greedy"), strict=True):
+        source = team_path(name).read_bytes() + b"# theirs"
+        archive = TeamArchive({f"{name}.py": source}, f"{name}.py")
+        team.agents.update(sha256=store.put(archive.to_zip()))
+    theirs = rivals[1].agents.get().pk
+    assert "no longer available" in ask(bob, theirs)
+    client_of(eve).post(f"{PAGE}allow/", {"allowed": "1"})
+    assert "1st in the queue" in ask(bob, theirs, publishes="on")
+    play(workers=1)
+    page = Practice.objects.get().get_absolute_url()
+    assert client_of(bob).get(page).text.count("Forfeited") == 2
+    owls, birds, other = map(client_of, (bob, eve, vic))
+    assert "crasher.py" in owls.get(f"{page}2/notes-blue.json").text
+    assert owls.get(f"{page}2/proof.json").json()["archives"] == []
+    assert birds.get(f"{page}2/notes-red.json").status_code == 200
+    for client, end in ((owls, "2/notes-red.json"), (birds, "2/notes-blue.json"), (other, "")):
+        assert client.get(page + end).status_code == 403
+    assert "no practice matches that are visible" in other.get("/teams/night-owls/practice/").text
+    birds.post(f"{page}publish/", {"wanted": "1"})
+    assert "0 won, 0 drawn, 2 lost." in other.get("/teams/early-birds/practice/").text
+    assert other.get(f"{page}1/film.json").json()["moves"] > 0
+    assert "data-notes" not in other.get(f"{page}1/").text
+    assert other.get(f"{page}1/notes-red.json").status_code == 403
+
+
+@pytest.mark.database
+def test_a_tournament_gets_the_server_at_once_and_practice_goes_on_after_it(
+    machine, rivals, ask, client_of, bob, eve
+):
+    master_lease.take(interface="multicore", workers=1)
+    ask(bob, boards=["glowworm", "citadel"])
+    machine.master.step()
+    Team.objects.filter(pk=rivals[0].pk).update(name="Renamed meanwhile")
+    machine.end()
+    machine.master.step()
+    assert "2nd in the queue.</strong> About 3 min left." in ask(eve)
+    first = Practice.objects.last()
+    assert client_of(bob).get(f"{first.get_absolute_url()}live/").text.count(">Waiting<") == 3
+    started(rivals)
+    assert (machine.master.step(), machine.left) == (False, 1)
+    assert "behind a tournament" in client_of(bob).get(first.get_absolute_url()).text
+    play_out()
+    machine.play_all()
+    assert [one.outcome[:5] for one in Practice.objects.all()] == ["2 won", "4 won"]
+
+
+def test_a_master_that_exits_when_idle_plays_the_practice_behind_a_tournament(
+    machine, rivals, ask, bob
+):
+    ask(bob)
+    for job in started(rivals).jobs.all():
+        finish(job)
+    owner = master_lease.take(interface="multicore", workers=1)
+    master = Dispatcher(pymw=None, checker=None, owner=owner, workers=1, duties=[machine.master])
+    master.rest = lambda seconds: machine.end()
+    master.run(threading.Event(), until_idle=True)
+    assert Practice.objects.get().state == "done"
+
+
+def test_results_are_written_in_their_order_and_once_whichever_master_brings_them(
+    machine, ask, bob
+):
+    ask(bob)
+    other = Machine()
+    for one in (machine, other):
+        one.master.step()
+    machine.end(1, score=-5)
+    machine.master.step()
+    assert Practice.objects.get().played == 0
+    for one in (other, machine):
+        one.end(0, score=7)
+        one.master.step()
+    machine.end(score=-4)  # it has begun again where the other one stands
+    machine.master.step()
+    assert [match.score for match in Practice.objects.get().matches.all()] == [7, -4]
+
+
+def test_a_team_has_one_at_a_time_and_its_share_of_a_day(machine, ask, clock, client_of, bob, eve):
+    Course.objects.update(practice_matches=4)
+    ask(bob, boards=["glowworm", "citadel"])
+    assert "already playing practice matches" in ask(bob)
+    client_of(bob).post(f"{Practice.objects.get().get_absolute_url()}stop/")
+    ask(bob)
+    machine.play_all()
+    assert "4 matches, but your team has 2 left" in ask(bob, boards=["glowworm", "citadel"])
+    assert "in the queue" in ask(eve, boards=["glowworm", "citadel"])
+    clock.shift(DAY)
+    assert "in the queue" in ask(bob, boards=["glowworm", "citadel"])
+
+
+def test_what_the_server_cannot_play_ends_with_a_sentence_and_costs_nothing(machine, ask, bob):
+    ask(bob)
+    while machine.master.step():
+        machine.tasks[-2][0].set_exception(OSError())
+    assert "not caused by your code" in Practice.objects.get().outcome
+    Agent.objects.update(sha256="00" * 32)
+    ask(bob)
+    machine.master.step()
+    assert "is missing" in Practice.objects.first().outcome
+
+
+def test_failures_with_played_matches_between_them_end_nothing(machine, ask, bob):
+    ask(bob, boards=["glowworm", "citadel"])
+    for _ in range(3):
+        machine.master.step()
+        machine.tasks[0][0].set_exception(OSError())
+        machine.tasks.clear()
+        machine.master.step()
+        machine.end()
+    machine.play_all()
+    assert Practice.objects.get().outcome == "4 won, 0 drawn, 0 lost."
+
+
+def test_the_next_course_lends_what_this_one_does(course, ada):
+    course.comparisons = 3
+    assert create_course(name="Next", owner=ada, follows=course).comparisons == 3
+
+
+def test_a_team_that_takes_its_word_back_ends_what_waits(machine, rivals, ask, bob):
+    services.allow(team=rivals[1], allowed=True)
+    ask(bob, rivals[1].agents.get().pk)
+    machine.master.step()
+    services.allow(team=rivals[1], allowed=False)
+    machine.end()
+    assert not machine.master.step()
+    assert (Practice.objects.get().state, Practice.objects.get().played) == ("cancelled", 0)
+
+
+def test_baselines_and_last_years_published_agents_are_on_offer(rivals, robotics, clock):
+    baselines(1)
+    former, private = make_teams(2, "Old")
+    robotics.teams.add(former, private)
+    former.agents.update(published=True, sha256="cd" * 32)
+    assert opponents.PUBLISHED not in opponents.offered(rivals[0])
+    Course.objects.filter(pk=robotics.pk).update(archived_at="2026-01-01T00:00Z")
+    offered = [str(one) for kind in opponents.offered(rivals[0]).values() for one in kind]
+    assert offered[:3] == ["Baseline 002 v1", "Old 003 v1", "baseline"]
+
+
+@pytest.mark.database
+def test_a_course_lends_time_for_a_comparison_which_lets_practice_pass_and_stops_when_decided(
+    machine, rivals, ask, client_of, ada, bob, eve
+):
+    old, student = rivals[0].agents.get(), client_of(bob)
+    new = give_agent(rivals[0], sha256=old.sha256)
+    Check.objects.create(agent=new, state="done")
+    form = {"old": old.pk, "new": new.pk, "opponents": ["baseline", "greedy"]}
+    assert student.post(PAGE, form | {"browser": ""}).url == f"/agents/{new.pk}/play/?old={old.pk}"
+    assert "two different submissions" in student.post(PAGE, form | {"old": new.pk}).text
+    assert "comparisons are turned off" in student.post(PAGE, form).text
+    lent = {"practice_matches": 48, "comparisons": 1, "comparison_matches": 301}
+    client_of(ada).post("/instructor/course/practice/", lent)
+    page = student.post(PAGE, form).url
+    assert "1st in the queue" in ask(eve)
+    machine.play_all(lambda match: 1 if match["name"].endswith("v2") else -1)
+    assert Practice.objects.last().played == 44
+    assert "v2 is better than v1 on these layouts." in student.get(page).text
+    assert "limit of server comparisons" in student.post(PAGE, form).text
+
+
+HERE = "/practice/{practice}/"
+WALK = [
+    Stop(PAGE, to(S, M, I)),
+    Stop(f"{PAGE}allow/", to(S, M, I), "post"),
+    Stop("/instructor/course/practice/", to(I), "post"),
+    Stop("/teams/night-owls/practice/", to(A, S, M, I)),
+    *(Stop(HERE + end, to(M, T, I)) for end in ("", "live/", "1/", "1/film.json", "1/proof.json")),
+    Stop(f"{HERE}1/notes-red.json", to(M, T, I)),
+    Stop(f"{HERE}stop/", to(M, I), "post"),
+    Stop(f"{HERE}publish/", to(M), "post"),
+]
+
+
+def test_the_walk(machine, ask, bob, people, robotics, ida, client_of):
+    ask(bob)
+    machine.play_all()
+    names = {"practice": Practice.objects.get().pk}
+    assert [one for who in Audience for one in walk(WALK, names, who, people[who])] == []
+    assert trespass(WALK, names, client_of(ida)) == []
+    assert unwalked(WALK, "practice", **names) == []

@@ -1,0 +1,82 @@
+"""Deleting an account removes personal details from entries that the real services logged."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from tests.tournament.factories import enter, finish, keep, make_tournament
+from tests.tournament.pipeline.submissions.uploads import ready_agent
+from tests.tournament.volunteers.project import make_host
+from tournament.classroom.disputes.models import Contest
+from tournament.classroom.disputes.services import contest
+from tournament.classroom.privacy.deletion import delete_person
+from tournament.classroom.teams.membership import rename
+from tournament.domain.tournaments.models import AuditEvent, Extension, Job
+from tournament.pipeline.planning.extensions import extend
+from tournament.volunteers.services.hosts import _play_again
+
+pytestmark = pytest.mark.database
+
+
+@pytest.fixture
+def job(bob, eve, bobs_team, eves_team) -> Job:
+    """A finished pairing between two teams of one."""
+    ready_agent(bobs_team, bob), ready_agent(eves_team, eve)
+    cup = make_tournament(state="finished", started_at=timezone.now())
+    played = finish(*enter(cup, [bobs_team, eves_team]))
+    keep(cup)
+    return played
+
+
+def logged(action: str) -> list[str]:
+    """Return the entries for this action, oldest first."""
+    events = AuditEvent.objects.filter(action=action).order_by("pk")
+    return list(events.values_list("sentence", flat=True))
+
+
+@pytest.mark.parametrize("renamed", [False, True])
+def test_the_reason_for_a_dispute_is_erased(job, bob, eve, bobs_team, eves_team, renamed):
+    match = job.matches.get(number=1)
+    contest(match=match, team=bobs_team, reason="I was ill.\nSee my note.", actor=bob)
+    contest(match=match, team=eves_team, reason="It works locally.", actor=eve)
+    if renamed:
+        rename(team=bobs_team, name="Larks")
+    erased, kept = logged("contest")
+    assert "I was ill" in erased
+    delete_person(user=bob)
+    erased, unchanged = logged("contest")
+    assert erased.endswith(f"match 1 of {job.key}.")
+    assert unchanged == kept
+    assert set(Contest.objects.values_list("reason", flat=True)) == {"", "It works locally."}
+
+
+@pytest.mark.parametrize("verb", ["disputed", "contests"])
+def test_a_former_members_dispute_is_erased_in_old_wording_too(job, bob, vic, bobs_team, verb):
+    contest(match=job.matches.get(number=1), team=bobs_team, reason="Bob was ill.", actor=vic)
+    AuditEvent.objects.update(sentence=logged("contest")[0].replace("disputed", verb))
+    delete_person(user=bob)
+    assert logged("contest")[0].endswith(f"{verb} match 1 of {job.key}.")
+
+
+def test_the_reason_for_an_extension_is_erased(job, ada, bob, bobs_team, eves_team):
+    until = timezone.now() + timedelta(days=1)
+    for team, reason in ((bobs_team, "in hospital"), (eves_team, "power cut")):
+        extend(tournament=job.tournament, team=team, until=until, reason=reason, actor=ada)
+    assert "in hospital" in logged("extend")[0]
+    delete_person(user=bob)
+    erased, kept = logged("extend")
+    assert "in hospital" not in erased
+    assert "power cut" in kept
+    assert set(Extension.objects.values_list("reason", flat=True)) == {"", "power cut"}
+
+
+def test_the_name_of_a_distrusted_host_is_erased(job, ada, bob):
+    host = make_host(bob, "bob-laptop")
+    assert _play_again(job, host, ada)
+    assert "bob-laptop" in logged("requeue")[0]
+    delete_person(user=bob)
+    assert "bob-laptop" not in logged("requeue")[0]
+    assert f"host {host.pk}" in logged("requeue")[0]

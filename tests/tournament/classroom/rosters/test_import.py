@@ -1,0 +1,137 @@
+"""An import is shown first, happens whole or not at all, and changes only what changed."""
+
+from __future__ import annotations
+
+import pytest
+from django.core.exceptions import NON_FIELD_ERRORS
+
+from tests.tournament.classroom.rosters.importing import (
+    CLASS,
+    PAGE,
+    SAMPLES,
+    change,
+    confirm,
+    imported,
+    place,
+    review,
+    teams,
+    text_of,
+)
+from tests.tournament.threads import at_once
+from tournament.classroom.rosters.services import OTHER as PLAN_CHANGED
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Team
+from tournament.domain.courses.models import Enrolment
+
+pytestmark = pytest.mark.database
+AT_FIRST = {"Foxes": {"Zoë", "Yan"}, "Hares": {"Uma"}}
+
+
+@pytest.fixture
+def staff(client_of, ada):
+    return client_of(ada)
+
+
+def test_nothing_changes_until_the_plan_is_confirmed(staff, finish_work, mailoutbox):
+    page = review(staff, CLASS)
+    assert "Import 3 people" in text_of(page)
+    assert (User.objects.count(), Team.objects.count()) == (1, 0)
+    assert "3 new, 0 changed" in text_of(confirm(staff, page))
+    assert teams() == AT_FIRST
+    assert place("zoe").number == "0012345"
+    finish_work()
+    assert sorted(mail.to[0][:3] for mail in mailoutbox) == ["uma", "yan", "zoe"]
+
+
+def test_the_meaning_of_columns_can_be_corrected(staff):
+    page = review(staff, "Zoë\tGröße\tzg1\nYan\tLi\tyl2")
+    form = confirm(staff, page, **{"column-0": "first"}).context["form"]
+    assert form.has_error(NON_FIELD_ERRORS, "conflict")
+    page = change(
+        staff, page, rule="{login}@uni.example", **{"column-0": "first", "column-1": "last"}
+    )
+    confirm(staff, page)
+    assert place("zg1").full_name == "Zoë Größe"
+
+
+def test_the_same_list_again_undoes_nothing_and_writes_to_nobody(staff, finish_work):
+    imported(staff)
+    finish_work()
+    staff.post("/teams/foxes/rename/", {"name": "Wolves"})
+    staff.post(f"/people/{place('yan').pk}/team/", {"name": "Solo"})
+    assert "0 new, 0 changed" in text_of(imported(staff))
+    assert finish_work() == 0
+    imported(staff, CLASS + "Al,Bo,al@uni.example,,,Foxes")
+    assert teams() == {"Wolves": {"Zoë", "Al"}, "Solo": {"Yan"}, "Hares": {"Uma"}}
+
+
+def test_a_later_list_moves_people_mends_addresses_and_shows_who_left(staff, client):
+    imported(staff)
+    old = place("zoe")
+    later = "Email,Student ID,Team\nzg@uni.example,0012345,Hares\numa@uni.example,,"
+    page = review(staff, later)
+    assert "address was zoe@uni.example; team was Foxes" in text_of(page)
+    assert page.context["plan"].missing == [place("yan")]
+    confirm(staff, page)
+    assert teams() == {"Foxes": {"Yan"}, "Hares": {"Zoë", "Uma"}}
+    assert place("zg") == old
+    assert client.get(old.link).status_code == 404
+    imported(staff, later, remove="on")
+    assert (User.objects.count(), Enrolment.objects.count()) == (3, 3)
+
+
+def test_whoever_is_in_the_course_keeps_their_account_and_role(staff, bob):
+    listed = "Email,Role\nBOB@uni.example,Teacher\ntom@uni.example,Teacher"
+    imported(staff, listed, assistants=["2", "3"])
+    assert (place("bob").user, place("bob").role) == (bob, "student")
+    assert place("tom").role == "assistant"
+
+
+def test_questions_must_be_answered(staff):
+    page = review(staff, (SAMPLES / "24-duplicates.csv").read_bytes())
+    (error,) = confirm(staff, page).context["form"].non_field_errors()
+    assert "line 5" in error
+    assert not Team.objects.exists()
+    confirm(staff, change(staff, page, **{"line-5": "this", "line-9": "take"}))
+    assert Enrolment.objects.get(last_name="Six").user.teams.get().name == "Team 2"
+    assert Enrolment.objects.get(last_name="Nine").email == ""
+
+
+def test_a_team_that_would_be_too_large_leaves_nothing_half_done(staff, make_team, make_user):
+    make_team("foxes", *map(make_user, "abcd"))
+    assert "foxes already exists" in text_of(review(staff, CLASS))
+    assert "foxes would have 6 members" in text_of(imported(staff))
+    assert (User.objects.count(), Team.objects.count()) == (5, 1)
+
+
+def test_names_that_differ_stay_different_and_text_stays_text(staff):
+    names = ["Zoe", "Zoë", "👩\u200d🔬", "👨\u200d🔬", "می\u200cروم", "=1+1", "<b>x</b>"]
+    lines = [f"{name},{name},s{n}@uni.example" for n, name in enumerate(names)]
+    page = review(staff, "\n".join(["First name,Team,Email", *lines]))
+    assert b"<b>" not in page.content + confirm(staff, page).content
+    assert teams() == {name: {name} for name in names}
+    assert b",'=1+1,s5@" in b"".join(staff.get("/instructor/teams.csv"))
+
+
+def test_a_whole_class_takes_few_queries(staff, django_assert_max_num_queries):
+    lines = [f"s{n}@uni.example,{n // 2}" for n in range(120)]
+    page = review(staff, "\n".join(["Email,Team", *lines]))
+    with django_assert_max_num_queries(60):
+        confirm(staff, page)
+    listed = staff.get("/instructor/teams/").context["page"].paginator.object_list
+    assert [team.name for team in listed] == [f"Team {n}" for n in range(60)]
+
+
+def test_of_two_instructors_at_once_one_imports_and_one_is_told(database_file, client_of, ada):
+    one, other = client_of(ada), client_of(ada)
+    page = review(one, CLASS)
+    sent = page.context["form"].data.dict() | {"import": page.context["plan"].digest}
+    answers = []
+    at_once(
+        lambda: answers.append(one.post(PAGE, sent)), lambda: answers.append(other.post(PAGE, sent))
+    )
+    assert sorted(PLAN_CHANGED in text_of(answer) for answer in answers) == [
+        False,
+        True,
+    ]
+    assert (teams(), User.objects.count()) == (AT_FIRST, 4)

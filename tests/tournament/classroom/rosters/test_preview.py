@@ -1,0 +1,151 @@
+"""The preview's confirmations and limits, and lists that are imported into a running course."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from django.test import Client
+
+from tests.tournament.classroom.rosters.importing import (
+    PAGE,
+    change,
+    confirm,
+    imported,
+    place,
+    review,
+    teams,
+    text_of,
+)
+from tests.tournament.factories import give_agent
+from tournament.domain.agents.models import Team
+from tournament.domain.courses.models import Enrolment
+
+
+@pytest.fixture
+def staff(client_of, ada):
+    return client_of(ada)
+
+
+def roster(*rows, header="First name,Team"):
+    """Each row starts with a given name, from which the address is built."""
+    lines = [f"{row.split(',')[0].lower()}@uni.example,{row}" for row in rows]
+    return "\n".join([f"Email,{header}", *lines])
+
+
+def above_the_button(page):
+    return text_of(page).partition('name="import"')[0]
+
+
+def test_only_those_who_are_ticked_become_assistants(staff):
+    page = review(staff, roster("Al,Student", "Bo,TA", "Cy,TA", header="First name,Role"))
+    boxes = re.findall(r'<input[^>]*name="assistants"[^>]*>', above_the_button(page))
+    assert [" checked" in box for box in boxes] == [False, False]
+    confirm(staff, page, assistants=["2", "4"])
+    listed = Enrolment.objects.filter(on_roster=True).values_list("first_name", "role")
+    assert dict(listed) == {"Al": "student", "Cy": "assistant"}
+
+
+def test_an_unknown_status_stops_the_import_until_it_is_answered(staff):
+    page = review(staff, roster("Al,Enrolled", "Bo,Deferred", header="First name,Status"))
+    assert "Deferred" in above_the_button(page)
+    assert confirm(staff, page).status_code == 422
+    answer = {page.context["plan"].questions[1].name: "student"}
+    confirm(staff, change(staff, page, **answer))
+    assert place("bo").role == "student"
+
+
+def test_numbers_that_lost_their_zeros_are_the_same_team_and_student(staff):
+    imported(staff, "First name,SID,Team\nAl,002601,01\nBo,002602,01")
+    page = review(staff, "First name,SID,Team\nAl,2601,1\nBo,2602,1.0\nCy,2603,1")
+    assert page.context["plan"].changed == []
+    confirm(staff, page)
+    assert teams() == {"Team 01": {"Al", "Bo", "Cy"}}
+    assert Enrolment.objects.get(first_name="Al").number == "002601"
+
+
+@pytest.mark.parametrize("name", ["01. Feb", "Owls"])
+def test_a_team_under_another_name_stays_with_its_submissions(staff, name):
+    imported(staff, roster("Al,1-2", "Bo,1-2"))
+    give_agent(team := Team.objects.get())
+    page = review(staff, roster(f"Al,{name}", f"Bo,{name}"))
+    moving = change(staff, page, **{"renamed-teams": "move"})
+    assert moving.context["plan"].abandoned == [team]
+    assert "1-2" in above_the_button(moving)
+    confirm(staff, page)
+    assert teams() == {"1-2": {"Al", "Bo"}}
+
+
+def test_team_one_of_a_second_list_is_not_merged_without_an_answer(staff):
+    imported(staff, roster("Al,1", "Bo,1"))
+    page = review(staff, roster("Cy,1", "Di,1"))
+    assert confirm(staff, page).status_code == 422
+    confirm(staff, change(staff, page, **{"existing-teams": "separate"}))
+    imported(staff, roster("Cy,1", "Di,1", "Ed,1"))
+    assert teams() == {"Team 1": {"Al", "Bo"}, "Team 1 (2)": {"Cy", "Di", "Ed"}}
+
+
+@pytest.mark.parametrize("answer", ["separate", "together"])
+def test_an_answer_about_sections_is_preselected_next_time(staff, answer):
+    text = roster("Al,1,A", "Bo,1,A", "Cy,1,B", "Di,1,B", header="First name,Team,Section")
+    confirm(staff, change(staff, review(staff, text), sections=answer))
+    assert Team.objects.count() == (2 if answer == "separate" else 1)
+    assert review(staff, text).context["plan"].changed == []
+
+
+def test_partners_get_a_free_team_name_and_keep_it(staff, make_team, bob):
+    make_team("Team 1", bob)
+    header = "First name,Partner first name,Partner email"
+    imported(staff, roster("Al,Bo,bo@uni.example", header=header))
+    imported(staff, roster("Cy,Di,di@uni.example", "Al,Bo,bo@uni.example", header=header))
+    assert teams() == {"Team 1": {"bob"}, "Team 2": {"Al", "Bo"}, "Team 3": {"Cy", "Di"}}
+
+
+def test_a_reused_number_does_not_replace_a_person_without_an_answer(staff):
+    imported(staff, roster("Al,2601", header="First name,ID"))
+    assert imported(staff, roster("Bo,2601", header="First name,ID")).status_code == 422
+    assert place("al").number == "2601"
+
+
+@pytest.mark.parametrize("size", [4_500_000, 7_000_000])
+def test_a_paste_that_is_too_large_names_the_limit(staff, size):
+    assert "4 MB" in text_of(review(staff, "x" * size))
+
+
+def test_a_file_over_the_upload_limit_names_that_limit(staff, settings):
+    settings.UPLOAD_MAX_BYTES = 100_000
+    assert "0.1 MB" in text_of(review(staff, b"x" * 200_000))
+
+
+def test_any_form_that_is_too_large_names_its_limit(settings):
+    settings.DATA_UPLOAD_MAX_MEMORY_SIZE = 100_000
+    browser = Client(enforce_csrf_checks=True)
+    browser.cookies[settings.CSRF_COOKIE_NAME] = "a" * 32
+    for url, limit in ((PAGE, "4 MB"), ("/tournaments/new/", "0.1 MB")):
+        answer = browser.post(url, {"text": "x" * 200_000})
+        assert (answer.status_code, limit in text_of(answer)) == (413, True)
+
+
+@pytest.mark.parametrize(
+    ("before", "after"),
+    [
+        (["01,01", "02,01"], ["1,1", "2,1"]),
+        ([",1.10", ",1.20"], [",1.1", ",1.2"]),
+        ([",1.1", ",1.10"], [",1.1", ",1.1"]),
+    ],
+)
+def test_sections_and_decimals_that_lost_their_zeros_move_nobody(staff, before, after):
+    def text(cells):
+        rows = [f"p{n}@uni.example,{cells[n // 2]}" for n in range(4)]
+        return "\n".join(["Email,Section,Team", *rows])
+
+    imported(staff, text(before))
+    assert Team.objects.filter(is_baseline=False).count() == 2
+    assert review(staff, text(after)).context["plan"].changed == []
+
+
+def test_people_who_cannot_be_imported_are_named_above_the_button(staff):
+    page = review(staff, "Name,Email\nAl Ng & Bo Li,al@uni.example\nCy Wu,")
+    warnings = text_of(page).partition('id="roster-plan"')[2].partition('id="import"')[0]
+    assert "Bo Li" in warnings
+    assert [line.name for line in page.context["unidentified"]] == ["Cy Wu"]

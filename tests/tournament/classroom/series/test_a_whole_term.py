@@ -1,0 +1,93 @@
+"""62 nights of 60 teams, with the clock moved forward."""
+
+import re
+
+import pytest
+
+from pacman_engine.teams.upload.archive import find_team
+from tests.tournament.classroom.rosters.importing import imported, place, text_of
+from tests.tournament.factories import give_agent
+from tests.tournament.pipeline.real_tournament import play
+from tests.tournament.simulated_term import FORM, HOUR, play_out, play_quickly, tick, told, utc
+from tournament.classroom.courses.lifecycle import archive, create_course
+from tournament.classroom.courses.members import claim
+from tournament.classroom.series.models import Series
+from tournament.core.files import store
+from tournament.domain.agents.models import Check
+from tournament.domain.tournaments.models import Match
+
+ROSTER = "Email,Login,Team\n" + "".join(f"s{n}@uni.example,s{n},T{n // 2:02}\n" for n in range(120))
+NIGHTLY = FORM | {
+    "system": "swiss",
+    "field": "baselines",
+    "weekdays": [1, 3, 6],
+    "length": 100,
+    "last_day": "2027-03-28",
+    "without": "2026-12-22 to 2026-12-31",
+}
+
+
+@pytest.mark.slow
+@pytest.mark.long
+@pytest.mark.django_db(transaction=True)
+def test_a_whole_term_runs_by_itself(clock, course, ada, bob, eve, client_of, runtime_image):
+    client_of(ada).post("/instructor/course/", {"name": "AI", "time_zone": "Berlin"})
+    imported(client_of(ada), ROSTER, invite="")
+    claim(place=place("s0"), user=bob)
+    claim(place=place("s2"), user=eve)
+    teams, source = list(course.teams.all()), store.put(find_team("wanderer").to_zip())
+    for team in teams:
+        Check.objects.create(agent=give_agent(team, sha256=source), state="done")
+    client_of(ada).post("/series/new/", NIGHTLY)
+    series = Series.objects.get()
+
+    for number, day in enumerate(series.days, 1):
+        clock.move_to(series.moment(day) + HOUR / 12)
+        if number == 10:  # bob is five minutes late
+            Check.objects.create(agent=give_agent(teams[0], sha256=source), state="done")
+        if number != 20:  # the server is off
+            play_out(play_quickly)
+        if number == 10:
+            page = text_of(client_of(bob).get("/"))
+            assert "too late for Nightly, 15 Nov 2026. It will play in <strong>Nightly, 17" in page
+        if number == 30:
+            client_of(ada).post(f"/people/{place('s2').pk}/team/", {"team": teams[59].pk})
+
+    nights = list(series.nights.order_by("night"))
+    assert [(one.state, one.jobs.count()) for one in nights] == [("finished", 30)] * 62
+    clocks = [f"{one.submissions_close_at.astimezone(series.course.zone):%H %Z}" for one in nights]
+    assert clocks == ["02 CEST", *["02 CET"] * 60, "03 CEST"]
+    assert nights[19].started_at == nights[20].started_at
+    assert [one.agent.version for one in teams[0].entries.order_by("pk")] == [1] * 10 + [2] * 52
+    eves = [one.team for one in eve.participations.order_by("pk")]
+    assert eves == [teams[1]] * 30 + [teams[59]] * 32
+    assert len(told(bob)) == len(told(eve)) == 62
+
+    # bob gets an extension for the last night; from here on the real master plays real agents.
+    clock.move_to(utc("2027-03-28 12:00"), tick=True)
+    staff, student, last = client_of(ada), client_of(bob), nights[-1].get_absolute_url()
+    give_agent(teams[0], sha256=store.put(find_team("crasher").to_zip()))
+    staff.post(f"{last}extensions/", {"team": teams[0].pk, "reason": "ill"})
+    play(workers=1)
+    assert re.search(r"of 60\. The same error .* 3 matches .*crasher\.py line 23", told(bob)[61])
+    match = Match.objects.get(number=1)
+    student.post(f"/matches/{match.pk}/contest/", {"reason": "It works at home"})
+    play(workers=1)
+    assert told(bob)[-1].endswith(f"with the same {match.moves} moves and the same error.")
+
+    rule = {"name": "Midterm", "for_place": 0, "for_points": 60, "for_playing": 40}
+    page = staff.post(f"{nights[29].get_absolute_url()}grades/", rule, follow=True)
+    grading = page.context["grading"]
+    staff.post(f"/gradings/{grading.pk}/publish/", {"seen": page.context["preview"].seal})
+    assert grading.grades.count() == 120
+    assert "Matches played by T01" in client_of(eve).get("/my-team/grades/").text
+    assert "100.00 of 100" in student.get("/my-team/grades/").text
+
+    archive(course=course)
+    clock.move_to(utc("2027-10-01 12:00"))
+    then = create_course(name="AI 2027", owner=ada, follows=series.course)
+    client_of(ada).post("/courses/ai-2027/series/new/", NIGHTLY | {"last_day": "2028-02-11"})
+    tick()
+    assert then.tournaments.get().submissions_close_at == utc("2027-10-03 00:00")
+    assert course.tournaments.count() == 62
+    assert "100.00 of 100" in client_of(bob).get("/my-team/grades/").text

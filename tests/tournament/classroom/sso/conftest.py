@@ -1,0 +1,30 @@
+from __future__ import annotations
+
+import pytest
+
+from tournament.core import sso_settings
+
+DEFAULTS = {
+    sso_settings.OIDC: {
+        "OIDC_ISSUER": "https://login.uni.example",
+        "OIDC_CLIENT_ID": "cup",
+        "OIDC_CLIENT_SECRET": "secret",
+    },
+    sso_settings.SAML: {
+        "SAML_ENTITY_ID": "https://idp.uni.example",
+        "SAML_METADATA_URL": "https://idp.uni.example/metadata",
+        "SAML_UID": "subject-id",
+    },
+}
+
+
+@pytest.fixture
+def configure(monkeypatch):
+    """configure(config.OIDC, NAME=value) returns the provider's settings for that environment."""
+
+    def configure(kind, **environment):
+        for name, value in (DEFAULTS[kind] | environment).items():
+            monkeypatch.setenv(name, value)
+        return sso_settings.providers()[kind]["APP"]["settings"]
+
+    return configure

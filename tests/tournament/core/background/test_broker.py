@@ -1,0 +1,107 @@
+"""The broker in files of the embedded site, and one that does not answer."""
+
+from __future__ import annotations
+
+import socket
+import stat
+import sys
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+import pytest
+from kombu import Connection
+from kombu.simple import SimpleQueue
+
+from tests.pymw_bridge.celery.brokers import RabbitMQ, running
+from tests.pymw_bridge.celery.flaky_proxy import Line
+from tests.subprocesses import LIMIT, Program
+from tournament.core.background import broker
+
+
+@contextmanager
+def queue(root: Path, name: str = "checks") -> Iterator[SimpleQueue]:
+    broker.install()
+    broker.Transport.global_state.clear()  # it remembers bindings of folders of other tests
+    options = broker.make_folders(root)
+    with Connection("filesystem://localhost", transport_options=options) as connection:
+        simple = connection.SimpleQueue(name)
+        yield simple
+        simple.close()
+
+
+def test_messages_come_in_the_order_they_were_sent(tmp_path):
+    with queue(tmp_path) as checks:
+        for number in range(20):
+            checks.put({"number": number})
+        got = []
+        for _ in range(20):
+            message = checks.get(timeout=LIMIT)
+            got.append(message.payload["number"])
+            message.ack()
+    assert got == list(range(20))
+
+
+def test_kinds_of_work_have_queues_of_their_own(tmp_path):
+    with queue(tmp_path, "checks") as checks, queue(tmp_path, "gifs") as gifs:
+        gifs.put({"kind": "gif"})
+        with pytest.raises(checks.Empty):
+            checks.get(block=False)
+        assert gifs.get(timeout=LIMIT).payload == {"kind": "gif"}
+
+
+def test_a_half_written_message_is_never_seen(tmp_path, monkeypatch):
+    with queue(tmp_path) as checks:
+        checks.put({"first": True})  # binds the queue
+
+        def power_cut(*args: Any) -> None:
+            raise OSError("gone")
+
+        monkeypatch.setattr("tournament.core.background.broker.os.replace", power_cut)
+        with pytest.raises(OSError, match="gone"):
+            checks.put({"second": True})
+        assert checks.get(timeout=LIMIT).payload == {"first": True}
+        with pytest.raises(checks.Empty):
+            checks.get(block=False)
+
+
+def test_the_folders_are_closed_to_others(tmp_path):
+    broker.make_folders(tmp_path / "broker")
+    for folder in [tmp_path / "broker", *(tmp_path / "broker").iterdir()]:
+        assert stat.S_IMODE(folder.stat().st_mode) == 0o700
+
+
+def test_nobody_waits_for_a_broker_that_is_silent(tmp_path):
+    wakes = (
+        "import django, signal; django.setup()\n"
+        "from tournament.core.background import work\n"
+        "work.wake('checks', 1); print('goes on', flush=True); signal.pause()"
+    )
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        silent.settimeout(LIMIT)
+        url = f"redis://127.0.0.1:{silent.getsockname()[1]}/0"
+        site = {"CELERY_BROKER_URL": url, "VAR_DIR": str(tmp_path)}
+        with Program([sys.executable, "-c", wakes], site) as page, silent.accept()[0]:
+            page.await_line("goes on")
+            assert page.lines[0] == "goes on"
+
+
+@pytest.mark.stack
+def test_wakes_arrive_again_after_the_line_to_rabbitmq_fell_silent(tmp_path):
+    """It answers no message, so whoever keeps a line would write into the void for ever."""
+    sweeps = (
+        "import django, time; django.setup()\n"
+        "from tournament.core.background import work\n"
+        "while True: work.wake('checks', time.monotonic_ns()); time.sleep(0.2)"
+    )
+    with running(RabbitMQ(tmp_path / "broker")) as server, Line(server.url) as line:
+        site = {"CELERY_BROKER_URL": line.url, "VAR_DIR": str(tmp_path / "var")}
+        with Program([sys.executable, "-c", sweeps], site), Connection(server.url) as direct:
+            checks = direct.SimpleQueue("checks", no_ack=True)
+            checks.get(timeout=LIMIT)
+            with line.silent():
+                since = time.monotonic_ns()
+            while checks.get(timeout=LIMIT).payload[0][1] < since:
+                continue

@@ -1,0 +1,138 @@
+"""The lab lends a hand with checks and pictures, and nothing waits for it."""
+
+from __future__ import annotations
+
+import os
+import threading
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+import pacman_engine.check
+import pacman_engine.render
+from pacman_engine import worker_tasks
+from pacman_engine.job import JobError
+from pacman_engine.runtime import current_image
+from pacman_engine.teams.upload.archive import find_team
+from pymw_bridge import Master, TaskError
+from pymw_bridge.celery.executor import COMPUTE
+from pymw_bridge.celery.jobs import Job
+from pymw_bridge.interfaces.fallback import FallbackInterface
+from tests.pymw_bridge.celery.lab import MEMORY, lab_machine
+from tests.tournament.pipeline.submissions.uploads import READY, uploaded
+from tournament.core import lab
+from tournament.core.background import work
+from tournament.pipeline.submissions import checks
+from tournament.processes.checks import check_lab
+from tournament.results.replays.services import _drawn
+
+
+@pytest.fixture
+def site_with_lab(settings: Any) -> Iterator[None]:
+    """A site whose master hands jobs to a lab; nobody is there yet."""
+    settings.PYMW_INTERFACE, settings.CELERY_BROKER_URL = lab.LAB, MEMORY
+    lab._master.cache_clear()
+    yield
+    lab._master(os.getpid()).leave()
+    lab._master.cache_clear()
+
+
+@pytest.fixture
+def machine(
+    site_with_lab: None, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> Iterator[list[str]]:
+    """A machine of the lab; the names of the functions that it was given."""
+    monkeypatch.setattr(lab, "_PATIENCE", 60.0)
+    given: list[str] = []
+    with lab_machine(
+        tmp_path, program=lab.PROGRAM, entries=lab.ENTRIES, compute=COMPUTE
+    ) as executor:
+        begin = executor._begin
+
+        def noted(master: str, attempt: str, job: Job) -> Any:
+            given.append(job.document.function)
+            return begin(master, attempt, job)
+
+        executor._begin = noted
+        yield given
+
+
+@pytest.mark.slow
+def test_a_machine_of_the_lab_draws_pictures(machine: list[str], monkeypatch: pytest.MonkeyPatch):
+    monkeypatch.setattr(pacman_engine.render, "render_gif", lambda replay: replay["a"].encode())
+    monkeypatch.setattr(pacman_engine.render, "render_still", lambda replay: b"still")
+    assert _drawn({"a": "film"}) == (b"film", b"still")
+    assert machine == [lab.DRAW]
+
+
+@pytest.mark.slow
+@pytest.mark.django_db
+@pytest.mark.usefixtures("runtime_image")
+def test_a_machine_of_the_lab_checks_an_upload_and_its_steps_are_shown(
+    machine: list[str], bob: Any, bobs_team: Any, monkeypatch: pytest.MonkeyPatch
+):
+    shown: list[Any] = []
+    seen = threading.Event()
+
+    def show(check: Any, report: dict[str, Any]) -> None:
+        shown.append(report)
+        seen.set()
+
+    def check_agent(archive: Any, *, on_step: Any, **options: Any) -> dict[str, Any]:
+        on_step({"steps": [{"state": "passed"}] * 3})
+        seen.wait()
+        return {**READY, "main": archive.main}
+
+    monkeypatch.setattr(checks, "_show", show)
+    monkeypatch.setattr(pacman_engine.check, "check_agent", check_agent)
+    agent = uploaded(bobs_team, bob)
+    work.run(checks.KIND, agent.check_row.pk)
+    agent.refresh_from_db()
+    assert agent.state == "ready"
+    assert agent.check_row.report["main"] == "myTeam.py"
+    assert machine == [lab.CHECK]
+    assert [step["state"] for step in shown[0]["steps"]] == [*["passed"] * 3, "running", "waiting"]
+    assert shown[0]["verdict"] == "ready"
+
+
+def test_what_no_machine_takes_at_once_is_done_here(
+    site_with_lab: None, monkeypatch: pytest.MonkeyPatch
+):
+    monkeypatch.setattr(lab, "_PATIENCE", 0.1)
+    monkeypatch.setattr(pacman_engine.render, "render_gif", lambda replay: b"film")
+    monkeypatch.setattr(pacman_engine.render, "render_still", lambda replay: b"still")
+    assert _drawn({}) == (b"film", b"still")
+
+
+def test_a_broker_that_no_other_machine_reaches_is_an_error_of_the_settings(settings: Any):
+    settings.PYMW_INTERFACE, settings.CELERY_BROKER_URL = lab.LAB, "filesystem://localhost"
+    assert [found.id for found in check_lab()] == ["tournament.E012"]
+    settings.CELERY_BROKER_URL = "redis://127.0.0.1/0"
+    assert check_lab() == []
+
+
+def test_what_is_not_for_the_lab_is_played_here_at_once(site_with_lab: None):
+    hands = FallbackInterface(lab.interface(), "inline")
+    with Master(hands) as master:
+        task = master.submit_task(lab.PLAY, ({"backend": "native"},))
+        with pytest.raises(TaskError, match="missing or unknown fields"):
+            task.result(60)
+        assert "native backend can only run on the server" in task.moved
+
+
+@pytest.mark.parametrize("backend", ["none", "process", "native"])
+def test_whoever_reaches_the_broker_cannot_have_agents_run_outside_the_sandbox(backend: str):
+    with pytest.raises(JobError, match="only with the wasm"):
+        worker_tasks.play({"backend": backend}, progress=print)
+
+
+def test_a_check_reads_no_file_that_did_not_come_with_it(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, runtime_image: Any
+):
+    monkeypatch.chdir(tmp_path)
+    outside = tmp_path.parent / "outside.zip"
+    outside.write_bytes(find_team("baseline").to_zip())
+    with pytest.raises(FileNotFoundError):
+        worker_tasks.check(str(outside), current_image(build=False).sha256, progress=print)

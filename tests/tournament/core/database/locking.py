@@ -1,0 +1,128 @@
+"""Which tables a transaction locks, in which order, as its statements tell.
+
+SQLite locks no rows. Its statements tell all the same, and the watch takes the words out again.
+"""
+
+from __future__ import annotations
+
+import re
+import threading
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from functools import cache
+from typing import Any
+
+from django.apps import apps
+from django.db import connection, transaction
+
+from tournament.core.database.locks import EXCEPTIONS, GUARDED, ORDER
+
+_LOCKING = re.compile(r" FOR UPDATE(?: SKIP LOCKED)?")
+_NAME = r"[`\"](\w+)[`\"]"
+_WRITTEN = re.compile(rf"\s*(?:UPDATE|DELETE FROM) {_NAME}")
+_READ = re.compile(rf"(?:FROM|JOIN) {_NAME}")
+_ADDED = re.compile(rf"\s*INSERT (?:IGNORE )?INTO {_NAME} \(([^)]*)\)")
+
+
+class Watch:
+    """What this thread's present transaction has locked, and each lock that came out of order.
+
+    Inside the transaction that a test is wrapped in, the next one is that of the code at hand.
+    """
+
+    def __init__(self) -> None:
+        self.breaches: list[str] = []
+        self._held: list[str] = []
+        self._locked: list[str] = []
+        self._around = len(connection.atomic_blocks)
+
+    def begins(self) -> None:
+        """Called before a block of `transaction.atomic` is entered."""
+        if len(connection.atomic_blocks) == self._around:
+            self._held, self._locked = [], []
+
+    def __call__(self, execute: Callable, sql: str, params: Any, many: bool, context: Any) -> Any:
+        """An execute wrapper."""
+        if len(connection.atomic_blocks) > self._around:
+            # In which order one statement locks them is the database's business.
+            models = {_label(table) for table in locked_by(sql, params, many)}
+            for model in sorted(models.intersection(ORDER), key=ORDER.index):
+                self._lock(model, waits="SKIP LOCKED" not in sql)
+            for model in models.intersection(GUARDED):
+                self._need(GUARDED[model], model)
+            if added := _ADDED.match(sql):
+                self._held.append(_label(added[1]))  # what refers to it now refers to a new row
+        if connection.vendor == "sqlite":
+            sql = _LOCKING.sub("", sql)
+        return execute(sql, params, many, context)
+
+    def _need(self, guard: str, model: str) -> None:
+        if guard not in self._held and model not in self._held:
+            self.breaches.append(f"{model} without {guard}")
+
+    def _lock(self, model: str, *, waits: bool) -> None:
+        if model in self._held:
+            return
+        later = [held for held in self._locked if ORDER.index(held) > ORDER.index(model)]
+        if waits and not EXCEPTIONS.get(model, frozenset()).issuperset(later):
+            self.breaches.append(f"{model} after {', '.join(later)}")
+        self._held.append(model)
+        self._locked.append(model)
+
+
+@contextmanager
+def watched_locks(monkeypatch: Any) -> Iterator[list[str]]:
+    """The breaches of the order of locks, as sentences, by transactions of this thread."""
+    watch = Watch()
+    enter, watched = transaction.Atomic.__enter__, threading.get_ident()
+
+    def entering(block: transaction.Atomic) -> None:
+        if threading.get_ident() == watched:
+            watch.begins()
+        enter(block)
+
+    monkeypatch.setattr(transaction.Atomic, "__enter__", entering)
+    for feature in ("has_select_for_update", "has_select_for_update_skip_locked"):
+        monkeypatch.setattr(connection.features, feature, True)
+    with connection.execute_wrapper(watch):
+        yield watch.breaches
+
+
+def locked_by(sql: str, params: Any, many: bool = False) -> Iterator[str]:
+    """The tables of which a statement locks rows that others may want."""
+    written = _WRITTEN.match(sql)
+    if written:
+        yield written[1]
+    elif "FOR UPDATE" in sql:
+        yield from _READ.findall(sql)
+    elif added := _ADDED.match(sql):
+        rows = params if many else [params]
+        yield from _parents_of_new(added[1], re.findall(_NAME, added[2]), rows)
+
+
+def _parents_of_new(table: str, columns: Sequence[str], rows: Any) -> Iterator[str]:
+    """A new row locks those that it refers to."""
+    parents = _references(table)
+    for place, column in enumerate(columns):
+        values = (value for row in rows for value in row[place :: len(columns)])
+        if column in parents and any(value is not None for value in values):
+            yield parents[column]
+
+
+@cache
+def _references(table: str) -> dict[str, str]:
+    """By column, the table that it refers to."""
+    return {
+        field.column: field.related_model._meta.db_table
+        for field in _models()[table]._meta.local_concrete_fields
+        if field.remote_field and field.db_constraint
+    }
+
+
+@cache
+def _models() -> dict[str, Any]:
+    return {model._meta.db_table: model for model in apps.get_models(include_auto_created=True)}
+
+
+def _label(table: str) -> str:
+    return _models()[table]._meta.label if table in _models() else table

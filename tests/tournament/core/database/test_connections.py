@@ -1,0 +1,185 @@
+"""Threads that share a process's database connections."""
+
+from __future__ import annotations
+
+import re
+import threading
+from collections import Counter
+
+import pytest
+from django.core import checks
+from django.db import connection
+
+from tests.timeouts import PLENTY
+from tests.tournament.threads import at_once
+from tournament.core.database import pool as pools
+from tournament.core.database import request_scope
+from tournament.core.database.pool import LEAST, Pool, Room, patiently
+from tournament.domain.accounts.models import User
+
+pytestmark = pytest.mark.database
+
+FULL = OSError(1040, "Too many connections")
+
+
+class Server:
+    """Lets in so many at a time."""
+
+    def __init__(self, most: int) -> None:
+        self.most, self.open, self.made = most, 0, 0
+        self._lock = threading.Lock()
+
+    def connect(self) -> Connection:
+        with self._lock:
+            if self.open >= self.most:
+                raise FULL
+            self.open, self.made = self.open + 1, self.made + 1
+        return Connection(self)
+
+
+class Connection:
+    def __init__(self, server: Server) -> None:
+        self.server, self.broken = server, False
+
+    def ping(self) -> None:
+        if self.broken:
+            raise OSError("gone away")
+
+    def close(self) -> None:
+        self.server.open -= 1
+
+
+def test_more_threads_than_connections_take_turns():
+    server, pool, done = Server(most=3), Pool(lambda _: 3), Counter()
+
+    def work() -> None:
+        for _ in range(20):
+            connection, _ = pool.take(server.connect)
+            done[connection] += 1
+            pool.give_back(connection)
+
+    threads = [threading.Thread(target=work) for _ in range(12)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join(PLENTY)
+    assert done.total() == 240
+    assert server.made <= 3
+
+
+def test_who_comes_first_gets_the_next_connection():
+    server, pool, served = Server(most=1), Pool(lambda _: 1), []
+    only, _ = pool.take(server.connect)
+
+    def wait(name: int) -> None:
+        connection, _ = pool.take(server.connect)
+        served.append(name)
+        pool.give_back(connection)
+
+    threads = []
+    for name in range(5):
+        threads.append(threading.Thread(target=wait, args=(name,)))
+        threads[-1].start()
+        with pool._change:
+            assert pool._change.wait_for(lambda now=name: len(pool._queue) > now, PLENTY)
+    pool.give_back(only)
+    for thread in threads:
+        thread.join(PLENTY)
+    assert served == [0, 1, 2, 3, 4]
+
+
+def test_a_connection_that_the_server_has_ended_is_replaced():
+    server, pool = Server(most=1), Pool(lambda _: 1)
+    first, _ = pool.take(server.connect)
+    first.broken = True
+    pool.give_back(first)
+    second, is_new = pool.take(server.connect)
+    assert is_new
+    assert second is not first
+
+
+def test_a_connection_that_nobody_needs_any_more_is_closed(monkeypatch):
+    server, pool = Server(most=2), Pool(lambda _: 2)
+    both = [pool.take(server.connect)[0] for _ in range(2)]
+    monkeypatch.setattr(pools, "IDLE", -1.0)
+    for each in both:
+        pool.give_back(each)
+    assert server.open == 0
+
+
+def test_a_full_server_is_asked_again_until_somebody_leaves(monkeypatch):
+    server = Server(most=1)
+    stranger = server.connect()
+    pause = threading.Event()
+    monkeypatch.setattr(pools.time, "sleep", lambda _: (stranger.close(), pause.set()))
+    assert patiently(server.connect).server is server
+    assert pause.is_set()
+
+
+def test_nobody_waits_for_ever(monkeypatch):
+    server, pool = Server(most=1), Pool(lambda _: 1)
+    pool.take(server.connect)
+    monkeypatch.setattr(pools, "PATIENCE", 0.0)
+    with pytest.raises(TimeoutError, match="limited to 1\\)"):
+        pool.take(server.connect)
+    with pytest.raises(OSError, match="Too many"):
+        patiently(server.connect)
+
+
+@pytest.mark.parametrize(
+    ("most", "most_of_user", "processes", "each"),
+    [(151, 0, 3, 21), (151, 60, 3, 6), (1000, 0, 1, 64), (30, 0, 4, 1), (10, 0, 1, -6)],
+)
+def test_what_a_process_may_hold_follows_from_what_the_server_allows(
+    settings, most, most_of_user, processes, each
+):
+    settings.WEB_PROCESSES, settings.WEB_THREADS, settings.WORKER_PROCESSES = processes, 64, 2
+    room = Room.of(most, most_of_user)
+    assert room.each == each
+    assert (room.allowed >= room.needed) == (each >= LEAST)
+
+
+on_a_server = pytest.mark.skipif(connection.vendor != "mysql", reason="needs a database server")
+
+
+@on_a_server
+@pytest.mark.django_db
+def test_the_doctor_says_when_the_settings_need_more_than_the_server_allows(settings):
+    def said() -> list[str]:
+        found = checks.run_checks(databases=["default"])
+        return [message.msg for message in found if message.id == "tournament.W010"]
+
+    assert said() == []
+    settings.WEB_PROCESSES = 64
+    (warning,) = said()
+    assert re.findall(r"\d+", warning) == ["151", "534", "64"]
+
+
+@on_a_server
+@pytest.mark.django_db(transaction=True)
+def test_a_thread_that_waits_for_the_network_has_no_connection(monkeypatch):
+    monkeypatch.setattr(request_scope, "pool", None)
+    idle = []
+
+    def look() -> bytes:
+        idle.append(len(request_scope.pool._idle))
+        return b""
+
+    class Network:
+        read = staticmethod(look)
+
+    def application(environ, start_response):
+        User.objects.exists()
+        idle.append(len(request_scope.pool._idle))
+        environ["wsgi.input"].read()
+        User.objects.exists()
+        return []
+
+    def serve() -> None:
+        shared = request_scope.share(application)
+        shared({"wsgi.input": Network()}, None)
+        look()
+        request_scope.pool.drop(request_scope.pool._idle.pop()[0])
+
+    at_once(serve)
+    assert idle == [0, 1, 1]

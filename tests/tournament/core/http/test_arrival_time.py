@@ -1,0 +1,115 @@
+"""Who sends something in time is in time, however long the server takes for it."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Iterator
+from datetime import timedelta
+from typing import Any
+
+import pytest
+import time_machine
+from django.middleware.security import SecurityMiddleware
+from django.utils import timezone
+
+from tests.tournament.pipeline.submissions.uploads import SOURCE, form, ready_agent
+from tournament.core.http.arrival_time import LONGEST, PunctualityMiddleware, arrived, taken
+from tournament.domain.agents.models import Choice, Invitation
+from tournament.domain.tournaments.entrants import Reason, places_of
+from tournament.pipeline.planning.drafts import create_tournament
+
+
+@pytest.fixture
+def clock() -> Iterator[Any]:
+    with time_machine.travel(timezone.now(), tick=False) as clock:
+        yield clock
+
+
+@pytest.fixture
+def busy(clock: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A server that comes to each request seven seconds after it arrived."""
+
+    def late(*_: Any) -> None:
+        clock.shift(timedelta(seconds=7))
+
+    monkeypatch.setattr(SecurityMiddleware, "process_request", late)
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(("left", "in_time"), [(1, True), (-59, True), (-60, False)])
+def test_an_upload_counts_as_of_its_arrival(client_of, bob, bobs_team, busy, clock, left, in_time):
+    closes = timezone.now().replace(second=0, microsecond=0)
+    clock.move_to(closes - timedelta(seconds=left))
+    cup = create_tournament(
+        name="Cup", actor=None, layouts=["glowworm", "fireflies"], submissions_close_at=closes
+    )
+    client_of(bob).post("/my-team/upload/", form(SOURCE))
+    (place,) = places_of(cup)
+    assert place.is_awaited == in_time
+    assert (Reason.LATE in place.why) == (not in_time)
+
+
+@pytest.mark.django_db
+def test_so_do_a_choice_and_the_answer_to_an_invitation(client_of, bob, vic, bobs_team, busy):
+    first = ready_agent(bobs_team, bob)
+    ready_agent(bobs_team, bob)
+    ends = timezone.now() + timedelta(seconds=1)
+    invitation = Invitation.objects.create(team=bobs_team, invitee=vic, expires_at=ends)
+    client_of(vic).post(f"/invitations/{invitation.pk}/answer/", {"answer": "accept"})
+    assert vic.teams.get() == bobs_team
+    asked = timezone.now()
+    client_of(bob).post(f"/agents/{first.pk}/choose/")
+    assert Choice.objects.get().chosen_at == asked
+
+
+@pytest.fixture
+def connection() -> Iterator[tuple[socket.socket, socket.socket]]:
+    """A visitor's end of a connection, and the server's."""
+    server = socket.create_server(("127.0.0.1", 0))
+    with server, socket.create_connection(server.getsockname()) as visitor:
+        ours, _ = server.accept()
+        with ours:
+            yield visitor, ours
+
+
+def _age_of(connection: socket.socket) -> timedelta:
+    with taken(connection):
+        return timezone.now() - arrived()
+
+
+def test_a_request_that_waited_for_a_thread_arrived_when_it_came(connection):
+    visitor, server = connection
+    visitor.sendall(b"POST / HTTP/1.1\r\n")
+    sent, enough = timezone.now(), timedelta(milliseconds=100)
+    while timezone.now() - sent < enough:
+        pass
+    assert _age_of(server) > enough / 2
+
+
+def test_a_connection_that_was_opened_early_makes_no_request_earlier(connection):
+    opened, enough = timezone.now(), timedelta(milliseconds=100)
+    while timezone.now() - opened < enough:
+        pass
+    assert _age_of(connection[1]) < enough / 2
+
+
+def test_nobody_holds_a_deadline_open_with_a_request_that_never_ends(clock):
+    def answer(request: Any) -> Any:
+        clock.shift(timedelta(days=1))
+        return arrived()
+
+    ended = PunctualityMiddleware(answer)(type("Request", (), {"META": {}})())
+    assert timezone.now() - ended == LONGEST
+
+
+@pytest.mark.parametrize(
+    ("told", "trusted", "seconds"),
+    [("12.345", True, 12.345), ("12.345", False, 0), ("nan", True, 0), ("-5", True, 0)],
+)
+def test_a_proxy_of_ours_may_say_for_how_long_it_had_the_request(
+    clock, settings, rf, told, trusted, seconds
+):
+    settings.PROXY_REQUEST_TIME = trusted
+    request = rf.post("/", headers={"X-Request-Time": told})
+    at = PunctualityMiddleware(lambda request: arrived())(request)
+    assert (timezone.now() - at).total_seconds() == seconds

@@ -1,0 +1,17 @@
+from __future__ import annotations
+
+import pytest
+
+from tests.tournament.core.mail.server import running, use
+
+
+@pytest.fixture
+def server(settings, monkeypatch):
+    with running() as server:
+        use(server, settings, monkeypatch)
+        yield server
+
+
+@pytest.fixture
+def staff(client_of, ada):
+    return client_of(ada)

@@ -1,0 +1,221 @@
+"""Course invitations through a real SMTP server that delays, rejects and drops them."""
+
+from __future__ import annotations
+
+import threading
+from datetime import timedelta
+from unittest.mock import patch
+
+import pytest
+from django.core.mail import EmailMessage
+
+from tests.tournament.classroom.rosters.importing import imported, place, text_of
+from tests.tournament.core.mail.server import HANG_UP, SILENCE
+from tests.tournament.simulated_term import DAY, HOUR
+from tournament.core.background import mail, smtp, wakeups, work
+from tournament.domain.courses.models import InvitationMail
+
+UMA, YAN, ZOE = EVERYONE = [f"{name}@uni.example" for name in ("uma", "yan", "zoe")]
+MINUTE = timedelta(minutes=1)
+PAGE = "/instructor/emails/"
+
+
+@pytest.fixture(autouse=True)
+def _roster(clock, staff):
+    imported(staff, "\n".join(["Email", *EVERYONE]))
+
+
+@pytest.fixture
+def sweep(monkeypatch):
+    """Run what the sweeper wakes, and what that wakes in turn."""
+    woken = []
+    monkeypatch.setattr(wakeups, "send", lambda *wake: woken.append(wake))
+
+    def run():
+        work.sweep()
+        while woken:
+            work.run(*woken.pop(0))
+
+    return run
+
+
+def umas():
+    return InvitationMail.objects.get(enrolment__email=UMA)
+
+
+def join_waiting_threads():
+    for thread in threading.enumerate():
+        if thread.name == "continued-work":
+            thread.join()
+
+
+@pytest.mark.parametrize(
+    ("step", "reply"),
+    [
+        ("RCPT", "450 4.2.0 Greylisted"),
+        ("RCPT", "421 4.7.0 Too many messages"),
+        ("DATA", "451 4.3.0 Queue is full"),
+        ("END", "452 4.3.1 Out of space"),
+        ("RCPT", HANG_UP),
+        ("DATA", HANG_UP),
+    ],
+)
+def test_a_temporary_failure_delays_only_that_email(server, sweep, clock, staff, step, reply):
+    server.replies[step, UMA] = reply
+    sweep()
+    work.run("mails", umas().pk)  # a duplicate wake-up does not cut the delay short
+    assert (server.recipients(), server.attempts.count(UMA)) == ([YAN, ZOE], 1)
+    assert not work.waits(next(kind for kind in work.kinds() if kind.name == "mails"))
+    assert reply == HANG_UP or reply in text_of(staff.get(PAGE))
+    server.replies.clear()
+    clock.shift(3 * MINUTE)
+    sweep()
+    assert server.recipients() == EVERYONE
+    assert len({message["Message-ID"] for message in server.received}) == 3
+
+
+@pytest.mark.parametrize("step", ["RCPT", "DATA", "END"])
+def test_a_permanent_failure_ends_only_that_email(server, sweep, clock, staff, step):
+    server.replies[step, UMA] = "550-5.7.1 <b>Refused</b>\x00\r\n550 by policy"
+    for _ in range(2):
+        sweep()
+        clock.shift(HOUR)
+    assert (server.recipients(), server.attempts.count(UMA)) == ([YAN, ZOE], 1)
+    assert not umas().is_unconfirmed
+    for page in (PAGE, "/instructor/people/", place("uma").get_absolute_url()):
+        assert "550 5.7.1 &lt;b&gt;Refused&lt;/b&gt; by policy" in staff.get(page).text
+
+
+def test_a_rejected_sender_is_reported_and_all_can_be_sent_again(server, sweep, staff):
+    server.replies["MAIL", "*"] = "553 5.7.1 Sender not allowed"
+    sweep()
+    assert text_of(staff.get(PAGE)).count("553 5.7.1 Sender not allowed") == 3
+    server.replies.clear()
+    staff.post(f"{PAGE}send/", {"email": "all"})
+    sweep()
+    assert server.recipients() == EVERYONE
+
+
+def test_retries_slow_down_and_end_after_some_days(server, sweep, clock):
+    server.replies["RCPT", UMA] = "452 4.2.2 Mailbox full"
+    sweep()
+    for step in (MINUTE * 2, MINUTE * 5, HOUR, DAY, DAY):
+        clock.shift(step)
+        sweep()
+        assert umas().is_deferred
+    clock.shift(HOUR)
+    sweep()
+    assert server.attempts.count(UMA) == 6
+    clock.shift(3 * DAY)
+    sweep()
+    assert (umas().state, "Mailbox full" in umas().error) == ("failed", True)
+
+
+def test_a_deferred_batch_does_not_return_all_at_once():
+    minutes = {mail.retry_delay(HOUR) // MINUTE for _ in range(300)}
+    assert len(minutes) > 10
+
+
+def test_staff_can_retry_a_delayed_email_at_once(server, sweep, staff):
+    server.replies["RCPT", UMA] = "450 Later"
+    sweep()
+    server.replies.clear()
+    staff.post(f"/people/{place('uma').pk}/remind/")
+    sweep()
+    assert server.recipients() == EVERYONE
+
+
+@pytest.mark.database
+@pytest.mark.parametrize("button", ["list", "person", "overview"])
+def test_an_unconfirmed_email_is_sent_again_only_on_request(server, sweep, clock, staff, button):
+    server.replies["END", UMA] = HANG_UP
+    for _ in range(2):
+        sweep()
+        clock.shift(HOUR)
+    assert server.recipients() == EVERYONE
+    for page in (PAGE, "/instructor/people/"):
+        assert "may not have arrived" in text_of(staff.get(page))
+    server.replies.clear()
+    url, data = {
+        "list": (f"{PAGE}send/", {"email": f"mails:{umas().pk}"}),
+        "person": (f"/people/{place('uma').pk}/remind/", {}),
+        "overview": ("/instructor/work/again/", {"kind": "mails"}),
+    }[button]
+    staff.post(url, data)
+    sweep()
+    first, second = (message for message in server.accepted if message["To"] == UMA)
+    assert (first["Message-ID"], first["Subject"]) == (second["Message-ID"], second["Subject"])
+    assert umas().state == "done"
+
+
+@pytest.mark.parametrize(
+    ("owner", "name", "is_unconfirmed"),
+    [(smtp.smtplib.SMTP, "rcpt", False), (smtp.Transfer, "wait", True)],
+)
+def test_a_killed_worker_neither_loses_nor_repeats_an_email(
+    server, sweep, clock, owner, name, is_unconfirmed
+):
+    with patch.object(owner, name, side_effect=SystemExit), pytest.raises(SystemExit):
+        work.run("mails", umas().pk)
+    clock.shift(HOUR)
+    sweep()
+    assert server.recipients() == EVERYONE
+    assert umas().is_unconfirmed == is_unconfirmed
+
+
+def test_a_worker_that_lost_its_lease_does_not_complete_the_message(server):
+    pk, keep = umas().pk, work.keep
+
+    def taken_over(row, **fields):
+        if "handed_over" in fields:
+            InvitationMail.objects.filter(pk=pk).update(owner="another worker")
+        keep(row, **fields)
+
+    with patch.object(work, "keep", taken_over):
+        work.run("mails", pk)
+    assert (server.attempts, server.received) == ([UMA], [])
+
+
+@pytest.mark.usefixtures("database_file")
+@pytest.mark.parametrize("replies", [True, False])
+def test_a_slow_confirmation_blocks_no_worker_and_causes_no_copy(
+    server, sweep, clock, monkeypatch, replies
+):
+    monkeypatch.setattr(mail, "WORKER_WAIT", 0.02)
+    if not replies:
+        monkeypatch.setattr(mail, "FINAL_REPLY_TIMEOUT", 0.05)
+    InvitationMail.objects.exclude(pk=umas().pk).delete()
+    server.replies["END", UMA] = SILENCE
+    sweep()
+    if replies:
+        assert umas().state == "running"
+        server.release.set()
+    join_waiting_threads()
+    clock.shift(HOUR)
+    sweep()
+    assert server.attempts == [UMA]
+    assert (umas().state == "done", umas().is_unconfirmed) == (replies, not replies)
+
+
+def test_lines_with_periods_arrive_unchanged(server):
+    body = ".\n..\n.hidden\nGröße\n."
+    transfer = smtp.Transfer(reply_timeout=60, before_end_of_data=lambda: None)
+    outcome = transfer.send(EmailMessage("Dots", body, to=[UMA])) or transfer.wait(60)
+    transfer.close()
+    assert outcome.status is smtp.Status.SENT
+    assert server.accepted[0].get_content().splitlines() == body.splitlines()
+
+
+@pytest.mark.database
+def test_staff_manage_only_the_emails_of_their_course(
+    server, sweep, staff, robotics, ida, client_of
+):
+    server.replies |= {("RCPT", UMA): "550 No such user", ("RCPT", YAN): "450 Later"}
+    sweep()
+    other = client_of(ida)
+    assert UMA not in other.get(f"/courses/robotics{PAGE}").text
+    other.post(f"/courses/robotics{PAGE}dismiss/", {"email": f"mails:{umas().pk}"})
+    assert UMA in staff.get(PAGE).text
+    staff.post(f"{PAGE}dismiss/", {"email": "all"})
+    page = staff.get(PAGE).text
+    assert (UMA in page, YAN in page) == (False, True)

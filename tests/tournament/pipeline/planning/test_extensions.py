@@ -1,0 +1,166 @@
+"""One team gets more time, or enters after the start."""
+
+import json
+import re
+from types import SimpleNamespace
+
+import pytest
+from django.utils import timezone
+
+from pacman_engine.job_random import Lots
+from pymw_bridge.boinc.states import Reach
+from tests.tournament.factories import give_agent, make_teams
+from tests.tournament.pipeline.real_tournament import LAYOUTS
+from tests.tournament.simulated_term import DAY, HOUR, play_out, tick, told
+from tournament.classroom.privacy.deletion import delete_person
+from tournament.classroom.series.models import Series
+from tournament.core.errors import Refusal
+from tournament.domain.agents.models import Check, Membership
+from tournament.domain.tournaments.entrants import Reason, field_of
+from tournament.domain.tournaments.models import HIDDEN, AuditEvent, Tournament
+from tournament.domain.tournaments.selectors import pinned_images
+from tournament.pipeline import controls
+from tournament.pipeline.planning import extensions
+from tournament.pipeline.planning.drafts import create_tournament
+from tournament.pipeline.planning.pins import Pins
+from tournament.pipeline.submissions.checks import HAD_NUMPY
+from tournament.results.ratings.leaderboard import leaderboard
+from tournament.volunteers.jobs.terms import terms_of
+
+
+@pytest.fixture
+def cup(clock, rivals):
+    closes = {"submissions_close_at": timezone.now() + HOUR, "starts_itself": True}
+    teams = [*rivals, *make_teams(2)]
+    return create_tournament(name="Cup", actor=None, teams=teams, layouts=LAYOUTS, **closes)
+
+
+def extend(cup, team, by=None):
+    until = by and timezone.now() + by
+    outcome = extensions.extend(
+        tournament=cup, team=team, until=until, reason="had flu", actor=None
+    )
+    return outcome.message
+
+
+def test_an_extension_is_for_one_team_and_its_reason_too(cup, rivals, clock, client_of, bob, eve):
+    extend(cup, rivals[0], DAY)
+    assert "Your extension (had flu) ends" in client_of(bob).get("/my-team/").text
+    assert "had flu" not in client_of(eve).get("/my-team/").text
+    clock.shift(2 * HOUR)
+    for team in rivals:
+        give_agent(team)
+    assert [str(agent) for agent in field_of(cup)[:2]] == ["Early Birds v1", "Night Owls v2"]
+    extensions.withdraw(extension=cup.extensions.get(), actor=None)
+    assert {agent.version for agent in field_of(cup)} == {1}
+
+
+@pytest.mark.database
+def test_nobody_waits_and_at_its_end_only_that_teams_jobs_are_played_again(cup, rivals, clock, bob):
+    extend(cup, rivals[0], DAY)
+    clock.shift(2 * HOUR)
+    play_out(crashes=rivals[:1])
+    assert leaderboard()[-1].team == rivals[0]
+    mended = give_agent(rivals[0], state="checking", sha256="cd" * 32)
+    Check.objects.create(agent=mended)
+    clock.shift(DAY)
+    give_agent(rivals[0])
+    tick()
+    assert not cup.jobs.filter(state="waiting").exists(), "its check is open"
+    rivals[0].agents.update(state="ready")
+    tick()
+    again = cup.jobs.filter(state="waiting")
+    assert [mended.sha256 in str(job.spec) for job in again] == [True] * 3
+    play_out()
+    assert (leaderboard()[0].team, leaderboard()[0].tally.jobs) == (rivals[0], 3)
+    assert any("1st of 4." in one and "3 won, 0 drawn, 0 lost" in one for one in told(bob))
+
+
+def test_a_team_is_added_to_a_finished_tournament_with_seeds_that_nobody_knew(
+    cup, clock, make_team, vic, eve, anonymous
+):
+    clock.shift(DAY)
+    play_out()
+    Membership.objects.filter(user=eve).delete()
+    late = make_team("Late", vic, eve)
+    assert extend(cup, late) == f"Late could not enter: {Reason.NOTHING}."
+    give_agent(late)
+    assert extend(cup, late).startswith("Late joined the tournament with v1.")
+    assert [job.state for job in cup.jobs.all()] == ["done"] * 6 + ["waiting"] * 4
+    entry = late.entries.get()
+    assert [one.user for one in entry.participants.all()] == [vic]
+    assert entry.secret not in anonymous.get("/tournaments/cup/").text
+    play_out()
+    document, job = (
+        json.loads(anonymous.get("/tournaments/cup/jobs.json").getvalue()),
+        cup.jobs.last(),
+    )
+    lots = Lots(document["secret"] + document["late_secrets"]["Late"], "cup", job.key)
+    assert (
+        job.spec["matches"][0]["seed"] == lots.seed(1) != Lots(cup.secret, "cup", job.key).seed(1)
+    )
+    assert extend(cup, late).startswith("Late keeps v1 ")
+
+
+def test_what_cannot_be_extended_says_why(cup, rivals, clock):
+    with pytest.raises(Refusal, match="Choose a time after"):
+        extend(cup, rivals[0])
+    (outsider,) = make_teams(1)
+    with pytest.raises(Refusal, match="is not in this tournament"):
+        extend(cup, outsider, DAY)
+    clock.shift(DAY)
+    play_out()
+    Tournament.objects.update(wasmtime="1.0.0")
+    assert re.search(r"could not enter: .*fuel table.*'1\.0\.0'", extend(cup, outsider))
+    assert Tournament.objects.get().state == "finished"
+
+
+def test_a_late_version_gets_the_numpy_that_nobody_needed_before(cup, clock, monkeypatch):
+    clock.shift(DAY)
+    play_out()
+    (late,) = make_teams(1)
+    Check.objects.create(agent=late.agents.get(), state="done", report={HAD_NUMPY: True})
+    monkeypatch.setattr(extensions, "missing_numpy", lambda: "")
+    monkeypatch.setattr(extensions, "obstacle", lambda _: "")
+    monkeypatch.setattr(extensions, "pins_for", lambda *_: Pins(image="ef" * 32))
+    extend(cup, late)
+    assert cup.jobs.last().spec["runtime"]["image"] == "ef" * 32
+    assert pinned_images()["ef" * 32] == ["Cup"]
+
+
+@pytest.mark.parametrize("because", ["extension", "series", "hidden"])
+def test_volunteers_get_no_agents_while_somebody_can_still_use_them(cup, clock, rivals, because):
+    clock.shift(DAY)
+    tick()
+    task = SimpleNamespace(call=SimpleNamespace(args=[cup.jobs.first().spec]))
+    assert terms_of([task])[0].reach == Reach.VOLUNTEERS
+    if because == "extension":
+        extend(cup, rivals[0], DAY)
+    elif because == "hidden":
+        controls.show(tournament=cup, actor=None, shown_until=HIDDEN)
+    else:
+        series = Series.objects.create(course=cup.course, at="02:00", next_at=timezone.now() + DAY)
+        Tournament.objects.update(series=series)
+    assert terms_of([task])[0].reach == Reach.TRUSTED
+
+
+def test_only_a_refused_entry_is_shown_as_an_error(cup, rivals, clock, client_of, ada):
+    def levels(team, until):
+        given = {"team": team.pk, "until": until, "reason": "could not enter the lab"}
+        page = client_of(ada).post("/tournaments/cup/extensions/", given, follow=True)
+        return [message.level_tag for message in page.context["messages"]]
+
+    assert levels(rivals[0], f"{timezone.now() + 3 * DAY:%Y-%m-%dT%H:%M}") == ["success"]
+    clock.shift(DAY)
+    play_out()
+    (late,) = make_teams(1)
+    late.agents.update(state="rejected")
+    assert levels(late, "") == ["error"]
+
+
+def test_deleting_an_account_removes_the_reason_from_the_activity_log(cup, rivals, bob):
+    extend(cup, rivals[0], DAY)
+    mentions = AuditEvent.objects.filter(sentence__contains="had flu")
+    assert mentions.exists()
+    delete_person(user=bob)
+    assert not mentions.exists()

@@ -1,0 +1,176 @@
+"""Swiss rounds, groups with a final, and jobs that are written a few at a time."""
+
+import random
+from collections import Counter
+from contextlib import suppress
+
+import pytest
+from django.db import OperationalError, connection
+
+from tests.tournament.factories import give_agent, make_teams
+from tests.tournament.pipeline.real_tournament import enter_agents, play, started
+from tests.tournament.simulated_term import baselines, play_out, play_quickly
+from tournament.domain.tournaments.formats import Schedule
+from tournament.domain.tournaments.models import Job, Tournament
+from tournament.domain.tournaments.progress import progress
+from tournament.pipeline import controls
+from tournament.pipeline.errors import wrong_size
+from tournament.pipeline.planning import jobs, swiss
+from tournament.pipeline.planning.extensions import extend
+from tournament.results.standings.selectors import standings, tables
+
+
+def pairs(cup):
+    return [frozenset(two) for two in cup.jobs.values_list("first", "second")]
+
+
+@pytest.mark.parametrize(
+    ("teams", "rounds", "times"),
+    [(2, 1, 1), (6, 4, 30), (7, 7, 10), (8, 7, 30), (8, 4, 30), (11, 6, 10), (61, 9, 1)],
+)
+def test_every_swiss_round_pairs_all_and_nobody_twice(teams, rounds, times):
+    lot = random.Random(teams)
+    for _ in range(times):
+        points, met, gaps = dict.fromkeys(range(1, teams + 1), 0), set(), []
+        for _ in range(rounds):
+            found = swiss.pair(sorted(points, key=points.get, reverse=True), points, met, rounds)
+            assert sorted(team for two in found for team in two if team) == sorted(points)
+            assert met.isdisjoint(map(frozenset, found))
+            met.update(map(frozenset, found))
+            gaps += [points[one] - points[other] for one, other in found if other]
+            for two in found:
+                points[lot.choice(two) or two[0]] += 3
+        assert teams < 60 or gaps.count(0) > 0.85 * len(gaps)
+
+
+def test_limits_are_told_in_teams():
+    assert Schedule("swiss", 9).jobs(500) == 2250
+    assert (
+        wrong_size(Schedule("swiss", 10), 1000, 5) == wrong_size(Schedule("groups"), 500, 5) == ""
+    )
+    assert "at most 1000" in wrong_size(Schedule("swiss"), 1001, 0)
+    assert "two teams" in wrong_size(Schedule("swiss"), 1, 5)
+
+
+@pytest.mark.database
+def test_swiss_rounds_find_the_best_and_give_everybody_as_many_jobs(db, anonymous):
+    teams = make_teams(9)
+    cup = started([*teams, *baselines(2)], system="swiss", rounds=4)
+    assert progress(cup).total == 34
+    play_out(play_quickly)
+    assert len(set(pairs(cup))) == len(pairs(cup)) == 34
+    lines = tables(cup)[""]
+    assert [line.tally.jobs for line in lines] == [6] * 9
+    assert (lines[0].entry.team, lines[0].tally.points) == (teams[0], 18)
+    order = [(line.tally.points, line.opponents) for line in lines]
+    assert order == sorted(order, reverse=True)
+    assert [line.entry.totals.rank for line in lines] == [line.rank for line in lines]
+    assert "<h2>Baselines</h2>" in anonymous.get(cup.get_absolute_url()).text
+
+
+def test_nobody_pays_for_a_swiss_opponent_that_left_and_it_can_come_back(db):
+    cup = started(make_teams(12), system="swiss", rounds=3)
+    entry = cup.entries.first()
+    controls.take_out(entry=entry, state="withdrawn", reason="", actor=None)
+    play_out(play_quickly)
+    assert [line.tally.jobs for line in standings(cup)] == [3] * 11 + [0]
+    controls.reinstate(entry=entry, actor=None)
+    play_out(play_quickly)
+    assert [line.tally.jobs for line in standings(cup)] == [3] * 12
+
+
+def test_late_teams_make_up_their_swiss_rounds_without_changing_anybodys_points(db):
+    *teams, late, later = make_teams(10)
+    cup = started(teams, system="swiss", rounds=3)
+    play_out(play_quickly)
+    before = {line.entry: line.tally for line in standings(cup)}
+    for team in (late, later):
+        extend(tournament=cup, team=team, until=None, reason="new", actor=None)
+    play_out(play_quickly)
+    after = {line.entry: line.tally for line in standings(cup)}
+    assert before.items() < after.items()
+    assert {tally.jobs for tally in after.values()} == {3}
+    assert len(set(pairs(cup))) == len(pairs(cup))
+
+
+def test_the_best_of_seeded_groups_play_a_final_for_the_first_places(db, anonymous):
+    *teams, late = make_teams(12)
+    started(teams, name="Before")
+    play_out(play_quickly)
+    cup = started([*teams, *baselines(1)], system="groups", group_size=4, finalists=2)
+    planned = progress(cup).total
+    play_out(play_quickly)
+    found = tables(cup)
+    assert [len(lines) for lines in found.values()] == [6, 3, 4, 4, 1]
+    assert [line.entry.team for line in found["Final"]] == teams[:6]
+    assert [line.tally.points for line in found["Final"]] == [15, 12, 9, 6, 3, 0]
+    assert [line.rank for line in standings(cup)][:7] == [1, 2, 3, 4, 5, 6, 7]
+    assert cup.jobs.count() == planned
+    extend(tournament=cup, team=late, until=None, reason="new", actor=None)
+    play_out(play_quickly)
+    assert (cup.jobs.count(), len(tables(cup)["Group 1"])) == (planned + 4, 4)
+    assert "<h2>Final</h2>" in anonymous.get(cup.get_absolute_url()).text
+
+
+@pytest.mark.parametrize("meanwhile", ["dies", "another pairs", "cancelled"])
+def test_a_start_holds_no_lock_between_its_parts_and_survives_whatever_comes(
+    db, monkeypatch, meanwhile
+):
+    monkeypatch.setattr(jobs, "AT_ONCE", 4)
+    make, around = jobs._job, len(connection.atomic_blocks)
+
+    def interrupted(cup, *more):
+        assert len(connection.atomic_blocks) == around
+        if cup.jobs.count() == 4:
+            monkeypatch.setattr(jobs, "_job", make)
+            if meanwhile == "dies":
+                raise OperationalError
+            jobs.add_jobs(cup) if "pairs" in meanwhile else controls.cancel(
+                tournament=cup, actor=None
+            )
+        return make(cup, *more)
+
+    monkeypatch.setattr(jobs, "_job", interrupted)
+    with suppress(OperationalError):
+        started(make_teams(5))
+    play_out(play_quickly)
+    states = Counter(Job.objects.values_list("state", flat=True))
+    assert states == ({"cancelled": 4} if meanwhile == "cancelled" else {"done": 10})
+    assert Tournament.objects.get().has_ended
+
+
+def test_a_round_that_cannot_be_made_pauses_its_tournament_and_says_why(db):
+    cup = started(make_teams(4), system="swiss", rounds=2)
+    Tournament.objects.update(layouts=["gone"])
+    play_out(play_quickly)
+    event = cup.events.first()
+    assert event.action == "hold"
+    assert "pairings could not be created" in event.sentence
+
+
+@pytest.mark.slow
+def test_the_real_master_plays_round_after_round(database_file):
+    teams = enter_agents("wanderer", "greedy", "baseline")
+    cup = started(teams, system="swiss", rounds=2, length=8)
+    play(workers=1)
+    assert list(cup.jobs.values_list("round", "state")) == [(1, "done"), (2, "done")]
+    assert Tournament.objects.get().state == "finished"
+
+
+@pytest.mark.slow
+@pytest.mark.database
+def test_a_new_version_does_not_inherit_the_weak_swiss_opponents_of_a_broken_one(db):
+    teams = make_teams(13)
+    cup, mended = started(teams, system="swiss", rounds=4), teams[4]
+    play_out(crashes=[mended])
+    before = {line.entry.team: line for line in standings(cup)}
+    for _ in range(2):
+        keys = set(cup.jobs.values_list("key", flat=True))
+        give_agent(mended)
+        extend(tournament=cup, team=mended, until=None, reason="ill", actor=None)
+        play_out()
+        assert cup.jobs.exclude(key__in=keys).count() == 4
+    after = {line.entry.team: line for line in standings(cup)}
+    assert {line.tally.jobs for line in after.values()} == {4}
+    assert after.pop(mended).faults == 0
+    assert all(line.tally.points == before[team].tally.points for team, line in after.items())

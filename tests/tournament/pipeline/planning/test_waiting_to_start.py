@@ -1,0 +1,282 @@
+"""Who handed in on time is waited for: a start waits for checks, and the plan names them."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+import time_machine
+from django.utils import timezone
+
+from tests.tournament.factories import give_agent, make_teams
+from tests.tournament.pipeline.real_tournament import enter_agents, play
+from tests.tournament.pipeline.submissions.uploads import READY, checked, ready_agent, uploaded
+from tournament.core.background import work
+from tournament.domain.agents.models import Check, Team
+from tournament.domain.tournaments import selectors
+from tournament.domain.tournaments.entrants import Reason
+from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.transitions import IllegalTransition
+from tournament.pipeline import controls
+from tournament.pipeline.errors import CannotStart, NotADraft
+from tournament.pipeline.planning.drafts import create_tournament, update_draft
+from tournament.pipeline.planning.start import begin_decided, recall, start_tournament, will_begin
+
+pytestmark = pytest.mark.django_db
+REJECTED = {**READY, "verdict": "rejected"}
+
+
+@pytest.fixture
+def owls(bob, bobs_team):
+    """A team whose v1 is ready and whose v2 waits for its check."""
+    ready_agent(bobs_team, bob)
+    uploaded(bobs_team, bob)
+    return bobs_team
+
+
+@pytest.fixture
+def cup(owls):
+    return draft(owls, *make_teams(2))
+
+
+def draft(*teams, **fields):
+    layouts = ["glowworm", "fireflies"]
+    fields = {"length": 40, "layouts": layouts, **fields}
+    return create_tournament(name="Cup", actor=None, teams=teams, **fields)
+
+
+def start(tournament, **options):
+    return start_tournament(tournament=tournament, actor=None, **options)
+
+
+def state_of(tournament):
+    tournament.refresh_from_db()
+    return tournament.state
+
+
+def played_by(tournament, team):
+    return tournament.entries.get(team=team).agent.version
+
+
+def newest(team):
+    return team.agents.order_by("-version").first()
+
+
+def break_check(agent):
+    work.fail(work.claim(Check, agent.check_row.pk), "the disk is full", for_good=True)
+
+
+def events(tournament):
+    return list(selectors.events_of(tournament).values_list("sentence", flat=True))
+
+
+@pytest.mark.parametrize(("report", "version"), [(READY, 2), (REJECTED, 1)])
+def test_a_start_waits_for_a_check_and_takes_the_newest_version_that_is_ready(
+    cup, owls, report, version
+):
+    start(cup)
+    begin_decided()
+    assert state_of(cup) == TournamentState.STARTING
+    assert "Night Owls v2" in cup.events.get(action="wait").sentence
+    checked(newest(owls), report)
+    begin_decided()
+    assert state_of(cup) == TournamentState.RUNNING
+    assert played_by(cup, owls) == version
+    assert ("Night Owls entered with v1: v2 did not pass its check." in events(cup)) == (
+        version == 1
+    )
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+def test_the_master_begins_what_waited_and_plays_it(bob, bobs_team):
+    enter_agents("greedy")
+    ready_agent(bobs_team, bob)
+    uploaded(bobs_team, bob)
+    cup = start(draft(*Team.objects.all(), length=8))
+    assert cup.state == TournamentState.STARTING
+    checked(newest(bobs_team), READY)
+    play(workers=1)
+    assert state_of(cup) == TournamentState.FINISHED
+    assert played_by(cup, bobs_team) == 2
+
+
+def test_a_first_version_is_waited_for_too(cup, eve, eves_team, owls):
+    uploaded(eves_team, eve)
+    cup.teams.add(eves_team)
+    start(cup)
+    checked(newest(owls), READY)
+    begin_decided()
+    assert state_of(cup) == TournamentState.STARTING
+    checked(newest(eves_team), REJECTED)
+    begin_decided()
+    assert state_of(cup) == TournamentState.RUNNING
+    assert not cup.entries.filter(team=eves_team).exists()
+    assert "Early Birds was left out: v1 did not pass its check." in events(cup)
+
+
+def test_what_is_uploaded_after_the_start_was_asked_for_does_not_count(cup, bob, owls):
+    with time_machine.travel(timezone.now(), tick=False) as clock:
+        start(cup)
+        clock.shift(timedelta(seconds=5))
+        checked(newest(owls), REJECTED)
+        ready_agent(owls, bob)
+        uploaded(owls, bob)
+        begin_decided()
+    assert state_of(cup) == TournamentState.RUNNING
+    assert played_by(cup, owls) == 1
+
+
+def test_a_version_after_the_deadline_is_not_waited_for_and_the_plan_says_so(
+    client_of, ada, bob, bobs_team
+):
+    cup = draft(bobs_team, *make_teams(2), submissions_close_at=timezone.now())
+    with time_machine.travel(timezone.now() + timedelta(minutes=1)):
+        uploaded(bobs_team, bob)
+    page = client_of(ada).get(cup.get_absolute_url()).text
+    assert "Night Owls" in page
+    assert f"v1 {Reason.LATE}" in page
+    assert start(cup).state == TournamentState.RUNNING
+
+
+def test_an_instructor_can_start_without_waiting(cup, owls, client_of, ada):
+    browser = client_of(ada)
+    browser.post(f"{cup.get_absolute_url()}start/")
+    page = browser.get(cup.get_absolute_url()).text
+    assert "Waiting for 1 check" in page
+    assert "is rejected, v1 will play" in page
+    browser.post(f"{cup.get_absolute_url()}start-now/")
+    assert state_of(cup) == TournamentState.RUNNING
+    assert played_by(cup, owls) == 1
+    assert "Night Owls entered with v1: v2 is being checked." in events(cup)
+
+
+def test_a_check_that_broke_holds_the_start_until_somebody_decides(cup, owls, client_of, ada):
+    start(cup)
+    assert will_begin()
+    break_check(newest(owls))
+    begin_decided()
+    assert state_of(cup) == TournamentState.STARTING
+    assert not will_begin()  # a master that ends when idle need not stay for it
+    page = client_of(ada).get(cup.get_absolute_url()).text
+    assert "The check of Night Owls v2 failed" in page
+    assert "Start without waiting" in page
+    assert any("Night Owls v2 failed" in need.sentence for need in selectors.attention())
+
+
+def test_a_broken_check_below_a_ready_version_holds_nothing(cup, bob, owls):
+    break_check(newest(owls))
+    ready_agent(owls, bob)
+    assert start(cup).state == TournamentState.RUNNING
+    assert played_by(cup, owls) == 3
+
+
+def test_checks_without_a_worker_and_a_start_without_a_master_are_said(cup, owls, client_of, ada):
+    start(cup)
+    staff = client_of(ada)
+    with time_machine.travel(timezone.now() + timedelta(minutes=2), tick=False) as clock:
+        assert "start the background worker" in staff.get(cup.get_absolute_url()).text
+        checked(newest(owls), READY)
+        clock.shift(timedelta(minutes=1))
+        assert "start the master" in staff.get(cup.get_absolute_url()).text
+
+
+def test_a_wait_can_be_ended_and_the_draft_edited(cup, owls):
+    start(cup)
+    with pytest.raises(NotADraft):
+        update_draft(tournament=cup, actor=None, name="Cup", length=80)
+    recall(tournament=cup, actor=None)
+    update_draft(tournament=cup, actor=None, name="Cup", teams=cup.teams.all(), length=80)
+    checked(newest(owls), READY)
+    begin_decided()
+    assert state_of(cup) == TournamentState.DRAFT
+    assert start(cup).state == TournamentState.RUNNING
+    with pytest.raises(IllegalTransition):
+        recall(tournament=cup, actor=None)
+
+
+def test_a_tournament_can_be_cancelled_while_it_waits(cup, owls):
+    start(cup)
+    controls.cancel(tournament=cup, actor=None)
+    checked(newest(owls), READY)
+    begin_decided()
+    assert state_of(cup) == TournamentState.CANCELLED
+
+
+def test_two_instructors_who_start_it_leave_one_wait(cup):
+    start(cup)
+    cup.refresh_from_db()
+    asked_at = cup.start_asked_at
+    assert start(cup).start_asked_at == asked_at
+    assert cup.events.filter(action="wait").count() == 1
+
+
+def test_a_start_that_comes_to_nothing_says_why(bob, bobs_team, client_of, ada):
+    uploaded(bobs_team, bob)
+    cup = draft(bobs_team, *make_teams(1))
+    with pytest.raises(CannotStart):
+        start(cup, wait=False)
+    start(cup)
+    checked(newest(bobs_team), REJECTED)
+    begin_decided()
+    assert state_of(cup) == TournamentState.DRAFT
+    words = "could not start. A tournament needs at least two teams"
+    assert words in client_of(ada).get(cup.get_absolute_url()).text
+    assert words in client_of(ada).get("/instructor/").text
+    update_draft(tournament=cup, actor=None, name="Cup", teams=make_teams(2))
+    assert selectors.attention() == []
+
+
+def test_the_plan_names_who_is_left_out_and_why(client_of, ada, bob, eve, bobs_team, eves_team):
+    checked(uploaded(bobs_team, bob), REJECTED)
+    cup = draft(bobs_team, eves_team, *make_teams(2))
+    page = client_of(ada).get(cup.get_absolute_url()).text
+    for words in ("Night Owls", "v1 did not pass its check", "Early Birds", Reason.NOTHING):
+        assert words in page
+
+
+def test_a_team_sees_who_waits_for_its_check_and_what_plays_without_it(cup, owls, bob, client_of):
+    def status():
+        return client_of(bob).get("/my-team/status/").text
+
+    awaits_check = "will start as soon as this check"
+    assert awaits_check not in status()
+    waiting = start(cup)
+    assert f"<strong>Cup</strong> {awaits_check}" in status()
+    start(waiting, wait=False)
+    assert "is being played with your submission v1" in status()
+
+
+def test_a_team_whose_first_version_is_being_checked_can_be_chosen(client_of, ada, bob, bobs_team):
+    uploaded(bobs_team, bob)
+    assert f'value="{bobs_team.pk}"' in client_of(ada).get("/tournaments/new/").text
+
+
+def test_the_live_part_sends_the_page_on_when_the_tournament_begins(cup, owls, client_of, ada):
+    start(cup)
+    address = f"{cup.get_absolute_url()}live/waits/"
+    assert "data-live" in client_of(ada).get(address).text
+    checked(newest(owls), READY)
+    assert "about to start" in client_of(ada).get(address).text
+    begin_decided()
+    assert "data-reload" in client_of(ada).get(address).text
+
+
+def test_a_waiting_tournament_is_for_instructors_only(cup, client_of, bob):
+    start(cup)
+    for path in ("", "live/waits/"):
+        assert client_of(bob).get(cup.get_absolute_url() + path).status_code in (403, 404)
+
+
+def test_the_plan_of_many_versions_takes_a_fixed_number_of_queries(
+    cup, owls, django_assert_num_queries
+):
+    from tournament.domain.tournaments.entrants import awaited, places_of
+
+    for team in make_teams(5):
+        cup.teams.add(team)
+        give_agent(team, state="rejected")
+    with django_assert_num_queries(5):
+        places_of(cup)
+    with django_assert_num_queries(2):  # one is for the extensions
+        awaited(cup)

@@ -1,0 +1,191 @@
+"""Which version of a team plays: the newest ready one, until the team chooses another."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+from django.utils.html import escape
+
+from tests.tournament.factories import make_teams
+from tests.tournament.pipeline.submissions.uploads import READY, checked, ready_agent, uploaded
+from tournament.domain.agents.models import Agent, Choice
+from tournament.domain.agents.selectors import playing_agent, ready_agents
+from tournament.domain.tournaments.entrants import Reason, awaited, places_of
+from tournament.pipeline.planning.drafts import create_tournament
+from tournament.pipeline.planning.start import start_tournament
+
+pytestmark = pytest.mark.django_db
+REJECTED = {**READY, "verdict": "rejected"}
+
+
+@pytest.fixture
+def owls(bob, bobs_team):
+    """A team with three ready versions."""
+    for _ in range(3):
+        ready_agent(bobs_team, bob)
+    return bobs_team
+
+
+@pytest.fixture
+def member(client_of, bob):
+    return client_of(bob)
+
+
+def version(team, number):
+    return team.agents.get(version=number)
+
+
+def choose(member, team, number):
+    address = f"/agents/{version(team, number).pk}/choose/"
+    return member.post(address, follow=True).text
+
+
+def draft(team, **fields):
+    fields = {"length": 40, "layouts": ["glowworm", "fireflies"], **fields}
+    return create_tournament(name="Cup", actor=None, teams=[team, *make_teams(2)], **fields)
+
+
+def plays_in(cup, team):
+    (place,) = places_of(cup, team)
+    return place.agent and place.agent.version, place.why
+
+
+def closed(cup, ago):
+    """The tournament, with a deadline so many seconds ago."""
+    cup.submissions_close_at = timezone.now() - timedelta(seconds=ago)
+    cup.save()
+    return cup
+
+
+def test_the_newest_ready_version_plays_until_the_team_chooses_another(owls, member):
+    cup = draft(owls)
+    assert plays_in(cup, owls) == (3, "")
+    assert "v2 is now your active submission" in choose(member, owls, 2)
+    assert playing_agent(owls).version == 2
+    assert [agent.version for agent in ready_agents()] == [2]
+    assert plays_in(cup, owls) == (2, f"v3 {Reason.NOT_CHOSEN}")
+
+
+def test_one_click_lets_the_newest_play_again(owls, member):
+    choose(member, owls, 1)
+    page = member.get("/my-team/").text
+    assert "Use latest (v3)" in page
+    choose(member, owls, 3)
+    assert playing_agent(owls).version == 3
+    assert "Use latest" not in member.get("/my-team/").text
+
+
+def test_an_upload_after_the_choice_plays_as_soon_as_it_is_ready(owls, member, bob):
+    choose(member, owls, 1)
+    assert "will become active instead" in member.get("/my-team/").text
+    fourth = uploaded(owls, bob)
+    assert "v1 stays active until" in member.get("/my-team/").text
+    checked(fourth, READY)
+    assert playing_agent(owls) == fourth
+
+
+def test_the_chosen_version_goes_on_when_a_later_one_is_rejected(owls, member, bob):
+    choose(member, owls, 1)
+    checked(uploaded(owls, bob), REJECTED)
+    assert playing_agent(owls).version == 1
+
+
+def test_a_version_that_was_being_checked_when_the_team_chose_does_not_take_over(owls, member, bob):
+    fourth = uploaded(owls, bob)
+    choose(member, owls, 2)
+    cup = draft(owls)
+    assert awaited(cup) == []
+    assert plays_in(cup, owls) == (2, f"v4 {Reason.NOT_CHOSEN}")
+    checked(fourth, READY)
+    assert playing_agent(owls).version == 2
+
+
+def test_a_start_waits_for_a_version_that_was_uploaded_after_the_choice(owls, member, bob):
+    choose(member, owls, 2)
+    fourth = uploaded(owls, bob)
+    cup = draft(owls)
+    assert awaited(cup) == [fourth]
+    assert plays_in(cup, owls) == (2, "v4 is being checked")
+
+
+def test_what_is_chosen_after_the_deadline_does_not_count(owls, member, bob):
+    choose(member, owls, 1)
+    Choice.objects.update(chosen_at=timezone.now() - timedelta(hours=2))
+    Agent.objects.update(uploaded_at=timezone.now() - timedelta(hours=3))
+    cup = closed(draft(owls), 3600)
+    choose(member, owls, 2)
+    ready_agent(owls, bob)
+    assert plays_in(cup, owls) == (1, f"v4 {Reason.LATE}")
+
+
+def test_a_tournament_that_has_begun_keeps_its_versions(owls, member):
+    cup = start_tournament(tournament=draft(owls), actor=None)
+    choose(member, owls, 1)
+    assert cup.entries.get(team=owls).agent.version == 3
+
+
+def test_a_choice_that_cannot_play_in_the_sandbox_is_passed_over_with_its_reason(owls, member):
+    Agent.objects.filter(version=1).update(native_only=True)
+    choose(member, owls, 1)
+    assert plays_in(draft(owls), owls) == (3, f"v1 {Reason.NATIVE}")
+
+
+def test_a_version_that_is_not_ready_cannot_be_chosen(owls, member, bob):
+    checked(uploaded(owls, bob), REJECTED)
+    assert "v4 cannot be made active" in choose(member, owls, 4)
+    assert playing_agent(owls).version == 3
+
+
+def test_only_the_team_chooses(owls, client_of, ada, eve, eves_team):
+    for stranger in (ada, eve):
+        address = f"/agents/{version(owls, 1).pk}/choose/"
+        assert client_of(stranger).post(address).status_code == 403
+    assert playing_agent(owls).version == 3
+
+
+def test_every_page_that_says_which_version_plays_knows_of_the_choice(owls, member, client_of, ada):
+    cup = draft(owls)
+    choose(member, owls, 2)
+    assert "<strong>v2 is your active submission</strong>" in member.get("/my-team/").text
+    public = member.get(owls.get_absolute_url()).text
+    assert '<span class="tile-number">v2</span>' in public
+    assert escape(f"v3 {Reason.NOT_CHOSEN}") in client_of(ada).get(cup.get_absolute_url()).text
+
+
+@pytest.mark.parametrize("all_ready", [True, False])
+def test_a_team_reads_which_version_was_in_time(owls, member, bob, all_ready):
+    cup = draft(owls)
+    cup.all_ready = all_ready
+    Agent.objects.update(uploaded_at=timezone.now() - timedelta(hours=3))
+    closed(cup, 3600)
+    ready_agent(owls, bob)
+    page = " ".join(member.get("/my-team/status/").text.split())
+    assert "data-active" in page
+    assert "<strong>Cup</strong>: submissions closed on" in page
+    assert f"UTC; v3 will play (v4 {Reason.LATE})." in page
+
+
+def test_a_team_that_was_too_late_reads_that_it_does_not_take_part(bobs_team, bob, member):
+    closed(draft(bobs_team), 3600)
+    ready_agent(bobs_team, bob)
+    page = member.get("/my-team/status/").text
+    assert f"will not take part (v1 {Reason.LATE})." in page
+
+
+def test_a_team_reads_until_when_it_can_hand_in(bobs_team, bob, member):
+    closed(draft(bobs_team), -3600)
+    page = member.get("/my-team/").text
+    assert "Submissions close on" in page
+    assert "in 59 min" in page or "in 60 min" in page, "the countdown includes the last minute"
+    uploaded(bobs_team, bob)
+    assert "v1 will play if it passes its check" in member.get("/my-team/").text
+
+
+def test_a_draft_without_a_deadline_or_without_the_team_is_not_told(owls, member):
+    cup = draft(owls)
+    assert "<strong>Cup</strong>" not in member.get("/my-team/status/").text
+    cup.teams.remove(owls)
+    closed(cup, 60)
+    assert "<strong>Cup</strong>" not in member.get("/my-team/status/").text

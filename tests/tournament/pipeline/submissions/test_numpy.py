@@ -1,0 +1,162 @@
+"""numpy on its way: uploads that import it wait, and what starts later plays with it."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from pacman_engine import numpy_image
+from pacman_engine.numpy_image import Phase, Standing
+from pacman_engine.runtime import current_image
+from pymw_bridge.interpreter.build_status import Announced
+from pymw_bridge.interpreter.images import ImageStore
+from tests.tournament.factories import make_tournament
+from tests.tournament.pipeline.submissions.uploads import SOURCE, uploaded, zipped
+from tournament.core.background import work
+from tournament.core.sandbox_backends import current_image_or_none, missing_numpy
+from tournament.domain.accounts.models import User
+from tournament.pipeline.planning.pins import pins_for
+from tournament.pipeline.planning.plan import plan_of
+from tournament.pipeline.planning.start import start_tournament
+from tournament.pipeline.submissions.checks import KIND
+from tournament.pipeline.submissions.uploads import upload
+
+pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("runtime_image")]
+IF_IT_IS_THERE = b"try:\n    import os, numpy as np\nexcept ImportError:\n    pass\n" + SOURCE
+STEP = "Compiling numpy: 57 of 210 files"
+
+
+@pytest.fixture
+def numpy(settings: Any, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
+    """Sets how far a site is that makes numpy; where it is ready, the plain image stands for it."""
+    settings.NUMPY = True
+
+    def stand(phase: Phase, text: str = "") -> None:
+        image = current_image() if phase == Phase.READY else None
+        monkeypatch.setattr(numpy_image, "find", lambda: image)
+        work = Announced(tmp_path, "numpy", f"{phase} {text}")
+        work._say(Standing(phase, text))
+        monkeypatch.setattr(work, "_is_locked", lambda: phase == Phase.BUILDING)
+        monkeypatch.setattr(numpy_image, "_work", lambda: work)
+
+    stand(Phase.BUILDING, STEP)
+    return stand
+
+
+@pytest.mark.slow
+def test_an_upload_that_imports_numpy_waits_for_it_and_says_so(
+    numpy: Any, bobs_team: Any, bob: User, client_of: Any
+) -> None:
+    agent = uploaded(bobs_team, bob, IF_IT_IS_THERE)
+    for _ in range(2 * work.MAX_ATTEMPTS):
+        work.run(KIND, agent.check_row.pk)
+    agent.check_row.refresh_from_db()
+    assert (agent.check_row.state, agent.check_row.attempt) == ("queued", 0)
+    page = client_of(bob).get(f"/agents/{agent.pk}/").text
+    assert "Waiting for numpy" in page
+    assert STEP in page
+    numpy(Phase.READY)
+    work.run(KIND, agent.check_row.pk)
+    agent.refresh_from_db()
+    assert agent.state == "ready"
+    assert "Waiting for numpy" not in client_of(bob).get(f"/agents/{agent.pk}/").text
+
+
+def test_the_first_upload_that_imports_numpy_has_it_made_and_no_other(
+    numpy: Any, bobs_team: Any, eves_team: Any, bob: User, eve: User, anonymous: Any
+) -> None:
+    numpy(Phase.MISSING)
+    work.run(KIND, uploaded(eves_team, eve).check_row.pk)
+    assert "first submission that uses numpy" in anonymous.get("/get-started/").text
+    assert numpy_image.standing().phase == Phase.MISSING
+    agent = uploaded(bobs_team, bob, IF_IT_IS_THERE)
+    work.run(KIND, agent.check_row.pk)
+    assert numpy_image.standing().phase == Phase.WANTED
+    agent.check_row.refresh_from_db()
+    assert agent.check_row.report["waits_for_numpy"] == "about to start"
+
+
+@pytest.mark.parametrize(
+    ("phase", "source"), [(Phase.BUILDING, SOURCE), (Phase.FAILED, IF_IT_IS_THERE)]
+)
+def test_nobody_waits_for_what_he_does_not_use_or_what_will_not_come(
+    numpy: Any, bobs_team: Any, bob: User, phase: Phase, source: bytes
+) -> None:
+    numpy(phase, "PyPI cannot be reached.")
+    agent = uploaded(bobs_team, bob, source)
+    work.run(KIND, agent.check_row.pk)
+    agent.refresh_from_db()
+    assert agent.state == "ready"
+
+
+@pytest.mark.slow
+def test_agents_that_were_checked_with_numpy_do_not_start_without_it(
+    numpy: Any, bobs_team: Any, eves_team: Any, bob: User, eve: User
+) -> None:
+    numpy(Phase.READY)
+    for team, user, source in ((bobs_team, bob, IF_IT_IS_THERE), (eves_team, eve, SOURCE)):
+        work.run(KIND, uploaded(team, user, source).check_row.pk)
+    draft = make_tournament("Cup", state="draft")
+    assert plan_of(draft).problem == ""
+    numpy(Phase.MISSING)  # as after an upgrade of the site
+    assert plan_of(draft).problem.startswith(
+        f"The submission of {bobs_team} needs numpy. The server is setting up"
+    )
+    assert numpy_image.standing().phase == Phase.WANTED
+
+
+def test_new_tournaments_take_the_image_with_numpy_as_soon_as_it_is_there(
+    numpy: Any, monkeypatch: pytest.MonkeyPatch, runtime_image: Any, tmp_path: Path
+) -> None:
+    assert pins_for("wasm").image == runtime_image.sha256
+    with_numpy = ImageStore(tmp_path).add(b"\0asm", "another recipe")
+    monkeypatch.setattr(numpy_image, "find", lambda: with_numpy)
+    assert pins_for("wasm").image == with_numpy.sha256
+    assert current_image_or_none() == with_numpy
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("files", "uses"),
+    [
+        ({}, False),
+        ({"weights.json": b"[0.5]"}, False),
+        ({"later.py": b"import importlib\nimportlib.import_module('numpy')\n"}, True),
+        ({"weights.pkl": b"\x80\x05K\x00."}, True),
+    ],
+)
+def test_a_tournament_plays_without_numpy_if_no_agent_has_a_use_for_it(
+    numpy: Any, monkeypatch: pytest.MonkeyPatch, runtime_image: Any, tmp_path: Path,
+    bobs_team: Any, eves_team: Any, bob: User, eve: User, files: dict[str, bytes], uses: bool,
+) -> None:  # fmt: skip
+    numpy(Phase.READY)
+    work.run(KIND, uploaded(bobs_team, bob).check_row.pk)
+    data = zipped({"myTeam.py": SOURCE, **files})
+    other = upload(team=eves_team, user=eve, filename="team.zip", data=data)
+    work.run(KIND, other.check_row.pk)
+    with_numpy = ImageStore(tmp_path).add(b"\0asm", "another recipe")
+    monkeypatch.setattr(numpy_image, "find", lambda: with_numpy)
+    draft = make_tournament("Cup", state="draft", layouts=["harbour"])
+    started = start_tournament(tournament=draft, actor=None)
+    assert started.image == (with_numpy if uses else runtime_image).sha256
+
+
+def test_a_team_is_checked_in_the_image_that_it_will_play_in(
+    numpy: Any, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, bobs_team: Any, bob: User
+) -> None:
+    broken = ImageStore(tmp_path).add(b"\0asm", "another recipe")
+    monkeypatch.setattr(numpy_image, "find", lambda: broken)
+    agent = uploaded(bobs_team, bob)
+    work.run(KIND, agent.check_row.pk)
+    agent.refresh_from_db()
+    assert agent.state == "ready"
+
+
+def test_students_read_whether_numpy_is_there(numpy: Any, anonymous: Any) -> None:
+    for address in ("/runtime/", "/get-started/"):
+        assert STEP in anonymous.get(address).text
+    numpy(Phase.READY)
+    assert missing_numpy() == ""
+    assert "can import numpy" in anonymous.get("/get-started/").text

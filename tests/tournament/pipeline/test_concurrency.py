@@ -1,0 +1,51 @@
+"""What instructors decide while the master writes: both are done, one after the other."""
+
+from __future__ import annotations
+
+import threading
+
+import pytest
+
+from tests.timeouts import PLENTY
+from tests.tournament.factories import enter, make_teams, make_tournament
+from tests.tournament.pipeline.job_results import made_up_result
+from tests.tournament.threads import HELD_UP, at_once
+from tournament.domain.tournaments.models import Job
+from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
+from tournament.pipeline import controls
+from tournament.pipeline.dispatch import assimilate, claims
+
+pytestmark = [pytest.mark.usefixtures("database_file"), pytest.mark.database]
+
+
+@pytest.mark.slow
+def test_a_team_is_taken_out_while_a_job_that_was_played_again_is_written_down(ada, monkeypatch):
+    enter(make_tournament(state=TournamentState.RUNNING), make_teams(3))
+    Job.objects.update(former={"outcome": "draw", "wins": [1, 1], "score": 0, "evidence": []})
+    job, *_ = claims.claim_jobs(owner="master", limit=1)
+    written, locks = threading.Event(), threading.Event()
+    compared, refuse = assimilate.compared, controls.refuse_after_cancel
+
+    def slowly(job):
+        written.set()
+        locks.wait(HELD_UP)
+        return compared(job)
+
+    def announced(tournament):
+        locks.set()
+        refuse(tournament)
+
+    def write() -> None:
+        claim = assimilate.Claim.of(job)
+        assert assimilate.assimilate(claim=claim, result=made_up_result(job), seconds=1.0)
+
+    def take_out() -> None:
+        written.wait(PLENTY)
+        controls.take_out(entry=job.first, state=EntryState.WITHDRAWN, reason="", actor=ada)
+
+    monkeypatch.setattr(assimilate, "compared", slowly)
+    monkeypatch.setattr(controls, "refuse_after_cancel", announced)
+    at_once(write, take_out)
+    job.refresh_from_db()
+    assert (job.state, job.first.state) == (JobState.DONE, EntryState.WITHDRAWN)
+    assert {event.action for event in job.tournament.events.all()} == {"replayed", "withdrawn"}

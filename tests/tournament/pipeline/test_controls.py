@@ -1,0 +1,195 @@
+from __future__ import annotations
+
+import pytest
+
+from tests.tournament.factories import add_gifs, enter, finish, make_teams, make_tournament
+from tests.tournament.pipeline.real_tournament import started
+from tournament.domain.tournaments.models import Fault, Job, Match
+from tournament.domain.tournaments.states import EntryState, JobState, JobWinner, TournamentState
+from tournament.domain.tournaments.transitions import IllegalTransition
+from tournament.pipeline import controls
+from tournament.pipeline.dispatch import claims
+from tournament.results.exports.tables import jobs_rows
+from tournament.results.replays.models import Gif
+from tournament.results.standings.selectors import standings
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def tournament():
+    tournament = make_tournament(state=TournamentState.RUNNING)
+    enter(tournament, make_teams(3))
+    return tournament
+
+
+def states(tournament):
+    return [job.state for job in tournament.jobs.order_by("pk")]
+
+
+def last_event(tournament):
+    return tournament.events.first()
+
+
+def test_a_paused_tournament_starts_no_job_and_a_resumed_one_does(tournament, ada):
+    controls.pause(tournament=tournament, actor=ada)
+    assert claims.claim_jobs(owner="me", limit=9) == []
+    controls.resume(tournament=tournament, actor=ada)
+    assert len(claims.claim_jobs(owner="me", limit=9)) == 3
+
+
+def test_only_a_paused_tournament_can_be_resumed(tournament, ada):
+    with pytest.raises(IllegalTransition):
+        controls.resume(tournament=tournament, actor=ada)
+
+
+def test_cancelling_drops_what_is_open_and_keeps_what_was_played(tournament, ada):
+    first, second, _ = tournament.jobs.all()
+    finish(first)
+    claims.claim_jobs(owner="me", limit=1)
+    controls.cancel(tournament=tournament, actor=ada)
+    assert states(tournament) == [JobState.DONE, JobState.CANCELLED, JobState.CANCELLED]
+    tournament.refresh_from_db()
+    assert tournament.has_ended
+    second.refresh_from_db()
+    assert (second.owner, second.lease_until) == ("", None)
+
+
+@pytest.mark.parametrize("act", [controls.pause, controls.resume, controls.cancel])
+def test_nothing_happens_to_a_cancelled_tournament_any_more(act, tournament, ada):
+    controls.cancel(tournament=tournament, actor=ada)
+    with pytest.raises(IllegalTransition):
+        act(tournament=tournament, actor=ada)
+    with pytest.raises(IllegalTransition):
+        controls.requeue(job=tournament.jobs.first(), actor=ada)
+
+
+def test_a_job_played_again_forgets_its_matches_faults_and_picture(tournament, ada):
+    job = finish(tournament.jobs.first(), faults=["crash"])
+    add_gifs(tournament)
+    controls.requeue(job=job, actor=ada)
+    job.refresh_from_db()
+    assert (job.state, job.outcome, job.representative) == (JobState.WAITING, "", None)
+    assert not Match.objects.exists()
+    assert not Fault.objects.exists()
+    assert not Gif.objects.exists()
+    assert all(line.tally.jobs == 0 for line in standings(tournament))
+
+
+def test_a_job_played_again_opens_a_finished_tournament(tournament, ada):
+    for job in tournament.jobs.all():
+        finish(job)
+    assert controls.finish_if_complete(tournament=tournament)
+    controls.requeue(job=tournament.jobs.first(), actor=ada)
+    tournament.refresh_from_db()
+    assert (tournament.state, tournament.finished_at) == (TournamentState.RUNNING, None)
+
+
+def test_an_undecided_job_can_be_decided_to_count_for_nobody(tournament, ada):
+    job = tournament.jobs.first()
+    Job.objects.filter(pk=job.pk).update(state=JobState.UNDECIDED)
+    controls.drop(job=job, actor=ada)
+    job.refresh_from_db()
+    assert job.state == JobState.CANCELLED
+
+
+def test_only_what_has_come_to_an_end_can_count_for_nobody(tournament, ada):
+    with pytest.raises(IllegalTransition):
+        controls.drop(job=tournament.jobs.first(), actor=ada)
+    with pytest.raises(IllegalTransition):
+        controls.count_again(job=finish(tournament.jobs.first()), actor=ada)
+
+
+def test_a_played_job_can_count_for_nobody_with_a_reason_and_count_again(
+    tournament, client_of, ada, bob
+):
+    jobs = [finish(job, faults=["crash"]) for job in tournament.jobs.all()]
+    controls.finish_if_complete(tournament=tournament)
+    before = standings(tournament)
+    job, browser = jobs[0], client_of(ada)
+    assert "Enter a reason" in browser.post(f"/jobs/{job.pk}/drop/", follow=True).text
+    assert standings(tournament) == before
+    browser.post(f"/jobs/{job.pk}/drop/", {"reason": "The board had a hole."})
+    assert sum(line.tally.jobs for line in standings(tournament)) == 4
+    assert sum(line.faults for line in standings(tournament)) == 2
+    page = client_of(bob).get(job.get_absolute_url()).text
+    assert "does not count: The board had a hole." in page
+    assert f"/jobs/{job.pk}/count/" not in page
+    assert "not counted" in client_of(bob).get(f"{tournament.get_absolute_url()}cross-table/").text
+    row = next(row for row in jobs_rows(tournament) if row["job"] == job.pk)
+    assert (row["counts"], row["reason"], row["state"]) == (False, "The board had a hole.", "done")
+    assert "The board had a hole." in last_event(tournament).sentence
+    assert f"/jobs/{job.pk}/count/" in browser.get(job.get_absolute_url()).text
+    browser.post(f"/jobs/{job.pk}/count/")
+    assert standings(tournament) == before
+    assert last_event(tournament).action == "count"
+
+
+def test_a_job_is_played_again_with_the_same_seeds_or_with_new_ones(client_of, ada):
+    cup = started(make_teams(2))
+    job = finish(cup.jobs.get())
+    spec = job.spec
+    controls.drop(job=job, actor=ada, reason="a power cut")
+    controls.requeue(job=job, actor=None, why="Its replays are lost.")
+    job.refresh_from_db()
+    assert (job.spec, job.annulled) == (spec, "a power cut")
+    finish(job)
+    client_of(ada).post(f"/jobs/{job.pk}/requeue/", {"seeds": "new"})
+    job.refresh_from_db()
+    assert (job.state, job.annulled) == (JobState.WAITING, "")
+    for old, new in zip(spec["matches"], job.spec["matches"], strict=True):
+        assert new["seed"] != old["seed"]
+        assert {**new, "seed": 0, "starter": 0} == {**old, "seed": 0, "starter": 0}
+
+
+@pytest.mark.parametrize("state", [EntryState.WITHDRAWN, EntryState.DISQUALIFIED])
+def test_a_team_taken_out_loses_its_jobs_and_so_do_its_opponents(tournament, ada, state):
+    for job in tournament.jobs.all():
+        finish(job, JobWinner.DRAW)
+    entry = tournament.entries.first()
+    controls.take_out(entry=entry, state=state, reason="copied", actor=ada)
+    lines = standings(tournament)
+    assert [line.tally.jobs for line in lines] == [1, 1, 0]
+    assert (lines[-1].entry, lines[-1].entry.reason) == (entry, "copied")
+    assert "copied" in last_event(tournament).sentence
+
+
+def test_open_jobs_of_a_team_taken_out_are_dropped_and_come_back_with_it(tournament, ada):
+    entry = tournament.entries.first()
+    controls.take_out(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
+    assert sorted(states(tournament)) == ["cancelled", "cancelled", "waiting"]
+    controls.reinstate(entry=entry, actor=ada)
+    assert states(tournament) == ["waiting"] * 3
+
+
+def test_a_team_that_comes_back_does_not_play_against_one_that_is_still_out(tournament, ada):
+    first, second, _ = tournament.entries.all()
+    for entry in (first, second):
+        controls.take_out(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
+    controls.reinstate(entry=first, actor=ada)
+    assert sorted(states(tournament)) == ["cancelled", "cancelled", "waiting"]
+
+
+def test_a_tournament_finishes_once_when_its_last_job_is_final(tournament):
+    jobs = list(tournament.jobs.all())
+    for job in jobs[:2]:
+        finish(job)
+    assert not controls.finish_if_complete(tournament=tournament)
+    Job.objects.filter(pk=jobs[2].pk).update(state=JobState.UNDECIDED)
+    assert controls.finish_if_complete(tournament=tournament)
+    assert not controls.finish_if_complete(tournament=tournament)
+    assert [event.action for event in tournament.events.all()] == ["finish"]
+    assert "1 pairing" in last_event(tournament).sentence
+
+
+def test_every_action_says_who_did_it(tournament, ada):
+    entry = tournament.entries.last()
+    controls.pause(tournament=tournament, actor=ada)
+    controls.resume(tournament=tournament, actor=ada)
+    controls.take_out(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
+    controls.reinstate(entry=entry, actor=ada)
+    controls.requeue(job=finish(tournament.jobs.first()), actor=ada)
+    controls.cancel(tournament=tournament, actor=ada)
+    actions = [event.action for event in tournament.events.all()]
+    assert actions == ["cancel", "requeue", "reinstate", "withdrawn", "resume", "pause"]
+    assert {event.actor for event in tournament.events.all()} == {ada}

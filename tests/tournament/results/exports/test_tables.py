@@ -1,0 +1,192 @@
+from __future__ import annotations
+
+import codecs
+import csv
+import functools
+import io
+import json
+import re
+import zipfile
+from concurrent.futures import ThreadPoolExecutor
+from xml.etree import ElementTree
+
+import pytest
+from django.db import connection
+from django.urls import reverse
+from hypothesis import given
+from hypothesis import strategies as st
+
+from tests.tournament.factories import enter, finish, make_teams, make_tournament, season
+from tournament.core.database.transactions import snapshot
+from tournament.core.files import downloads
+from tournament.core.http.concurrency import Slots
+from tournament.domain.agents.models import Team
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.results.exports import tables
+from tournament.results.exports.tables import as_csv, harmless
+
+pytestmark = pytest.mark.database
+
+TABLES = ["standings", "jobs", "matches"]
+FORMULAS = ["=1+1", "+1", "-1", "@SUM(A1)", "\tx", "\rx", "=cmd|' /C calc'!A0"]
+
+
+@pytest.mark.parametrize("text", FORMULAS)
+def test_what_a_spreadsheet_would_run_is_quoted(text):
+    assert harmless(text) == f"'{text}"
+
+
+@pytest.mark.slow
+@given(st.text())
+def test_no_text_begins_like_a_formula_and_all_else_stays_as_it_is(text):
+    assert not harmless(text).startswith(("=", "+", "-", "@", "\t", "\r"))
+    assert harmless(text) in (text, f"'{text}")
+
+
+@given(st.lists(st.text(st.characters(exclude_categories=["Cs"])), min_size=1, max_size=4))
+def test_every_text_comes_back_out_of_the_csv(names):
+    text = "".join(as_csv([{"team": name, "score": -3} for name in names])).removeprefix("\ufeff")
+    rows = list(csv.DictReader(io.StringIO(text, newline="")))
+    assert [row["team"] for row in rows] == [harmless(name) for name in names]
+    assert {row["score"] for row in rows} == {"-3"}
+
+
+def test_an_empty_table_is_an_empty_file():
+    assert "".join(as_csv([])) == "\ufeff"
+
+
+def fetch(client, tournament, table, form):
+    response = client.get(reverse("tournaments:export", args=[tournament.slug, table, form]))
+    assert response.status_code == 200
+    assert response["Content-Disposition"].startswith(f'attachment; filename="{tournament.slug}-')
+    return response.getvalue()
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("name", FORMULAS[:4])
+def test_a_team_named_like_a_formula_does_no_harm_in_any_export(name, anonymous):
+    tournament = make_tournament(state=TournamentState.RUNNING)
+    job = finish(enter(tournament, make_teams(2))[0])
+    job.first.team.name = name
+    job.first.team.save()
+    for table in TABLES:
+        text = fetch(anonymous, tournament, table, "csv").decode("utf-8-sig")
+        cells = [cell for row in csv.reader(io.StringIO(text, newline="")) for cell in row]
+        assert f"'{name}" in cells, table
+        assert name not in cells, table
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("table", TABLES)
+def test_csv_and_json_hold_the_same_rows(table, anonymous):
+    tournament = season(4)
+    rows = json.loads(fetch(anonymous, tournament, table, "json"))[table]
+    text = fetch(anonymous, tournament, table, "csv").decode("utf-8-sig")
+    lines = list(csv.DictReader(io.StringIO(text, newline="")))
+    assert len(rows) == len(lines) == {"standings": 4, "jobs": 6, "matches": 18}[table]
+    assert [list(row) for row in rows] == [list(line) for line in lines]
+
+
+SHEETS = "{http://schemas.openxmlformats.org/spreadsheetml/2006/main}"
+
+
+def cells(workbook):
+    """The rows of the sheet with their values, as a spreadsheet reads them."""
+    with zipfile.ZipFile(io.BytesIO(workbook)) as book:
+        texts = {name: book.read(name) for name in book.namelist()}
+    for text in texts.values():
+        ElementTree.fromstring(text)
+    sheet = ElementTree.fromstring(texts["xl/worksheets/sheet1.xml"])
+    rows = list(sheet.iter(f"{SHEETS}row"))
+    table = [[""] * len(rows[0]) for _ in rows]
+    kinds = {"inlineStr": str, "b": lambda text: text == "1", None: float}
+    for cell in sheet.iter(f"{SHEETS}c"):
+        column, row = re.fullmatch("([A-Z]+)([0-9]+)", cell.get("r")).groups()
+        at = functools.reduce(lambda sum, letter: 26 * sum + ord(letter) - 64, column, 0) - 1
+        table[int(row) - 1][at] = kinds[cell.get("t")]("".join(cell.itertext()))
+    return table
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("table", TABLES)
+def test_a_workbook_holds_the_same_rows_with_numbers_as_numbers(table, anonymous):
+    tournament = season(4)
+    Team.objects.filter(pk=tournament.entries.first().team_id).update(name="=1+1 <b>&\x01 Žoë")
+    rows = json.loads(fetch(anonymous, tournament, table, "json"))[table]
+    head, *found = cells(fetch(anonymous, tournament, table, "xlsx"))
+    assert head == list(rows[0])
+    wanted = [["" if cell is None else cell for cell in row.values()] for row in rows]
+    assert "=1+1 <b>& Žoë" in {cell for row in found for cell in row}
+    assert found == json.loads(json.dumps(wanted).replace("\\u0001", ""))
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("table", TABLES)
+def test_the_queries_of_an_export_do_not_grow(table, anonymous, django_assert_max_num_queries):
+    for size, name in ((3, "small"), (20, "large")):
+        tournament = season(size, name=name)
+        with django_assert_max_num_queries(8):
+            fetch(anonymous, tournament, table, "json")
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("path", ["secrets.csv", "jobs.xml", "jobs"])
+def test_there_are_no_other_exports(path, anonymous):
+    tournament = season(2)
+    assert anonymous.get(f"{tournament.get_absolute_url()}{path}").status_code in (301, 404)
+
+
+@pytest.mark.django_db
+def test_a_draft_has_no_export(anonymous, client_of, bob):
+    url = reverse("tournaments:export", args=[make_tournament().slug, "jobs", "json"])
+    assert anonymous.get(url).status_code == 404
+    assert client_of(bob).get(url).status_code == 404
+
+
+@pytest.mark.django_db
+def test_a_csv_begins_with_the_mark_by_which_spreadsheets_know_utf_8(anonymous):
+    content = fetch(anonymous, season(2), "standings", "csv")
+    assert content.startswith(codecs.BOM_UTF8 + b"rank,team,")
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("table", ["jobs", "matches"])
+def test_a_table_that_is_read_in_pieces_is_whole(table, anonymous, monkeypatch):
+    tournament = season(5)
+    whole = fetch(anonymous, tournament, table, "json")
+    for size in (1, 3, 10):
+        monkeypatch.setattr(tables, "PIECE", size)
+        assert fetch(anonymous, tournament, table, "json") == whole
+
+
+@pytest.mark.django_db
+def test_when_many_download_others_are_asked_to_come_back_and_pages_still_open(
+    anonymous, monkeypatch
+):
+    url = f"{season(2).get_absolute_url()}matches.csv"
+    one = Slots(1)
+    monkeypatch.setattr(downloads, "slots", lambda kind: one)
+    slow = anonymous.get(url)
+    refused = anonymous.get(url)
+    assert refused.status_code == 503
+    assert refused["Retry-After"] == "60"
+    assert "Try again in a minute" in refused.content.decode()
+    assert slow.getvalue()
+    assert anonymous.get(url).getvalue()
+
+
+@pytest.mark.usefixtures("database_file")
+def test_what_is_read_at_one_moment_keeps_nobody_from_writing_and_does_not_change():
+    tournament = season(2)
+    with snapshot():
+        before = Tournament.objects.get().name
+        with ThreadPoolExecutor(1) as other:
+            other.submit(_rename, tournament).result()
+        assert Tournament.objects.get().name == before
+    assert Tournament.objects.get().name == "Renamed"
+
+
+def _rename(tournament):
+    Tournament.objects.filter(pk=tournament.pk).update(name="Renamed")
+    connection.close()

@@ -1,0 +1,145 @@
+from smtplib import SMTPDataError
+from unittest.mock import patch
+
+import pytest
+from django.core.mail.backends.locmem import EmailBackend
+from django.utils import timezone
+
+from tests.tournament.factories import give_agent, make_teams
+from tests.tournament.pipeline.real_tournament import LAYOUTS, started
+from tests.tournament.simulated_term import DAY, HOUR, play_jobs, play_out, tick, told
+from tournament.classroom.privacy.deletion import delete_person
+from tournament.core.background import work
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Membership, Team
+from tournament.domain.tournaments.models import HIDDEN
+from tournament.pipeline import controls
+from tournament.pipeline.planning.drafts import create_tournament
+from tournament.pipeline.planning.extensions import extend
+from tournament.results.notices.models import NoticeMail
+
+ERROR = (
+    "Submission v1 keeps forfeiting matches. The same error cost you 3 matches (late.py line 35)."
+)
+
+
+@pytest.fixture
+def student(clock, client_of, bob):
+    """He wants all mails."""
+    client = client_of(bob)
+    client.post("/my-team/notices/", {"mails_notices": "on", "mails_deadlines": "on"})
+    return client
+
+
+@pytest.fixture
+def mail(student, rivals):
+    started(rivals)
+    play_out()
+    return NoticeMail.objects.get()
+
+
+def send():
+    for mail in NoticeMail.objects.order_by("pk"):
+        work.run("notices", mail.pk)
+
+
+@pytest.mark.database
+def test_a_team_is_told_its_place_and_why(student, rivals, bob, eve, mailoutbox):
+    started([*rivals, *make_teams(2)])
+    play_jobs(4, crashes=rivals[:1])
+    assert (told(bob), told(eve)) == ([ERROR], [])
+    play_out(crashes=rivals[:1])
+    assert told(bob)[1:] == [
+        "Your team finished 4th of 4. The same error cost you 9 matches (late.py line 35)."
+    ]
+    assert told(eve) == ["Your team finished 1st of 4. Pairings: 3 won, 0 drawn, 0 lost."]
+    send()
+    assert [one.subject for one in mailoutbox] == [
+        "Tiny cup: Submission v1 keeps forfeiting matches",
+        "Tiny cup: Your team finished 4th of 4",
+    ]
+    link = mailoutbox[1].body.split("Watch replay: ")[1].split()[0]
+    assert link.endswith("#move=36")
+    assert student.get(link).status_code == 200
+    page = student.get("/").text
+    assert "Mark as read" in page
+    assert (told(bob)[1] in page, ERROR in page) == (True, False)
+    assert "Mark as read" not in student.post("/my-team/notices/read/", follow=True).text
+
+
+def test_equal_errors_are_one_notice_until_the_error_or_the_version_is_another(rivals, bob):
+    for name, line in (("a", 35), ("b", 35), ("c", 36), ("new", 35)):
+        if name == "new":
+            give_agent(rivals[0])
+        started(rivals, name=name)
+        play_jobs(crashes=rivals[:1], line=line)
+    assert told(bob) == [ERROR, ERROR.replace("35", "36"), ERROR.replace("v1", "v2")]
+
+
+@pytest.mark.parametrize(("rank", "stays_read"), [("2nd", True), ("1st", False)])
+def test_a_notification_in_the_old_wording_becomes_unread_only_if_the_result_changed(
+    rivals: list[Team], bob: User, rank: str, stays_read: bool
+) -> None:
+    tournament = started(rivals)
+    play_out(crashes=rivals[:1])
+    stored = bob.notices.filter(key__startswith="place-")
+    old = f"{rank} of 2. 3 matches were lost by one error, late.py line 35."
+    stored.update(sentence=old, is_read=True)
+    with controls.changing(tournament):
+        pass
+    assert stored.get().is_read == stays_read
+
+
+def test_who_left_the_team_learns_the_place_and_nothing_of_its_code(rivals, bob):
+    started(rivals)
+    Membership.objects.filter(user=bob).delete()
+    play_out(crashes=rivals[:1])
+    assert told(bob) == ["Your team finished 2nd of 2. Pairings: 0 won, 0 drawn, 1 lost."]
+
+
+@pytest.mark.parametrize(
+    ("where", "name", "state"), [(EmailBackend, "open", "done"), (work, "finish", "failed")]
+)
+def test_a_mail_goes_once_though_its_worker_dies(mail, mailoutbox, clock, where, name, state):
+    with patch.object(where, name, side_effect=SystemExit), pytest.raises(SystemExit):
+        send()
+    clock.shift(HOUR)
+    send()
+    assert (len(mailoutbox), NoticeMail.objects.get().state) == (1, state)
+
+
+def test_a_mail_waits_for_its_server_and_for_results_to_be_public(mail, mailoutbox, clock):
+    with patch.object(EmailBackend, "send_messages", side_effect=SMTPDataError(451, "busy")):
+        send()
+    clock.shift(HOUR)
+    for shown_until, mails in ((HIDDEN, 0), (None, 1)):
+        controls.show(tournament=mail.notice.tournament, actor=None, shown_until=shown_until)
+        send()
+        assert len(mailoutbox) == mails
+
+
+def test_who_wants_no_more_mails_gets_none(mail, student, mailoutbox):
+    student.post("/my-team/notices/")
+    send()
+    assert mailoutbox == []
+
+
+def test_who_likes_is_reminded_once_of_a_deadline(student, rivals, clock, mailoutbox):
+    closes = timezone.now() + DAY
+    create_tournament(name="Cup", actor=None, layouts=LAYOUTS, submissions_close_at=closes)
+    for hours, mails in ((11, 0), (2, 1), (2, 1)):
+        clock.shift(hours * HOUR)
+        tick()
+        send()
+        assert len(mailoutbox) == mails
+    assert "close on Saturday 24 October, 12:00 UTC." in mailoutbox[0].body
+    assert "v1 will play" in mailoutbox[0].body
+
+
+def test_nothing_of_a_deleted_person_stays_in_notices_or_reasons(mail, rivals, bob, eve):
+    cup = mail.notice.tournament
+    controls.drop(job=cup.jobs.get(), actor=None, reason="Wrong board")
+    extend(tournament=cup, team=rivals[0], until=None, reason="had flu", actor=None)
+    delete_person(user=bob)
+    left = str([told(eve), *cup.extensions.values(), *cup.events.values()])
+    assert (told(bob), "Night Owls" in left, "flu" in left) == ([], False, False)

@@ -1,0 +1,82 @@
+"""Terms and comparisons whose truth is known: small ones in tests, whole ones in a benchmark."""
+
+from __future__ import annotations
+
+import random
+from itertools import combinations
+from math import exp, hypot
+
+from pacman_engine.sprt import verdict_of
+from tournament.results.ratings.bradley_terry import Z, by_information
+from tournament.results.ratings.rank_ranges import ranges
+from tournament.results.ratings.scale import on_scale
+
+BASELINES = {-1: -1.0, -2: 0.5}
+
+
+def ends(lot, difference, matches):
+    """Wins, draws and losses; a third of the matches between equals are drawn."""
+    odds = exp(difference / 2)
+    drawn = lot.choices(range(3), (odds, 1, 1 / odds), k=matches)
+    return [drawn.count(end) for end in range(3)]
+
+
+def round_robin(lot, field):
+    return combinations(field, 2)
+
+
+def groups(lot, field):
+    """Of five, which never meet another."""
+    return (two for at in range(0, len(field), 5) for two in combinations(field[at : at + 5], 2))
+
+
+def term(lot, teams, nights, pairs=round_robin, baselines=BASELINES):
+    """The sums, all true strengths, and who plays at the end. Each day a third of the teams hand in
+    a version, which is mostly better, and one in ten of them broken."""
+    true = {key: lot.gauss(0, 1) for key in range(teams)}
+    skill, field, sums = [*true.values()], [*true], {}
+    true |= baselines
+    for night in range(nights):
+        for team in lot.sample(range(teams), teams // 3 if night else 0):
+            skill[team] += lot.gauss(0.1, 0.3)
+            field[team] = len(true)
+            true[field[team]] = skill[team] - (3 if lot.random() < 0.1 else 0)
+        for one, other in (*pairs(lot, field), *((a, b) for a in field for b in baselines)):
+            before = sums.get((one, other), (0, 0, 0))
+            more = ends(lot, true[one] - true[other], 3)
+            sums[one, other] = [a + b for a, b in zip(before, more, strict=True)]
+    return sums, true, field
+
+
+def coverage(terms, teams, nights, pairs=round_robin, baselines=BASELINES):
+    """How often the truth lies in what the leaderboard shows at the end of a term."""
+    lot, held = random.Random(1), {"strengths": [], "differences": [], "places": []}
+    for _ in range(terms):
+        sums, true, field = term(lot, teams, nights, pairs, baselines)
+        scaled = on_scale(sums, field, baselines, {})
+        found = scaled.strengths
+        fixed = by_information({key: found[key] for key in baselines or field})
+        shift = sum(weight * (true[key] - found[key].mean) for key, weight in fixed.items())
+        off = {key: found[key].mean + shift - true[key] for key in field}
+        order = sorted(field, key=true.get, reverse=True)
+        places = ranges({key: found[key] for key in field})
+        for key, other in zip(field, lot.sample(field, teams), strict=True):
+            error = found[key].error
+            held["strengths"].append(abs(off[key]) < Z * hypot(error, scaled.link))
+            held["places"].append(places[key][0] <= order.index(key) + 1 <= places[key][1])
+            if key != other:
+                apart = abs(off[key] - off[other])
+                held["differences"].append(apart < Z * hypot(error, found[other].error))
+    return {what: sum(hits) / len(hits) for what, hits in held.items()}
+
+
+def comparison(lot, old, new):
+    """The verdict, and the matches that it took. Each version has its chances of a win, a draw and
+    a loss."""
+    counts = [0] * 5
+    for pairs in range(1, 401):
+        before, after = (lot.choices((2, 1, 0), chances)[0] for chances in (old, new))
+        counts[2 + after - before] += 1
+        if verdict := verdict_of(counts):
+            return verdict, 2 * pairs
+    return None, 800

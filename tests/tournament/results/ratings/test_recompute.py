@@ -1,0 +1,192 @@
+"""Ratings follow whatever happens to results and versions, and pages only read them."""
+
+import re
+
+import pytest
+from django.core.management import call_command
+
+from tests.tournament.factories import give_agent, make_teams
+from tests.tournament.pipeline.real_tournament import started
+from tests.tournament.simulated_term import HOUR, baselines, play_out, rate
+from tournament.classroom.disputes.services import rule
+from tournament.core.background import work
+from tournament.domain.agents.models import Check
+from tournament.domain.tournaments.models import HIDDEN, Match, Tournament
+from tournament.pipeline import controls
+from tournament.pipeline.submissions.activation import choose
+from tournament.pipeline.submissions.checks import decide
+from tournament.results.ratings import queue
+from tournament.results.ratings.leaderboard import leaderboard
+from tournament.results.ratings.models import Refresh, TeamRating, TournamentRating, VersionRating
+from tournament.results.ratings.selectors import NO_VERSION, NOT_PLAYED, TAKEN_OUT
+
+pytestmark = pytest.mark.usefixtures("rivals")
+
+
+def night(teams, **how):
+    """The older team wins."""
+    fields = {name: how.pop(name) for name in ("counts", "rounds", "course") if name in how}
+    cup = started(teams, name=f"Night {Tournament.objects.count()}", **fields)
+    play_out(**how)
+    rate()
+    return cup
+
+
+def rating(team):
+    return TeamRating.objects.get(team=team)
+
+
+def everything():
+    return [(line.team, line.rating.points, line.rating.margin) for line in leaderboard()]
+
+
+def text(client, address):
+    return " ".join(re.sub("<[^>]*>", " ", client.get(address).text).split())
+
+
+def upload(team):
+    agent = give_agent(team, state="checking")
+    Check.objects.create(agent=agent, state="done")
+    decide(agent=agent, verdict="ready")
+    rate()
+    return agent
+
+
+@pytest.mark.slow
+@pytest.mark.database
+def test_a_mended_agent_begins_as_a_guess_and_owes_nothing_after_a_night(rivals, bob, client_of):
+    owls, field = rivals[0], [*rivals, *make_teams(3)]
+    night(field, crashes=[owls], rounds=3)
+    broken = rating(owls)
+    assert (broken.worst, broken.matches) == (5, 36)
+    upload(owls)
+    assert (rating(owls).points, rating(owls).version) == (broken.points, 2)
+    assert rating(owls).margin > broken.margin
+    assert "v2 Provisional" in text(client_of(bob), "/leaderboard/")
+    night(field, rounds=3)
+    assert (leaderboard()[0].team, rating(owls).best) == (owls, 1)
+    assert leaderboard()[0].tally.average < leaderboard()[1].tally.average
+    page = text(client_of(bob), "/my-team/")
+    assert re.search(
+        r"v2 \+\d+: 99% chance that it is stronger than v1 .* has no forfeits.*36 forfeits", page
+    )
+    choose(agent=owls.agents.get(version=1), user=bob)
+    rate()
+    assert (rating(owls).version, rating(owls).matches, rating(owls).worst) == (1, 36, 5)
+
+
+@pytest.mark.database
+def test_what_is_hidden_put_back_or_taken_out_leaves_no_trace(rivals):
+    field = [*rivals, *make_teams(1)]
+    night(field)
+    alone = everything()
+    second = night(field, upset=True)
+    both = everything()
+    assert both != alone
+    controls.show(tournament=second, actor=None, shown_until=HIDDEN)
+    rate()
+    assert everything() == alone
+    controls.show(tournament=second, actor=None)
+    controls.requeue(job=second.jobs.first(), actor=None)
+    rate()
+    assert everything() == alone
+    play_out(upset=True)
+    night(field, counts=False)
+    assert everything() == both
+    controls.take_out(entry=second.entries.last(), state="disqualified", reason="", actor=None)
+    rate()
+    assert sorted(rating(team).matches for team in field) == [6, 9, 9]
+
+
+def test_a_match_that_is_repeated_move_by_move_counts_once_and_a_ruling_counts(rivals):
+    first = night(rivals)
+    started(rivals)
+    play_out()
+    for match in Match.objects.filter(job__tournament=first):
+        Match.objects.filter(number=match.number).update(fingerprint=match.fingerprint)
+    rate()
+    assert rating(rivals[0]).matches == 3
+    before = rating(rivals[0]).mean
+    for number, ruling in ((1, "annulled"), (2, "draw")):
+        for match in Match.objects.filter(number=number):
+            rule(match=match, ruling=ruling, reason="So", actor=None)
+    rate()
+    assert rating(rivals[0]).matches == 2
+    assert rating(rivals[0]).mean < before
+
+
+def test_a_baseline_is_the_fixed_point_also_of_the_next_course(rivals, robotics):
+    (baseline,) = baselines(1)
+    baseline.agents.update(sha256="cd" * 32)
+    night([*rivals, baseline])
+    night([*rivals, baseline], upset=True, rounds=2)
+    assert (rating(baseline).points, rating(baseline).places) == (2000, "")
+    rivals[1].agents.update(sha256="ef" * 32)
+    heir, newcomer = *baselines(1), *make_teams(1)
+    heir.agents.update(sha256="ef" * 32)
+    robotics.teams.add(heir, newcomer)
+    night([heir, newcomer], course=robotics)
+    assert rating(heir).points == rating(rivals[1]).points != 2000
+
+
+def test_no_team_is_missing_without_a_word(rivals, make_team, make_user, anonymous):
+    make_team("Idle", make_user("ida"))
+    give_agent(make_team("Late", make_user("lea")))
+    cup = night(rivals)
+    controls.take_out(entry=cup.entries.first(), state="disqualified", reason="", actor=None)
+    rate()
+    page = text(anonymous, "/leaderboard/")
+    assert "Night Owls No rated matches Not rated" in page
+    for words in (f"{NO_VERSION}: Idle", f"{NOT_PLAYED}: Late", f"{TAKEN_OUT}: Early Birds"):
+        assert words in page
+    assert "once at least two" in text(anonymous, "/leaderboard/compare/")
+
+
+def test_pages_say_what_is_within_luck_and_fit_nothing(rivals, anonymous, monkeypatch):
+    cup = night([*rivals, *make_teams(2)])
+    monkeypatch.delattr("tournament.results.ratings.bradley_terry.Fit.__init__")
+    assert re.search(
+        "2 statistically tied: 1st to 3rd Early Birds", text(anonymous, cup.get_absolute_url())
+    )
+    assert "1st to 2nd Night Owls" in text(anonymous, "/")
+    assert "1st to 2nd on the leaderboard" in text(anonymous, "/teams/night-owls/")
+    page = text(anonymous, "/leaderboard/compare/?team=early-birds&team=night-owls")
+    assert re.search(r"[89]\d% chance that Night Owls is stronger .* About \d+ more matches", page)
+    assert "Night Owls won 3 matches and Early Birds won 0. Night 0 3\N{EN DASH}0" in page
+    for odd in ("team=night-owls&team=night-owls", "team=nobody&team=night-owls", "team=%00"):
+        assert "Choose two different" in text(anonymous, f"/leaderboard/compare/?{odd}")
+
+
+@pytest.mark.slow
+def test_every_page_with_an_interval_says_that_it_depends_on_the_layouts(rivals, bob, client_of):
+    cup = night([*rivals, *make_teams(2)])
+    duel = "/leaderboard/compare/?team=early-birds&team=night-owls"
+    for url in ("/", "/leaderboard/", "/my-team/", "/teams/early-birds/", duel):
+        assert re.search(r"(the|these) layouts", text(client_of(bob), url)), url
+    assert re.search(r"(the|these) layouts", text(client_of(bob), cup.get_absolute_url()))
+
+
+def test_one_worker_rates_a_course_and_a_lost_one_is_made_up_for(rivals, clock):
+    night(rivals)
+    started(rivals)
+    play_out()
+    lost = work.claim(Refresh, Refresh.objects.get(state="queued").pk)
+    clock.shift(HOUR / 3600)
+    queue.after_lineup(rivals[0].agents.get())
+    work.run(queue.KIND, Refresh.objects.latest("pk").pk)
+    assert rating(rivals[0]).matches == 3
+    clock.shift(HOUR)
+    work.run(queue.KIND, lost.pk)
+    assert rating(rivals[0]).matches == 6
+    assert Refresh.objects.count() == 1
+
+
+def test_a_site_that_had_no_ratings_gets_them_after_its_upgrade(rivals):
+    night(rivals)
+    before = everything()
+    for model in (TournamentRating, VersionRating, TeamRating):
+        model.objects.all().delete()
+    Match.objects.update(fingerprint="")
+    call_command("migrate", verbosity=0)
+    rate()
+    assert everything() == before

@@ -1,0 +1,190 @@
+"""What is kept of finished tournaments is what their jobs add up to, whatever happens to them."""
+
+from __future__ import annotations
+
+import random
+
+import pytest
+from django.core.management import call_command
+from django.db import transaction
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from tests.tournament.factories import enter, finish, keep, make_teams, make_tournament, season
+from tests.tournament.results.standings.reference import tallies
+from tournament.domain.courses.models import FIRST
+from tournament.domain.tournaments.models import Entry, Job, Tournament
+from tournament.domain.tournaments.states import EntryState, JobState, JobWinner, TournamentState
+from tournament.domain.tournaments.transitions import IllegalTransition
+from tournament.pipeline import controls
+from tournament.results.ratings.leaderboard import leaderboard
+from tournament.results.standings.models import (
+    EntryTotals,
+    SiteTotals,
+    TeamTotals,
+    TournamentTotals,
+)
+from tournament.results.standings.points import Played, Tally
+from tournament.results.standings.selectors import head_to_head, standings
+from tournament.results.standings.statistics import Statistics, count_matches, statistics
+from tournament.results.totals import keep_missing
+
+pytestmark = [pytest.mark.django_db, pytest.mark.database]
+
+
+def expected():
+    """Tallies by team over what counts for the leaderboard, and by pair of teams over all."""
+    board, pairs = {}, {}
+    for tournament in Tournament.objects.filter(state=TournamentState.FINISHED):
+        active = {e.pk: e.team_id for e in tournament.entries.filter(state=EntryState.ACTIVE)}
+        jobs = [
+            Played(j.first_id, j.second_id, j.outcome, j.score, j.first_wins, j.second_wins)
+            for j in tournament.jobs.filter(state=JobState.DONE, annulled="")
+        ]
+        for entry, tally in tallies(active, jobs).items():
+            if tournament.counts:
+                board[active[entry]] = board.get(active[entry], Tally()) + tally
+        for job in jobs:
+            if {job.first, job.second} <= set(active):
+                for entry, tally in tallies([job.first, job.second], [job]).items():
+                    other = job.second if entry == job.first else job.first
+                    pair = active[entry], active[other]
+                    pairs[pair] = pairs.get(pair, Tally()) + tally
+    return board, pairs
+
+
+def kept():
+    rows = TeamTotals.objects.all()
+    board = {row.pk: row.tally for row in rows if row.tournaments}
+    pairs = {
+        (row.pk, int(other)): Tally(*numbers)
+        for row in rows
+        for other, numbers in row.against.items()
+    }
+    return board, pairs
+
+
+def assert_kept_as_it_is():
+    assert kept() == expected()
+    over = Tournament.objects.filter(state=TournamentState.FINISHED)
+    found = count_matches(*over)
+    assert Statistics.of(SiteTotals.row().statistics.get(str(FIRST), {})) == found
+    assert set(TournamentTotals.objects.values_list("pk", flat=True)) == {t.pk for t in over}
+    assert EntryTotals.objects.count() == Entry.objects.filter(tournament__in=over).count()
+
+
+def play(draw):
+    """Some waiting job is played, or cannot be."""
+    job = draw.choice(list(Job.objects.filter(tournament__state__in=["running", "paused"])))
+    if job.state == JobState.WAITING and draw.random() < 0.2:
+        Job.objects.filter(pk=job.pk).update(state=JobState.UNDECIDED)
+    elif job.state == JobState.WAITING:
+        finish(job, draw.choice(list(JobWinner)), faults=draw.choice([[], ["crash"]]))
+
+
+def play_all(draw):
+    for job in Job.objects.filter(state=JobState.WAITING, tournament__state="running"):
+        finish(job, draw.choice(list(JobWinner)))
+
+
+def end(draw):
+    controls.finish_if_complete(tournament=draw.choice(list(Tournament.objects.all())))
+
+
+def take_out(draw):
+    state = draw.choice([EntryState.WITHDRAWN, EntryState.DISQUALIFIED])
+    entry = draw.choice(list(Entry.objects.all()))
+    controls.take_out(entry=entry, state=state, reason="", actor=None)
+
+
+def take_back(draw):
+    controls.reinstate(entry=draw.choice(list(Entry.objects.all())), actor=None)
+
+
+def requeue(draw):
+    controls.requeue(job=draw.choice(list(Job.objects.all())), actor=None)
+
+
+def distrust(draw):
+    controls.play_afresh(job=draw.choice(list(Job.objects.all())), actor=None, why="")
+
+
+def drop(draw):
+    controls.drop(job=draw.choice(list(Job.objects.all())), actor=None)
+
+
+def count_again(draw):
+    controls.count_again(job=draw.choice(list(Job.objects.exclude(annulled=""))), actor=None)
+
+
+def cancel(draw):
+    controls.cancel(tournament=draw.choice(list(Tournament.objects.all())), actor=None)
+
+
+EVENTS = [play, play_all, end, take_out, take_back, requeue, distrust, drop, count_again, cancel]
+
+
+@pytest.mark.slow
+@settings(max_examples=8)
+@given(events=st.lists(st.sampled_from(EVENTS), min_size=4, max_size=12), seed=st.integers(0, 999))
+def test_whatever_happens_the_kept_totals_are_those_of_the_jobs(events, seed):
+    draw = random.Random(seed)
+    point = transaction.savepoint()  # no block: for the order of locks each event is a transaction
+    try:
+        teams = make_teams(4)
+        for name, counts in (("Cup", True), ("Trial run", False), ("Second cup", True)):
+            tournament = make_tournament(name, state=TournamentState.RUNNING, counts=counts)
+            enter(tournament, draw.sample(teams, 3))
+        play_all(draw)
+        for tournament in Tournament.objects.all():
+            controls.finish_if_complete(tournament=tournament)
+        assert_kept_as_it_is()
+        for event in events:
+            try:
+                event(draw)
+            except (IllegalTransition, IndexError):  # not now
+                continue
+            assert_kept_as_it_is()
+    finally:
+        transaction.savepoint_rollback(point)
+
+
+def test_a_reopened_tournament_is_kept_no_more_until_it_is_finished_again():
+    tournament = season(3)
+    before = leaderboard()
+    controls.requeue(job=tournament.jobs.first(), actor=None)
+    assert leaderboard() == []
+    assert sum(line.tally.jobs for line in standings(tournament)) == 4
+    finish(tournament.jobs.first(), JobWinner.DRAW)
+    controls.finish_if_complete(tournament=tournament)
+    assert {line.team for line in leaderboard()} == {line.team for line in before}
+
+
+def test_a_live_tournament_adds_to_what_teams_did_against_each_other():
+    teams = [entry.team for entry in season(2).entries.all()]
+    tournament = make_tournament("Tonight", state=TournamentState.RUNNING)
+    finish(enter(tournament, teams)[0])
+    (line,) = head_to_head(teams[0])
+    assert line.tally.jobs == 2
+    assert statistics().total.matches == 6
+
+
+def test_keeping_totals_twice_changes_nothing():
+    tournament = season(3)
+    before = kept(), SiteTotals.row().statistics
+    keep(tournament)
+    assert (kept(), SiteTotals.row().statistics) == before
+
+
+def test_migrating_keeps_the_totals_of_tournaments_that_an_earlier_version_finished():
+    finished = [season(3, name="one"), season(4, name="two")]
+    tables = [standings(tournament) for tournament in finished]
+    before = kept(), SiteTotals.row().statistics
+    with transaction.atomic():
+        for model in (SiteTotals, EntryTotals, TeamTotals, TournamentTotals):
+            model.objects.all().delete()
+    assert [standings(tournament) for tournament in finished] == tables
+    call_command("migrate", verbosity=0)
+    assert (kept(), SiteTotals.row().statistics) == before
+    assert [standings(tournament) for tournament in finished] == tables
+    assert keep_missing() == 0

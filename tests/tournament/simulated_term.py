@@ -1,0 +1,109 @@
+"""What the master does over a term, with results that are made up: the older team wins."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from django.db.models import F
+from django.utils import timezone
+
+from tests.tournament.factories import make_teams
+from tests.tournament.pipeline.job_results import made_up_result
+from tests.tournament.pipeline.real_tournament import LAYOUTS
+from tournament.core.background import work
+from tournament.domain.agents.models import Team
+from tournament.domain.tournaments.models import Job
+from tournament.domain.tournaments.selectors import completed_tournaments
+from tournament.pipeline.controls import finish_if_complete
+from tournament.pipeline.dispatch.assimilate import Claim, assimilate
+from tournament.pipeline.dispatch.claims import anything_waits, claim_jobs
+from tournament.pipeline.planning.jobs import add_due_jobs
+from tournament.pipeline.planning.start import begin_decided
+from tournament.processes.periodic import do_what_is_due
+from tournament.results.ratings import queue
+from tournament.results.ratings.models import Refresh
+
+HOUR, DAY = timedelta(hours=1), timedelta(days=1)
+FORM = {
+    "name": "Nightly",
+    "field": "all",
+    "rules": "modern",
+    "backend": "wasm",
+    "counts": "on",
+    "layouts": LAYOUTS,
+    "length": 24,
+    "rounds": 1,
+    "at": "02:00",
+    "weekdays": [*range(7)],
+    "startup": 15,
+    "move": 3,
+    "warning": 1,
+    "warnings": 3,
+    "total": 900,
+}
+
+
+def utc(text):
+    return datetime.fromisoformat(f"{text}+00:00")
+
+
+def baselines(number):
+    teams = make_teams(number, "Baseline")
+    Team.objects.filter(pk__in=[team.pk for team in teams]).update(is_baseline=True)
+    return teams
+
+
+def tick():
+    do_what_is_due()
+    begin_decided()
+    add_due_jobs()
+    for tournament in completed_tournaments():
+        finish_if_complete(tournament=tournament)
+
+
+def play_jobs(limit=10_000, *, upset=False, crashes=(), line=35):
+    """As the master writes them down. Teams in `crashes` lose all matches by that."""
+    for job in claim_jobs(owner="here", limit=limit):
+        teams = [job.first.team, job.second.team]
+        winner = int((teams[0].pk > teams[1].pk) != upset)
+        guilty = [at for at, team in enumerate(teams) if team in crashes]
+        winner = 1 - guilty[0] if guilty else winner
+        sign = -1 if winner else 1
+        result = made_up_result(job, winner=winner, scores=(3 * sign, -sign, 2 * sign))
+        for match in result["matches"] if guilty else []:
+            side = "blue" if match["red"] == winner else "red"
+            fault = {"team": side, "agent": 0, "move": 36, "kind": "crash"}
+            frame = {"file": "late.py", "line": line, "own": True, "function": "f", "code": ""}
+            match["faults"].append(fault)
+            match["logs"][side]["fault"] = {**fault, "message": "KeyError", "traceback": [frame]}
+        assert assimilate(claim=Claim.of(job), result=result, seconds=1)
+
+
+def play_quickly():
+    """Thousands at a time, without their matches."""
+    waiting = Job.objects.filter(state="waiting", tournament__state="running")
+    done = {"state": "done", "representative": 1, "seconds": 1, "finished_at": timezone.now()}
+    won = waiting.filter(first__team__lt=F("second__team"))
+    won.update(outcome="first", first_wins=3, score=6, **done)
+    waiting.update(outcome="second", second_wins=3, score=-6, **done)
+
+
+def play_out(play=play_jobs, **how):
+    """Everything that is due, to its end."""
+    tick()
+    while anything_waits():
+        play(**how)
+        add_due_jobs()
+    for tournament in completed_tournaments():
+        finish_if_complete(tournament=tournament)
+
+
+def rate():
+    """What the worker does after that."""
+    for key in Refresh.objects.filter(state="queued").values_list("pk", flat=True):
+        work.run(queue.KIND, key)
+    assert not Refresh.objects.exclude(state="done").values_list("error")
+
+
+def told(user):
+    return list(user.notices.order_by("pk").values_list("sentence", flat=True))

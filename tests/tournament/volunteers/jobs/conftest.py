@@ -1,0 +1,20 @@
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+
+from tests.tournament.volunteers.jobs.site import DrivenMaster, SiteProject
+
+
+@pytest.fixture
+def project(database_file: None, settings) -> SiteProject:
+    settings.VOLUNTEER_REPLAY_PERCENT = 0
+    return SiteProject()
+
+
+@pytest.fixture
+def master(project: SiteProject) -> Iterator[DrivenMaster]:
+    made = DrivenMaster()
+    yield made
+    made.leave()

@@ -1,0 +1,96 @@
+"""This site as the project that scripted hosts know, and a master that is driven by hand."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+
+from pymw_bridge import Master
+from pymw_bridge.boinc.rows import AppFile, AppVersion
+from pymw_bridge.boinc.settings import ProjectSettings
+from pymw_bridge.boinc.transfer.downloads import Downloads
+from pymw_bridge.boinc.transfer.uploads import Uploads
+from tests.pymw_bridge.boinc.in_process_server import Desk
+from tests.pymw_bridge.boinc.scripted import LINUX, ScriptedHost
+from tournament.domain.accounts.models import User
+from tournament.domain.tournaments import master_lease
+from tournament.pipeline.dispatch.dispatcher import Dispatcher
+from tournament.pipeline.dispatch.validate import Validator
+from tournament.volunteers import account_keys, project
+from tournament.volunteers.boinc_store import DjangoStore
+from tournament.volunteers.jobs.interface import computed_by, volunteer_interface
+from tournament.volunteers.jobs.official import official_interface
+from tournament.volunteers.models import Device
+from tournament.volunteers.services.people import volunteer_of
+
+PATIENCE = 90.0
+
+
+class SiteProject(Desk):
+    """What a `ScriptedHost` needs of a project, answered by the site's own parts."""
+
+    clock = staticmethod(time.time)
+
+    def __init__(self) -> None:
+        self.store = DjangoStore()
+        program = AppFile(
+            "worker_" + "0" * 32, "1" * 64, "2" * 32, 10, "12ab\n.", main_program=True
+        )
+        app = project.native_app()
+        self.store.add_app_version(AppVersion(0, app, "Pacman", 100, LINUX, "7.20.0", (program,)))
+
+    def host(self, name: str, **behaviour: object) -> ScriptedHost:
+        """A new computer of a person, who is made and admitted if need be."""
+        user, made = User.objects.get_or_create(
+            username=name, defaults={"email": f"{name}@example.org"}
+        )
+        if made:
+            volunteer = volunteer_of(user=user)
+            volunteer.admitted = True
+            volunteer.save()
+        device = Device.objects.create(user=user, name="pc", nonce=account_keys.new_nonce())
+        return ScriptedHost(self, name, account_keys.device_key(device), **behaviour)
+
+    def parts(self) -> tuple[ProjectSettings, Uploads, Downloads]:
+        return project.project_settings(), project.uploads(), project.downloads()
+
+
+class DrivenMaster:
+    """A master of the site and hosts around it; `until` lets them work."""
+
+    def __init__(self, name: str = "boinc") -> None:
+        owner = master_lease.take(interface=name, workers=1)
+        self._checker = Validator()
+        if name == "official":
+            interface = official_interface(workers=1, nice=0, checker=self._checker)
+            self._look = interface._inner[0].look
+        else:
+            interface = volunteer_interface(name, workers=1, checker=self._checker)
+            self._look = interface.look
+        self._pymw = Master(interface, remember=0)
+        self.dispatcher = Dispatcher(
+            pymw=self._pymw,
+            checker=self._checker,
+            owner=owner,
+            workers=1,
+            computed_by=computed_by,
+        )
+        self._owner = owner
+
+    def until(self, condition: Callable[[], bool], *hosts: ScriptedHost) -> None:
+        """Rounds of master and hosts until the condition holds."""
+        end = time.monotonic() + PATIENCE
+        while not condition():
+            assert time.monotonic() < end, "it never came to that"
+            self.dispatcher.step()
+            for host in hosts:
+                host.step()
+            self._look()
+            self.dispatcher.rest(0.05)
+
+    def leave(self) -> None:
+        """The master ends; hosts would go on."""
+        self.dispatcher.abandon()
+        self._pymw.leave()
+        self._checker.close()
+        master_lease.leave(self._owner)

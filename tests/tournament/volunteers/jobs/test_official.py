@@ -1,0 +1,63 @@
+"""Tournaments on the hosts of an official BOINC project."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+
+from pacman_engine import ENGINE_VERSION
+from pymw_bridge.boinc.documents import pack_output
+from pymw_bridge.codec import ResultDocument
+from tests.pymw_bridge.boinc.official.fake_server import KEY, Project, served
+from tests.pymw_bridge.boinc.official.hosts import play_all
+from tests.tournament.pipeline.real_tournament import enter_agents, started
+from tests.tournament.volunteers.jobs.site import DrivenMaster
+from tests.tournament.volunteers.jobs.test_tournaments import finished
+from tournament.pipeline.dispatch.dispatcher import Stopped
+from tournament.processes.master import run_master
+from tournament.volunteers.project import APPS
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.fixture
+def project(database_file, settings):
+    """The site's project, which takes files as large as the runtime image."""
+    project = Project(apps=(APPS[ENGINE_VERSION],), most_file=10**9, most_request=10**9)
+    with served(project) as url:
+        settings.PYMW_INTERFACE = "official"
+        settings.PYMW_OFFICIAL_PROJECT, settings.PYMW_OFFICIAL_KEY = url, KEY
+        yield project
+
+
+@pytest.fixture
+def master(project):
+    made = DrivenMaster("official")
+    yield made
+    made.leave()
+
+
+@pytest.mark.slow
+def test_its_hosts_play_a_tournament_that_an_instructor_gave_them(project, master):
+    cup = started(enter_agents("baseline", "greedy"), computed_by="project")
+    master.until(finished(cup), SimpleNamespace(step=lambda: play_all(project)))
+    (job,) = project.jobs.values()
+    assert (job.status, len(job.outputs)) == ("DONE", 2)
+
+
+@pytest.mark.slow
+def test_this_server_plays_what_its_hosts_make_up(project, master):
+    def lie():
+        while job := project.next_job():
+            project.end(job, pack_output(ResultDocument(ok=True, value={"winner": "red"})))
+
+    cup = started(enter_agents("baseline", "greedy"), computed_by="project")
+    master.until(finished(cup), SimpleNamespace(step=lie))
+    assert len(project.jobs) == 3
+
+
+def test_a_project_that_refuses_the_site_stops_the_master_with_a_sentence(project):
+    project.submitters = ()
+    with pytest.raises(Stopped, match="not allowed to submit jobs"):
+        run_master(stop=None, workers=1)

@@ -1,0 +1,256 @@
+"""Tournaments whose jobs go to hosts: who gets them, who is believed, what counts in the end."""
+
+from __future__ import annotations
+
+import pytest
+from django.db import transaction
+
+from tests.tournament.pipeline.dispatch import faulty_workers
+from tests.tournament.pipeline.real_tournament import enter_agents, play, started
+from tests.tournament.volunteers.jobs.site import DrivenMaster
+from tournament.classroom.teams.membership import join
+from tournament.domain.accounts.models import Role, User
+from tournament.domain.agents.models import Membership
+from tournament.domain.tournaments.models import AuditEvent, Job, Match
+from tournament.domain.tournaments.states import JobState, TournamentState
+from tournament.pipeline import controls
+from tournament.volunteers.jobs import interface
+from tournament.volunteers.models import Host, Result, Workunit
+from tournament.volunteers.services.hosts import distrust, trust
+from tournament.volunteers.services.releases import deprecate
+from tournament.volunteers.states import ServerState
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+def finished(tournament):
+    def look():
+        tournament.refresh_from_db()
+        return tournament.state == TournamentState.FINISHED
+
+    return look
+
+
+def digests():
+    return list(Match.objects.order_by("job", "number").values_list("evidence_digest", flat=True))
+
+
+def instructor():
+    user, _ = User.objects.get_or_create(
+        username="ada", defaults={"email": "ada@example.org", "role": Role.INSTRUCTOR}
+    )
+    return user
+
+
+def introduce(host):
+    """The host calls for the first time, without asking for work."""
+    host.wants = False
+    host.step()
+    host.wants = True
+    return Host.objects.get(pk=host.hostid)
+
+
+def trusted(host):
+    """An instructor trusts the host."""
+    trust(host=introduce(host), actor=instructor())
+    return host
+
+
+def test_volunteers_play_a_tournament_as_this_server_would(project, master):
+    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    hosts = [project.host("vera"), trusted(project.host("viktor"))]
+    master.until(finished(cup), *hosts)
+    theirs = digests()
+    assert [job.hosts for job in Job.objects.all()] == [sorted(host.hostid for host in hosts)]
+    master.leave()
+    for job in Job.objects.all():
+        controls.requeue(job=job, actor=instructor())
+    play()
+    assert digests() == theirs
+    assert [job.hosts for job in Job.objects.all()] == [[]]
+    assert AuditEvent.objects.filter(sentence__contains="identical matches").exists()
+
+
+@pytest.mark.slow
+def test_two_newcomers_are_confirmed_by_the_server(project, master):
+    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    newcomers = [project.host("vera"), project.host("viktor")]
+    master.until(finished(cup), *newcomers)
+    server = Host.objects.get(user=None)
+    (job,) = Job.objects.all()
+    assert job.hosts == sorted([server.pk, *(host.hostid for host in newcomers)])
+
+
+@pytest.mark.slow
+def test_a_fault_costs_nothing_before_the_server_has_seen_it(project, master):
+    cup = started(enter_agents("baseline", "crasher"), computed_by="volunteers")
+    hosts = [project.host("vera"), project.host("viktor")]
+    master.until(finished(cup), *hosts)
+    (job,) = Job.objects.all()
+    assert Host.objects.get(user=None).pk in job.hosts
+
+
+def test_a_liar_is_found_out_distrusted_and_changes_nothing(project, master):
+    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    liar = project.host("mallory", entry=f"{faulty_workers.__name__}:swapped_winner")
+    hosts = [liar, project.host("vera"), project.host("viktor")]
+    master.until(lambda: liar.computed, liar)
+    master.until(finished(cup), *hosts)
+    row = Host.objects.get(pk=liar.hostid)
+    assert row.distrusted
+    (job,) = Job.objects.all()
+    assert liar.hostid not in job.hosts
+    assert {host.hostid for host in hosts[1:]} <= set(job.hosts)
+
+
+@pytest.mark.slow
+def test_what_only_a_liar_computed_is_played_again(project, master):
+    """A trusted host went alone; when it is distrusted, its jobs are put back, and settled anew."""
+    cup = started(enter_agents("baseline", "greedy"), computed_by="trusted")
+    host = trusted(project.host("vera"))
+    Host.objects.filter(pk=host.hostid).update(consecutive_valid=10**6)
+    master.until(finished(cup), host)
+    assert Job.objects.get().hosts == [host.hostid]
+    again = distrust(host=Host.objects.get(pk=host.hostid), reason="", actor=instructor())
+    assert again == 1
+    assert Job.objects.get().state == JobState.WAITING
+    other = trusted(project.host("viktor"))
+    Host.objects.filter(pk=other.hostid).update(consecutive_valid=10**6)
+    master.until(finished(cup), host, other)
+    assert Job.objects.get().hosts == [other.hostid]
+    sentences = list(AuditEvent.objects.values_list("sentence", flat=True))
+    assert any("is now blocked" in sentence for sentence in sentences)
+    assert any("identical matches" in sentence for sentence in sentences)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("computed_by", ["server", "volunteers"])
+def test_no_host_hears_of_a_job_for_this_server_or_that_no_program_plays(
+    project, master, computed_by
+):
+    if computed_by == "volunteers":
+        deprecate(number=100)
+    cup = started(enter_agents("baseline", "greedy"), computed_by=computed_by)
+    host = project.host("vera")
+    master.until(finished(cup), host)
+    assert not Workunit.objects.exists()
+    assert host.computed == []
+
+
+@pytest.mark.slow
+def test_what_no_host_takes_in_time_this_server_plays(project, settings):
+    settings.VOLUNTEER_PATIENCE = 0.1
+    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    master = DrivenMaster("fallback")
+    try:
+        master.until(finished(cup))
+    finally:
+        master.leave()
+    assert Job.objects.get().hosts == [Host.objects.get(user=None).pk]
+
+
+@pytest.mark.slow
+def test_until_submissions_close_only_trusted_hosts_compute(project, master):
+    started(enter_agents("baseline", "greedy"), computed_by="deadline")
+    stranger, friend = project.host("vera"), trusted(project.host("viktor"))
+    master.until(lambda: Workunit.objects.exists(), stranger)
+    master.until(lambda: friend.computed, stranger, friend)
+    assert stranger.computed == []
+
+
+def test_nobody_computes_a_job_of_the_own_team(project, master):
+    teams = enter_agents("baseline", "greedy")
+    started(teams, computed_by="volunteers")
+    player, other = project.host("vera"), project.host("viktor")
+    user = User.objects.get(username="vera")
+    Membership.objects.create(team=teams[0], user=user)
+    master.until(lambda: other.computed, player, other)
+    assert player.computed == []
+    assert Result.objects.filter(user=user).count() == 0
+
+
+@pytest.mark.slow
+def test_who_joins_a_team_while_its_job_is_out_has_no_say_in_it(project, master):
+    teams = enter_agents("baseline", "greedy")
+    cup = started(teams, computed_by="trusted")
+    player, other = (trusted(project.host(name)) for name in ("vera", "viktor"))
+    Host.objects.filter(pk__in=[player.hostid, other.hostid]).update(consecutive_valid=10**6)
+    player.slow = 10**6
+    master.until(lambda: player.jobs, player)
+    with transaction.atomic():
+        join(team=teams[0], user=User.objects.get(username="vera"))
+    master.until(finished(cup), player, other)
+    assert player.computed == []
+    assert Job.objects.get().hosts == [other.hostid]
+
+
+def test_who_uploaded_an_agent_and_left_computes_none_of_its_jobs(project, master):
+    teams = enter_agents("baseline", "greedy")
+    author, other = project.host("vera"), project.host("viktor")
+    teams[0].agents.update(uploaded_by=User.objects.get(username="vera"))
+    started(teams, computed_by="volunteers")
+    master.until(lambda: other.computed, author, other)
+    assert author.computed == []
+
+
+@pytest.mark.slow
+def test_a_new_master_goes_on_with_what_hosts_compute(project, master):
+    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    hosts = [project.host("vera", slow=3), project.host("viktor", slow=3)]
+    under_way = Result.objects.filter(server_state=ServerState.IN_PROGRESS)
+    master.until(lambda: under_way.count() == 2, *hosts)
+    master.leave()
+    second = DrivenMaster()
+    try:
+        second.until(finished(cup), *hosts)
+    finally:
+        second.leave()
+    assert Workunit.objects.count() == 1
+    assert len(hosts[0].computed) == 1
+
+
+def test_a_cancelled_tournament_stops_its_hosts(project, master):
+    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    host = project.host("vera", slow=10**6)
+    master.until(lambda: host.jobs, host)
+    controls.cancel(tournament=cup, actor=instructor())
+    master.until(lambda: not host.jobs, host)
+    assert not Match.objects.exists()
+
+
+def test_what_was_cancelled_while_no_master_ran_is_sent_to_nobody(project, master):
+    cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
+    master.until(Result.objects.filter(server_state=ServerState.UNSENT).exists)
+    master.leave()
+    controls.cancel(tournament=cup, actor=instructor())
+    second, host = DrivenMaster(), project.host("vera")
+    try:
+        second.until(Workunit.objects.filter(error_mask__gt=0).exists)
+        host.step()
+        assert not host.jobs
+    finally:
+        second.leave()
+
+
+def test_who_joins_a_team_while_its_jobs_are_prepared_gets_none_of_them(project, monkeypatch):
+    teams = enter_agents("baseline", "greedy")
+    started(teams, computed_by="volunteers")
+    player, other = (project.host(name, slow=10**6) for name in ("vera", "viktor"))
+    terms_of, joined = interface.terms_of, []
+
+    def while_files_are_brought(tasks):
+        terms = terms_of(tasks)
+        if not joined:
+            with transaction.atomic():
+                joined.append(join(team=teams[0], user=User.objects.get(username="vera")))
+        return terms
+
+    monkeypatch.setattr(interface, "terms_of", while_files_are_brought)
+    master = DrivenMaster()
+    try:
+        master.until(lambda: other.jobs, player, other)
+        player.step()
+        assert joined
+        assert not player.jobs
+    finally:
+        master.leave()

@@ -1,0 +1,232 @@
+"""What the validator makes of outputs: honest ones, forged ones, and what is no output at all."""
+
+from __future__ import annotations
+
+import copy
+import gzip
+import json
+import os
+from collections.abc import Callable, Iterator
+from concurrent.futures import Future
+from concurrent.futures.process import BrokenProcessPool
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import pytest
+
+from pacman_engine.fuel import MAX_FUEL
+from pacman_engine.job import job_spec, play_job
+from pacman_engine.replay import MAX_LENGTH
+from pacman_engine.teams.runners.output import OutputByCall
+from pacman_engine.teams.upload.archive import find_team
+from pymw_bridge.boinc.documents import pack_output
+from pymw_bridge.codec import ResultDocument
+from tests.tournament.pipeline.real_tournament import enter_agents, started
+from tournament.domain.tournaments.models import Job
+from tournament.pipeline.dispatch.validate import Validator
+from tournament.volunteers.jobs.output_check import MOST_BYTES, _as_played, finding_of
+from tournament.volunteers.jobs.validator import MatchJudge
+
+
+@pytest.fixture(scope="module")
+def played(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, Any], dict[str, Any]]:
+    """A spec and its honest result."""
+    folder = tmp_path_factory.mktemp("job")
+    teams = []
+    for name in ("greedy", "wanderer"):
+        archive = find_team(name)
+        (folder / f"{archive.sha256}.zip").write_bytes(archive.to_zip())
+        teams.append({"name": name, "sha256": archive.sha256})
+    spec = job_spec(
+        tournament="cup",
+        job="cup/1",
+        red=teams[0],
+        blue=teams[1],
+        layouts=["glowworm"],
+        length=24,
+        secret="a secret",
+    )
+    before = os.getcwd()
+    os.chdir(folder)
+    try:
+        return spec, play_job(spec)
+    finally:
+        os.chdir(before)
+
+
+@pytest.fixture
+def examine(played: Any, tmp_path: Path) -> Callable[..., Any]:
+    """examine(change) -> the finding for an output whose result was changed in place."""
+    spec, honest = played
+
+    def look(change: Callable[[dict[str, Any]], None] = lambda result: None) -> Any:
+        result = copy.deepcopy(honest)
+        change(result)
+        (tmp_path / "output").write_bytes(pack_output(ResultDocument(ok=True, value=result)))
+        return finding_of(spec, tmp_path / "output")
+
+    return look
+
+
+@pytest.fixture
+def checker() -> Iterator[Validator]:
+    made = Validator()
+    yield made
+    made.close()
+
+
+def test_an_honest_result_is_evidence(examine):
+    found = examine()
+    assert (len(found.digest), found.problem, found.faults) == (64, "", False)
+
+
+def test_how_long_it_took_is_no_evidence(examine):
+    def slower(result):
+        result["matches"][1]["seconds"] += 100.0
+        result["matches"][1]["logs"]["red"]["seconds"]["total"] += 1.0
+
+    assert examine(slower).digest == examine().digest
+
+
+def test_how_a_release_words_its_hints_is_no_evidence():
+    fault = {"kind": "crash", "message": "IndexError", "hint": "Look at the list."}
+    log = {"stdout": "", "fault": fault}
+    assert _as_played(log) == _as_played({**log, "fault": {**fault, "hint": "Test it first."}})
+    assert _as_played(log) != _as_played({**log, "fault": {**fault, "message": "KeyError"}})
+    assert _as_played({**log, "fault": None})["fault"] is None
+
+
+@pytest.mark.parametrize(
+    "made_up", [{"stdout": "I was never here"}, {"drawn": "cells ff0000 1.1;"}, {"move": 7}]
+)
+def test_what_an_agent_printed_and_drew_in_which_move_is_evidence(examine, made_up):
+    def printed(result, **changes):
+        call = {"call": "act", "agent": 1, "move": 3, "stdout": "I was here", "stderr": ""}
+        call |= {"drawn": "", "truncated": False, **changes}
+        result["matches"][1]["logs"]["blue"]["calls"].append(call)
+
+    found = examine(printed)
+    assert examine(lambda result: printed(result, **made_up)).digest not in ("", found.digest)
+
+
+@pytest.mark.parametrize("field", ["engine_version", "rules_version", "backend"])
+def test_another_version_is_refused_and_no_lie(examine, field):
+    found = examine(lambda result: result.update({field: "1999"}))
+    assert f"wrong {field.replace('_', ' ')}" in found.problem
+    assert not found.forged
+
+
+@pytest.mark.parametrize(
+    "forge",
+    [
+        lambda result: result["matches"][0].update(score=99),
+        lambda result: result["outcome"].update(wins=[3, 3]),
+        lambda result: result["matches"][2]["replay"].update(moves=""),
+        lambda result: result["matches"].pop(),
+        lambda result: result.update(job="cup/2"),
+        lambda result: result["matches"][0]["fuel"]["moves"].append(1),
+        lambda result: result.clear(),
+    ],
+)
+def test_what_no_engine_can_come_to_is_forged(examine, forge):
+    found = examine(forge)
+    assert found.forged
+    assert found.problem
+
+
+@pytest.mark.parametrize(
+    "data",
+    [
+        b"",
+        b"no gzip",
+        gzip.compress(b"{"),
+        gzip.compress(b"[]"),
+        gzip.compress(b'{"a":' * 100_000),
+        gzip.compress(bytes(40_000_000)),
+    ],
+    ids=["empty", "no gzip", "half", "other document", "deep", "bomb"],
+)
+def test_what_is_no_output_is_refused(played, tmp_path, data):
+    (tmp_path / "output").write_bytes(data)
+    found = finding_of(played[0], tmp_path / "output")
+    assert found.problem
+    assert not found.digest
+
+
+def test_a_file_that_this_machine_cannot_read_is_no_hosts_fault(played, tmp_path):
+    with pytest.raises(OSError, match="nowhere"):
+        finding_of(played[0], tmp_path / "nowhere")
+
+
+@pytest.mark.django_db
+def test_what_was_computed_for_a_job_before_it_is_played_again_is_no_error(
+    checker, played, tmp_path
+):
+    started(enter_agents("baseline", "greedy"))
+    job = Job.objects.get()
+    Job.objects.filter(pk=job.pk).update(spec=played[0], generation=1)
+    (tmp_path / "output").write_bytes(pack_output(ResultDocument(ok=True, value=played[1])))
+    judge = MatchJudge(checker)
+    (found,) = judge.examine([(SimpleNamespace(key=job.task_key), None, tmp_path / "output")])
+    assert found.digest
+
+
+@pytest.mark.django_db
+def test_nobody_is_a_liar_because_the_checking_process_was_killed(played, tmp_path):
+    started(enter_agents("baseline", "greedy"))
+    job = Job.objects.get()
+    (tmp_path / "output").write_bytes(b"")
+    judge = MatchJudge(SimpleNamespace(run=lambda check, *work: _died()))
+    (found,) = judge.examine([(SimpleNamespace(key=job.task_key), None, tmp_path / "output")])
+    assert "crashed" in found.problem
+    assert not found.forged
+
+
+def _died():
+    future = Future()
+    future.set_exception(BrokenProcessPool("killed"))
+    return future
+
+
+@pytest.mark.slow
+def test_agents_that_print_and_draw_as_much_as_is_kept_are_still_evidence(examine):
+    output = OutputByCall(MAX_LENGTH)
+    for move in range(MAX_LENGTH // 2 + 6):
+        output.begin("act", 0, move)
+        output.outputs.keep(1, b"\x01" * 3_000)
+        output.outputs.keep(3, b"cells ffffff 1.1 1.2 1.3 1.4 1.5 1.6 1.7;")
+    calls = list(output.so_far().calls)
+    fuel = len(json.dumps([MAX_FUEL] * MAX_LENGTH))
+
+    def chatty(result):
+        for match in result["matches"]:
+            for log in match["logs"].values():
+                log["calls"] = calls
+
+    assert examine(chatty).digest
+    # Evidence and match have the fuel of each move, of which there are few here.
+    assert len(json.dumps([calls] * 6, separators=(",", ":"))) + 6 * fuel < 0.95 * MOST_BYTES
+
+
+def test_a_host_that_could_not_play_says_why(played, tmp_path):
+    error = {"type": "JobError", "message": "The disk is full.", "traceback": ""}
+    (tmp_path / "output").write_bytes(pack_output(ResultDocument(ok=False, error=error)))
+    found = finding_of(played[0], tmp_path / "output")
+    assert found.problem.endswith(": JobError: The disk is full.")
+    assert not found.forged
+
+
+@pytest.mark.django_db
+def test_the_judge_holds_each_output_against_its_own_job(checker, played, tmp_path):
+    started(enter_agents("baseline", "greedy"))
+    job = Job.objects.get()
+    Job.objects.filter(pk=job.pk).update(spec=played[0])
+    (tmp_path / "good").write_bytes(pack_output(ResultDocument(ok=True, value=played[1])))
+    (tmp_path / "bad").write_bytes(b"no gzip")
+    names = [(job.task_key, "good"), ("cup/gone#0", "good"), (job.task_key, "bad")]
+    found = MatchJudge(checker).examine(
+        [(SimpleNamespace(key=key), None, tmp_path / name) for key, name in names]
+    )
+    assert [bool(each.digest) for each in found] == [True, False, False]
+    assert "no longer exists" in found[1].problem

@@ -1,0 +1,222 @@
+"""What people decide while the master, or somebody else, is at work on the same rows.
+
+On databases that lock rows transactions meet like this; on SQLite one waits for the other.
+"""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
+
+import pytest
+from django.db import connection, transaction
+
+from pymw_bridge.boinc.validation.daemon import Daemon
+from pymw_bridge.boinc.validation.output_check import Finding
+from tests.timeouts import PLENTY
+from tests.tournament.factories import enter, make_teams, make_tournament, season
+from tests.tournament.threads import HELD_UP, at_once
+from tests.tournament.volunteers.project import give_result, make_host, make_workunit, send, settle
+from tests.tournament.volunteers.rpc import BoincClient, publish_app, submit
+from tournament.classroom.teams import membership
+from tournament.domain.tournaments.models import Job
+from tournament.domain.tournaments.states import JobState, TournamentState
+from tournament.volunteers.boinc_store import DjangoStore
+from tournament.volunteers.models import Result, Workunit
+from tournament.volunteers.project import project_settings
+from tournament.volunteers.services import hosts, people
+from tournament.volunteers.services.abandon import give_up_results
+from tournament.volunteers.services.conflicts import keep_from_own_jobs
+from tournament.volunteers.states import Outcome, ServerState
+
+pytestmark = [pytest.mark.usefixtures("database_file"), pytest.mark.database]
+
+LOCKS_ROWS = connection.features.has_select_for_update
+
+
+class Credulous:
+    """Finds nothing wrong with any output."""
+
+    def examine(self, jobs):
+        return [Finding(digest="a lie") for _ in jobs]
+
+
+@pytest.mark.slow
+def test_a_host_that_is_distrusted_while_its_result_is_judged_decides_nothing(
+    ada, bob, monkeypatch, tmp_path
+):
+    host = make_host(bob, trusted=True, consecutive_valid=10**6)
+    unit = make_workunit(need_validate=True)
+    give_result(unit, host, server_state=ServerState.OVER, outcome=Outcome.SUCCESS)
+    distrusted, looked_at = threading.Event(), threading.Event()
+    after_distrust, found = hosts.after_distrust, DjangoStore.hosts
+
+    def slowly(**about):
+        distrusted.set()
+        looked_at.wait(HELD_UP)
+        return after_distrust(**about)
+
+    def look(*which, **how):
+        distrusted.wait(HELD_UP)
+        answer = found(*which, **how)
+        looked_at.set()
+        return answer
+
+    monkeypatch.setattr(hosts, "after_distrust", slowly)
+    monkeypatch.setattr(DjangoStore, "hosts", look)
+    daemon = Daemon(
+        DjangoStore(), Credulous(), project_settings(), outputs=lambda _: tmp_path / "output"
+    )
+    at_once(
+        lambda: hosts.distrust(host=host, reason="It was stolen.", actor=ada),
+        lambda: distrusted.wait(PLENTY) and daemon.step(time.time()),
+    )
+    assert not Workunit.objects.get(pk=unit.pk).canonical
+
+
+@pytest.mark.slow
+def test_accomplices_who_are_distrusted_at_once_leave_no_lie_behind(ada, bob, eve, monkeypatch):
+    season(teams=2)
+    job = Job.objects.get()
+    unit = make_workunit(job)
+    accomplices = [make_host(bob), make_host(eve)]
+    for host in accomplices:
+        settle(unit, host)
+    both, distrust = threading.Barrier(2), DjangoStore.distrust_host
+
+    def together(*who, **why):
+        distrust(*who, **why)
+        with suppress(threading.BrokenBarrierError):
+            both.wait(HELD_UP)
+
+    monkeypatch.setattr(DjangoStore, "distrust_host", together)
+    at_once(
+        *(
+            lambda host=host: hosts.distrust(host=host, reason="They lied.", actor=ada)
+            for host in accomplices
+        )
+    )
+    job.refresh_from_db()
+    assert job.state == JobState.WAITING
+
+
+@pytest.mark.slow
+def test_two_who_join_two_teams_at_once_are_both_kept_from_their_match(bob, vic):
+    tournament = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
+    (job,) = enter(tournament, make_teams(2))
+    unit = make_workunit(job, label=job.key)
+    first_wrote, second_wrote = threading.Event(), threading.Event()
+
+    def join_first() -> None:
+        with transaction.atomic():
+            keep_from_own_jobs(user=bob, team=job.first.team)
+            first_wrote.set()
+            second_wrote.wait(HELD_UP)
+
+    def join_second() -> None:
+        first_wrote.wait(PLENTY)
+        keep_from_own_jobs(user=vic, team=job.second.team)
+        second_wrote.set()
+
+    at_once(join_first, join_second)
+    unit.refresh_from_db()
+    assert sorted(unit.excluded) == sorted([bob.pk, vic.pk])
+
+
+@pytest.fixture
+def while_it_asks(monkeypatch):
+    """while_it_asks(client, decide): a host asks for work; `decide` is done before it has any."""
+    asked, decided, unsent = threading.Event(), threading.Event(), DjangoStore.unsent
+
+    def slowly(*which, **how):
+        found = unsent(*which, **how)
+        asked.set()
+        decided.wait(HELD_UP)
+        return found
+
+    def ask(client: BoincClient, decide: Callable[[], object]) -> None:
+        def meanwhile() -> None:
+            asked.wait(PLENTY)
+            decide()
+            decided.set()
+
+        client.ask(work=0.0)
+        monkeypatch.setattr(DjangoStore, "unsent", slowly)
+        at_once(client.ask, meanwhile)
+
+    return ask
+
+
+@pytest.mark.slow
+def test_who_is_dismissed_while_his_host_asks_gets_nothing(ada, bob, while_it_asks):
+    publish_app()
+    submit()
+    while_it_asks(BoincClient.of(bob), lambda: people.unadmit(user=bob, actor=ada))
+    assert not Result.objects.filter(server_state=ServerState.IN_PROGRESS).exists()
+
+
+@pytest.mark.slow
+def test_who_joins_a_team_while_his_host_asks_does_not_get_its_job(bob, while_it_asks):
+    tournament = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
+    (job,) = enter(tournament, make_teams(2))
+    publish_app()
+    submit(label=job.key)
+    join = transaction.atomic(membership.join)
+    while_it_asks(BoincClient.of(bob), lambda: join(team=job.first.team, user=bob))
+    assert not Result.objects.filter(server_state=ServerState.IN_PROGRESS).exists()
+
+
+def test_joining_a_team_waits_for_no_other_teams_jobs(bob):
+    tournament = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
+    (job,) = enter(tournament, make_teams(2))
+    make_workunit(job, label=job.key)
+    other = make_workunit(label="of another tournament")
+    held, joined = threading.Event(), threading.Event()
+    in_time = []
+
+    def master() -> None:
+        with transaction.atomic():
+            DjangoStore().lock_workunit(other.pk)
+            held.set()
+            in_time.append(joined.wait(PLENTY if LOCKS_ROWS else 0))
+
+    def join() -> None:
+        held.wait(PLENTY)
+        keep_from_own_jobs(user=bob, team=job.first.team)
+        joined.set()
+
+    at_once(master, join)
+    assert in_time == [LOCKS_ROWS]
+
+
+@pytest.mark.slow
+def test_results_are_given_up_in_the_order_in_which_the_master_locks(bob, monkeypatch):
+    unit = make_workunit()
+    send(unit, make_host(bob))
+    store, wake = DjangoStore(), DjangoStore.wake
+    locked, woken = threading.Event(), threading.Event()
+
+    def announced(*which, **when):
+        woken.set()
+        return wake(*which, **when)
+
+    def master() -> None:
+        with transaction.atomic():  # not `atomically`, which would run it again
+            store.lock_workunit(unit.pk)
+            locked.set()
+            woken.wait(HELD_UP)
+            (row,) = store.results_of([unit.pk])[unit.pk]
+            changed = replace(row, progress=0.9)
+            store.save_results([changed], was={row.id: (row.server_state, row.outcome)})
+
+    def page() -> None:
+        locked.wait(PLENTY)
+        with transaction.atomic():
+            give_up_results(workunit=unit.pk)
+
+    monkeypatch.setattr(DjangoStore, "wake", announced)
+    at_once(master, page)
+    assert unit.results.get().server_state == ServerState.OVER

@@ -1,0 +1,16 @@
+"""Pages for a version that passed its check only on the open field."""
+
+from __future__ import annotations
+
+from tests.tournament.pipeline.submissions.uploads import READY, checked, uploaded
+
+FAULT = {"kind": "crash", "move": 8, "message": "Positions not in grid", "traceback": []}
+
+
+def test_the_report_and_the_team_page_say_that_it_failed(bob, bobs_team, client_of):
+    agent = checked(uploaded(bobs_team, bob), {**READY, "layout_fault": FAULT})
+    client = client_of(bob)
+    report = client.get(agent.get_absolute_url()).text
+    assert FAULT["message"] in report
+    assert "forfeit" in report
+    assert "every real layout" in client.get("/my-team/").text

@@ -1,0 +1,15 @@
+from __future__ import annotations
+
+from pacman_engine.layout import Layout
+from tournament.domain.layouts.services import add_layout
+
+YARD = """\
+%%%%%%%%%%
+%3 .  . 4%
+%  .  .  %
+%1 .  . 2%
+%%%%%%%%%%"""
+
+
+def added(name="Old yard", text=YARD):
+    return add_layout(name=name, layout=Layout.parse(text), actor=None)

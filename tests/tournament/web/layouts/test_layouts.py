@@ -1,0 +1,161 @@
+"""Instructors add layouts, tournaments are played on them, students take them home."""
+
+from __future__ import annotations
+
+import io
+import re
+import zipfile
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.urls import reverse
+
+from pacman_engine.layout import Layout, layout_names, load_layout
+from tests.tournament.factories import give_agent, make_tournament
+from tests.tournament.web.layouts.boards import YARD, added
+from tournament.domain.layouts.models import CourseLayout
+from tournament.domain.tournaments.models import Tournament
+from tournament.pipeline.planning.start import start_tournament
+
+pytestmark = pytest.mark.django_db
+ADD = "/layouts/new/"
+
+
+def lay(data: bytes, name="Yard 2.lay"):
+    return SimpleUploadedFile(name, data)
+
+
+def test_an_instructor_adds_a_layout_as_text(client_of, ada):
+    page = client_of(ada).post(
+        ADD, {"name": "Yard", "text": YARD.replace("\n", "\r\n")}, follow=True
+    )
+    assert "Yard added" in page.content.decode()
+    row = CourseLayout.objects.get()
+    assert (row.name, row.text, row.added_by) == ("Yard", YARD, ada)
+
+
+def test_a_file_needs_no_name_and_is_read_as_its_editor_saved_it(client_of, ada):
+    client_of(ada).post(ADD, {"file": lay(YARD.encode("utf-16"))})
+    row = CourseLayout.objects.get()
+    assert (row.name, row.text) == ("Yard 2", YARD)
+
+
+def test_what_is_wrong_is_said_with_its_place_and_the_text_stays_to_be_mended(client_of, ada):
+    wrong = YARD.replace("%1 .", "%1 x")
+    answer = client_of(ada).post(ADD, {"file": lay(wrong.encode())})
+    words = answer.content.decode()
+    assert answer.status_code == 400
+    assert "Line 4, column 4" in words
+    assert wrong in words
+    assert 'value="Yard 2"' in words
+    assert not CourseLayout.objects.exists()
+
+
+def test_an_unfair_layout_is_added_with_a_warning(client_of, ada):
+    data = {"name": "Slope", "text": YARD.replace("%1 .", "%1  ")}
+    page = client_of(ada).post(ADD, data, follow=True).content.decode()
+    assert "not symmetric: line 4, column 4 is empty" in page
+    assert CourseLayout.objects.exists()
+
+
+@pytest.mark.parametrize(
+    ("data", "sentence"),
+    [
+        ({"text": ""}, "The layout is empty"),
+        ({"text": YARD.replace(".", " ")}, "no food in the left half"),
+        ({"text": load_layout("meadow").text}, "under the name meadow"),
+        ({"name": ""}, "Enter a name"),
+        ({"name": "Meadow"}, "this name already exists"),
+        ({"name": "old YARD"}, "this name already exists"),
+        ({"name": "random7"}, "reserved for random mazes"),
+        ({"name": "a/b"}, "cannot contain “/”"),
+        ({"name": "x" * 41}, "at most 40"),
+        ({"file": lay(b"PK\3\4")}, "must be plain text"),
+        ({"file": lay(b"%" * 100_000)}, "too large"),
+    ],
+)
+def test_what_cannot_be_added_is_refused_in_words(client_of, ada, data, sentence):
+    added(text=YARD.replace("%  .  .  %", "%        %"))
+    answer = client_of(ada).post(ADD, {"name": "Yard", "text": YARD, **data})
+    assert answer.status_code == 400
+    assert sentence in answer.content.decode()
+    assert CourseLayout.objects.count() == 1
+
+
+def test_a_layout_is_looked_at_while_it_is_drawn(client_of, ada):
+    browser = client_of(ada)
+    words = browser.post("/layouts/look/", {"text": YARD[:-1]}).content.decode()
+    assert "<svg" in words
+    assert "Line 5 of the layout has 9 characters, but line 1 has 10" in words
+    words = browser.post(
+        "/layouts/look/", {"text": "", "file": lay(YARD.encode())}
+    ).content.decode()
+    assert "fair to both sides" in words
+    assert f'data-text="{YARD}" data-name="Yard 2"' in words
+
+
+def test_students_take_the_layouts_of_their_course_home(anonymous):
+    added()
+    added("Später", YARD.replace(".", "o", 1))
+    page = anonymous.get("/layouts/").content.decode()
+    assert re.findall(r'href="(/layouts/[^"]+\.lay)"', page) == [
+        "/layouts/Old%20yard.lay",
+        "/layouts/Sp%C3%A4ter.lay",
+    ]
+    file = anonymous.get("/layouts/Old%20yard.lay")
+    assert file["Content-Disposition"] == 'attachment; filename="Old yard.lay"'
+    assert Layout.parse(file.getvalue().decode()).text == YARD
+    with zipfile.ZipFile(io.BytesIO(anonymous.get("/layouts/all.zip").getvalue())) as packed:
+        assert packed.namelist() == ["Old yard.lay", "Später.lay"]
+    assert anonymous.get("/layouts/meadow.lay").status_code == 404
+
+
+def test_a_tournament_is_played_on_the_layouts_of_the_course(
+    client_of, ada, bobs_team, eves_team, runtime_image
+):
+    added()
+    for team in (bobs_team, eves_team):
+        give_agent(team)
+    url = reverse("tournaments:create")
+    assert "Old yard (10\N{MULTIPLICATION SIGN}5)" in client_of(ada).get(url).content.decode()
+    tournament = make_tournament(layouts=["Old yard", "meadow"])
+    start_tournament(tournament=tournament, actor=ada)
+    matches = tournament.jobs.get().spec["matches"]
+    boards = {match["layout_name"]: match["layout"] for match in matches}
+    assert boards == {"Old yard": YARD, "meadow": load_layout("meadow").text}
+
+
+def test_a_layout_that_a_tournament_has_can_be_retired_and_not_removed(client_of, ada, anonymous):
+    row, browser = added(), client_of(ada)
+    tournament = make_tournament(layouts=["Old yard", "meadow"])
+    for action in ("remove", "retire"):
+        browser.post(f"/layouts/{row.pk}/{action}/")
+    row.refresh_from_db()
+    assert row.retired
+    assert "Old yard" not in anonymous.get("/layouts/").content.decode()
+    chosen = 'value="Old yard"'
+    assert chosen not in browser.get(reverse("tournaments:create")).content.decode()
+    edit = reverse("tournaments:edit", args=[tournament.slug])
+    assert chosen in browser.get(edit).content.decode()
+    browser.post(f"/layouts/{row.pk}/offer/")
+    assert chosen in browser.get(reverse("tournaments:create")).content.decode()
+
+
+def test_a_layout_that_no_tournament_has_can_be_removed(client_of, ada):
+    client_of(ada).post(f"/layouts/{added().pk}/remove/")
+    assert not CourseLayout.objects.exists()
+
+
+def test_drafts_are_named_to_instructors_only(client_of, ada, anonymous):
+    added()
+    make_tournament("Secret cup", layouts=["Old yard", "meadow"])
+    assert "Secret cup" in client_of(ada).get("/layouts/").content.decode()
+    assert "Secret cup" not in anonymous.get("/layouts/").content.decode()
+
+
+def test_all_layouts_are_chosen_for_a_new_tournament(client_of, ada):
+    added()
+    page = client_of(ada).get(reverse("tournaments:create")).content.decode()
+    boxes = re.findall(r'name="layouts" value="([^"]+)"[^>]* checked', page)
+    assert boxes == ["Old yard", *layout_names()]
+    assert not Tournament.objects.exists()

@@ -1,0 +1,122 @@
+"""Whose code a browser gets, to play against it or to prove a match."""
+
+from __future__ import annotations
+
+import json
+import re
+
+import pytest
+
+from pacman_engine.earlier_teams import earlier_teams
+from pacman_engine.layout import load_layout
+from pacman_engine.practice import practise
+from pacman_engine.runtime import current_image
+from pacman_engine.teams.upload.archive import TeamArchive, find_team
+from tests.tournament.factories import enter, finish, give_agent, make_tournament
+from tournament.core.files import store
+from tournament.domain.agents.models import Agent
+from tournament.domain.tournaments.models import Tournament
+from tournament.web.common import match_verification
+
+pytestmark = pytest.mark.django_db
+TEAMS = [TeamArchive({"myTeam.py": name}, "myTeam.py") for name in (b"owls", b"birds")]
+PUBLIC = [f"/play/teams/{team.sha256}.zip" for team in TEAMS]
+
+
+@pytest.fixture(scope="module")
+def replay():
+    board = load_layout("glowworm")
+    match = {"board": "b", "layout": board.text, "seed": "1", "side": "red", "opponent": "Birds"}
+    return practise(match, *TEAMS, current_image(), print)["replay"]
+
+
+@pytest.fixture
+def match(replay, bobs_team, eves_team):
+    """Of a finished tournament; bob's team was red."""
+    for team, archive in zip((bobs_team, eves_team), TEAMS, strict=True):
+        give_agent(team)
+        team.agents.update(sha256=store.put(archive.to_zip()))
+    job = finish(enter(make_tournament(state="running"), [bobs_team, eves_team])[0])
+    Tournament.objects.update(state="finished")
+    job.matches.update(replay_sha256=store.put(json.dumps(replay).encode()))
+    return job.matches.first()
+
+
+def plan(client, match):
+    return client.get(f"/matches/{match.pk}/proof.json").json()
+
+
+def test_nobody_gets_the_code_of_another_team(match, anonymous, client_of, bob, ada):
+    for client in (anonymous, client_of(bob)):
+        assert plan(client, match)["archives"] == []
+        assert client.get(PUBLIC[1]).status_code == 404
+        assert "Early Birds" not in client.get("/play/").text
+    assert plan(client_of(bob), match)["reason"] == "The code of Birds is not published."
+    assert len(plan(client_of(ada), match)["archives"]) == 2
+
+
+def test_a_published_version_is_an_opponent_and_proves_ones_own_matches(
+    match, anonymous, client_of, bob, ada, eves_team
+):
+    publish = f"/agents/{eves_team.agents.get().pk}/publish/"
+    client_of(ada).post(publish, {"published": "1"})
+    assert f'"{PUBLIC[1]}">Early Birds v1' in anonymous.get("/play/").text
+    own = client_of(bob)
+    fetched = [own.get(address).content for address in plan(own, match)["archives"]]
+    assert fetched == [team.to_zip() for team in TEAMS]
+    assert plan(anonymous, match)["archives"] == []
+    client_of(ada).post(publish)
+    assert anonymous.get(PUBLIC[1]).status_code == 404
+
+
+def test_an_instructor_publishes_a_finished_tournament_and_takes_it_back(
+    match, anonymous, client_of, ada
+):
+    cup, client = match.job.tournament.get_absolute_url(), client_of(ada)
+    assert f'action="{cup}publish/"' in client.get(f"{cup}settings/").text
+    client.post(f"{cup}publish/")
+    assert plan(anonymous, match)["archives"] == PUBLIC
+    assert "Published the source code." in client.get(f"{cup}audit/").text
+    client.post(f"{cup}unpublish/")
+    Tournament.objects.update(state="running")
+    assert "action is not available" in client.post(f"{cup}publish/", follow=True).text
+    assert not Agent.objects.filter(published=True).exists()
+
+
+def test_baselines_are_for_everybody(anonymous):
+    team = find_team("tactician")
+    address = f"/play/teams/{team.sha256}.zip"
+    assert address in anonymous.get("/play/").text
+    assert anonymous.get(address).content == team.to_zip()
+
+
+def test_built_in_teams_of_earlier_releases_stay_public_for_verifying_old_matches(anonymous):
+    assert earlier_teams()
+    for team in earlier_teams():
+        assert anonymous.get(f"/play/teams/{team.sha256}.zip").content == team.to_zip()
+
+
+def test_a_match_of_an_older_image_has_todays_referee(match, client_of, ada, monkeypatch):
+    assert plan(client_of(ada), match)["images"] == [current_image().sha256]
+    monkeypatch.setattr(
+        match_verification.selectors, "images", lambda: {"plain": "new", "numpy": ""}
+    )
+    assert plan(client_of(ada), match)["images"] == ["new", current_image().sha256]
+
+
+@pytest.mark.parametrize(
+    ("change", "reason"),
+    [({"backend": "native"}, "outside the sandbox"), ({"image": "0" * 64}, "no longer has")],
+)
+def test_what_no_browser_can_play_again_is_held_to_the_rules(replay, ada, change, reason):
+    evidence = {**replay["evidence"], "runtime": replay["evidence"]["runtime"] | change}
+    assert reason in match_verification.plan({**replay, "evidence": evidence}, [], ada)["reason"]
+
+
+def test_only_pages_that_play_may_have_webassembly_and_guests_have_no_network(match, anonymous):
+    playing = ["/play/", "/volunteer/", f"/matches/{match.pk}/"]
+    for path in (*playing, "/", "/accounts/sign-in/"):
+        allowed = re.findall(r"[\w-]*unsafe[\w-]*", anonymous.get(path)["Content-Security-Policy"])
+        assert allowed == ["wasm-unsafe-eval"] * (path in playing)
+    policy = anonymous.head("/static/js/host/worker.js")["Content-Security-Policy"]
+    assert policy == "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'"

@@ -1,0 +1,97 @@
+"""The page of a match: everybody may watch it, and a team reads what its own agents left behind."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+from django.urls import reverse
+
+from pacman_engine.match_log import TeamLog
+from pacman_engine.playback import as_json, film_of
+from pacman_engine.replay import parse_replay
+from tests.pacman_engine.playback import matches
+from tests.tournament.factories import enter, finish, give_agent, make_tournament
+from tests.tournament.permission_matrix import A, I, M, O, S, Stop, T, to, walk
+from tournament.core.files import store
+from tournament.domain.permissions import Audience
+
+pytestmark = pytest.mark.django_db
+
+
+def said(text):
+    """The log of a match in which agent 0 or 1 printed something at its first move."""
+    call = {"call": "act", "move": 0, "stdout": text, "stderr": "", "drawn": "", "truncated": False}
+    return {**TeamLog().document(), "calls": [{**call, "agent": n} for n in (0, 1)]}
+
+
+@pytest.fixture
+def match(bobs_team, make_team):
+    """The second match of a job, in which bob's team was blue."""
+    teams = [bobs_team, make_team("Larks")]
+    for team in teams:
+        give_agent(team)
+    job = finish(enter(make_tournament(state="running"), teams)[0])
+    is_first = job.first.team == bobs_team
+    logs = [store.put(json.dumps([said(w)] * 3).encode()) for w in ("of bob", "of larks")]
+    job.first_logs, job.second_logs = logs if is_first else reversed(logs)
+    job.save()
+    found = job.matches.get(number=2)
+    found.replay_sha256 = store.put(json.dumps(matches.match({0: "EEE"})).encode())
+    found.red_is_first = not is_first
+    found.save()
+    return found
+
+
+WALK = [
+    Stop("/matches/{match}/", to(A, S, M, I)),
+    Stop("/matches/{match}/film.json", to(A, S, M, I)),
+    Stop("/matches/{match}/replay.json", to(A, S, M, I)),
+    Stop("/matches/{match}/notes-blue.json", to(M, T, I)),
+    Stop("/matches/{match}/notes-red.json", to(T, I)),
+    Stop("/matches/{match}/picture/", to(I), "post"),
+]
+
+
+@pytest.mark.parametrize("audience", list(Audience))
+def test_notes_are_for_the_own_team_and_instructors(audience, match, people):
+    assert walk(WALK, {"match": match.pk}, audience, people[audience]) == []
+
+
+def test_the_film_is_that_of_the_replay_and_sent_once(match, anonymous):
+    address = reverse("replays:film", args=[match.pk])
+    answer = anonymous.get(address)
+    assert answer.content == as_json(film_of(parse_replay(store.get(match.replay_sha256))))
+    again = anonymous.get(address, headers={"If-None-Match": answer["ETag"]})
+    assert (again.status_code, again.content) == (304, b"")
+
+
+def test_the_playback_is_sent_again_after_an_upgrade(match, anonymous, monkeypatch):
+    url = reverse("replays:film", args=[match.pk])
+    etag = anonymous.get(url)["ETag"]
+    monkeypatch.setattr("tournament.web.common.match_viewer.__version__", "99.0.0")
+    assert anonymous.get(url, headers={"If-None-Match": etag}).status_code == 200
+
+
+def test_a_member_reads_what_the_own_agents_printed(match, people):
+    notes = people[M].get(reverse("replays:notes", args=[match.pk, "blue"]))
+    assert [(call["agent"], call["stdout"]) for call in notes.json()["calls"]] == [(1, "of bob")]
+    assert "private" in notes["Cache-Control"]
+
+
+def test_the_page_offers_each_visitor_what_they_may_read(match, people):
+    pages = {who: people[who].get(f"/matches/{match.pk}/").content.decode() for who in people}
+    offered = {
+        who: [c for c in ("red", "blue") if f"data-notes-{c}" in pages[who]] for who in pages
+    }
+    assert offered == {A: [], S: [], M: ["blue"], **{one: ["red", "blue"] for one in (T, I, O)}}
+    assert 'data-own="blue" data-open="blue"' in pages[M]
+    assert 'data-own="" data-open=""' in pages[I]
+
+
+def test_a_match_whose_replay_is_lost_or_broken_is_not_found(match, anonymous):
+    match.replay_sha256 = store.put(b"{}")
+    match.save()
+    assert anonymous.get(reverse("replays:film", args=[match.pk])).status_code == 404
+    store.path(match.replay_sha256).unlink()
+    assert anonymous.get(reverse("replays:film", args=[match.pk])).status_code == 404

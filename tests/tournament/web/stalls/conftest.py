@@ -1,0 +1,45 @@
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+from tests.tournament.web.test_advice import OF_THE_SERVER
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments import master_lease
+from tournament.web.stalls import report
+from tournament.web.stalls.stall import Stall
+
+
+@pytest.fixture
+def stalls(course: Course, clock: Any) -> Callable[[], list[Stall]]:
+    """Return the course's stalls, after checking that each says what to do."""
+
+    def find() -> list[Stall]:
+        found = report.of_course(course)
+        for stall in found:
+            assert stall.advice
+            assert stall.hint
+            assert not OF_THE_SERVER.search(stall.sentence + stall.advice)
+        return found
+
+    return find
+
+
+class Master:
+    """A master that keeps its lease while time passes, and does nothing else."""
+
+    def __init__(self, clock: Any) -> None:
+        self._clock = clock
+        self.owner = master_lease.take(interface="multicore", workers=1)
+
+    def idle(self, **duration: float) -> None:
+        self._clock.shift(timedelta(**duration))
+        master_lease.hold(self.owner)
+
+
+@pytest.fixture
+def master(db: None, clock: Any) -> Master:
+    return Master(clock)

@@ -1,0 +1,129 @@
+"""The cross-table as a page: what a cell says, and that its film costs nothing until asked for."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from tests.tournament.factories import (
+    SHA,
+    add_gifs,
+    enter,
+    finish,
+    give_agent,
+    make_teams,
+    make_tournament,
+    season,
+)
+from tournament.domain.tournaments.states import EntryState, JobWinner, TournamentState
+from tournament.pipeline import controls
+
+pytestmark = pytest.mark.django_db
+PAGE = "/tournaments/spring-cup/cross-table/"
+
+
+def _cells(client):
+    words = client.get(PAGE).content.decode()
+    return re.findall(r'<a class="cell cell-(\w+)"[^>]*aria-label="([^"]*)"[^>]*>(.*?)</a>', words)
+
+
+def _one_job(outcome, **result):
+    tournament = make_tournament(state=TournamentState.RUNNING)
+    (job,) = enter(tournament, make_teams(2))
+    finish(job, outcome, **result)
+    return tournament
+
+
+def test_where_matches_are_equal_a_cell_shows_the_score_that_decided(anonymous):
+    _one_job(JobWinner.FIRST, score=4, wins=(1, 1))
+    (won, won_words, won_text), (lost, _, lost_text) = _cells(anonymous)
+    assert (won, lost) == ("win", "loss")
+    assert "+4" in won_text
+    assert "1\N{EN DASH}1" in won_text
+    assert "\N{MINUS SIGN}4" in lost_text
+    assert won_words.endswith(
+        "won, matches 1\N{EN DASH}1, score difference +4, which broke the tie"
+    )
+
+
+@pytest.mark.parametrize(
+    ("outcome", "wins"),
+    [(JobWinner.FIRST, (2, 0)), (JobWinner.DRAW, (1, 1)), (JobWinner.VOID, (0, 0))],
+)
+def test_a_cell_shows_no_score_where_it_decided_nothing(outcome, wins, anonymous):
+    _one_job(outcome, score=0 if outcome != JobWinner.FIRST else 7, wins=wins)
+    for _, words, text in _cells(anonymous):
+        assert "broke the tie" not in words
+        assert "cell-decided" not in text
+
+
+def test_no_film_of_the_cross_table_is_loaded_with_the_page(anonymous):
+    tournament = season(5)
+    add_gifs(tournament)
+    words = anonymous.get(PAGE).content.decode()
+    assert words.count("data-film") == 5 * 4
+    assert SHA not in words
+    film = anonymous.get(f"/jobs/{tournament.jobs.first().pk}/film/").content.decode()
+    assert f'src="/gifs/{SHA}.gif"' in film
+    assert f'srcset="/gifs/{SHA}.png"' in film
+
+
+def test_a_job_without_a_film_has_none_to_show(anonymous):
+    job = season(2).jobs.get()
+    assert "data-film" not in anonymous.get(PAGE).content.decode()
+    assert anonymous.get(f"/jobs/{job.pk}/film/").status_code == 404
+
+
+def test_a_whole_block_of_the_cross_table_stays_light(anonymous):
+    add_gifs(season(16))
+    assert len(anonymous.get(PAGE).content) < 80_000
+
+
+def _live(client, **headers):
+    return client.get("/tournaments/spring-cup/live/cross-table/", headers=headers)
+
+
+def test_the_cross_table_of_a_live_tournament_follows_it(anonymous):
+    tournament = make_tournament(state=TournamentState.RUNNING)
+    job = enter(tournament, make_teams(2))[0]
+    assert 'data-live="/tournaments/spring-cup/live/cross-table/?rows=0' in str(
+        anonymous.get(PAGE).content
+    )
+    assert "waiting to be played" in _live(anonymous).content.decode()
+    finish(job, JobWinner.FIRST)
+    assert "won, matches 2\N{EN DASH}1" in _live(anonymous).content.decode()
+    controls.finish_if_complete(tournament=tournament)
+    assert "data-live" not in _live(anonymous).content.decode()
+
+
+@pytest.mark.parametrize("part", ["cross-table", "standings"])
+def test_a_browser_that_has_the_table_costs_no_computation(
+    part, client_of, bob, bobs_team, anonymous, django_assert_max_num_queries
+):
+    give_agent(bobs_team)
+    tournament = make_tournament(state=TournamentState.RUNNING)
+    jobs = enter(tournament, [bobs_team, *make_teams(2)])
+    url, browser = f"/tournaments/spring-cup/live/{part}/", client_of(bob)
+    answer = browser.get(url)
+    with django_assert_max_num_queries(7):
+        again = browser.get(url, headers={"if-none-match": answer["ETag"]})
+    assert (again.status_code, again.content) == (304, b"")
+    with django_assert_max_num_queries(4):  # somebody else made it already
+        other = anonymous.get(url)
+    assert 'class="is-own"' in answer.content.decode()
+    assert 'class="is-own"' not in other.content.decode()
+    finish(jobs[0])
+    assert browser.get(url, headers={"if-none-match": answer["ETag"]}).status_code == 200
+
+
+def test_a_decision_shows_in_the_table_at_once(anonymous):
+    tournament = make_tournament(state=TournamentState.RUNNING)
+    for job in enter(tournament, make_teams(3)):
+        finish(job)
+    before = _live(anonymous)
+    entry = tournament.entries.first()
+    controls.take_out(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=None)
+    after = _live(anonymous, **{"if-none-match": before["ETag"]}).content.decode()
+    assert entry.team.name in before.content.decode()
+    assert entry.team.name not in after

@@ -1,0 +1,28 @@
+"""What a page advises can be done by who reads it: nobody sets variables in a browser."""
+
+from __future__ import annotations
+
+import re
+
+from tests.live_site import ROOT
+from tournament.domain.tournaments import labels
+from tournament.web.tournaments import forms
+
+COMMENT = re.compile(r"{#.*?#}|{% comment %}.*?{% endcomment %}", re.DOTALL)
+OF_THE_SERVER = re.compile(r"manage\.py|\b[A-Z]+(_[A-Z]+)+\b|\b[A-Z_]+=[a-z0-9]")
+
+
+def test_no_page_names_a_command_or_a_setting_of_the_server():
+    templates = sorted((ROOT / "templates").rglob("*.html"))
+    assert len(templates) > 50
+    found = {
+        str(path.relative_to(ROOT)): match[0]
+        for path in templates
+        if (match := OF_THE_SERVER.search(COMMENT.sub("", path.read_text("utf-8"))))
+    }
+    assert found == {}
+
+
+def test_no_choice_of_instructors_names_one():
+    words = [*forms.BACKENDS.values(), *labels.CHOICES.values()]
+    assert [text for text in words if OF_THE_SERVER.search(text)] == []

@@ -1,0 +1,125 @@
+"""Hidden and frozen results: whatever they are, students get the same pages."""
+
+import io
+import re
+import zipfile
+
+import pytest
+from django.core.cache import cache
+from django.db import transaction
+from django.utils import timezone
+
+from tests.tournament.factories import make_teams
+from tests.tournament.pipeline.real_tournament import started
+from tests.tournament.simulated_term import DAY, HOUR, play_jobs, play_out, rate, tick, told
+from tournament.core.files import store
+from tournament.domain.tournaments.models import HIDDEN
+from tournament.pipeline import controls
+from tournament.results.ratings.leaderboard import leaderboard
+from tournament.results.replays.models import Gif
+
+CUP = "/tournaments/tiny-cup/"
+TABS = ("", "live/", "live/standings/", "cross-table/", "live/cross-table/", "jobs/", "statistics/")
+PAGES = (
+    *(CUP + tab for tab in (*TABS, "standings.json", "jobs.csv", "matches.csv")),
+    *("/", "/tournaments/", "/leaderboard/", "/leaderboard/statistics/", "/calendar.ics"),
+    *("/my-team/", "/my-team/notices/", "/teams/night-owls/", "/accounts/data.zip"),
+    "/leaderboard/compare/?team=night-owls&team=early-birds",
+)
+
+
+def seen(client, address):
+    content = client.get(address).getvalue()
+    if address.endswith(".zip"):
+        content = zipfile.ZipFile(io.BytesIO(content)).read("data.json")
+    return re.sub(r'csrfmiddlewaretoken" value="\w+', "", content.decode())
+
+
+def draw():
+    for gif in Gif.objects.filter(sha256=""):
+        name = store.put(f"{gif.pk} {gif.match.score}".encode())
+        Gif.objects.filter(pk=gif.pk).update(
+            state="done", sha256=name, still_sha256=name, finished_at=timezone.now()
+        )
+
+
+@pytest.mark.parametrize(
+    ("system", "results"),
+    [
+        ("round_robin", "hidden"),
+        ("round_robin", "frozen"),
+        ("swiss", "frozen"),
+        ("groups", "frozen"),
+    ],
+)
+def test_no_page_depends_on_what_is_withheld(clock, rivals, client_of, ada, bob, system, results):
+    rounds = 3 if system == "swiss" else 1
+    started(rivals, name="Public")
+    play_out()
+    cup = started([*rivals, *make_teams(3)], system=system, rounds=rounds, group_size=3)
+    staff, student, worlds = client_of(ada), client_of(bob), []
+    play_jobs(1)
+    staff.post(f"{CUP}results/", {"results": results})
+    clock.shift(HOUR)
+    for how in ({}, {"upset": True, "crashes": rivals[:1]}):
+        point = transaction.savepoint()
+        cache.clear()
+        play_jobs(**how)
+        live = [seen(who, f"{CUP}live/standings/") for who in (staff, student)]
+        play_out(**how)
+        draw()
+        rate()
+        worlds.append((live[0], {"live": live[1]} | {one: seen(student, one) for one in PAGES}))
+        transaction.savepoint_rollback(point)
+    (staffs, students), (other_staffs, other_students) = worlds
+    assert staffs != other_staffs
+    assert [page for page in students if students[page] != other_students[page]] == []
+    assert cup.secret not in str(students)
+    assert f"Results are {results}" in students[CUP]
+    assert students[f"{CUP}matches.csv"].count("meadow") == (3 if results == "frozen" else 0)
+
+
+def test_hidden_jobs_matches_and_films_are_for_the_staff(rivals, client_of, ada, bob, anonymous):
+    started(rivals, shown_until=HIDDEN)
+    play_out()
+    draw()
+    gif = Gif.objects.get()
+    job, match = gif.match.job.get_absolute_url(), gif.match.get_absolute_url()
+    shown = [job, f"{job}live/", f"{job}film/", match, f"{match}replay.json"]
+    shown += [f"{CUP}standings.xlsx", f"/gifs/{gif.sha256}.gif", f"/gifs/{gif.sha256}.png"]
+    more = [match + end for end in ("film.json", "proof.json", "notes-red.json", "notes-blue.json")]
+    for client in (anonymous, client_of(bob)):
+        for address in shown + more:
+            answer = client.get(address)
+            assert (answer.status_code, "Not public yet" in answer.text) == (403, True), address
+    for address in shown:
+        answer = client_of(ada).get(address)
+        assert (answer.status_code, bool(answer.getvalue())) == (200, True)
+        assert "public" not in answer.get("Cache-Control", "")
+    assert client_of(bob).post(f"{match}contest/").status_code == 403
+    assert "meadow" in seen(client_of(ada), f"{CUP}matches.csv")
+
+
+@pytest.mark.database
+def test_results_become_public_at_the_lecture_and_can_be_hidden_again(
+    clock, rivals, bob, client_of
+):
+    cup = started(rivals, shown_until=HIDDEN, public_at=timezone.now() + DAY)
+    play_out()
+    assert leaderboard() == told(bob) == []
+    clock.shift(DAY)
+    tick()
+    assert leaderboard()[0].team == rivals[0]
+    assert "1st of 2" in client_of(bob).get("/my-team/notices/").text
+    controls.show(tournament=cup, actor=None, shown_until=HIDDEN)
+    assert leaderboard() == []
+    assert "1st of 2" not in client_of(bob).get("/my-team/notices/").text
+
+
+def test_nothing_is_published_by_a_slip(rivals, client_of, ada):
+    cup = started(rivals, shown_until=HIDDEN)
+    for form in ({}, {"results": "hidden", "public_at": "2020-01-01T10:00"}):
+        client_of(ada).post(f"{CUP}results/", form)
+        tick()
+        cup.refresh_from_db()
+        assert cup.is_hidden

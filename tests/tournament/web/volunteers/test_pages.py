@@ -1,0 +1,115 @@
+"""What holds for all pages of volunteers: well-formed, as many queries for many rows as for few."""
+
+from __future__ import annotations
+
+import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+
+from tests.tournament.factories import enter, make_teams, make_tournament
+from tests.tournament.volunteers.busy_project import person
+from tests.tournament.volunteers.project import (
+    fail,
+    forget_workunits,
+    make_host,
+    make_volunteer,
+    make_workunit,
+    send,
+    settle,
+)
+from tests.tournament.web.agents.pages import Page
+from tournament.domain.tournaments.states import TournamentState
+from tournament.volunteers.events import record
+from tournament.volunteers.states import ValidateState
+
+pytestmark = pytest.mark.django_db
+PAGES = ["start", "everybody", "hosts", "people", "all_hosts", "queue", "results", "log"]
+
+
+@pytest.mark.parametrize("name", PAGES)
+@pytest.mark.parametrize("who", ["ada", "bob", "vic", ""])
+def test_every_page_is_well_formed(name, who, scene, address, anonymous, client_of, ada, bob, vic):
+    people = {"ada": ada, "bob": bob, "vic": vic}
+    answer = (client_of(people[who]) if who else anonymous).get(address(name))
+    if answer.status_code == 200:
+        assert Page(answer.content.decode()).faults == []
+    else:
+        assert who != "ada"
+
+
+def test_the_pages_of_hosts_and_jobs_are_well_formed(scene, client_of, ada, address, text_of):
+    hosts = [address("host", one.pk) for one in (scene.lab, scene.laptop, scene.forger)]
+    jobs = [scene.running, scene.waiting, scene.provisional, scene.faulty, scene.done, scene.lost]
+    for path in [*hosts, address("host", scene.server.pk), *(j.get_absolute_url() for j in jobs)]:
+        assert Page(text_of(client_of(ada), path)).faults == [], path
+
+
+@pytest.mark.parametrize("path", ["/volunteer/", "/volunteer/hosts/", "/volunteer/everybody/"])
+def test_an_empty_project_has_pages_too(path, db, client_of, bob, text_of):
+    assert Page(text_of(client_of(bob), path)).faults == []
+
+
+def more(scene):
+    """As much again of everything that a page lists."""
+    tournament = make_tournament("Second cup", state=TournamentState.RUNNING)
+    jobs = enter(tournament, make_teams(5, prefix="Dayshift"))
+    for number, job in enumerate(jobs):
+        owner = person(f"helper{number}")
+        make_volunteer(owner, credit=1.0 + number, shows_name=True)
+        helper = make_host(owner, f"box-{number}", valid=number)
+        mine = make_host(scene.laptop.user, f"mine-{number}")
+        send(make_workunit(job), mine)
+        workunit = make_workunit(job)
+        settle(workunit, scene.laptop, ValidateState.INCONCLUSIVE)
+        fail(workunit, helper)
+        record(action="trust", sentence="Trusted.", actor=scene.ada.user, host=helper)
+
+
+OF_ONE_HOST = ["host", "live_host"]
+SEEN_BY = [("ada", name) for name in [*PAGES, *OF_ONE_HOST]]
+SEEN_BY += [("bob", name) for name in ["start", "hosts", "live_hosts", *OF_ONE_HOST]]
+
+
+def queries(client, path):
+    with CaptureQueriesContext(connection) as asked:
+        assert client.get(path).status_code == 200
+    return [query["sql"] for query in asked]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("who", "name"), SEEN_BY)
+def test_a_page_takes_as_many_queries_for_many_rows(who, name, scene, address, client_of, ada, bob):
+    """bob owns the host and the keys that grow in number; ada sees everything."""
+    path = address(name, *([scene.laptop.pk] if name in OF_ONE_HOST else []))
+    client = client_of({"ada": ada, "bob": bob}[who])
+    client.get(path)
+    few = queries(client, path)
+    more(scene)
+    many = queries(client, path)
+    assert len(many) == len(few) <= 20, many
+
+
+@pytest.mark.parametrize("who", ["ada", "bob", ""])
+@pytest.mark.parametrize("kept", [True, False])
+def test_a_job_takes_as_many_queries_for_many_hosts(
+    kept, who, scene, client_of, anonymous, ada, bob
+):
+    client = client_of({"ada": ada, "bob": bob}[who]) if who else anonymous
+    job, path = scene.done, scene.done.get_absolute_url()
+    job.hosts = [scene.lab.pk]
+    job.former = {"outcome": "draw", "wins": [1, 1], "score": 0, "evidence": []}
+    job.former["hosts"] = [scene.lab.pk]
+    job.save()
+    if not kept:
+        forget_workunits(scene.agreed)
+    client.get(path)
+    few = queries(client, path)
+    for number in range(10):
+        host = make_host(person(f"helper{number}"), f"box-{number}")
+        make_volunteer(host.user, shows_name=True)
+        job.hosts.append(host.pk)
+        job.former["hosts"].append(host.pk)
+        if kept:
+            settle(scene.agreed, host)
+    job.save()
+    assert len(queries(client, path)) == len(few) <= 20

@@ -1,0 +1,46 @@
+from __future__ import annotations
+
+import pytest
+
+from tournament.volunteers.models import Result
+from tournament.volunteers.states import ClientState
+from tournament.web.common.templatetags.components import credit, moment
+from tournament.web.volunteers.instructions import Platform, commands, systems
+from tournament.web.volunteers.result_phases import Phase
+from tournament.web.volunteers.status_text import result_words
+
+
+@pytest.mark.parametrize(
+    ("amount", "words"),
+    [(None, "0"), (0.0, "0"), (0.139, "0.14"), (17.25, "17.2"), (1730.5, "1,730")],
+)
+def test_credit_shows_that_there_is_some(amount, words):
+    assert credit(amount) == words
+
+
+def test_the_epoch_means_never():
+    assert moment(0.0) is None
+    assert moment(86_400.0).isoformat() == "1970-01-02T00:00:00+00:00"
+
+
+def test_ids_of_the_steps_are_unique_and_the_manager_never_needs_a_key():
+    found = systems(url="https://contest.example/boinc/", key="ab" * 20, platforms=[])
+    ids = [step.id for system in found for step in system.steps]
+    assert len(ids) == len(set(ids))
+    manager = [step for system in found[3:] for step in system.steps]
+    assert all("ab" * 20 not in step.label + step.command for step in manager)
+    assert not any(system.platforms for system in found)
+
+
+def test_a_job_that_was_given_up_unbegun_makes_people_look_at_the_clock():
+    late = Result(client_state=ClientState.ABORTED, exit_status=200)
+    assert "clock" in result_words(late, Phase.BROKEN)
+
+
+def test_an_unknown_platform_keeps_its_name():
+    assert Platform("riscv64-unknown-linux-gnu").words == "riscv64-unknown-linux-gnu"
+
+
+def test_later_commands_name_the_project():
+    later = commands("https://contest.example/boinc/")
+    assert later["detach"].endswith("--project https://contest.example/boinc/ detach")

@@ -1,0 +1,52 @@
+"""Invitations and reminders by mail."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from datetime import timedelta
+
+from django.core.mail import EmailMessage
+from django.db import transaction
+from django.db.models import Q
+from django.template.loader import render_to_string
+from django.utils import timezone
+
+from tournament.core.background import work
+from tournament.core.background.mail import UNDELIVERED, send_again
+from tournament.core.background.work import WorkState
+from tournament.domain.agents.people import invitation_words, open_places
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import AnyCourse, InvitationMail
+
+KIND = "mails"
+QUIET = timedelta(minutes=10)
+"""Nobody gets a second mail within this time, however often a button is pressed."""
+
+
+@transaction.atomic
+def invite(*, course: AnyCourse, people: Collection[int] | None = None) -> int:
+    """Writes to all who have not come, or to these enrolments of them; returns to how many."""
+    found = open_places().filter(course=lock(course)).exclude(email="")
+    if people is not None:
+        found = found.filter(pk__in=people)
+    undelivered = InvitationMail.objects.filter(UNDELIVERED, enrolment__in=found).order_by("pk")
+    retried = sum(map(send_again, undelivered))
+    long_ago = Q(mail__state=WorkState.DONE, mail__finished_at__lt=timezone.now() - QUIET)
+    before = dict(found.filter(Q(mail=None) | long_ago).values_list("pk", "mail__state"))
+    InvitationMail.objects.filter(enrolment__in=before).delete()
+    InvitationMail.objects.bulk_create(
+        InvitationMail(enrolment_id=pk, is_reminder=state == WorkState.DONE)
+        for pk, state in before.items()
+    )
+    transaction.on_commit(lambda: work.wake_next(KIND))
+    return retried + len(before)
+
+
+def compose(mail: InvitationMail) -> EmailMessage | None:
+    person = open_places().filter(pk=mail.enrolment_id).exclude(email="").first()
+    if person is None:
+        return None
+    context = {"person": person, "words": invitation_words(person)}
+    text = render_to_string("courses/invitation_mail.txt", context)
+    subject = f"{'Reminder: your' if mail.is_reminder else 'Your'} invitation to {person.course}"
+    return EmailMessage(subject, text, to=[person.email])

@@ -1,0 +1,87 @@
+"""Beginning a course, changing it, and ending it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
+from django.db import IntegrityError, transaction
+from django.utils import timezone
+
+from tournament.classroom.series import services as series
+from tournament.classroom.teams import baselines
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import User
+from tournament.domain.accounts.names import free_slug
+from tournament.domain.courses.enrolment import appoint, lock
+from tournament.domain.courses.models import ACCESS_RULES, Course, CourseRole
+from tournament.domain.layouts.models import CourseLayout
+from tournament.domain.tournaments.selectors import UNDER_WAY
+
+
+def create_course(
+    *, name: str, owner: User, follows: Course | None = None, best: int = 3, **rules: Any
+) -> Course:
+    """A course without students. Raises Refusal.
+
+    Of the one that it `follows` it has layouts and baselines, and the `best` published agents as
+    further baselines.
+    """
+    if follows is not None:
+        rules["time_zone"] = rules.get("time_zone") or follows.time_zone
+        lent = ("practice_matches", "comparisons", "comparison_matches")
+        rules = {name: getattr(follows, name) for name in (*lent, *ACCESS_RULES)} | rules
+    with _named_once():
+        slug = free_slug(name, set(Course.objects.values_list("slug", flat=True)), "course")
+        course = Course.objects.create(name=name, slug=slug, **rules)
+        if follows is not None:
+            CourseLayout.objects.bulk_create(
+                CourseLayout(course=course, name=one.name, name_key=one.name_key, text=one.text)
+                for one in follows.layouts.filter(retired=False)
+            )
+            baselines.inherit(course=course, former=follows, best=best)
+        appoint(course=course, user=owner, role=CourseRole.OWNER)
+    return course
+
+
+def change_course(*, course: Course, **fields: str | int) -> None:
+    """Raises Refusal."""
+    with _named_once():
+        row = lock(course)
+        zone = row.zone
+        for name, value in fields.items():
+            setattr(row, name, value)
+        row.save()
+        if row.zone != zone:
+            series.follow_zone(course=row)
+
+
+@transaction.atomic
+def archive(*, course: Course) -> None:
+    """Ends its series too. Raises Refusal while a tournament is under way."""
+    row = lock(course)
+    for tournament in row.tournaments.select_for_update().order_by("pk"):
+        if tournament.state in UNDER_WAY:
+            raise Refusal(
+                f"{tournament} is still in progress. Wait for it to finish, or cancel it, before"
+                " you archive the course."
+            )
+    for one in row.series.all():
+        series.end(series=one)
+    row.tournaments.update(starts_itself=False)
+    row.archived_at = timezone.now()
+    row.save()
+
+
+def reopen(*, course: Course) -> None:
+    Course.objects.filter(pk=course.pk).update(archived_at=None)
+
+
+@contextmanager
+def _named_once() -> Iterator[None]:
+    try:
+        with transaction.atomic():
+            yield
+    except IntegrityError as error:
+        raise Refusal("A course with this name already exists. Add the term or year.") from error

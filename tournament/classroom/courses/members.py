@@ -1,0 +1,94 @@
+"""People take their places of a roster, and leave courses."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from django.db import connection
+
+from tournament.classroom.teams import assignment
+from tournament.core.database.transactions import atomically
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Membership
+from tournament.domain.agents.people import open_places, team_of
+from tournament.domain.courses.enrolment import check_change, lock, mirror_role
+from tournament.domain.courses.models import CourseRole, Enrolment, InvitationMail
+from tournament.domain.tournaments.models import Participant
+
+USED = (
+    "This invitation has already been used or was withdrawn. If you have an account, sign in."
+    " Otherwise, ask your instructor for a new invitation."
+)
+
+
+def claim(*, place: Enrolment, user: User) -> None:
+    """`user` is this person of a roster: role, team and past tournaments become theirs.
+
+    A team that they are in already stays theirs. The caller knows who they are. Raises Refusal.
+    """
+    atomically(lambda: _claim(place, user))
+
+
+def _claim(place: Enrolment, user: User) -> None:
+    course = lock(place.course_id)
+    person = open_places().filter(pk=place.pk, token=place.token).first()
+    if person is None:
+        raise Refusal(USED)
+    own = course.enrolments.filter(user=user).first()
+    if own and own.on_roster and not own.has_left:
+        raise Refusal(
+            f"The account {user.username} is already on the roster as {own}, so it cannot also be"
+            f" linked to {person}."
+        )
+    placeholder = person.user
+    has_team = Membership.objects.filter(course=course, user=user).exists()
+    assignment.place(course, {placeholder: None, **({} if has_team else {user: team_of(person)})})
+    entered = list(user.participations.values_list("entry__tournament", flat=True))
+    Participant.objects.filter(user=placeholder, entry__tournament__in=entered).delete()
+    Participant.objects.filter(user=placeholder).update(user=user)
+    if own:
+        person.role = max(person.role, own.role, key=CourseRole.values.index)
+        # Whoever played under their own account was graded for that, not for their empty place.
+        played = list(own.grades.exclude(entry=None).values_list("grading", flat=True))
+        person.grades.filter(grading__in=played).delete()
+        own.grades.filter(grading__in=played).update(person=person)
+        own.delete()
+    person.user = user
+    person.save(update_fields=["user", "role"])
+    InvitationMail.objects.filter(enrolment=person).delete()
+    _delete_placeholders([placeholder.pk])
+    mirror_role(user)
+
+
+def remove(*, person: Enrolment, by: User) -> None:
+    """Takes somebody out of the course and their team. Raises Refusal."""
+
+    def change() -> None:
+        course = lock(person.course_id)
+        for fresh in course.enrolments.filter(pk=person.pk):
+            check_change(fresh, CourseRole.STUDENT, by)
+            assignment.place(course, {fresh.user: None})
+            mark_left([fresh])
+
+    atomically(change)
+
+
+def mark_left(people: Sequence[Enrolment]) -> None:
+    """For those who are in no team any more; whoever never came nor played is forgotten."""
+    rows = Enrolment.objects.filter(pk__in=[one.pk for one in people])
+    rows.update(has_left=True, role=CourseRole.STUDENT)
+    for one in people:
+        if one.user.is_instructor:
+            mirror_role(one.user)
+    unknown = rows.filter(user__is_placeholder=True, user__participations=None)
+    users = list(unknown.values_list("user", flat=True))
+    rows.filter(user__in=users).delete()
+    _delete_placeholders(users)
+
+
+def _delete_placeholders(keys: Collection[int]) -> None:
+    # Nothing refers to them; `delete()` would lock its way through every table that could.
+    with connection.cursor() as cursor:
+        table = connection.ops.quote_name(User._meta.db_table)
+        cursor.executemany(f"DELETE FROM {table} WHERE id = %s", [[key] for key in keys])  # noqa: S608

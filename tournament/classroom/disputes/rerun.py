@@ -1,0 +1,118 @@
+"""The master plays contested matches again, with both agents and never on a volunteer's host."""
+
+from __future__ import annotations
+
+import json
+import logging
+import secrets
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any
+
+from django.db import transaction
+from django.utils import timezone
+
+from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.rerun import first_difference
+from tournament.core.background import work
+from tournament.core.files import store
+from tournament.core.plurals import counted
+from tournament.domain.tournaments.models import Match
+from tournament.pipeline.blockers import obstacle
+from tournament.pipeline.dispatch.dispatcher import Played, Pymw, submit
+from tournament.results.notices.services import News, tell_teams
+
+from .models import MAX_TEXT, Contest
+
+log = logging.getLogger(__name__)
+
+
+@dataclass(frozen=True)
+class _Flight:
+    contest: Contest
+    match: Match
+    told: Any  # its replay
+    task: Played
+
+
+class Replayer:
+    """A duty of the master: one contest at a time, so that tournaments go on beside it."""
+
+    def __init__(self, pymw: Pymw) -> None:
+        self._pymw = pymw
+        self._flight: _Flight | None = None
+
+    def step(self) -> bool:
+        flight = self._flight
+        try:
+            if flight is None:
+                return self._begin()
+            if flight.task.done():
+                _answer(flight)
+                self._flight = None
+            elif _half_over(flight):
+                work.keep(flight.contest)
+        except work.LeaseLost:
+            self._flight = None
+        return True
+
+    def _begin(self) -> bool:
+        unfinished = (work.WorkState.QUEUED, work.WorkState.RUNNING)
+        keys = Contest.objects.filter(state__in=unfinished).values_list("pk", flat=True)
+        contest = next(filter(None, (work.claim(Contest, key) for key in keys)), None)
+        if contest is None:
+            return False
+        job = contest.job
+        match = job.matches.filter(evidence_digest=contest.evidence_digest).first()
+        why = (
+            obstacle(job.spec)
+            if match
+            else (
+                "The pairing was requeued after this re-run was requested, so the match no longer"
+                " exists."
+            )
+        )
+        if match and not why:
+            # Hosts get only what has the name of a job.
+            spec = {**job.spec, "job": f"contest {contest.pk}"}
+            with suppress(store.Missing):
+                told = json.loads(store.get(match.replay_sha256))
+                task = submit(self._pymw, spec, f"{spec['job']}#{secrets.token_hex(4)}")
+                self._flight = _Flight(contest, match, told, task)
+                return True
+        work.fail(
+            contest, why or "A file that the match needs is missing from the server.", for_good=True
+        )
+        return True
+
+
+def _half_over(flight: _Flight) -> bool:
+    until = flight.contest.lease_until
+    return until is None or until - timezone.now() < work.LEASE / 2
+
+
+def _answer(flight: _Flight) -> None:
+    contest, match, job = flight.contest, flight.match, flight.contest.job
+    try:
+        played = flight.task.result()["matches"][match.number - 1]["replay"]
+        difference = first_difference(flight.told, played)
+    except Exception as error:
+        log.warning("Could not re-run the match for the %s", contest, exc_info=error)
+        work.fail(contest, "A server error occurred.")
+        return
+    end = "error" if flight.told["faults"] else "score"
+    answer = (
+        f"The re-run was identical to the original, with the same {counted(match.moves, 'move')}"
+        f" and the same {end}."
+    )
+    if difference:
+        answer = f"The re-run differed from the original match. {difference}"
+        if job.spec["backend"] != METERED_BACKEND:
+            answer += " This can happen when agents run outside the sandbox."
+    with transaction.atomic():
+        work.finish(contest, answer=answer[:MAX_TEXT], is_same=not difference)
+        if contest.team_id:
+            news = News(f"contest-{contest.pk}", job.tournament.name, answer,
+                        f"matches/{match.pk}/", "View match", job.tournament_id,
+                        job.finished_at)  # fmt: skip
+            tell_teams(job.tournament.course_id, {contest.team_id: news})

@@ -1,0 +1,35 @@
+from __future__ import annotations
+
+from django.db.models import OuterRef, QuerySet, Subquery
+from django.urls import reverse
+
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import Match
+from tournament.domain.tournaments.selectors import Need
+from tournament.domain.tournaments.states import STARTED_STATES
+
+from .models import Contest
+
+
+def contests_of(match: Match) -> QuerySet[Contest]:
+    return Contest.objects.filter(job=match.job_id, evidence_digest=match.evidence_digest)
+
+
+def undecided() -> QuerySet[Contest]:
+    """Those whose `match`, a key, is still there to be ruled on."""
+    same = Match.objects.filter(job=OuterRef("job"), evidence_digest=OuterRef("evidence_digest"))
+    found = Contest.objects.filter(is_open__in=[True], job__tournament__state__in=STARTED_STATES)
+    return found.annotate(match=Subquery(same.values("pk")[:1])).filter(match__isnull=False)
+
+
+def needs(course: Course) -> list[Need]:
+    """One query."""
+    found = undecided().filter(team__course=course).select_related("team")
+    return [
+        Need(
+            f"{one.team} has disputed a match. {one.answer}",
+            reverse("replays:match", args=[vars(one)["match"]]),
+            link="View dispute",
+        )
+        for one in found
+    ]

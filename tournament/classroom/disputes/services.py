@@ -1,0 +1,119 @@
+"""Contesting a match, and ruling on one."""
+
+from __future__ import annotations
+
+from copy import copy
+from dataclasses import dataclass
+
+from django.db import transaction
+
+from tournament.core.background import work
+from tournament.core.database.locks import hold
+from tournament.core.errors import Refusal
+from tournament.domain.agents.models import Team
+from tournament.domain.tournaments import rulings
+from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.models import Job, Match, Ruling, Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.pipeline import controls
+from tournament.results.notices.results import tell_of_job
+from tournament.results.replays.models import Gif
+from tournament.results.standings import aggregates, systems
+from tournament.results.standings.points import Place
+
+from .models import Contest
+from .selectors import contests_of, undecided
+
+MOST_OPEN = 3
+# Stored in `Job.annulled` and compared later, so a new wording needs a data migration.
+ALL_ANNULLED = "all three matches are annulled."
+
+
+@dataclass(frozen=True)
+class Preview:
+    """The job as it would be, and the places that would change, before and after."""
+
+    job: Job
+    changes: list[tuple[Place, Place]]
+
+
+@transaction.atomic
+def contest(*, match: Match, team: Team | None, reason: str, actor: controls.Actor) -> None:
+    """Has the match played again; what counts stays as it is. Raises Refusal."""
+    hold(Tournament.objects.filter(pk=match.job.tournament_id))
+    job = _job_of(match)
+    if known := contests_of(match).filter(team=team).first():
+        if work.retry(known):
+            return
+        raise Refusal("A re-run has already been requested. Its result is shown above the replay.")
+    if team is not None:
+        _check_quota(team)
+    who = f"{team} disputed" if team else "Requested a re-run of"
+    sentence = f"{who} match {match.number} of {job.key}. {reason}".strip()
+    record(tournament=job.tournament, actor=actor, action="contest", sentence=sentence, job=job)
+    Contest.objects.create(
+        job=job, evidence_digest=match.evidence_digest, team=team, reason=reason, is_open=bool(team)
+    )
+
+
+def accept(*, match: Match, team: Team) -> None:
+    """The team is content with the answer."""
+    contests_of(match).filter(team=team, state=work.WorkState.DONE).update(is_open=False)
+
+
+def preview(match: Match, ruling: str) -> Preview:
+    """What a ruling would change; writes nothing."""
+    job, tournament = copy(match.job), match.job.tournament.in_full()
+    _apply(job, match, ruling)
+    entries, before = list(tournament.entries.select_related("team")), aggregates.played(tournament)
+    this = (job.round, job.first_id, job.second_id)
+    after = [one for one in before if (one.round, one.first, one.second) != this]
+    if job.counts:
+        after.append(aggregates.played_of(job))
+    old = {place.key: place for place in systems.places(tournament, entries, before)}
+    both = ((old[place.key], place) for place in systems.places(tournament, entries, after))
+    return Preview(job, [(a, b) for a, b in both if (a.rank, a.tally) != (b.rank, b.tally)])
+
+
+def rule(*, match: Match, ruling: str, reason: str, actor: controls.Actor) -> None:
+    """Answers its contests too; both teams are told. Raises Refusal."""
+    with controls.changing(match.job.tournament) as row:
+        job = _job_of(match)
+        _apply(job, match, ruling)
+        job.save(update_fields=[*rulings.FIELDS, "annulled"])
+        # The page of the job has the one drawn that fits it now.
+        Gif.objects.filter(match__job=job).exclude(match__number=job.representative or 0).delete()
+        Match.objects.filter(pk=match.pk).update(ruling=ruling, reason=reason)
+        contests_of(match).update(is_open=False)
+        words = f"{match.ruling_words(ruling)}. Reason: {reason}"
+        sentence = f"Ruling on match {match.number} of {job.key}: {words}"
+        record(tournament=row, actor=actor, action="rule", sentence=sentence, job=job)
+        tell_of_job(job, words, match)
+
+
+def _check_quota(team: Team) -> None:
+    if undecided().filter(team=team).count() >= MOST_OPEN:
+        raise Refusal(
+            f"Your team already has {MOST_OPEN} open disputes. Before you open another, close one"
+            " by accepting its result, or wait for an instructor's ruling."
+        )
+
+
+def _job_of(match: Match) -> Job:
+    """Locked; its tournament is already."""
+    job = Job.objects.select_for_update().get(pk=match.job_id)
+    if job.tournament.state == TournamentState.CANCELLED:
+        raise Refusal("This tournament was cancelled, so none of its matches count.")
+    if not job.matches.filter(pk=match.pk).exists():
+        raise Refusal("This pairing has just been requeued, so the match no longer exists.")
+    return job
+
+
+def _apply(job: Job, match: Match, ruling: str) -> None:
+    matches = {one.pk: one for one in Match.objects.filter(job=job)} | {match.pk: copy(match)}
+    matches[match.pk].ruling = ruling
+    rulings.add_up(job, list(matches.values()))
+    if all(one.ruling == Ruling.ANNULLED for one in matches.values()):
+        job.annulled = job.annulled or ALL_ANNULLED
+    elif job.annulled == ALL_ANNULLED:
+        job.annulled = ""

@@ -1,0 +1,47 @@
+"""The columns of a gradebook export, classified by their contents."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+
+from tournament.classroom.rosters.table import Rows, text_in
+from tournament.core.number_parsing import parse_number
+
+NO_GRADE = ("", "-")
+_EMAIL = re.compile(r"[^\s@]+@[^\s@]+\.[^\s@]+")
+_TIMESTAMP = re.compile(r"[0-9]{10}")
+
+
+def column_of(rows: Rows, at: int) -> list[str]:
+    return [text_in(cells, at) for _, cells in rows]
+
+
+def raw_cell(cells: list[str], at: int) -> str:
+    """Return the cell at its full length and with its line breaks."""
+    return cells[at].strip() if at < len(cells) else ""
+
+
+def values_in(texts: Iterable[str]) -> list[str]:
+    """Return the cells that are neither blank nor a dash."""
+    return [text for text in texts if text not in NO_GRADE]
+
+
+def is_number(text: str) -> bool:
+    return parse_number(text.removeprefix("-")) is not None
+
+
+def holds_text(texts: Iterable[str]) -> bool:
+    """Return True if most of the values are not numbers."""
+    values = values_in(texts)
+    return 2 * sum(map(is_number, values)) < len(values)
+
+
+def holds_emails(texts: Iterable[str]) -> bool:
+    values = values_in(texts)
+    return 2 * sum(bool(_EMAIL.fullmatch(text)) for text in values) > len(values)
+
+
+def holds_timestamps(texts: Iterable[str]) -> bool:
+    values = values_in(texts)
+    return bool(values) and all(map(_TIMESTAMP.fullmatch, values))

@@ -1,0 +1,228 @@
+"""A filled gradebook file, with a summary of what importing it will change."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from decimal import Decimal
+from functools import cached_property
+from typing import Any
+
+from tournament.core.number_parsing import format_number, parse_number
+from tournament.core.plurals import counted
+from tournament.domain.courses.models import Enrolment
+from tournament.results.exports.people import enrolled
+
+from . import moodle, selectors
+from .cells import holds_text
+from .feedback import Feedback, cannot_keep_comments
+from .gradebook import NEW, Sheet
+from .gradebook_fill import PERCENT, Row, fill
+from .matching import has_title, may_be_total
+from .models import Grading
+from .platforms import MOODLE
+from .rule import rounded
+
+_STATUSES = ("ex", "needs grading", "in progress")
+"""Text that platforms write in a column that takes points."""
+
+
+@dataclass
+class Export:
+    sheet: Sheet
+    column: int
+    title: str
+    scheme_total: Decimal
+    maximum: Decimal  # of the item, in points
+    as_percent: bool
+    feedback: Feedback
+    feedback_obstacle: str  # why the requested feedback is not written
+    rows: list[Row]
+    missing: list[Enrolment]  # have a grade but no row
+
+    @property
+    def out_of(self) -> Decimal:
+        return PERCENT if self.as_percent else self.maximum
+
+    @property
+    def column_title(self) -> str:
+        return self.title if self.column == NEW else self.sheet.title(self.column)
+
+    @cached_property
+    def filled(self) -> list[Row]:
+        return [row for row in self.rows if row.value is not None]
+
+    @cached_property
+    def content(self) -> bytes:
+        rows = [(row.cells, row.value, row.reason) for row in self.rows if row.value is not None]
+        with_feedback = self.feedback is not Feedback.NONE
+        return self.sheet.write(
+            self.column, self.title, self.maximum, rows, with_feedback=with_feedback
+        )
+
+    @cached_property
+    def seal(self) -> str:
+        """A digest of the file, so that only the file that was previewed is downloaded."""
+        return hashlib.sha256(self.content).hexdigest()
+
+    @property
+    def example(self) -> str:
+        """A sample conversion, or an empty string if the grades are not scaled."""
+        if self.out_of == self.scheme_total:
+            return ""
+        share = Decimal("0.9")
+        given, written = (rounded(share * most) for most in (self.scheme_total, self.out_of))
+        unit = "%" if self.as_percent else f" of {format_number(self.out_of)}"
+        return (
+            f"Grades are scaled. For example, {format_number(given)} of"
+            f" {format_number(self.scheme_total)} becomes {format_number(written)}{unit}."
+        )
+
+    @property
+    def overwritten(self) -> list[Row]:
+        return [row for row in self.filled if row.overwrites]
+
+    @property
+    def comments(self) -> int:
+        """The number of teachers' comments in the rows that are written."""
+        return sum(row.has_comment for row in self.filled)
+
+    @property
+    def kept_comments(self) -> int:
+        return self.comments if self.feedback is Feedback.ADD else 0
+
+    @property
+    def warnings(self) -> list[str]:
+        return [*self._maximum_warnings(), *self._feedback_warnings(), *self._column_warnings()]
+
+    def _column_warnings(self) -> Iterator[str]:
+        if self.column != NEW and may_be_total(self.sheet, self.column):
+            yield (
+                "If this column is a category total, importing the file overrides the total that"
+                " Moodle calculates."
+            )
+        if self.column == NEW:
+            yield from self._duplicate_warnings()
+        existing = [one for one in self.sheet.existing(self.column) if one.lower() not in _STATUSES]
+        if scale := self.sheet.scale(self.column):
+            yield (
+                f"This column is graded as “{scale}”, so {self.sheet.platform.name} may not show"
+                " or count these points. Check its type before you import."
+            )
+        elif holds_text(existing):
+            yield (
+                f"This column contains text such as “{existing[0]}”. Check that the column accepts"
+                " numeric grades."
+            )
+        if left_out := len(self.rows) - len(self.filled):
+            yield f"{counted(left_out, 'row')} will be left out. The table below gives the reasons."
+
+    def _duplicate_warnings(self) -> Iterator[str]:
+        sheet = self.sheet
+        others = (at for at in range(len(sheet.header)) if at not in sheet.kept)
+        if not (same := [at for at in others if has_title(sheet, at, self.title)]):
+            return
+        advice = "To avoid this, choose the existing column or rename the grading scheme."
+        if sheet.platform is MOODLE and not set(same) & set(sheet.items):
+            advice = (
+                "To fill in the existing grade item, export the gradebook from Moodle again with"
+                " the grade display type “Real”."
+            )
+        yield (
+            f"The gradebook already has “{sheet.header[same[0]]}”. The import may overwrite that"
+            f" item or create a second one. {advice}"
+        )
+
+    def _maximum_warnings(self) -> Iterator[str]:
+        if self.as_percent:
+            return
+        stated, maximum = self.sheet.most(self.column), format_number(self.maximum)
+        name = self.sheet.platform.name
+        if stated == 0 and self.filled:
+            yield (
+                f"This column is worth 0 points, so {name} counts its grades as extra credit of up"
+                f" to {maximum} points. To change that, enter another maximum above."
+            )
+        elif stated is not None and stated != self.maximum:
+            above = sum(row.is_above_maximum for row in self.filled)
+            yield (
+                f"The column's maximum is {format_number(stated)}, but grades are scaled to"
+                f" {maximum}."
+                + (
+                    f" {name} will count {counted(above, 'grade')} as extra credit."
+                    if above
+                    else ""
+                )
+            )
+        elif not self.sheet.has_maximum(self.column):
+            yield from self._unstated_maximum_warnings()
+
+    def _unstated_maximum_warnings(self) -> Iterator[str]:
+        platform, maximum = self.sheet.platform, format_number(self.maximum)
+        if self.column == NEW and platform is MOODLE:
+            if self.maximum != moodle.DEFAULT_MAXIMUM:
+                yield (
+                    "If Moodle creates the grade item during the import, it sets a maximum of"
+                    f" {moodle.DEFAULT_MAXIMUM}. Before you import, create the item yourself with"
+                    f" a maximum of {maximum}."
+                )
+        else:
+            yield f"These grades are correct only if the maximum in {platform.name} is {maximum}."
+        existing = filter(None, map(parse_number, self.sheet.existing(self.column)))
+        if (highest := max(existing, default=Decimal())) > self.maximum:
+            yield (
+                f"The column already has a grade of {format_number(highest)}, so its maximum is"
+                f" probably higher than {maximum}."
+            )
+        if platform is MOODLE and self.maximum > moodle.DEFAULT_MAXIMUM:
+            yield (
+                f"Moodle may reject grades above {moodle.DEFAULT_MAXIMUM} unless the site allows"
+                " unlimited grades."
+            )
+
+    def _feedback_warnings(self) -> Iterator[str]:
+        if self.feedback_obstacle:
+            yield (
+                "To protect existing comments, the file will not include feedback."
+                f" {self.feedback_obstacle}"
+            )
+        if self.feedback is Feedback.NONE or self.column == NEW:
+            return
+        if self.sheet.feedback(self.column) is None:
+            yield (
+                "Your file does not include this item's comments. If the item has comments, the"
+                f" import will replace them. To keep them, choose “{Feedback.NONE.label}”."
+            )
+        elif self.feedback is Feedback.REPLACE and self.comments:
+            yield f"{counted(self.comments, 'existing comment')} will be replaced."
+
+
+def prepare_export(grading: Grading, sheet: Sheet, answers: Mapping[str, Any]) -> Export:
+    """Fill the sheet. `answers` is the cleaned data of a valid `FillForm`."""
+    column, grades = answers["column"], selectors.for_files(grading)
+    total = grades[0].most if grades else grading.most
+    # The scheme's own points go into a new column and into one for extra credit.
+    maximum = answers["most"] or sheet.most(column) or total
+    as_percent = answers.get("unit") == "percent"
+    feedback = Feedback(answers.get("feedback") or Feedback.ADD)
+    obstacle = ""
+    if not sheet.takes_feedback() or (
+        feedback is Feedback.ADD and (obstacle := cannot_keep_comments(sheet, column))
+    ):
+        feedback = Feedback.NONE
+    people = enrolled(grading.tournament).values()
+    rows = fill(sheet, column, maximum, grades, people, as_percent=as_percent, feedback=feedback)
+    listed = {row.person for row in rows}
+    return Export(
+        sheet=sheet,
+        column=column,
+        title=grading.name,
+        scheme_total=total,
+        maximum=maximum,
+        as_percent=as_percent,
+        feedback=feedback,
+        feedback_obstacle=obstacle,
+        rows=rows,
+        missing=[one.person for one in grades if one.person not in listed],
+    )

@@ -1,0 +1,74 @@
+"""Combining the explanation of a grade with the comments that a teacher has already written."""
+
+from __future__ import annotations
+
+import re
+
+from django.db import models
+
+from tournament.classroom.rosters.xlsx_reader import LONGEST
+from tournament.results.exports.tables import FORMULA_STARTS
+
+from .cells import raw_cell
+from .gradebook import Sheet
+from .rule import ABSENT
+
+
+class Feedback(models.TextChoices):
+    ADD = "add", "Add the explanation of the grade and keep existing comments"
+    REPLACE = "replace", "Replace existing comments with the explanation"
+    NONE = "none", "Export grades only"
+
+
+_SCORE = r"[\d.]{1,12} of [\d.]{1,12}"
+_RANK = r"\d{1,4}(st|nd|rd|th) of \d+"
+_STAGE = "( in the group stage(, counting removed opponents as wins)?)?"
+_CURRENT_WORDING = (
+    rf"(Participation|Baselines beaten|Rank|Tournament points): {_SCORE} marks?\. The team"
+    rf" (played with submission v\d+|ranked {_RANK}|won {_SCORE} possible points{_STAGE}"
+    rf"|beat {_SCORE} baselines? with at least \d+% confidence on the layouts played"
+    r"( \(.{0,2000}?%\))?)\. ?"
+    rf"|Total: {_SCORE}, scaled to {_SCORE}\."
+    rf"|The team was (withdrawn|disqualified)\.|{re.escape(ABSENT)}"
+)
+# Gradebooks and published grades still contain the wording of earlier releases.
+_EARLIER_WORDING = (
+    rf"(Played with v\d+|\b{_RANK}|\b{_SCORE} points{_STAGE}"
+    rf"|\b{_SCORE} baselines beaten with \d+ % confidence( on the layouts played)?"
+    rf" \(.{{0,2000}}?%\)): {_SCORE}\. ?"
+    rf"|Together {_SCORE}, which is {_SCORE}\."
+    r"|Was in no team that played\."
+)
+_EXPLANATION = re.compile(f"{_CURRENT_WORDING}|{_EARLIER_WORDING}")
+"""Matches the sentences that an earlier export wrote, so that they are not kept as comments."""
+
+
+def teachers_comment(cell: str, explanation: str) -> str:
+    """Return the part of a feedback cell that did not come from this site."""
+    if cell.startswith("'") and cell[1:].startswith(FORMULA_STARTS):
+        cell = cell[1:]
+    comment = _EXPLANATION.sub("", cell.replace(explanation, "")).strip()
+    return "" if comment == "-" else comment
+
+
+def combine(comment: str, explanation: str) -> str:
+    # At the start of a cell, a comment such as "+1 for style" would get a protective apostrophe.
+    parts = (explanation, comment) if comment.startswith(FORMULA_STARTS) else (comment, explanation)
+    return "\n".join(filter(None, parts))
+
+
+def cannot_keep_comments(sheet: Sheet, column: int) -> str:
+    """Return why any feedback in the file could destroy existing comments, or an empty string."""
+    at = sheet.feedback(column)
+    if at is None and sheet.existing(column):
+        return (
+            "This column already has grades, but your file does not include their comments. To add"
+            " the grade explanations, export the gradebook again with feedback included."
+        )
+    comments = [] if at is None else [cells[at] for _, cells in sheet.people if raw_cell(cells, at)]
+    if sheet.is_workbook and any(len(comment) >= LONGEST for comment in comments):
+        return (
+            f"The site cannot read comments longer than {LONGEST} characters from a workbook. To"
+            " add the grade explanations, upload the export as a CSV file."
+        )
+    return ""

@@ -1,0 +1,154 @@
+"""Which row of an export gets which grade, and what is to be said about rows beforehand."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+
+from django.utils.text import Truncator
+
+from tournament.classroom.rosters.headings import Meaning
+from tournament.classroom.rosters.table import text_in
+from tournament.core.number_parsing import format_number, parse_number
+from tournament.domain.courses.models import Enrolment
+
+from . import moodle
+from .cells import NO_GRADE, raw_cell
+from .feedback import Feedback, combine, teachers_comment
+from .gradebook import NEW, Sheet
+from .matching import People
+from .models import Grade
+from .platforms import BRIGHTSPACE, CANVAS, MOODLE, WORKSHEET
+from .rule import rounded
+
+PERCENT = Decimal(100)
+_DAMAGED = re.compile(r"\d([.,]\d+)?E\+\d+", re.IGNORECASE)
+
+
+@dataclass
+class Row:
+    """Without a `value` it is left out, since an empty cell erases a grade; the `note` says why."""
+
+    line: int
+    cells: list[str]
+    name: str
+    person: Enrolment | None = None
+    value: Decimal | None = None
+    reason: str = ""
+    note: str = ""
+    overwrites: str = ""  # the different grade that the row has now
+    has_comment: bool = False
+    is_above_maximum: bool = False
+
+
+def fill(
+    sheet: Sheet,
+    column: int,
+    most: Decimal,
+    grades: Sequence[Grade],
+    people: Iterable[Enrolment],
+    *,
+    as_percent: bool = False,
+    feedback: Feedback = Feedback.ADD,
+) -> list[Row]:
+    """Return the rows of people, with grades out of `most` or as percentages."""
+    book, by_person = People(people), {one.person: one for one in grades}
+    named = (Meaning.FIRST, Meaning.LAST, Meaning.NAME)
+    names = [at for at in sheet.kept if sheet.meanings.get(at) in named]
+    limit = PERCENT if as_percent else sheet.most(column)
+    comments = None if feedback is Feedback.NONE else sheet.feedback(column)
+    rows = []
+    for line, cells in sheet.people:
+        name = " ".join(text_in(cells, at) for at in names or sheet.identifying)
+        person, note = book.find({one: text_in(cells, at) for at, one in sheet.identifying.items()})
+        rows.append(Row(line, cells, name, person, note=note))
+    times, hindrances = Counter(row.person for row in rows), _Hindrances(sheet, column)
+    for row in rows:
+        if why := hindrances.of(row.cells):
+            row.note = why
+        elif row.person and times[row.person] > 1:
+            row.note = f"{row.person} appears in more than one row."
+        elif row.person and row.person not in by_person:
+            row.note = "This person has no grade under this grading scheme."
+        elif row.person:
+            _give(row, by_person[row.person], PERCENT if as_percent else most, limit, hindrances)
+        if row.value is not None and comments is not None:
+            _merge_comment(row, raw_cell(row.cells, comments), feedback)
+    return rows
+
+
+def _give(
+    row: Row, grade: Grade, most: Decimal, limit: Decimal | None, hindrances: _Hindrances
+) -> None:
+    value, platform = rounded(grade.value * most / grade.most), hindrances.sheet.platform
+    if limit is not None and value > limit:
+        above = f"{value} is above the column's maximum of {format_number(limit)}."
+        row.is_above_maximum = True
+        if platform.above_maximum:
+            row.note = f"{above} {platform.above_maximum}"
+            return
+        row.note += f" {above}" if limit else ""
+    row.value, row.reason = value, grade.reason.replace("\n", " ")
+    if most != grade.most:
+        row.reason += f" Total: {grade}, scaled to {value} of {format_number(most)}."
+    old = hindrances.old(row.cells)
+    if old not in NO_GRADE and parse_number(old) != value:
+        row.overwrites = old
+        row.note += f" Overwrites {old}."
+
+
+def _merge_comment(row: Row, cell: str, feedback: Feedback) -> None:
+    comment = teachers_comment(cell, row.reason)
+    row.has_comment = bool(comment)
+    if feedback is Feedback.ADD:
+        row.reason = combine(comment, row.reason)
+    elif comment:
+        row.note += f" Replaces the comment “{Truncator(comment).chars(80)}”."
+
+
+class _Hindrances:
+    """What the platform would misread or refuse, and what it holds that must stay."""
+
+    def __init__(self, sheet: Sheet, column: int) -> None:
+        self.sheet, self.column = sheet, column
+        needed = Meaning.EMAIL if sheet.platform is MOODLE else Meaning.LOGIN
+        has_others = sheet.platform in (CANVAS, WORKSHEET, BRIGHTSPACE)
+        self._keys = [
+            at for at, one in sheet.identifying.items() if one == needed and not has_others
+        ]
+        # A damaged number matters only in a column by which the platform may find people.
+        ids = [] if sheet.platform is WORKSHEET else [*sheet.identifying, *sheet.columns("^ID$")]
+        self._ids = self._keys or ids
+
+    def old(self, cells: list[str]) -> str:
+        return "" if self.column == NEW else text_in(cells, self.column)
+
+    def of(self, cells: list[str]) -> str:
+        """Why this row is left out, or an empty string."""
+        header, platform = self.sheet.header, self.sheet.platform
+        if not self.sheet.kept[-1] <= len(cells) <= self.sheet.width:
+            return f"The header has {len(header)} cells, but this row has {len(cells)}."
+        for at in self._ids:
+            if _DAMAGED.fullmatch(cell := text_in(cells, at)):
+                return (
+                    f"A spreadsheet program has changed the value in the “{header[at]}” column to"
+                    f" {cell}. Export the file again, and upload it without opening it."
+                )
+            if not cell and at in self._keys:
+                return f"“{header[at]}” is empty, so {platform.name} cannot identify this person."
+        if platform is WORKSHEET and not moodle.PARTICIPANT.fullmatch(text_in(cells, 0)):
+            return "This row has no participant number, so Moodle would skip it."
+        if platform is BRIGHTSPACE and text_in(cells, self.sheet.kept[-1]) != "#":
+            return "This row does not end with #, so Brightspace would reject it."
+        if platform is WORKSHEET and self.sheet.worksheet.is_locked(cells):
+            return "This grade is locked in Moodle."
+        if platform is CANVAS and text_in(cells, 0) == "Student, Test":
+            return "This is Canvas's test student."
+        states = {
+            "EX": "This student is excused from the assignment.",
+            "N/A": "This student was not given the assignment.",
+        }
+        return states.get(self.old(cells).upper(), "")

@@ -1,0 +1,104 @@
+"""Matching the rows of an export to the people of a course, and its columns to a grading scheme."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable
+
+from tournament.classroom.rosters.headings import Meaning, key
+from tournament.domain.courses.models import Enrolment
+
+from . import moodle
+from .gradebook import NEW, Sheet
+from .platforms import MOODLE, WORKSHEET
+
+_SPREADSHEET_NUMBER = re.compile(r"'?(\d+|\d{1,3}(?:[.,' ]\d{3})+)(?:[.,]00?)?")
+
+
+def _digits(text: str) -> str:
+    """Return a number without the formatting that spreadsheets change, or "" for other text."""
+    found = _SPREADSHEET_NUMBER.fullmatch(text)
+    return re.sub(r"\D", "", found[1]).lstrip("0") if found else ""
+
+
+class People:
+    """The people of a course. What its roster says goes before what they typed themselves."""
+
+    def __init__(self, people: Iterable[Enrolment]) -> None:
+        self._roster: defaultdict[tuple[bool, str], set[Enrolment]] = defaultdict(set)
+        self._numbers: defaultdict[tuple[bool, str], dict[Enrolment, str]] = defaultdict(dict)
+        self._accounts: defaultdict[str, set[Enrolment]] = defaultdict(set)
+        for one in people:
+            for is_number, text in ((False, one.email), (False, one.login), (True, one.number)):
+                self._roster[is_number, text.casefold()].add(one)
+                if digits := _digits(text):
+                    self._numbers[is_number, digits][one] = text
+            for text in (one.address, one.login or one.user.username):
+                self._accounts[text.casefold()].add(one)
+
+    def find(self, cells: dict[Meaning, str]) -> tuple[Enrolment | None, str]:
+        """Return the person that a row identifies, and a note. Names are never matched."""
+        texts = {one: text.removeprefix("#").casefold() for one, text in cells.items()}
+        keys = [(one == Meaning.NUMBER, text) for one, text in texts.items() if text]
+        listed = {person for one in keys for person in self._roster[one]}
+        reformatted = {
+            person: (text, original)
+            for is_number, text in keys
+            for person, original in self._numbers[is_number, _digits(text)].items()
+        }
+        accounts = {person for _, text in keys for person in self._accounts[text]}
+        found = listed or {*reformatted} or accounts
+        if not found:
+            return None, "Nobody in this course has this email address, login or student number."
+        if len(found) > 1:
+            names = " or ".join(sorted(map(str, found)))
+            return None, f"This row matches more than one person. It could be {names}."
+        (person,) = found
+        if listed:
+            return person, ""
+        if reformatted:
+            text, original = reformatted[person]
+            return person, (
+                f"The number {text} in this file was matched to {original} on the roster. If a"
+                " spreadsheet program changed the number, your learning platform may not"
+                " recognise it."
+            )
+        return person, (
+            "This row matches no roster entry, so it was matched to the account"
+            f" {person.user.username}."
+        )
+
+
+def has_title(sheet: Sheet, column: int, title: str) -> bool:
+    """Return True if the column is named `title`, ignoring case and Moodle's `Assignment:`."""
+    own = sheet.title(column)
+    names = {key(own), key(own.partition(":")[2] if sheet.platform is MOODLE else "")}
+    return key(title) in names - {""}
+
+
+def may_be_total(sheet: Sheet, column: int) -> bool:
+    return sheet.platform is MOODLE and bool(moodle.TOTAL.search(sheet.title(column)))
+
+
+def suggest_column(sheet: Sheet, title: str) -> int | None:
+    """Return the column to preselect, or None if the user must choose.
+
+    A column that has grades is preselected only if it has exactly this title. A worksheet belongs
+    to one assignment and offers no choice.
+    """
+    if sheet.platform is WORKSHEET or not sheet.items:
+        return next(iter(sheet.items), NEW)
+    found = [at for at in sheet.items if has_title(sheet, at, title)]
+    if not found:
+        items = [at for at in sheet.items if not may_be_total(sheet, at)]
+        found = [at for at in items if _words(title) in _words(sheet.title(at))] or items
+        if len(found) == 1 and sheet.existing(found[0]):
+            return None
+    return found[0] if len(found) == 1 else None
+
+
+def _words(text: str) -> str:
+    """Return the words with a space on each side, so that `Week 1` is not in `Week 10`."""
+    words = " ".join(map(key, re.findall(r"\w+", text)))
+    return f" {words} "

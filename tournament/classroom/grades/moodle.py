@@ -1,0 +1,211 @@
+"""Column layouts of Moodle's gradebook export and grading worksheet.
+
+Moodle translates every heading, so known words are only a first hint. The order of the columns
+and their contents are the same in every language.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from enum import Enum, auto
+
+from tournament.classroom.rosters.headings import key
+from tournament.classroom.rosters.table import Rows, text_in
+from tournament.core.number_parsing import parse_number
+
+from .cells import column_of, holds_text, holds_timestamps, is_number, raw_cell, values_in
+
+DEFAULT_MAXIMUM = Decimal(100)
+"""The maximum of a new grade item, and the highest grade that a site imports by default."""
+PARTICIPANT = re.compile(r"([^\d@]{2,40})\d+")
+FEEDBACK = re.compile("(?i)feedback|commentaire|comentario|comentário|retroalimentaci|komentarz")
+TOTAL = re.compile(r"(?i)^[^:]*(\b(total|totale|summe|suma|razem)|gesamt|totaal)\b")
+"""Matches a heading that may belong to a category total."""
+
+_KNOWN_PARTICIPANT = re.compile(r"(Participant|Teilnehmer)\D{0,5}\d+")
+_SUFFIX = re.compile(r"(.*?) ?[(\uff08]([^()\uff08\uff09]+)[)\uff09]")
+_DOWNLOADED = re.compile("(?i)downloaded|geladen|téléchargement|descarga")
+
+
+def _keys(words: str) -> frozenset[str]:
+    return frozenset(map(key, words.split("|")))
+
+
+_POINTS = _keys("Real|Punkte|Brut|Valeur|Reale|Cijfer|Echt")
+_NOT_POINTS = _keys(
+    "Percentage|Prozent|Prozentwert|Pourcentage|Porcentaje|Percentuale"
+    "|Letter|Note|Notenstufe|Lettre|Letra|Lettera"
+)
+_TOTALS = _keys(
+    "Course total|Category total|Kurs gesamt|Kategorie gesamt|Summe für den Kurs|Total du cours"
+    "|Total de la catégorie|Total del curso|Total de categoría|Totale corso|Cursustotaal"
+)
+_GRADE = _keys("Grade|Bewertung|Note|Calificación")
+_SCALE = _keys("Scale|Skala|Barème|Échelle|Escala|Schaal|Scala|Шкала")
+_NO = _keys(
+    "no|nein|non|nee|nie|ne|não|nej|nei|ei|nem|nu|hay\u0131r|нет|ні|όχι|否|いいえ|아니오|لا"
+)
+
+
+def split_heading(heading: str) -> tuple[str, str]:
+    """Split `Cup (Real)` into `Cup` and `Real`. The second part may be empty."""
+    found = _SUFFIX.fullmatch(heading)
+    return (found[1], found[2]) if found else (heading, "")
+
+
+class _Display(Enum):
+    POINTS = auto()
+    FEEDBACK = auto()
+    OTHER = auto()
+
+
+@dataclass(frozen=True)
+class Gradebook:
+    """Column indexes of a gradebook export."""
+
+    person: list[int]
+    items: list[int]
+    feedback: dict[int, int]  # by item
+
+
+def has_known_items(header: Sequence[str]) -> bool:
+    return any(key(split_heading(heading)[1]) in _POINTS for heading in header)
+
+
+def read_gradebook(header: Sequence[str], rows: Rows, known: Sequence[int]) -> Gradebook:
+    """Classify the columns. `known` are the columns that are known to describe a person."""
+    parts = [split_heading(heading) for heading in header]
+    columns = [column_of(rows, at) for at in range(len(header))]
+    # An item may be called "Team" or "Name". It then has a display type, like the other items.
+    types = {key(suffix) for at, (_, suffix) in enumerate(parts) if suffix and at not in known}
+    known = [at for at in known if key(parts[at][1]) not in types | _POINTS | _NOT_POINTS]
+    rest = [at for at in range(len(header)) if at not in known]
+    displays = _displays({at: parts[at] for at in rest if parts[at][1]}, columns)
+    comments = [
+        at
+        for at in rest
+        if displays.get(at) is _Display.FEEDBACK
+        or (at not in displays and FEEDBACK.search(header[at]))
+    ]
+    items = [at for at, display in displays.items() if display is _Display.POINTS]
+    plain = [at for at in rest if at not in displays and at not in comments]
+    # Moodle writes the columns about a person first.
+    end = min([*displays, max(known, default=0)])
+    person = sorted([*known, *(at for at in plain if at < end and holds_text(columns[at]))])
+    if not has_known_items(header):  # a file made by hand may have no display types
+        items += [
+            at
+            for at in plain
+            if at not in person and (at >= end or not displays)
+            if not (holds_timestamps(columns[at]) or _DOWNLOADED.search(header[at]))
+        ]
+    items = [at for at in sorted(items) if key(parts[at][0]) not in _TOTALS]
+    by_title = {
+        key(parts[at][0] if at in displays else FEEDBACK.sub("", header[at])): at for at in comments
+    }
+    feedback = {
+        at: by_title[title]
+        for at in items
+        for title in (key(parts[at][0].partition(":")[2]), key(header[at]), key(parts[at][0]))
+        if title in by_title and (title or len(items) == 1)
+    }
+    return Gradebook(person, items, feedback)
+
+
+def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> dict[int, _Display]:
+    """Return the display type of each column. Columns with the same suffix share one."""
+    cells: defaultdict[str, list[str]] = defaultdict(list)
+    first_suffix: dict[str, str] = {}
+    for at, (title, suffix) in parts.items():
+        cells[suffix] += columns[at]
+        first_suffix.setdefault(title, suffix)
+    leading = set(first_suffix.values())
+    found = {suffix: _display(suffix, texts, suffix in leading) for suffix, texts in cells.items()}
+    return {at: found[suffix] for at, (_, suffix) in parts.items()}
+
+
+def _display(suffix: str, texts: list[str], is_first: bool) -> _Display:
+    """Moodle writes the columns of an item in the order points, percentage, letter, feedback."""
+    values = values_in(texts)
+    if key(suffix) in _POINTS:
+        return _Display.POINTS
+    if FEEDBACK.search(suffix):
+        return _Display.FEEDBACK
+    if key(suffix) in _NOT_POINTS or (values and all(text.endswith("%") for text in values)):
+        return _Display.OTHER
+    if is_first:
+        return _Display.POINTS if not values or any(map(is_number, values)) else _Display.OTHER
+    is_letter = "-" in texts or (all(texts) and all(len(text) <= 2 for text in values))
+    return _Display.OTHER if is_letter else _Display.FEEDBACK
+
+
+@dataclass(frozen=True)
+class Worksheet:
+    """Layout of a grading worksheet. A column is None if the file does not have it."""
+
+    grade: int | None
+    modified: int | None
+    feedback: int | None
+    maximum: Decimal | None = None
+    has_scale: bool = False
+
+    def is_locked(self, cells: list[str]) -> bool:
+        """Read "Grade can be changed", which follows the maximum and the workflow state."""
+        nearby = () if self.grade is None else range(self.grade + 1, self.grade + 4)
+        columns = [at for at in nearby if at < (self.modified or 0)]
+        return any(key(text_in(cells, at)) in _NO for at in columns)
+
+
+def is_worksheet(header: Sequence[str], rows: Rows) -> bool:
+    first = column_of(rows, 0)
+    if any(map(_KNOWN_PARTICIPANT.fullmatch, first)):
+        return True
+    words = {found and found[1] for found in map(PARTICIPANT.fullmatch, first)}
+    if len(words - {None}) != 1:
+        return False
+    layout = read_worksheet(header, rows)
+    return layout.grade is not None and layout.modified is not None
+
+
+def read_worksheet(header: Sequence[str], rows: Rows) -> Worksheet:
+    """The order is: person, grade, maximum or scale, lock, modification times, feedback."""
+    suffixes = {at: key(split_heading(heading)[1]) for at, heading in enumerate(header)}
+    times = [at for at, suffix in suffixes.items() if suffix and not FEEDBACK.search(header[at])]
+    keys = [*map(key, header)]
+    # "Last modified (grade)" repeats the heading of the grade column.
+    repeated = [(keys.index(suffixes[at]), at) for at in times if suffixes[at] in keys[1:at]]
+    grade: int | None
+    modified: int | None
+    if repeated:
+        grade, modified = repeated[-1]
+    else:
+        grade = next((at for at, word in enumerate(keys) if word in _GRADE), None)
+        # With a known heading of the grade, a time that does not repeat it is the submission's.
+        modified = times[-1] if times and grade is None and not has_known_items(header) else None
+        grade = grade or _before_maximum(rows, modified or 0)
+    if grade is None or modified is None:
+        return Worksheet(grade, modified, None)
+    after = range(modified + 1, len(header))
+    feedback = next((at for at in after if FEEDBACK.search(header[at])), min(after, default=None))
+    limit = next((text for _, cells in rows if (text := raw_cell(cells, grade + 1))), "")
+    has_scale = grade + 1 < modified and (keys[grade + 1] in _SCALE or _is_scale(limit))
+    return Worksheet(grade, modified, feedback, parse_number(limit), has_scale)
+
+
+def _is_scale(text: str) -> bool:
+    """Moodle lists the levels of a scale one per line. Old versions write a negative maximum."""
+    return "\n" in text or (text.startswith("-") and is_number(text))
+
+
+def _before_maximum(rows: Rows, end: int) -> int | None:
+    """Find the grade column: the next one repeats a maximum or a scale, and text follows that."""
+    for at in range(2, end - 1):
+        text, *others = {raw_cell(cells, at) for _, cells in rows} - {""} or {""}
+        is_maximum = is_number(text) and not holds_text(column_of(rows, at - 1))
+        if not others and (is_maximum or _is_scale(text)) and holds_text(column_of(rows, at + 1)):
+            return at - 1
+    return None

@@ -1,0 +1,167 @@
+"""The grades that a rule gives now, each with its reason."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from decimal import ROUND_HALF_UP, Decimal
+
+from django.template.defaultfilters import pluralize
+
+from pacman_engine.job_documents import MATCHES
+from pacman_engine.trial_text import ordinal
+from tournament.core.cache import remembered
+from tournament.domain.courses.models import CourseRole
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.progress import version_of
+from tournament.domain.tournaments.states import STARTED_STATES, EntryState
+from tournament.results.exports.people import enrolled, participants
+from tournament.results.ratings import pair_counts
+from tournament.results.ratings.bradley_terry import Fit, Strength
+from tournament.results.standings.points import WIN_POINTS, Tally
+from tournament.results.standings.selectors import Line, group_tallies, standings
+
+from .models import Grade, Grading
+
+ABSENT = "Not a member of any team that played in this tournament."
+Part = tuple[str, Decimal, Decimal, str]  # label, maximum, share that was earned, explanation
+Strengths = dict[int, Strength]  # by version
+
+
+def rounded(value: Decimal) -> Decimal:
+    return value.quantize(Decimal("0.01"), ROUND_HALF_UP)
+
+
+def evidence_of(grading: Grading) -> list[Tournament]:
+    """Its tournament, then the nights before it that the rating takes in."""
+    last = grading.tournament
+    if not (last.night and grading.for_baselines):
+        return [last]
+    earlier = Tournament.objects.filter(
+        series=last.series_id, night__lt=last.night, state__in=STARTED_STATES
+    )
+    return [last, *earlier.order_by("-night")[: grading.nights - 1]]
+
+
+def grades_of(grading: Grading) -> list[Grade]:
+    """Not stored; of the students, by their teams as they were, the best team first."""
+    tournament = grading.tournament.in_full()
+    lines, people = standings(tournament), participants(tournament)
+    students = {
+        user: one for user, one in enrolled(tournament).items() if one.role == CourseRole.STUDENT
+    }
+    teams = sum(bool(line.rank) for line in lines)
+    to_beat = [
+        one.entry for one in lines if one.rank == 0 and one.entry.team_id in grading.baselines
+    ]
+    ratings = _ratings(grading) if grading.for_baselines else []
+    in_groups = group_tallies(tournament, [line.entry for line in lines])
+    with_removals = {line.entry.group for line in lines if line.rank is None}
+    same = {"grading": grading, "most": rounded(grading.most)}
+    found = []
+    for line in lines:
+        entry = line.entry
+        own = [students.pop(p.user_id) for p in people.get(entry.pk, []) if p.user_id in students]
+        if not own or (entry.state == EntryState.WITHDRAWN and not grading.absent_get_zero):
+            continue
+        value, reason = Decimal("0.00"), f"The team was {entry.state}. {entry.reason}".strip()
+        if line.rank:
+            parts = [*_parts(grading, line, teams, to_beat, ratings)]
+            in_group, has_walkovers = in_groups.get(entry.pk), entry.group in with_removals
+            value, reason = _sum([*parts, _points(grading, line.tally, in_group, has_walkovers)])
+        found += [Grade(person=one, entry=entry, value=value, reason=reason, **same) for one in own]
+    absent = [one for one in students.values() if grading.absent_get_zero and not one.has_left]
+    return found + [
+        Grade(person=one, value=Decimal("0.00"), reason=ABSENT, **same) for one in absent
+    ]
+
+
+def _sum(parts: list[Part]) -> tuple[Decimal, str]:
+    """Each part is rounded, so that the reason adds up."""
+    total, lines = Decimal(), []
+    for label, worth, share, why in parts:
+        if worth:
+            value = rounded(worth * share)
+            total += value
+            score = f"{value.normalize():f} of {Decimal(worth).normalize():f}"
+            lines.append(f"{label}: {score} mark{pluralize(worth)}. {why}")
+    return total, "\n".join(lines)
+
+
+def _parts(
+    grading: Grading,
+    line: Line,
+    teams: int,
+    baselines: Sequence[Entry],
+    ratings: Sequence[Strengths],
+) -> Iterator[Part]:
+    # `feedback.py` must recognise every sentence of an explanation.
+    why = f"The team played with submission v{line.entry.agent.version}."
+    yield "Participation", grading.for_playing, Decimal(1), why
+    ratings = ratings if line.entry.in_final_since else ratings[:1]
+    sure = [
+        max((_confidence(one, line.entry, baseline) for one in ratings), default=0)
+        for baseline in baselines
+    ]
+    beaten = sum(percent >= grading.confidence for percent in sure)
+    each = ", ".join(
+        f"{one.team}: {percent}%" for one, percent in zip(baselines, sure, strict=True)
+    )
+    why = (
+        f"The team beat {beaten} of {len(sure)} baseline{pluralize(sure)} with at least"
+        f" {grading.confidence}% confidence on the layouts played{f' ({each})' if each else ''}."
+    )
+    yield "Baselines beaten", grading.for_baselines, _share(beaten, len(sure)), why
+    rank = line.rank or teams
+    why = f"The team ranked {ordinal(rank)} of {teams}."
+    yield "Rank", grading.for_place, 1 - _share(rank - 1, teams - 1), why
+
+
+def _confidence(strengths: Strengths, entry: Entry, baseline: Entry) -> int:
+    own, other = strengths.get(entry.agent_id), strengths.get(baseline.agent_id)
+    # Rounded down, so that what is said and what is counted agree.
+    return own.percent_over(other) if own and other else 0
+
+
+def _points(grading: Grading, overall: Tally, in_group: Tally | None, has_walkovers: bool) -> Part:
+    """Return the part for points. The stronger opponents of a final never lower the share."""
+    tally, stage = overall, ""
+    if in_group and in_group.average > overall.average:
+        tally, stage = in_group, " in the group stage"
+        stage += ", counting removed opponents as wins" if has_walkovers else ""
+    most = WIN_POINTS * tally.jobs
+    why = f"The team won {tally.points} of {most} possible points{stage}."
+    return "Tournament points", grading.for_points, _share(tally.points, most), why
+
+
+def _share(part: int, whole: int) -> Decimal:
+    return Decimal(part) / whole if whole else Decimal()
+
+
+def _ratings(grading: Grading) -> list[Strengths]:
+    """Return the rating of all matches and, if there was a final, the rating without it.
+
+    A finalist gets the better of the two, so that advancing never lowers a grade.
+    """
+    tournaments = [one.in_full() for one in evidence_of(grading)]
+    version = [version_of(one) for one in tournaments]
+    return remembered(f"grade-ratings-{grading.pk}", version, lambda: _fit(tournaments))
+
+
+def _fit(tournaments: list[Tournament]) -> list[Strengths]:
+    last, *earlier = map(pair_counts.pairs_of, tournaments)
+    before_final = _without_final(tournaments[0], last)
+    stages = [last] if before_final == last else [last, before_final]
+    return [Fit(pair_counts.add_up([pairs, *earlier])).strengths for pairs in stages]
+
+
+def _without_final(tournament: Tournament, pairs: pair_counts.Pairs) -> pair_counts.Pairs:
+    """Of two finalists' matches, keep the earliest ones if the two also met in their group."""
+    finalists = tournament.entries.exclude(in_final_since=None)
+    groups = dict(finalists.values_list("agent", "group"))
+    found = []
+    for one, other, marks in pairs:
+        if one not in groups or other not in groups:
+            found.append((one, other, marks))
+        elif groups[one] == groups[other]:
+            found.append((one, other, marks[: MATCHES * tournament.rounds]))
+    return found

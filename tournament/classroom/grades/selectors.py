@@ -1,0 +1,147 @@
+"""Published grades, and how today's differ from them."""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass
+from typing import Any
+
+from django.db.models import Exists, OuterRef, Q
+from django.db.models.lookups import GreaterThan
+
+from tournament.classroom.disputes.selectors import undecided
+from tournament.domain.agents.people import people
+from tournament.domain.courses.models import Course, CourseRole, Enrolment
+from tournament.domain.tournaments.models import AuditEvent
+from tournament.domain.tournaments.selectors import Need
+from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
+
+from .models import Grade, Grading
+from .rule import evidence_of, grades_of
+
+_CHANGES = ("rule", "drop", "count", "requeue", "enter", "reinstate", *EntryState.values)
+
+
+@dataclass(frozen=True)
+class Change:
+    person: Enrolment
+    old: Grade | None
+    new: Grade | None
+
+
+@dataclass(frozen=True)
+class Preview:
+    """Today's `grades`, whose values `changes` against the published ones, and the `causes`."""
+
+    grades: list[Grade]
+    changes: list[Change]
+    causes: list[AuditEvent]
+    differs: bool  # if only in a reason
+
+    @property
+    def seal(self) -> str:
+        """Another one for other grades: only what was seen is published."""
+        return hashlib.sha256(repr(_said(self.grades)).encode()).hexdigest()
+
+
+def published(grading: Grading) -> list[Grade]:
+    return list(grading.grades.select_related("person__user", "entry__team").order_by("pk"))
+
+
+def preview_of(grading: Grading) -> Preview:
+    before, grades = published(grading), grades_of(grading)
+    old, new = ({one.person: one for one in side} for side in (before, grades))
+    both = (Change(person, old.get(person), new.get(person)) for person in new | old)
+    changes = [one for one in both if str(one.old) != str(one.new)]
+    causes = []
+    if grading.published_at:
+        events = AuditEvent.objects.filter(action__in=_CHANGES, at__gt=grading.published_at)
+        causes = list(events.filter(tournament__in=evidence_of(grading)))
+    return Preview(grades, changes, causes, _said(before) != _said(grades))
+
+
+def obstacle(grading: Grading) -> str:
+    """Why its grades cannot be published now, or an empty string."""
+    for tournament in evidence_of(grading):
+        if tournament.state != TournamentState.FINISHED:
+            return f"{tournament} has not finished."
+        if tournament.jobs.filter(state=JobState.UNDECIDED).exists():
+            return f"A pairing in {tournament} could not be completed and needs a decision."
+    if grading.tournament.withholds:
+        return f"The results of {grading.tournament} are not public, and grades would reveal them."
+    playing = grading.tournament.entries.filter(team__in=grading.baselines, state=EntryState.ACTIVE)
+    if grading.for_baselines and not playing.exists():
+        return "All the chosen baselines were removed from the tournament. Edit the grading scheme."
+    return ""
+
+
+def open_ends(grading: Grading) -> list[str]:
+    """What can still change its grades."""
+    extended = grading.tournament.extensions.filter(outcome="").select_related("team")
+    contests = undecided().filter(job__tournament=grading.tournament).select_related("team")
+    return [
+        *(f"{one.team} has an extension." for one in extended),
+        *(f"{one.team} has an open dispute." for one in contests),
+    ]
+
+
+def ungraded(grading: Grading, grades: list[Grade]) -> list[Enrolment]:
+    graded = {one.person_id for one in grades}
+    students = people(grading.tournament.course_id).filter(role=CourseRole.STUDENT)
+    return list(students.exclude(pk__in=graded))
+
+
+def for_files(grading: Grading) -> list[Grade]:
+    """Those that students see; today's as long as they see none."""
+    return published(grading) if grading.published_at else grades_of(grading)
+
+
+def doubt_about_files(grading: Grading) -> str:
+    if not grading.published_at:
+        return f"These grades have not been published. {obstacle(grading)}"
+    differ = preview_of(grading).changes
+    return (
+        "The file contains the grades as they were published. Later changes are not included."
+        if differ
+        else ""
+    )
+
+
+def rows_of(grading: Grading) -> list[dict[str, Any]]:
+    return [
+        {
+            "full_name": str(one.person),
+            "email": one.person.address,
+            "login": one.person.login,
+            "number": one.person.number,
+            "team": one.entry.team.name if one.entry else "",
+            "grade": float(one.value),
+            "out_of": float(one.most),
+            "reason": one.reason.replace("\n", " "),
+        }
+        for one in for_files(grading)
+    ]
+
+
+def own_grades(user: int, course: Course) -> list[Grade]:
+    found = Grade.objects.filter(person__user=user, person__course=course).order_by("-grading")
+    grades = found.select_related("grading__tournament", "entry__team")
+    return [one for one in grades if not one.grading.tournament.withholds]
+
+
+def needs(course: Course) -> list[Need]:
+    """One query."""
+    same = Q(tournament=OuterRef("tournament")) | Q(
+        GreaterThan(OuterRef("nights"), 1),
+        tournament__series=OuterRef("tournament__series"),
+        tournament__night__lt=OuterRef("tournament__night"),
+    )
+    since = AuditEvent.objects.filter(same, action__in=_CHANGES, at__gt=OuterRef("published_at"))
+    return [
+        Need(f"{one}: results have changed since the grades were published", one.get_absolute_url())
+        for one in Grading.objects.filter(Exists(since), tournament__course=course)
+    ]
+
+
+def _said(grades: list[Grade]) -> list[tuple[int, str, str]]:
+    return sorted((one.person_id, str(one), one.reason) for one in grades)

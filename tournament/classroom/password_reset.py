@@ -1,0 +1,44 @@
+"""The password reset email. Its link is created at each attempt and never stored."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from django.conf import settings
+from django.contrib.auth.tokens import default_token_generator
+from django.core.mail import EmailMessage
+from django.template.loader import render_to_string
+from django.utils import timezone
+from django.utils.http import urlsafe_base64_encode
+
+from tournament.core.background.mail import send_now
+from tournament.core.background.work import WorkState
+from tournament.domain.accounts.models import PasswordResetMail, User
+
+KIND = "password-resets"
+
+
+def send_password_reset(user: User) -> None:
+    """Replace any earlier reset email to this user, and try to send the new one at once."""
+    PasswordResetMail.objects.filter(user=user).exclude(state=WorkState.RUNNING).delete()
+    send_now(KIND, PasswordResetMail.objects.create(user=user))
+
+
+def compose(mail: PasswordResetMail) -> EmailMessage | None:
+    user = User.objects.get(pk=mail.user_id)
+    can_reset = user.is_active and user.has_usable_password() and user.address
+    has_signed_in = user.last_login and user.last_login > mail.created_at
+    age = timezone.now() - mail.created_at
+    if not can_reset or has_signed_in or age > timedelta(seconds=settings.PASSWORD_RESET_TIMEOUT):
+        return None
+    context = {
+        "user": user,
+        "site_url": settings.SITE_URL,
+        "uid": urlsafe_base64_encode(str(user.pk).encode()),
+        "token": default_token_generator.make_token(user),
+    }
+    return EmailMessage(
+        render_to_string("accounts/reset_subject.txt").strip(),
+        render_to_string("accounts/reset_mail.txt", context),
+        to=[user.address],
+    )

@@ -1,0 +1,115 @@
+"""Matches that a team asks for. They count for nothing."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from django.db import models
+from django.urls import reverse
+from django.utils import timezone
+
+from pacman_engine.comparison import Plan, Result, Setup
+from tournament.domain.agents.models import Agent
+
+
+class PracticeState(models.TextChoices):
+    WAITING = "waiting", "Waiting"
+    DONE = "done", "Done"
+    CANCELLED = "cancelled", "Cancelled"
+    FAILED = "failed", "Failed"
+
+
+class Practice(models.Model):
+    """One version against one opponent; with an `old` one it is a comparison, and both play each
+    match. It waits until its last match is written down: a master that dies loses nothing."""
+
+    TRANSITIONS: Mapping[str, frozenset[str]] = {
+        **dict.fromkeys(PracticeState, frozenset()),
+        PracticeState.WAITING: frozenset(PracticeState) - {PracticeState.WAITING},
+    }
+
+    team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="practices")
+    agent = models.ForeignKey(Agent, on_delete=models.PROTECT, related_name="+")
+    old = models.ForeignKey(Agent, on_delete=models.PROTECT, null=True, related_name="+")
+    opponents = models.JSONField()  # their keys, see `opponents`
+    # The team that has allowed it, if the opponent is no baseline and not published.
+    partner = models.ForeignKey(
+        "agents.Team", on_delete=models.PROTECT, null=True, related_name="+"
+    )
+    boards = models.JSONField()  # [name, text]
+    conditions = models.JSONField()  # rules, length and limits
+    seed = models.CharField(max_length=16)
+    image = models.CharField(max_length=64)
+    planned = models.PositiveIntegerField()
+    played = models.PositiveIntegerField(default=0)
+    state = models.CharField(
+        max_length=10, choices=PracticeState, default=PracticeState.WAITING, db_index=True
+    )
+    # What it came to, or why it ended early.
+    outcome = models.CharField(max_length=300, blank=True, default="")
+    team_publishes = models.BooleanField(default=False)
+    partner_publishes = models.BooleanField(default=False)
+    created_at = models.DateTimeField(default=timezone.now)
+    progressed_at = models.DateTimeField(null=True, editable=False)  # when its last match ended
+
+    class Meta:
+        ordering = ["-pk"]
+
+    def __str__(self) -> str:
+        return f"practice {self.pk}"
+
+    def get_absolute_url(self) -> str:
+        return reverse("practice:detail", args=[self.pk])
+
+    @property
+    def is_open(self) -> bool:
+        return self.state == PracticeState.WAITING
+
+    @property
+    def is_public(self) -> bool:
+        return self.team_publishes and (self.partner_id is None or self.partner_publishes)
+
+    @property
+    def plan(self) -> Plan:
+        return Plan(len(self.opponents), len(self.boards), self.seed)
+
+    def match_at(self, place: int) -> tuple[Agent, Setup]:
+        """Which version plays the match at this place, from 0, and how."""
+        if self.old is None:
+            return self.agent, self.plan[place]
+        return (self.old, self.agent)[place % 2], self.plan[place // 2]
+
+
+PUBLIC = models.Q(team_publishes=True) & (models.Q(partner=None) | models.Q(partner_publishes=True))
+
+
+class PracticeMatch(models.Model):
+    """Seen from the team that asked for it."""
+
+    practice = models.ForeignKey(Practice, on_delete=models.CASCADE, related_name="matches")
+    number = models.PositiveIntegerField()
+    score = models.IntegerField()
+    forfeited = models.BooleanField()
+    fingerprint = models.CharField(max_length=16)
+    opponent_forfeited = models.BooleanField()
+    seconds = models.FloatField()
+    # Names in the store. Logs are kept of the team, and of a partner.
+    replay_sha256 = models.CharField(max_length=64)
+    logs = models.CharField(max_length=64)
+    partner_logs = models.CharField(max_length=64, blank=True, default="")
+
+    class Meta:
+        ordering = ["practice_id", "number"]
+        constraints = [
+            models.UniqueConstraint(fields=["practice", "number"], name="practice_match_once")
+        ]
+
+    def __str__(self) -> str:
+        return f"match {self.number} of practice {self.practice_id}"
+
+    def get_absolute_url(self) -> str:
+        return reverse("practice:match", args=[self.practice_id, self.number])
+
+    @property
+    def result(self) -> Result:
+        return Result(self.score, self.forfeited, self.fingerprint)

@@ -1,0 +1,73 @@
+"""Whom a team can practise against, by key: a version's, or the name of a team of the game."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from django.db.models import Q
+
+from pacman_engine.agents import good_team_names
+from pacman_engine.comparison import Setup
+from tournament.core.files import store
+from tournament.domain.agents.active_version import playing
+from tournament.domain.agents.models import PLAYS, Agent, Team
+from tournament.domain.agents.public_sources import baselines
+from tournament.domain.agents.states import AgentState
+
+from .models import Practice
+
+BASELINES, PARTNERS, PUBLISHED, OF_THE_GAME = (
+    "Course baselines",
+    "Teams that allow practice",
+    "Published submissions",
+    "Sample teams",
+)
+IN_THE_SANDBOX = Q(state=AgentState.READY, native_only=False)
+
+
+@dataclass(frozen=True)
+class Opponent:
+    key: str
+    agent: Agent | None = None
+
+    def __str__(self) -> str:
+        return str(self.agent or self.key)
+
+    def stored(self) -> str:
+        """The name of its archive in the store."""
+        return self.agent.sha256 if self.agent else store.put(baselines()[self.key].to_zip())
+
+
+def offered(team: Team) -> dict[str, list[Opponent]]:
+    """By kind; of each team one version. Two queries."""
+    ready = Agent.objects.filter(IN_THE_SANDBOX)
+    willing = Q(is_baseline=True) | Q(allows_practice=True)
+    teams = Team.objects.filter(PLAYS, willing, course=team.course_id).exclude(pk=team.pk)
+    present = list(playing(teams, ready).order_by("team__name_key"))
+    courses = Q(team__course=team.course_id) | Q(team__course__archived_at__isnull=False)
+    published = ready.filter(courses, published=True).select_related("team")
+    latest = {one.team_id: one for one in published.order_by("team__name_key", "version")}
+    found: dict[str, list[Agent]] = {
+        BASELINES: [one for one in present if one.team.is_baseline],
+        PARTNERS: [one for one in present if not one.team.is_baseline and not one.published],
+    }
+    contents = {one.sha256 for one in found[BASELINES]}
+    found[PUBLISHED] = [one for one in latest.values() if one.sha256 not in contents]
+    kinds = {kind: [Opponent(str(one.pk), one) for one in all_] for kind, all_ in found.items()}
+    kinds[OF_THE_GAME] = [Opponent(name) for name in good_team_names()]
+    return {kind: opponents for kind, opponents in kinds.items() if opponents}
+
+
+def named(keys: Iterable[str]) -> dict[str, Opponent]:
+    """By key. At most one query."""
+    wanted = list(keys)
+    agents = Agent.objects.select_related("team").in_bulk(
+        [int(key) for key in wanted if key.isdigit()]
+    )
+    return {key: Opponent(key, agents[int(key)] if key.isdigit() else None) for key in wanted}
+
+
+def of_match(practice: Practice, setup: Setup) -> Opponent:
+    key = practice.opponents[setup.opponent]
+    return named([key])[key]

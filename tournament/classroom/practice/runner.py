@@ -1,0 +1,165 @@
+"""The master plays practice, in processes of this server that exist only while no tournament runs.
+
+So no agent goes to another machine for it, whoever computes the site's tournaments, and one that
+begins has all cores at once: the matches that were under way are played again after it.
+"""
+
+from __future__ import annotations
+
+import json
+import logging
+from collections import Counter, deque
+from collections.abc import Callable
+from typing import Any
+
+from django.db import transaction
+from django.utils import timezone
+
+from pacman_engine.comparison import Result
+from pacman_engine.fuel import METERED_BACKEND
+from pymw_bridge import Master, get_interface
+from tournament.core.background.transient_errors import trouble_elsewhere
+from tournament.core.files import store
+from tournament.domain.tournaments.transitions import move
+from tournament.pipeline.dispatch.dispatcher import Played, deadline_of
+
+from . import opponents, selectors, services
+from .models import Practice, PracticeMatch, PracticeState
+
+log = logging.getLogger(__name__)
+
+PRACTISE = "pacman_engine.errands:practise"
+NICE = 15
+MATCHES_PER_WORKER = 2
+MAX_FAILURES = 3  # in a row
+
+
+def local_master(workers: int) -> Master:
+    return Master(get_interface("multicore", workers=workers, nice=NICE), remember=0)
+
+
+class Practiser:
+    """A duty of the master. `wake` is called, from any thread, when a match has ended."""
+
+    def __init__(
+        self, workers: int, wake: Callable[[], None], begin: Callable[[int], Any] = local_master
+    ) -> None:
+        self._workers, self._wake, self._begin = workers, wake, begin
+        self._pymw: Any = None
+        # By practice, the matches that follow those that are written down, with their places.
+        self._flights: dict[int, deque[tuple[int, Played]]] = {}
+        self._failures: Counter[int] = Counter()
+
+    def step(self) -> bool:
+        for key in list(self._flights):
+            self._collect(key)
+        queue = selectors.queue()
+        if not queue or selectors.running_tournaments().exists():
+            self.close()
+            return False
+        for key in self._flights.keys() - {practice.pk for practice in queue}:
+            self._drop(key)
+        free = MATCHES_PER_WORKER * self._workers - sum(map(len, self._flights.values()))
+        for practice in queue:
+            free -= self._fill(practice, free)
+        return True
+
+    def close(self) -> None:
+        if self._pymw is not None:
+            self._pymw.leave()
+        self._pymw = None
+        self._flights.clear()
+
+    def _drop(self, key: int) -> None:
+        for _, task in self._flights.pop(key):
+            task.cancel()
+
+    def _collect(self, key: int) -> None:
+        """In their order: in a comparison quick matches must not come first."""
+        flights = self._flights[key]
+        while flights and flights[0][1].done():
+            place, task = flights[0]
+            try:
+                result = task.result()
+            except Exception as error:
+                self._failed(key, error)
+                return self._drop(key)
+            if not write_down(key, place, result):
+                return self._drop(key)
+            flights.popleft()
+            del self._failures[key]
+
+    def _failed(self, key: int, error: Exception) -> None:
+        log.warning("practice %s: could not play a match: %s", key, error)
+        self._failures[key] += 1
+        if self._failures[key] >= MAX_FAILURES:
+            del self._failures[key]
+            why = trouble_elsewhere(str(error)) or "The server could not play a match."
+            _fail(Practice(pk=key), why)
+
+    def _fill(self, practice: Practice, free: int) -> int:
+        first = practice.played + len(self._flights.get(practice.pk, ()))
+        places = range(first, min(practice.planned, first + free))
+        try:
+            for place in places:
+                task = self._submit(practice, place)
+                self._flights.setdefault(practice.pk, deque()).append((place, task))
+        except store.Missing:
+            _fail(practice, "A submission is missing from the site's storage.")
+        return len(places)
+
+    def _submit(self, practice: Practice, place: int) -> Played:
+        agent, setup = practice.match_at(place)
+        opponent = opponents.of_match(practice, setup)
+        board, layout = practice.boards[setup.board]
+        match = {"board": board, "layout": layout, "side": str(setup.side), "seed": setup.seed}
+        match |= {**practice.conditions, "name": str(agent), "opponent": str(opponent)}
+        files = {"team.zip": agent.sha256, "opponent.zip": opponent.stored()}
+        paths = [(str(store.path(sha256)), name) for name, sha256 in files.items()]
+        self._pymw = self._pymw or self._begin(self._workers)
+        task: Played = self._pymw.submit_task(
+            PRACTISE,
+            input_data=(match, [*files], practice.image),
+            data_files=paths,
+            timeout=deadline_of({**practice.conditions, "backend": METERED_BACKEND}, matches=1),
+        )
+        task.add_done_callback(lambda _: self._wake())
+        return task
+
+
+def _fail(practice: Practice, why: str) -> None:
+    why = f"{why} This was not caused by your code."
+    services.end(practice=practice, state=PracticeState.FAILED, why=why)
+
+
+@transaction.atomic
+def write_down(key: int, place: int, result: dict[str, Any]) -> bool:
+    """False if the practice is over, or another master has written that match."""
+    practice = Practice.objects.select_for_update().get(pk=key)
+    if not practice.is_open or practice.played != place:
+        return False
+    replay, own = result["replay"], practice.match_at(place)[1].side
+    practice.played += 1
+    practice.progressed_at = timezone.now()
+    practice.save(update_fields=["played", "progressed_at"])
+    PracticeMatch.objects.create(
+        practice=practice,
+        number=practice.played,
+        **Result.of(replay, own)._asdict(),
+        opponent_forfeited=Result.of(replay, own.other).forfeited,
+        seconds=result["seconds"],
+        replay_sha256=_keep(replay),
+        logs=_keep([result["logs"][own]]),
+        partner_logs=_keep([result["logs"][own.other]]) if practice.partner_id else "",
+    )
+    matches = list(practice.matches.all())
+    comparison = selectors.comparison_of(practice, matches)
+    if comparison and comparison.is_over:
+        move(practice, PracticeState.DONE, outcome=comparison.document()["headline"])
+    elif practice.played == practice.planned:
+        move(practice, PracticeState.DONE, outcome=selectors.tally_words(matches))
+    return True
+
+
+def _keep(document: Any) -> str:
+    return store.put(json.dumps(document).encode())

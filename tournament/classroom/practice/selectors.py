@@ -1,0 +1,198 @@
+"""Reading practice: what a team may still ask for, how long it waits, what it came to."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from datetime import timedelta
+from statistics import fmean
+from typing import Any
+
+from django.db.models import Q, QuerySet
+from django.utils import timezone
+
+from pacman_engine.comparison import USUAL_MATCHES, Comparison, Setup
+from pacman_engine.teams.limits import TimeLimits
+from tournament.domain.agents.models import Agent, Team
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.estimate import DEFAULT_SECONDS_PER_MOVE, workers
+from tournament.domain.tournaments.labels import duration
+from tournament.domain.tournaments.master_lease import current_master
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.progress import progress
+from tournament.domain.tournaments.states import TournamentState
+
+from . import opponents
+from .models import PUBLIC, Practice, PracticeMatch, PracticeState
+
+DAY = timedelta(days=1)
+_RECENT = 100
+_START = 3.0  # seconds until the first match begins
+
+
+@dataclass(frozen=True)
+class Quota:
+    """What a course lends a team in any 24 hours, and what it has asked for in the last ones."""
+
+    course: Course
+    asked: list[Practice]
+
+    @property
+    def matches_left(self) -> int:
+        plain = (one for one in self.asked if one.old_id is None)
+        used = sum(one.planned if one.is_open else one.played for one in plain)
+        return max(0, self.course.practice_matches - used)
+
+    @property
+    def comparisons_left(self) -> int:
+        used = sum(bool(one.old_id and (one.is_open or one.played)) for one in self.asked)
+        return max(0, self.course.comparisons - used)
+
+    def against_practice(self, matches: int) -> str:
+        """Why not, or an empty string."""
+        if not self.course.practice_matches:
+            return "Practice on the server is turned off for this course."
+        if any(one.is_open and one.old_id is None for one in self.asked):
+            return (
+                "Your team is already playing practice matches. Stop them or wait until they end."
+            )
+        if matches > self.matches_left:
+            return (
+                f"You asked for {matches} matches, but your team has {self.matches_left} left. "
+                f"The limit is {self.course.practice_matches} in 24 hours."
+            )
+        return ""
+
+    def against_comparison(self) -> str:
+        if any(one.is_open and one.old_id for one in self.asked):
+            return "Your team already has a comparison running. Stop it or wait until it finishes."
+        if not self.course.comparisons:
+            return "Server comparisons are turned off for this course. Compare in your browser."
+        if not self.comparisons_left:
+            return (
+                f"Your team has reached its limit of server comparisons ({self.course.comparisons} "
+                "in 24 hours). There is no limit on comparisons in your browser."
+            )
+        return ""
+
+
+def quota_of(team: Team) -> Quota:
+    recent = Q(created_at__gt=timezone.now() - DAY) | Q(state=PracticeState.WAITING)
+    return Quota(team.course, list(team.practices.filter(recent).defer("boards")))
+
+
+def conditions_of(course: int) -> dict[str, Any]:
+    """Those of the tournament that began last: which version is better depends on them."""
+    begun = Tournament.objects.filter(course=course, started_at__isnull=False)
+    like = begun.order_by("-started_at").first() or Tournament()
+    limits = TimeLimits.parse(like.limits).document()
+    return {"rules": str(like.rules), "length": like.length, "limits": limits}
+
+
+def queue() -> list[Practice]:
+    """All that is open, in its turn. Comparisons, which are long, let the others pass."""
+    waiting = Practice.objects.filter(state=PracticeState.WAITING).defer("boards")
+    return sorted(waiting, key=lambda one: (one.old_id is not None, one.pk))
+
+
+def running_tournaments() -> QuerySet[Tournament]:
+    """What goes before all practice."""
+    return Tournament.objects.filter(state=TournamentState.RUNNING)
+
+
+@dataclass(frozen=True)
+class Wait:
+    """`time` is until its last match, in words; empty if nobody can tell."""
+
+    place: int
+    time: str
+    for_tournament: bool
+    for_master: bool
+
+
+def wait_of(practice: Practice) -> Wait:
+    ahead = [
+        one for one in queue() if (bool(one.old_id), one.pk) < (bool(practice.old_id), practice.pk)
+    ]
+    recent = PracticeMatch.objects.order_by("-pk").values_list("seconds", flat=True)[:_RECENT]
+    each = fmean([*recent] or [practice.conditions["length"] * DEFAULT_SECONDS_PER_MOVE])
+    seconds = _START + each * sum(map(_left, [*ahead, practice])) / workers()
+    estimates = [progress(one).estimate for one in running_tournaments()]
+    seconds += sum(one.seconds for one in estimates if one)
+    master = current_master()
+    time = duration(seconds) if master and all(estimates) else ""
+    return Wait(len(ahead) + 1, time, bool(estimates), master is None)
+
+
+def _left(practice: Practice) -> float:
+    left = practice.planned - practice.played
+    usual = max(USUAL_MATCHES - practice.played, USUAL_MATCHES / 4)
+    return min(left, usual) if practice.old_id else left
+
+
+def comparison_of(practice: Practice, matches: Sequence[PracticeMatch]) -> Comparison | None:
+    if practice.old is None:
+        return None
+    results = [match.result for match in matches]
+    names = (f"v{practice.old.version}", f"v{practice.agent.version}")
+    pairs = zip(results[::2], results[1::2], strict=False)
+    return Comparison(practice.plan, names, pairs, most=practice.planned // 2)
+
+
+def tally_words(matches: Iterable[PracticeMatch]) -> str:
+    ends = Counter(match.result.half_points for match in matches)
+    return f"{ends[2]} won, {ends[1]} drawn, {ends[0]} lost."
+
+
+@dataclass(frozen=True)
+class Row:
+    """A match of the plan, with what each version made of it; None: not played."""
+
+    setup: Setup
+    board: str
+    opponent: opponents.Opponent
+    matches: list[PracticeMatch | None]
+
+
+def rows_of(practice: Practice, matches: Sequence[PracticeMatch]) -> list[Row]:
+    """All of a practice; of a comparison those that were played, the latest first."""
+    known, width = opponents.named(practice.opponents), 2 if practice.old_id else 1
+    total = practice.planned if width == 1 and practice.is_open else len(matches)
+    cells = [*matches, *[None] * (total + 1 - len(matches))]
+    rows = [
+        Row(
+            setup,
+            practice.boards[setup.board][0],
+            known[practice.opponents[setup.opponent]],
+            cells[at : at + width],
+        )
+        for at in range(0, total, width)
+        for setup in (practice.match_at(at)[1],)
+    ]
+    return rows[::-1] if width == 2 else rows
+
+
+def practices_of(team: Team, *, private: bool) -> QuerySet[Practice]:
+    """Those that it asked for or allowed, the latest first."""
+    found = Practice.objects.filter(Q(team=team) | Q(partner=team), Q() if private else PUBLIC)
+    return found.select_related("agent__team", "old").defer("boards")
+
+
+def with_titles(practices: Iterable[Practice]) -> list[tuple[Practice, str]]:
+    """One query."""
+    found = list(practices)
+    known = opponents.named(key for one in found for key in one.opponents)
+    return [(one, _title(one, known[one.opponents[0]])) for one in found]
+
+
+def _title(practice: Practice, opponent: opponents.Opponent) -> str:
+    if practice.old:
+        return f"{practice.agent} compared with v{practice.old.version}"
+    return f"{practice.agent} vs {opponent}"
+
+
+def own_versions(team: int | None) -> list[Agent]:
+    """Those that can practise, here or in a browser, the latest first. At most one query."""
+    found = Agent.objects.filter(opponents.IN_THE_SANDBOX, team=team).select_related("team")
+    return list(found) if team else []

@@ -1,0 +1,91 @@
+"""Asking for practice and ending it; who may practise against a team, and who sees it."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Sequence
+from typing import Any
+
+from django.db import transaction
+
+from pacman_engine.layout import Layout
+from tournament.core.database.locks import hold
+from tournament.core.errors import Refusal
+from tournament.core.sandbox_backends import standing
+from tournament.domain.agents.models import Agent, Team
+from tournament.domain.tournaments.models import Backend
+from tournament.domain.tournaments.transitions import move_all
+from tournament.pipeline.planning.pins import pins_for
+
+from .models import Practice, PracticeState
+from .opponents import Opponent
+from .selectors import conditions_of, quota_of
+
+_OPEN = [PracticeState.WAITING]
+
+
+@transaction.atomic
+def practise(
+    *, agent: Agent, opponent: Opponent, boards: Sequence[Layout], publishes: bool = False
+) -> Practice:
+    """Two matches on each board, one on either side. Raises Refusal."""
+    other, planned = opponent.agent, 2 * len(boards)
+    partner = other.team if other and not (other.published or other.team.is_baseline) else None
+    hold(Team.objects.filter(pk__in=[agent.team_id, *([partner.pk] if partner else [])]))
+    if partner and not Team.objects.filter(pk=partner.pk, allows_practice=True).exists():
+        raise Refusal(f"{partner} does not allow other teams to practise against it.")
+    if why := quota_of(agent.team).against_practice(planned):
+        raise Refusal(why)
+    fields = {"planned": planned, "partner": partner, "team_publishes": publishes}
+    return _ask(agent, [opponent], boards, **fields)
+
+
+@transaction.atomic
+def compare(
+    *, old: Agent, new: Agent, opponents: Sequence[Opponent], boards: Sequence[Layout]
+) -> Practice:
+    """Until it is decided, or the course lends no more. Raises Refusal."""
+    hold(Team.objects.filter(pk=new.team_id))
+    if why := quota_of(new.team).against_comparison():
+        raise Refusal(why)
+    return _ask(
+        new, opponents, boards, old=old, planned=new.team.course.comparison_matches // 2 * 2
+    )
+
+
+def _ask(
+    agent: Agent, opponents: Sequence[Opponent], boards: Sequence[Layout], **fields: Any
+) -> Practice:
+    if missing := standing(Backend.WASM).missing:
+        raise Refusal(f"Practice needs the sandbox, which is not available. {missing}")
+    agents = [agent, fields.get("old"), *(one.agent for one in opponents)]
+    return Practice.objects.create(
+        team=agent.team,
+        agent=agent,
+        opponents=[one.key for one in opponents],
+        boards=[[board.name, board.text] for board in boards],
+        conditions=conditions_of(agent.team.course_id),
+        seed=secrets.token_hex(4),
+        image=pins_for(Backend.WASM, [one for one in agents if one]).image,
+        **fields,
+    )
+
+
+def end(*, practice: Practice, state: PracticeState, why: str) -> None:
+    """What was played stays; nothing happens to one that is over."""
+    move_all(Practice.objects.filter(pk=practice.pk), _OPEN, state, outcome=why[:300])
+
+
+@transaction.atomic
+def allow(*, team: Team, allowed: bool) -> None:
+    """Taking it back also ends what waits."""
+    Team.objects.filter(pk=team.pk).update(allows_practice=allowed)
+    if not allowed:
+        why = "Stopped because the other team no longer allows practice."
+        move_all(Practice.objects.filter(partner=team), _OPEN, PracticeState.CANCELLED, outcome=why)
+
+
+def publish(*, practice: Practice, team: Team, wanted: bool) -> None:
+    """The wish of one of its two teams."""
+    field = "team_publishes" if team.pk == practice.team_id else "partner_publishes"
+    Practice.objects.filter(pk=practice.pk).update(**{field: wanted})

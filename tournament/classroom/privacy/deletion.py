@@ -1,0 +1,180 @@
+"""Deleting a person. Their row stays without anything of them in it, so that results stay whole."""
+
+from __future__ import annotations
+
+import re
+import secrets
+from collections.abc import Mapping
+from typing import Any
+
+from django.db.models import Q, QuerySet
+from django.utils import timezone
+
+from tournament.classroom.disputes.models import Contest
+from tournament.classroom.teams.membership import name_leads
+from tournament.core.database.locks import hold
+from tournament.core.database.transactions import atomically
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import Role, User, no_address
+from tournament.domain.agents.models import Agent, Invitation, Membership, Team
+from tournament.domain.courses.enrolment import check_change
+from tournament.domain.courses.models import Course, CourseRole, Enrolment
+from tournament.domain.tournaments.models import AuditEvent, Extension, Participant, Tournament
+from tournament.results.notices.models import Notice
+from tournament.volunteers.models import ProjectEvent, Result, Volunteer
+from tournament.volunteers.services.abandon import give_up_results
+
+NOBODY = "a deleted person"
+# The part of a dispute's entry in the activity log that comes before the reason.
+_DISPUTE_SUMMARY = re.compile(r".*? match \d of \S+\.(?= )")
+
+
+def delete_person(*, user: User) -> str:
+    """Returns what was done, in words. Raises Refusal for the only owner of a running course."""
+    return atomically(lambda: _delete(user.pk))
+
+
+def delete_student(*, person: Enrolment) -> str:
+    """The same by the owner of a course, who can put any account into it: so only where the
+    account is of this course alone."""
+    user, others = person.user, Course.objects.exclude(pk=person.course_id)
+    computes = Volunteer.objects.filter(user=user, courses__in=others).exists()
+    if computes or user.enrolments.filter(course__in=others).exists():
+        raise Refusal(
+            f"{person} is also in another course, so you cannot delete this account."
+            " The account's owner or the site's operator can delete it."
+        )
+    if person.role != CourseRole.STUDENT:
+        raise Refusal(f"{person} is a staff member. Change their role to student first.")
+    return delete_person(user=user)
+
+
+def _delete(pk: int) -> str:
+    hold(Course.objects.all())
+    user = User.objects.filter(pk=pk).first()
+    if user is None:
+        raise Refusal(
+            "This account was changed or deleted after you opened the page. Reload the page."
+        )
+    for person in user.enrolments.filter(course__archived_at=None):
+        check_change(person, CourseRole.STUDENT, None)
+    _forget_computers(user)
+    teams = list(user.memberships.values_list("team", flat=True))
+    renamed = _forget_teams(user)
+    theirs = Q(uploaded_by=user) | Q(pk__in=[agent.pk for agent in _copies(user)])
+    Agent.objects.filter(theirs).update(filename="upload", published=False)
+    addresses = {user.email, *user.enrolments.values_list("email", flat=True)} - {""}
+    _forget_account(user)
+    user.memberships.all().delete()
+    name_leads(teams)
+    Invitation.objects.filter(
+        Q(invitee=user) | Q(email__in=addresses) | Q(team__in=renamed)
+    ).delete()
+    user.enrolments.all().delete()
+    user.notices.all().delete()
+    for team, old in renamed.items():
+        _reword(Notice.objects.filter(course=team.course_id), {old: team.name})
+    left = [
+        f"The team had no other members. Its matches are kept under the name {one}."
+        for one in renamed
+    ]
+    if renamed:
+        left.append("Existing replay files and GIFs still show the old team name.")
+    return " ".join(["The account has been deleted.", *left])
+
+
+def _forget_computers(user: User) -> None:
+    hosts = {host.domain_name: f"host {host.pk}" for host in user.hosts.all() if host.domain_name}
+    user.hosts.update(domain_name="", ip="", cpid="", os_version="", cpu_model="", trusted=False)
+    user.devices.update(name="deleted", revoked_at=timezone.now())
+    Volunteer.objects.filter(user=user).update(admitted=False, shows_name=False)
+    give_up_results(user=user)
+    Result.objects.filter(user=user).update(stderr="")
+    ProjectEvent.objects.filter(user=user).update(sentence=f"A decision was made about {NOBODY}.")
+    _reword(ProjectEvent.objects.filter(host__user=user), hosts)
+    extended = list(Extension.objects.values_list("tournament", flat=True))
+    hold(Tournament.objects.filter(pk__in=extended))  # for `_forget_reasons`, before any event
+    computed = {f"{old} had computed": f"{new} had computed" for old, new in hosts.items()}
+    _reword(AuditEvent.objects.filter(action="requeue"), computed)
+
+
+def _forget_teams(user: User) -> dict[Team, str]:
+    """A team that was theirs alone may be named after them. Returns these, with their old names."""
+    theirs = {
+        *user.memberships.values_list("team", flat=True),
+        *user.participations.values_list("entry__team", flat=True),
+        *Agent.objects.filter(uploaded_by=user).values_list("team", flat=True),
+        *user.invitations.filter(invited_by=user).values_list("team", flat=True),
+    }
+    members = Membership.objects.exclude(user=user).values("team")
+    played = (
+        Participant.objects.filter(user__is_active=True).exclude(user=user).values("entry__team")
+    )
+    alone = list(Team.objects.filter(pk__in=theirs).exclude(Q(pk__in=members) | Q(pk__in=played)))
+    names = tuple(team.name for team in alone)
+    _forget_reasons(alone)
+    _erase_dispute_reasons(user, alone)
+    heirs = {agent.team for agent in _copies(user) if agent.team.name.startswith(names)}
+    for team in (*alone, *heirs):
+        mark = secrets.token_hex(3)
+        old, team.name, team.slug = team.name, f"Former team {mark}", f"former-team-{mark}"
+        team.former_key = ""
+        _reword(AuditEvent.objects.filter(tournament__course=team.course_id), {old: team.name})
+    Contest.objects.filter(team__in=alone).update(reason="")
+    for team in (*alone, *heirs):
+        team.save()
+    return dict(zip(alone, names, strict=True))
+
+
+def _forget_reasons(teams: list[Team]) -> None:
+    """Why one person had an extension says something about them."""
+    if extensions := Extension.objects.filter(team__in=teams):
+        extensions.update(reason="", outcome="The extension has ended.")
+    for team in teams:
+        events = AuditEvent.objects.filter(tournament__course=team.course_id, action="extend")
+        said = f"{team} has an extension"
+        events.filter(sentence__startswith=said).update(sentence=f"{said}.")
+
+
+def _erase_dispute_reasons(user: User, teams: list[Team]) -> None:
+    """Erase the reasons for these teams' disputes from the activity log."""
+    for team in teams:
+        events = AuditEvent.objects.filter(tournament__course=team.course_id, action="contest")
+        # Entries from earlier releases say "contests".
+        by_name = Q(sentence__startswith=f"{team} disputed match ") | Q(
+            sentence__startswith=f"{team} contests match "
+        )
+        # The team may have had another name when the entry was written.
+        by_user = Q(actor=user) & (Q(job__first__team=team) | Q(job__second__team=team))
+        for event in events.filter(by_name | by_user):
+            if summary := _DISPUTE_SUMMARY.match(event.sentence):
+                event.sentence = summary[0]
+                event.save(update_fields=["sentence"])
+
+
+def _copies(user: User) -> QuerySet[Agent]:
+    """What later courses took over of their uploads."""
+    contents = Agent.objects.filter(uploaded_by=user).values("sha256")
+    return Agent.objects.filter(team__is_baseline=True, sha256__in=contents).select_related("team")
+
+
+def _forget_account(user: User) -> None:
+    user.username, user.email = f"deleted-{secrets.token_hex(6)}", no_address()
+    user.shown_name, user.shown_key = NOBODY, None
+    user.first_name = user.last_name = ""
+    user.is_active = user.is_placeholder = False
+    user.role, user.last_login = Role.STUDENT, None
+    user.set_unusable_password()
+    user.save()
+    user.identities.all().delete()
+    user.password_reset_mails.all().delete()
+
+
+def _reword(events: QuerySet[Any], names: Mapping[str, str]) -> None:
+    for old, new in names.items():
+        for event in events.filter(sentence__contains=old):
+            longest = event._meta.get_field("sentence").max_length
+            event.sentence = re.sub(rf"(?<!\w){re.escape(old)}(?!\w)", new, event.sentence)[
+                :longest
+            ]
+            event.save(update_fields=["sentence"])

@@ -1,0 +1,81 @@
+"""Everything that the site keeps of a person, as one archive."""
+
+from __future__ import annotations
+
+import json
+import zipfile
+from typing import Any, BinaryIO
+
+from django.core.serializers.json import DjangoJSONEncoder
+from django.db.models import Case, Q, QuerySet, When
+
+from tournament.classroom.grades.models import Grade
+from tournament.classroom.grades.selectors import own_grades
+from tournament.core.files import store
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Agent, Choice, Invitation
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import AuditEvent, Extension, Tournament
+from tournament.domain.tournaments.visibility import SETTLED, shown
+from tournament.volunteers.models import ProjectEvent, Volunteer
+
+
+def write_data(file: BinaryIO, user: User) -> None:
+    """Write `data.json` and the user's uploads, without passwords, keys or withheld results."""
+    courses = Course.objects.filter(enrolments__user=user)
+    grades = [grade.pk for course in courses for grade in own_grades(user.pk, course)]
+    public = Tournament.objects.filter(SETTLED)
+    rank = Case(When(entry__tournament__in=public, then="entry__totals__rank"))
+    uploads = Agent.objects.filter(uploaded_by=user).order_by("pk")
+    tables: dict[str, tuple[QuerySet[Any], str]] = {
+        "account": (
+            User.objects.filter(pk=user.pk),
+            "username shown_name first_name last_name email date_joined last_login"
+            " mails_notices mails_deadlines",
+        ),
+        "sign_ins": (user.identities.all(), "provider uid"),
+        "courses": (
+            user.enrolments.all(),
+            "course__name role has_left first_name last_name email login number roster_team",
+        ),
+        "teams": (user.memberships.all(), "course__name team__name is_lead joined_at"),
+        "invitations": (
+            Invitation.objects.filter(Q(invitee=user) | Q(invited_by=user)),
+            "team__name state created_at",
+        ),
+        "uploads": (uploads, "team__name version filename sha256 state uploaded_at consent_at"),
+        "choices": (Choice.objects.filter(chosen_by=user), "team__name agent__version chosen_at"),
+        "tournaments": (
+            user.participations.annotate(rank=rank),
+            "entry__tournament__name entry__team__name entry__agent__version rank",
+        ),
+        "grades": (Grade.objects.filter(pk__in=grades), "grading__name value most reason"),
+        "notices": (user.notices.filter(shown()), "told_at title sentence"),
+        "extensions": (
+            Extension.objects.filter(team__members=user),
+            "tournament__name until reason",
+        ),
+        "actions": (AuditEvent.objects.filter(actor=user), "tournament__name at sentence"),
+        "volunteer": (Volunteer.objects.filter(user=user), "admitted shows_name credit created_at"),
+        "devices": (user.devices.all(), "name created_at revoked_at last_seen"),
+        "hosts": (
+            user.hosts.all(),
+            "domain_name ip os_name os_version cpu_model ncpus memory trusted distrusted credit",
+        ),
+        "decisions": (
+            ProjectEvent.objects.filter(Q(user=user) | Q(host__user=user)),
+            "at sentence",
+        ),
+    }
+    data = {name: _rows(rows, fields.split()) for name, (rows, fields) in tables.items()}
+    with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
+        text = json.dumps(data, cls=DjangoJSONEncoder, ensure_ascii=False, indent=1)
+        archive.writestr("data.json", text)
+        for slug, version, sha256 in uploads.values_list("team__slug", "version", "sha256"):
+            if store.has(sha256):
+                archive.writestr(f"uploads/{slug}-v{version}.zip", store.get(sha256))
+
+
+def _rows(rows: QuerySet[Any], fields: list[str]) -> list[dict[str, Any]]:
+    names = [field.removesuffix("__name").rpartition("__")[2] for field in fields]
+    return [dict(zip(names, row, strict=True)) for row in rows.values_list(*fields)]

@@ -1,0 +1,214 @@
+"""Matching a list's people and teams to those that the course already has. No queries."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from itertools import count
+
+from tournament.domain.accounts.names import same_name_key
+from tournament.domain.agents.models import Team
+from tournament.domain.courses.models import Enrolment
+
+from .grouping import unnamed_teams, with_suffix
+from .headings import words
+from .questions import Questions, examples
+from .rows import IDENTIFIERS, Do, Line, without_leading_zeros
+from .team_cells import DATE, is_numbered, team_key
+
+
+@dataclass(frozen=True)
+class CourseState:
+    people: Sequence[Enrolment]
+    teams: dict[str, Team]  # by the keys of their current and former names
+    members: Mapping[int, set[int]]  # user IDs by team ID
+    with_submissions: set[int]  # team IDs
+
+
+def match_people(
+    lines: Sequence[Line], people: Sequence[Enrolment], questions: Questions
+) -> dict[Line, Enrolment]:
+    """Return the enrolment that each line refers to; no enrolment is returned twice."""
+    found: dict[Line, Enrolment] = {}
+    met: set[Enrolment] = set()
+
+    def match(name: str, index: Mapping[str, Enrolment], *, exact: bool = True) -> None:
+        for line in lines:
+            value = getattr(line, name)
+            person = index.get(value if exact else without_leading_zeros(value)) if value else None
+            if person and person not in met and line not in found:
+                found[line] = person
+                met.add(person)
+
+    for name in IDENTIFIERS:
+        match(name, {getattr(one, name): one for one in people})
+    match("email", {one.user.address: one for one in people})
+    for name in ("login", "number"):
+        values = {one: without_leading_zeros(getattr(one, name)) for one in people}
+        times = Counter(values.values())
+        match(name, {value: one for one, value in values.items() if times[value] == 1}, exact=False)
+    return {line: one for line, one in found.items() if _confirm_person(line, one, questions)}
+
+
+def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool:
+    """Ask before a mistyped or reused number hands a person's place to someone else."""
+    names = [set(words(f"{one.first_name} {one.last_name}")) for one in (line, person)]
+    is_other_address = line.email and person.email and line.email != person.email
+    if not (is_other_address and all(names) and names[0].isdisjoint(names[1])):
+        return True
+    if line.email == person.user.address:
+        return True
+    answer = questions.ask(
+        f"identity-{line.id}",
+        f"line {line.line}",
+        f"Line {line.line}: {line.name} ({line.email}) has the same login or student number as"
+        f" {person} ({person.email}).",
+        {"same": "Same person: update the name and email address", "skip": "Leave this line out"},
+    )
+    if answer != "same":
+        line.do = Do.SKIP if answer else Do.ASK
+        line.why = f"has the same login or student number as {person}"
+    return answer == "same"
+
+
+class TeamMatcher:
+    """Decides which existing team, if any, each team of a list is."""
+
+    def __init__(
+        self, state: CourseState, known: Mapping[Line, Enrolment], questions: Questions
+    ) -> None:
+        self._state, self._questions = state, questions
+        self._listed = {person.user_id for person in known.values()}
+        self._by_number = {team_key(key): team for key, team in state.teams.items()}
+        self._sizes = Counter(team_key(one.roster_team) for one in state.people if not one.has_left)
+        self.previous = {
+            line: person.roster_team
+            for line, person in known.items()
+            if person.roster_team and not person.has_left
+        }
+
+    def match(self, lines: Sequence[Line], names: Mapping[Line, str]) -> dict[Line, str]:
+        """Return each line's team, spelled so that it finds the existing team."""
+        groups: dict[str, list[Line]] = defaultdict(list)
+        for line, name in names.items():
+            groups[name].append(line)
+        taken = {*self._by_number, *map(team_key, groups)}
+        chosen = self._renamed(groups)
+        chosen |= self._namesakes({n: g for n, g in groups.items() if n not in chosen}, taken)
+        found = {}
+        for name, members in groups.items():
+            spelling = chosen.get(name) or self._spelling(name)
+            for line in members:
+                before = self.previous.get(line, "")
+                is_same = team_key(before) == team_key(spelling)
+                if not is_same and before not in groups and _lost_zeros(before, name):
+                    line.notes.append(f"“{name}” is read as the team “{before}”")
+                    is_same = True
+                found[line] = before if is_same else spelling
+        return found | self._name_teams(unnamed_teams(lines), taken)
+
+    def _existing(self, name: str) -> Team | None:
+        return self._state.teams.get(same_name_key(name)) or self._by_number.get(team_key(name))
+
+    def _spelling(self, name: str) -> str:
+        team = self._existing(name)
+        return team.name if team and same_name_key(name) not in self._state.teams else name
+
+    def _renamed(self, groups: Mapping[str, Sequence[Line]]) -> dict[str, str]:
+        """Find teams whose members stay together under a new name. Return their old names."""
+        origins = {
+            name: Counter(self.previous[line] for line in members if line in self.previous)
+            for name, members in groups.items()
+        }
+        claims = Counter(
+            key for name, olds in origins.items() for key in {*map(team_key, [name, *olds])}
+        )
+        kept, doubtful = {}, {}
+        for name, olds in origins.items():
+            old = next(iter(olds), "")
+            if len(olds) != 1 or team_key(old) == team_key(name) or claims[team_key(old)] > 1:
+                continue
+            base, bracket, _ = old.rpartition(" (")
+            team = self._existing(old)
+            has_suffix = bracket and team_key(base) == team_key(name)  # from an earlier import
+            if has_suffix or (_lost_zeros(old, name) and not self._existing(name)):
+                kept[name] = old
+            elif (
+                team
+                and not self._existing(name)
+                and 2 * olds[old] > self._sizes[team_key(old)]
+                and (team.pk in self._state.with_submissions or DATE.fullmatch(name))
+            ):
+                doubtful[name] = old
+        if doubtful:
+            answer = self._questions.ask(
+                "renamed-teams",
+                f"the team “{next(iter(doubtful))}”",
+                "Some teams have the same members as before, but a different name:"
+                f" {examples(f'“{old}” is now “{name}”' for name, old in doubtful.items())}.",
+                {
+                    "keep": "Keep the existing teams, with their names and submissions",
+                    "move": "Move the members to new teams, without their submissions",
+                },
+                "keep",
+            )
+            kept |= doubtful if answer == "keep" else {}
+        return kept
+
+    def _namesakes(self, groups: Mapping[str, Sequence[Line]], taken: set[str]) -> dict[str, str]:
+        """Ask before a whole team joins an existing one whose members are not on the list."""
+        names = [
+            name
+            for name, lines in groups.items()
+            if len(lines) > 1
+            and (team := self._existing(name))
+            and (members := self._state.members.get(team.pk))
+            and members.isdisjoint(self._listed)
+            and not any(team_key(self.previous.get(line, "")) == team_key(name) for line in lines)
+        ]
+        if not names:
+            return {}
+        answer = self._questions.ask(
+            "existing-teams",
+            f"the team “{names[0]}”",
+            f"Some teams already exist, with members who are not on this list: {examples(names)}.",
+            {
+                "join": "Add these people to the existing teams (they will see those teams' code)",
+                "separate": "Create separate teams",
+            },
+            "" if any(map(is_numbered, names)) else "join",
+        )
+        if answer != "separate":
+            return {}
+        suffixes = {name: filter(None, [groups[name][0].section]) for name in names}
+        return {
+            name: _first_free(
+                (with_suffix(name, str(one)) for part in (first, count(2)) for one in part), taken
+            )
+            for name, first in suffixes.items()
+        }
+
+    def _name_teams(self, teams: Sequence[Sequence[Line]], taken: set[str]) -> dict[Line, str]:
+        """Give each unnamed team the name from the last import, or else a free number."""
+        found: dict[Line, str] = {}
+        numbers = (f"Team {number}" for number in count(1))
+        reused: set[str] = set()
+        for team in teams:
+            olds = Counter(self.previous[line] for line in team if line in self.previous)
+            name = next((old for old, _ in olds.most_common() if old not in reused), "")
+            reused.add(name)
+            found |= dict.fromkeys(team, name or _first_free(numbers, taken))
+        return found
+
+
+def _lost_zeros(old: str, new: str) -> bool:
+    """Return True if a spreadsheet would rewrite `old` as `new`, as with 1.10 and 1.1."""
+    return bool(re.fullmatch(r"\d+[.,]\d+", old)) and old != new == old.rstrip("0")
+
+
+def _first_free(names: Iterable[str], taken: set[str]) -> str:
+    name = next(name for name in names if team_key(name) not in taken)
+    taken.add(team_key(name))
+    return name

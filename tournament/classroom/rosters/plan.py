@@ -1,0 +1,191 @@
+"""What importing a list would change in a course. It writes nothing."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+
+from tournament.domain.accounts.names import same_name_key
+from tournament.domain.agents.models import Agent, Membership, Team
+from tournament.domain.courses.models import Course, CourseRole, Enrolment
+
+from .grouping import teams_of
+from .headings import Meaning
+from .matching import CourseState, TeamMatcher, match_people
+from .questions import Question, Questions
+from .rows import IDENTIFIERS, Do, Line, without_leading_zeros
+
+FIELDS = {"first_name": "given name", "last_name": "family name", **IDENTIFIERS}
+
+
+@dataclass(frozen=True)
+class Step:
+    """A line, and whom it means (None: somebody new).
+
+    `changes` are fields of the enrolment; with `roster_team` among them the person is moved.
+    """
+
+    line: Line
+    person: Enrolment | None
+    team: str
+    changes: dict[str, str]
+
+    @property
+    def makes_assistant(self) -> bool:
+        return self.person is None and self.line.is_staff
+
+    @property
+    def overwrites(self) -> list[tuple[str, str, str]]:
+        """The label, old value and new value of each stored value that is replaced."""
+        return [
+            (FIELDS.get(name, "team"), old, new)
+            for name, new in self.changes.items()
+            if (old := getattr(self.person, name, "")) and old != new
+        ]
+
+    @property
+    def words(self) -> str:
+        """Empty if nothing changes."""
+        if self.person is None:
+            return "new teaching assistant" if self.line.is_staff else "new"
+        if self.person.has_left:
+            return "rejoins the course"
+        if not self.person.on_roster:
+            return f"linked to the account {self.person.user.username}"
+        was = ((FIELDS.get(name, "team"), getattr(self.person, name)) for name in self.changes)
+        return "; ".join(f"{word} was {old or 'blank'}" for word, old in was)
+
+
+@dataclass(frozen=True)
+class Plan:
+    """`missing` are the students of earlier lists that this one lacks; `teams` are by key.
+
+    `staff` are the new people whom the list calls staff. Only those whom the instructor has
+    confirmed are also in `steps`.
+    """
+
+    lines: Sequence[Line]
+    steps: list[Step]
+    missing: list[Enrolment]
+    teams: dict[str, Team]
+    staff: list[Step]
+    questions: list[Question]
+    abandoned: list[Team]  # have submissions, and lose all their members
+
+    @property
+    def new(self) -> list[Step]:
+        return [step for step in self.steps if step.person is None]
+
+    @property
+    def changed(self) -> list[Step]:
+        return [step for step in self.steps if step.person and step.words]
+
+    @property
+    def new_teams(self) -> list[str]:
+        names = {same_name_key(s.team): s.team for s in self.steps if "roster_team" in s.changes}
+        return [name for key, name in names.items() if key not in self.teams]
+
+    @property
+    def digest(self) -> str:
+        """Tells whether this is the plan that somebody has looked at."""
+        # Ticking a box for an assistant is a confirmation, so it needs no second preview.
+        shown = [*(step for step in self.steps if not step.makes_assistant), *self.staff]
+        steps = [(step.line.id, step.words, step.changes) for step in shown]
+        told = repr((steps, [one.pk for one in self.missing], self.new_teams))
+        return hashlib.sha256(told.encode()).hexdigest()
+
+    @property
+    def notes(self) -> dict[str, list[int]]:
+        """What is odd, and in which lines."""
+        found: dict[str, list[int]] = {}
+        for step in self.steps:
+            for note in step.line.notes:
+                lines = found.setdefault(note, [])
+                lines += [step.line.line] if step.line.line not in lines[-1:] else []
+        return found
+
+
+def plan_of(
+    course: Course,
+    lines: Sequence[Line],
+    meanings: Sequence[Meaning],
+    questions: Questions,
+    assistants: Collection[str] = (),
+) -> Plan:
+    """Plan the import. `assistants` has the IDs of the lines that are confirmed as staff."""
+    state = _state_of(course)
+    known = match_people([line for line in lines if line.do == Do.TAKE], state.people, questions)
+    taken = [line for line in lines if line.do == Do.TAKE]
+    matcher = TeamMatcher(state, known, questions)
+    teams = matcher.match(taken, teams_of(taken, meanings, questions, matcher.previous))
+    steps = [_step(line, known.get(line), teams.get(line, "")) for line in taken]
+    for step in steps:
+        if "roster_team" in step.changes and (team := state.teams.get(same_name_key(step.team))):
+            step.line.notes.append(f"{team} already exists and keeps its members and submissions")
+    met = set(known.values())
+    students = [one for one in state.people if one.on_roster and one.role == CourseRole.STUDENT]
+    return Plan(
+        lines=lines,
+        steps=[step for step in steps if not step.makes_assistant or step.line.id in assistants],
+        missing=[one for one in students if not one.has_left and one not in met],
+        teams=state.teams,
+        staff=[step for step in steps if step.makes_assistant],
+        questions=questions.asked,
+        abandoned=_abandoned(state, steps),
+    )
+
+
+def _state_of(course: Course) -> CourseState:
+    people = list(course.enrolments.select_related("user").order_by("on_roster", "-has_left", "pk"))
+    teams = list(course.teams.filter(is_baseline=False))
+    by_key = {team.former_key: team for team in teams if team.former_key}
+    members = defaultdict(set)
+    for team_id, user_id in Membership.objects.filter(course=course).values_list("team", "user"):
+        members[team_id].add(user_id)
+    submitted = Agent.objects.filter(team__course=course).order_by().values_list("team", flat=True)
+    return CourseState(
+        people, by_key | {team.name_key: team for team in teams}, members, set(submitted.distinct())
+    )
+
+
+def _abandoned(state: CourseState, steps: Sequence[Step]) -> list[Team]:
+    targets = {
+        step.person.user_id: state.teams.get(same_name_key(step.team))
+        for step in steps
+        if step.person and "roster_team" in step.changes
+    }
+    return [
+        team
+        for team in dict.fromkeys(state.teams.values())
+        if team.pk in state.with_submissions and state.members.get(team.pk)
+        if all(targets.get(user, team) != team for user in state.members[team.pk])
+    ]
+
+
+def _step(line: Line, person: Enrolment | None, team: str) -> Step:
+    """What a list does not say stays as it is."""
+    was = person or Enrolment()
+    # A number that only lost its leading zeros in a spreadsheet is unchanged.
+    said = {
+        name: value
+        for name, value in line.keys
+        if not (getattr(was, name).endswith(value) and _is_same_number(getattr(was, name), value))
+    }
+    if line.name and (line.first_name or line.name != f"{was.first_name} {was.last_name}"):
+        said |= {"first_name": line.first_name, "last_name": line.last_name}
+    changes = {name: value for name, value in said.items() if value != getattr(was, name)}
+    if team and (was.has_left or same_name_key(team) != same_name_key(was.roster_team)):
+        changes["roster_team"] = team
+    if person and line.is_staff and person.role == CourseRole.STUDENT:
+        line.notes.append(
+            "an import does not change existing roles; you can change the role on the person's page"
+        )
+    if not (line.email or (person and person.address)):
+        line.notes.append("no email address, so no invitation can be sent")
+    return Step(line, person, team, changes)
+
+
+def _is_same_number(one: str, other: str) -> bool:
+    return without_leading_zeros(one) == without_leading_zeros(other)

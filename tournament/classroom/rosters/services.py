@@ -1,0 +1,107 @@
+"""Importing a list: all of it, or nothing."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Callable
+
+from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX
+
+from tournament.classroom.courses import invitations, members
+from tournament.classroom.teams import assignment, membership
+from tournament.core.database.transactions import atomically
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import User, no_address
+from tournament.domain.accounts.names import same_name_key
+from tournament.domain.agents.models import Team
+from tournament.domain.courses import enrolment
+from tournament.domain.courses.models import Course, CourseRole, Enrolment, InvitationMail
+
+from .plan import Plan, Step
+
+OTHER = (
+    "Nothing was imported, because the preview was out of date. Either you changed an option or"
+    " someone else changed the course. Review the new preview, then import again."
+)
+PLACEHOLDER = "invited member"
+
+
+def import_roster(
+    *, course: Course, plan: Callable[[], Plan], seen: str, by: User, invite: bool, remove: bool
+) -> Plan:
+    """Carries out the plan if its digest is still the one that was `seen`. Raises Refusal.
+
+    With `invite` those of it get a mail who had none; with `remove` whoever it lacks leaves.
+    """
+
+    def change() -> Plan:
+        enrolment.lock(course)
+        now = plan()
+        if open_one := next((one for one in now.questions if not one.answer), None):
+            raise Refusal(
+                f"Nothing was imported. Answer the question about {open_one.subject} first."
+            )
+        if now.digest != seen:
+            raise Refusal(OTHER)
+        users = _carry_out(course, now, by, now.missing if remove else [])
+        if invite:
+            unwritten = course.enrolments.filter(user__in=users, mail=None)
+            invitations.invite(course=course, people=list(unwritten.values_list("pk", flat=True)))
+        return now
+
+    return atomically(change)
+
+
+def _carry_out(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) -> list[User]:
+    """Returns everybody of the list."""
+    known = plan.teams | {
+        team.name_key: team for team in membership.new_teams(course, plan.new_teams)
+    }
+    new = list(zip(_placeholders(len(plan.new)), plan.new, strict=True))
+    everybody = [*new, *((step.person.user, step) for step in plan.steps if step.person)]
+    moves: dict[User, Team | None] = {
+        user: known[same_name_key(step.team)]
+        for user, step in everybody
+        if "roster_team" in step.changes
+    }
+    assignment.place(course, moves | {one.user: None for one in leaving})
+    Enrolment.objects.bulk_create((_new(course, user, step, by) for user, step in new), 500)
+    for step in plan.steps:
+        if step.person and step.words:
+            _change(step.person, step.changes)
+    members.mark_left(leaving)
+    return [user for user, _ in everybody]
+
+
+def _placeholders(number: int) -> list[User]:
+    names = [f"invited-{secrets.token_hex(10)}" for _ in range(number)]
+    alike = {"password": UNUSABLE_PASSWORD_PREFIX, "is_active": False, "is_placeholder": True}
+    made = (
+        User(username=name, email=no_address(), shown_name=PLACEHOLDER, **alike) for name in names
+    )
+    User.objects.bulk_create(made, 500)
+    return list(User.objects.filter(username__in=names).order_by("pk"))
+
+
+def _new(course: Course, user: User, step: Step, by: User) -> Enrolment:
+    role = CourseRole.ASSISTANT if step.line.is_staff else CourseRole.STUDENT
+    return Enrolment(
+        course=course,
+        user=user,
+        role=role,
+        on_roster=True,
+        token=_token(),
+        invited_by=by,
+        **step.changes,
+    )
+
+
+def _change(person: Enrolment, changes: dict[str, str]) -> None:
+    if "email" in changes and person.email:  # the old link may have gone to somebody else
+        changes = changes | {"token": _token()}
+        InvitationMail.objects.filter(enrolment=person).delete()
+    Enrolment.objects.filter(pk=person.pk).update(on_roster=True, has_left=False, **changes)
+
+
+def _token() -> str:
+    return secrets.token_hex(16)

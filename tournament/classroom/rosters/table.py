@@ -1,0 +1,399 @@
+"""From bytes or pasted text to rows of cells: encoding, separator, header. No file name counts."""
+
+from __future__ import annotations
+
+import codecs
+import csv
+import io
+import json
+import re
+import subprocess
+import sys
+import unicodedata
+from collections import Counter
+from contextlib import suppress
+from dataclasses import dataclass, field
+from email.utils import parseaddr
+from itertools import islice
+
+from . import xlsx_reader
+from .headings import PERSONAL, PRIVATE, Meaning, key, meaning_of, words
+from .phrases import TEAM_WORDS, parse
+
+MOST_LINES, MOST_BYTES, MOST_COLUMNS = 5_000, 4_000_000, 30
+MAX_ADDRESSES, MAX_WIDTH = 20_000, 1_000
+ENCODINGS = {
+    "cp1252": "Western European",
+    "cp1250": "Central European",
+    "cp1251": "Cyrillic",
+    "cp1253": "Greek",
+    "cp1254": "Turkish",
+    "cp1256": "Arabic, Persian",
+    "mac_roman": "Macintosh",
+    "cp850": "MS-DOS",
+    "gb18030": "Chinese",
+    "cp932": "Japanese",
+}
+TOO_LARGE = f"The list is larger than {MOST_BYTES // 10**6} MB. Remove any unneeded columns."
+_TOO_LONG = f"The list has more than {MOST_LINES} lines. Split it and import each part in turn."
+_NO_TABLE = "This file cannot be read as a table. Save it as CSV or .xlsx, without a password."
+_TOO_MANY_CELLS = (
+    f"A workbook may have at most {xlsx_reader.MOST_CELLS:,} cells, and a list may have at most"
+    f" {MOST_LINES} lines. This file exceeds a limit, possibly because of stray cells far from the"
+    " list. Press Ctrl+End in the spreadsheet to find the last cell, or copy the list into a new"
+    " file."
+)
+_WORKBOOKS = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
+_HEAD = 50  # lines that tell how all are written
+_MARKS = {
+    codecs.BOM_UTF32_LE: "utf-32",
+    codecs.BOM_UTF32_BE: "utf-32",
+    codecs.BOM_UTF16_LE: "utf-16",
+    codecs.BOM_UTF16_BE: "utf-16",
+}
+_UNSEEN = re.compile(
+    "[\x00-\x08\x0e-\x1f\x7f-\x9f\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]"
+)
+_MISREAD = re.compile("[£¯³¹¥¾\ufffd][a-zó]")  # Polish or Czech letters, read as Western ones
+ADDRESS = re.compile(r"(?<![\w.+'%-])[\w.+'%-]++@[\w-]++(?:\.[\w-]++)++")
+_RECIPIENT = re.compile(
+    r'[\s,;]*+(?:("[^"]*+"\s*+|[^<>@;\n]*+)<([^<>]++)>|([^\s<>,;"@]++@[^\s<>,;"]++))[\s,;]*+'
+)
+
+csv.field_size_limit(max(csv.field_size_limit(), MOST_BYTES))  # a cell may hold a whole essay
+
+Rows = list[tuple[int, list[str]]]
+"""Cells, after the number of their line."""
+
+
+class Unreadable(Exception):
+    """`str()` says why, and what to do."""
+
+
+@dataclass
+class Table:
+    """`rows` are those below the header, all as wide as it; without one its cells are empty.
+
+    Cells keep their line breaks, which may separate the members of a team.
+    """
+
+    header: list[str]
+    rows: Rows
+    notes: list[str] = field(default_factory=list)
+    titles: list[str] = field(default_factory=list)  # the cells just above the header
+    sheets: list[tuple[int, str]] = field(default_factory=list)  # first lines and names, if several
+
+
+def read_file(data: bytes, encoding: str = "") -> Table:
+    """`encoding` is for text that is not Unicode. Raises Unreadable."""
+    if data.startswith(_WORKBOOKS) and len(data) <= MOST_BYTES:
+        return _workbook_table(data)
+    rows, notes = read_rows(data, encoding)
+    table = _table(rows)
+    table.notes += notes
+    return table
+
+
+def read_text(text: str) -> Table:
+    """Raises Unreadable."""
+    if len(text.encode(errors="replace")) > MOST_BYTES:
+        raise Unreadable(TOO_LARGE)
+    return _table(_of_text(text))
+
+
+def read_rows(data: bytes, encoding: str = "") -> tuple[Rows, list[str]]:
+    """All cells of a file, and notes on how it was read. Raises Unreadable."""
+    if len(data) > MOST_BYTES:
+        raise Unreadable(TOO_LARGE)
+    if data.startswith(_WORKBOOKS):
+        sheets, name, count = _of_workbook(data)
+        return sheets[name], _unread_sheets([name], count)
+    with suppress(UnicodeDecodeError):
+        return _of_text(data.decode(_unicode(data))), []
+    encoding = encoding or max(ENCODINGS, key=lambda name: _sense(data[:20_000], name))
+    note = (
+        f"The file was read as {ENCODINGS[encoding]} text. If names look wrong, go back and choose"
+        " a different file encoding."
+    )
+    return _of_text(data.decode(encoding, "replace")), [note]
+
+
+def _of_text(text: str) -> Rows:
+    text = text.lstrip("\ufeff").rstrip("\0\x1a")
+    if text.count("\0") > 2 or text.lstrip().lower().startswith(
+        ("%pdf", "<?xml", "<!doc", "<html", "<table")
+    ):
+        raise Unreadable(_NO_TABLE)
+    if teams := _team_lines(text):
+        return [(0, ["Team", "Email"]), *teams]
+    if listed := recipients(text):
+        return [(0, ["Name", "Email"]), *listed]
+    text, separator = _delimited(text)
+    rows = _rows(text, separator, 2 * MOST_LINES)
+    if line := _unclosed_quote(text, separator, 2 * MOST_LINES):
+        raise Unreadable(f"Line {line} has an unclosed quotation mark.")
+    return rows
+
+
+def _unicode(data: bytes) -> str:
+    marked = next((name for mark, name in _MARKS.items() if data.startswith(mark)), "")
+    unmarked = "utf-16-le" if data[1:4:2] == b"\0\0" else "utf-16-be"
+    return marked or (unmarked if data[:4].count(0) == 2 else "utf-8")
+
+
+def _sense(data: bytes, encoding: str) -> tuple[int, bool]:
+    """How many headings are known in this encoding, and whether its words are of letters."""
+    text = data.decode(encoding, "replace")
+    return _fit(_rows(*_delimited(text), _HEAD))[0], encoding in (
+        "cp1252",
+        "cp1250",
+    ) and not _MISREAD.search(text)
+
+
+def _workbook_table(data: bytes) -> Table:
+    """Read the sheet with the list, and append the sheets with the same header and other people."""
+    sheets, first, count = _of_workbook(data)
+    rows = list(sheets[first])
+    header, body = _header_and_body(rows)
+    starts = [(0, first)]
+    for name, others in sheets.items():
+        other_header, more = _header_and_body(others)
+        addresses = _addresses_in(more)
+        is_repeated = addresses and addresses <= _addresses_in(rows)
+        if (
+            name != first
+            and header
+            and other_header == header
+            and body
+            and more
+            and not is_repeated
+        ):
+            offset = rows[-1][0]
+            starts.append((offset + 1, name))
+            rows += [(offset + line, cells) for line, cells in more]
+    table = _table(rows)
+    if len(starts) > 1:
+        lines = [line for line, _ in table.rows]
+        table.sheets = [(min(n for n in lines if n >= start), name) for start, name in starts]
+    table.notes += _unread_sheets([name for _, name in starts], count)
+    return table
+
+
+def _header_and_body(rows: Rows) -> tuple[list[str], Rows]:
+    rows = _with_text(rows)
+    at = _header_at(rows) if rows else -1
+    header = "\t".join(map(key, rows[at][1])).rstrip() if at >= 0 else ""
+    return header.split("\t") if header else [], rows[at + 1 :]
+
+
+def _with_text(rows: Rows) -> Rows:
+    return [(line, cells) for line, cells in rows if re.search(r"\w", "".join(cells))]
+
+
+def _addresses_in(rows: Rows) -> set[str]:
+    return {one for _, cells in rows for one in ADDRESS.findall(" ".join(cells).lower())}
+
+
+def _unread_sheets(read: list[str], count: int) -> list[str]:
+    names = ", ".join(f"“{name}”" for name in read)
+    verb = "was" if len(read) == 1 else "were"
+    return [f"The file has {count} sheets. Only {names} {verb} read."] if count > len(read) else []
+
+
+def _of_workbook(data: bytes) -> tuple[dict[str, Rows], str, int]:
+    """Return the non-empty sheets, the name of the first that has a list, and the sheet count."""
+    command = [sys.executable, "-P", xlsx_reader.__file__]
+    try:
+        done = subprocess.run(command, input=data, capture_output=True, timeout=60, check=True)  # noqa: S603
+    except subprocess.TimeoutExpired as error:
+        raise Unreadable(_TOO_MANY_CELLS) from error
+    except subprocess.CalledProcessError as error:
+        # The library aborts the process when a sheet does not fit into memory.
+        is_large = error.returncode == xlsx_reader.TOO_LARGE or b"memory allocation" in error.stderr
+        raise Unreadable(_TOO_MANY_CELLS if is_large else _NO_TABLE) from error
+    found = json.loads(done.stdout)
+    sheets: dict[str, Rows] = {
+        name: [(line, cells) for line, cells in rows]
+        for name, rows in found["sheets"].items()
+        if rows
+    } or {"": []}
+    name = max(sheets, key=lambda name: _fit(sheets[name])[0] > 1)
+    return sheets, name, len(sheets) + found["unread"]
+
+
+def recipients(text: str) -> Rows:
+    """Names and addresses, if the text is nothing but what mail programs have under "To"."""
+    text = re.sub(r"(?im)^(to|cc|bcc|an):", "", text)
+    rows: Rows = []
+    at = 0
+    while len(rows) <= MOST_LINES and (found := _RECIPIENT.match(text, at)):
+        name = (found[1] or "").strip()
+        name = parseaddr(f"{name} <a@b>")[0] if name.startswith('"') else name
+        rows.append((len(rows) + 1, ["" if "@" in name else name, found[2] or found[3]]))
+        at = found.end()
+    return rows if at == len(text) or len(rows) > MOST_LINES else []
+
+
+def _team_lines(text: str) -> Rows:
+    """Return teams and their addresses if every line has the form "Owls: a@x.edu, b@x.edu"."""
+    rows: Rows = []
+    for number, line in enumerate(text.splitlines(), 1):
+        team, _, members = line.partition(": ")
+        if line.strip() and (
+            re.search(r"(?i)[@,;\t]|^(to|b?cc|an)$", team) or not recipients(members)
+        ):
+            return []
+        rows += [(number, [team, members])] if members else []
+    return rows if any(members.count("@") > 1 for _, (_, members) in rows) else []
+
+
+def _delimited(text: str) -> tuple[str, str]:
+    """Return the normalised text and its separator.
+
+    The best separator gives the most known headings, then the most rows of equal width.
+    """
+    text = re.sub(r"\r+\n?", "\n", text)
+    ways = [(text, separator) for separator in "\t;,|:"]
+    ways.append((re.sub(r" {2,}| (?=[^\s@]++@)", "\t", text), "\t"))  # typed by hand
+    return max(ways, key=lambda way: _fit(_rows(way[0][:20_000], way[1], _HEAD)))
+
+
+def _unclosed_quote(text: str, separator: str, max_rows: int) -> int | None:
+    """Return the line on which a stray quotation mark swallows the following rows, if any."""
+    lines = io.StringIO(text).readlines()
+    reader = csv.reader(lines, delimiter=separator, skipinitialspace=True)
+    end = 0
+    for cells in islice(reader, max_rows):
+        start, end = end, reader.line_num
+        if end - start == 1:
+            continue
+        record = lines[start:end]
+        try:
+            next(csv.reader(record, delimiter=separator, skipinitialspace=True, strict=True))
+        except csv.Error:
+            return start + 1
+        # Two stray marks make valid CSV, but then each line is a complete row by itself.
+        if len(cells) > 1 and all(
+            "@" in line and line.count(separator) == len(cells) - 1 for line in record
+        ):
+            return start + 1
+    return None
+
+
+def _rows(text: str, separator: str, most: int) -> Rows:
+    reader = csv.reader(io.StringIO(text), delimiter=separator, skipinitialspace=True)
+    try:
+        return list(islice((row for row in enumerate(reader, 1) if any(row[1])), most))
+    except csv.Error as error:
+        raise Unreadable(
+            f"Line {reader.line_num} is too long or has an unclosed quotation mark."
+        ) from error
+
+
+def _fit(rows: Rows) -> tuple[int, int]:
+    widths = Counter(len(cells) for _, cells in rows[:_HEAD] if len(cells) > 1)
+    known = max((len(_known(cells)) for _, cells in rows[:_HEAD]), default=0)
+    return known if known > 1 else 0, max(widths.values(), default=0)
+
+
+def _known(cells: list[str]) -> set[Meaning]:
+    """The meanings of a row's cells, if it were the header; a person can be called Student."""
+    if any("@" in cell for cell in cells):
+        return set()
+    return {_heading_meaning(cell[:80]) for cell in cells[:200]} - {Meaning.NOTHING}
+
+
+def _heading_meaning(cell: str) -> Meaning:
+    """Return the meaning of a cell as a heading, unless it could just as well be data."""
+    heading = parse(cell)
+    is_clear = heading.meaning == Meaning.EMAIL or (heading.meaning in PERSONAL and heading.member)
+    return heading.meaning if is_clear else meaning_of(cell)
+
+
+def _header_at(rows: Rows) -> int:
+    """-1 if there is none."""
+    head = [cells for _, cells in rows[:_HEAD]]
+    first = next((at for at, cells in enumerate(head) if "@" in "".join(cells)), 1)
+    best = max(range(len(head)), key=lambda at: len(_known(head[at])))
+    if len(_known(head[best])) > 1:
+        return best
+    for at, cells in enumerate(head):
+        if _known(cells) & {Meaning.EMAIL, Meaning.LOGIN, Meaning.NUMBER}:
+            return at
+    # In another language, it is a full row without numbers above the first address.
+    above = head[first - 1] if 0 < first < len(head) else []
+    is_full = above and sum(map(bool, above)) >= sum(map(bool, head[first]))
+    is_other = above and (_known(above) or "@" in "".join(head[first]))
+    has_numbers = any(re.search(r"\d", cell) and not parse(cell).member for cell in above)
+    if len(above) > 1 and all(TEAM_WORDS.intersection(words(cell)) for cell in above):
+        has_numbers = False  # "Group 1", "Group 2"
+    # In a single column of teams and addresses, the first team is not a header.
+    is_team = len(above) == 1 and any("@" not in "".join(cells) for cells in head[first:-1])
+    return first - 1 if is_full and is_other and not has_numbers and not is_team else -1
+
+
+def _table(rows: Rows) -> Table:
+    rows = _with_text(rows)
+    if not rows:
+        raise Unreadable("The list is empty.")
+    at = _header_at(rows)
+    header, body = rows[at][1] if at >= 0 else [], rows[at + 1 :]
+    above = rows[at - 1][1] if at > 0 else []
+    # If each block repeats the header, the title of the first block is above the first header.
+    if sum(map(bool, above)) == 1 and any(cells == header for _, cells in body):
+        body = [rows[at - 1], *body]
+    if len(body) > MOST_LINES:
+        raise Unreadable(_TOO_LONG)
+    width = max(len(cells) for _, cells in rows)
+    names = [text_in(header, column) for column in range(min(width, MAX_WIDTH))]
+    sample = [cells for _, cells in body[:_HEAD]]
+    filled = {c for _, cells in body for c, cell in enumerate(cells[:MAX_WIDTH]) if cell.strip()}
+    private = [
+        c for c, name in enumerate(names) if _is_private(name, [text_in(r, c) for r in sample])
+    ]
+    kept = [
+        column
+        for column in sorted(filled.difference(private))
+        if column < MOST_COLUMNS
+        or parse(names[column]).meaning
+        or any("@" in text_in(cells, column) for cells in sample)
+    ]
+    table = Table(
+        [names[column] for column in kept],
+        [(line, [_lines_in(cells, column) for column in kept]) for line, cells in body],
+        [f"Ignored columns with private data: {', '.join(names[c] for c in private)}."]
+        if private
+        else [],
+        [text_in(above, column) for column in kept] if sum(map(bool, above)) > 1 else [],
+    )
+    for line, cells in body:
+        if any(len(cell) >= xlsx_reader.LONGEST and cell.count("@") > 5 for cell in cells):
+            raise Unreadable(
+                f"Line {line} has too many email addresses in one cell. A cell may have at most"
+                f" {xlsx_reader.LONGEST:,} characters. Paste the addresses here instead."
+            )
+    if sum(cell.count("@") for _, cells in table.rows for cell in cells) > MAX_ADDRESSES:
+        raise Unreadable(f"A list may have at most {MAX_ADDRESSES:,} email addresses.")
+    if width > MAX_WIDTH:
+        table.notes.append(f"Only the first {MAX_WIDTH:,} columns were read.")
+    return table
+
+
+def _lines_in(cells: list[str], column: int) -> str:
+    text = cells[column][: xlsx_reader.LONGEST] if column < len(cells) else ""
+    return "\n".join(filter(None, (text_in([line], 0) for line in text.split("\n"))))
+
+
+def _is_private(heading: str, cells: list[str]) -> bool:
+    is_mail = re.search("add?ress|direccion", key(heading)) and any("@" in cell for cell in cells)
+    is_known = meaning_of(heading) or (parse(heading).member and parse(heading).meaning)
+    return bool(PRIVATE.search(key(heading))) and not is_known and not is_mail
+
+
+def text_in(cells: list[str], column: int) -> str:
+    """Its text, without what protects it from spreadsheets."""
+    text = cells[column][: xlsx_reader.LONGEST] if column < len(cells) else ""
+    text = unicodedata.normalize("NFC", " ".join(_UNSEEN.sub("", text).split()))
+    if text.startswith('="') and text.endswith('"'):
+        return text[2:-1].replace('""', '"')
+    return text[1:] if text.startswith(("'=", "'+", "'-", "'@")) else text

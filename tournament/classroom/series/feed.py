@@ -1,0 +1,109 @@
+"""The deadlines of a course as a calendar. It holds no results.
+
+Each night is an event of its own in UTC: calendars do not agree on what a rule means when the clock
+changes.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import date, datetime, timedelta
+from typing import NamedTuple
+from urllib.parse import urlsplit
+
+from django.conf import settings
+from django.core import signing
+from django.db.models import Count, Q
+from django.utils import timezone
+
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.audit import GIVEN_UP
+from tournament.domain.tournaments.deadlines import minute_of, team_deadline
+from tournament.domain.tournaments.models import Extension, Tournament
+from tournament.domain.tournaments.states import TournamentState
+
+_SALT = "tournament.series.feed"
+PAST = timedelta(days=14)
+CHANGES = ("edit", "cancel", "extend", "wait", "recall", GIVEN_UP, "start")
+"""The audit events that can change a calendar entry. Each raises its SEQUENCE."""
+
+
+class Deadline(NamedTuple):
+    uid: str
+    name: str
+    at: datetime
+    sequence: int
+    is_cancelled: bool = False
+
+
+def address_of(course: Course, team: int | None) -> str:
+    """That of a team has its own deadlines too; calendars cannot sign in."""
+    own = f"?team={signing.Signer(salt=_SALT).sign(str(team))}" if team else ""
+    return f"{course.link}calendar.ics{own}"
+
+
+def team_in(token: str) -> int | None:
+    try:
+        return int(signing.Signer(salt=_SALT).unsign(token))
+    except signing.BadSignature:
+        return None
+
+
+def calendar_of(course: Course, team: int | None) -> bytes:
+    from icalendar import (  # large, and most processes write none
+        Calendar,
+        Event,
+        Timezone,
+        TimezoneStandard,
+    )
+
+    calendar, host, now = Calendar(), urlsplit(settings.SITE_URL).hostname, timezone.now()
+    calendar.add("prodid", "-//Pacman Tournament//Deadlines//EN")
+    calendar.add("version", "2.0")
+    calendar.add("x-wr-calname", course.name)
+    calendar.add("x-published-ttl", "PT1H")
+    for deadline in sorted(_deadlines(course, team), key=lambda one: one.at):
+        event = Event()
+        event.add("uid", f"{deadline.uid}@{host}")
+        event.add("summary", f"Submission deadline: {deadline.name}")
+        event.add("dtstart", minute_of(deadline.at))
+        event.add("dtstamp", now)
+        event.add("sequence", deadline.sequence)
+        event.add("status", "CANCELLED" if deadline.is_cancelled else "CONFIRMED")
+        event.add("url", f"{course.link}my-team/")
+        calendar.add_component(event)
+    if not calendar.subcomponents:  # RFC 5545 requires a component; a time zone shows nothing
+        zone, standard = Timezone(tzid="UTC"), TimezoneStandard()
+        standard.add("dtstart", datetime.fromisoformat("1970-01-01T00:00"))
+        standard.add("tzoffsetfrom", timedelta(0))
+        standard.add("tzoffsetto", timedelta(0))
+        zone.add_component(standard)
+        calendar.add_component(zone)
+    return bytes(calendar.to_ical())
+
+
+def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
+    series = course.series.in_bulk()
+    later = dict(Extension.objects.filter(team=team or 0).values_list("tournament", "until"))
+    chosen = {*later, *Tournament.objects.filter(teams=team or 0).values_list("pk", flat=True)}
+    changes = Count("events", filter=Q(events__action__in=CHANGES))
+    now = timezone.now()
+    recent = Q(submissions_close_at__gt=now - PAST) | Q(pk__in=later)
+    for one in course.tournaments.filter(recent).annotate(changes=changes):
+        uid = _uid(one.series_id, one.night) if one.night else f"tournament-{one.pk}"
+        at = team_deadline(one, later.get(one.pk))
+        if at is None or at <= now - PAST or (course.archived_at and at > course.archived_at):
+            continue
+        if one.all_ready or one.pk in chosen:
+            sequence = one.changes + (series[one.series_id].revision if one.series_id else 0)
+            yield Deadline(uid, one.name, at, sequence, one.state == TournamentState.CANCELLED)
+    made = set(course.tournaments.exclude(night=None).values_list("series", "night"))
+    for rule in series.values():
+        for day in rule.days_from(rule.next_at) if not rule.teams or team in rule.teams else ():
+            if (rule.pk, day) not in made:
+                uid = _uid(rule.pk, day)
+                yield Deadline(uid, rule.name_of(day), rule.moment(day), rule.revision)
+
+
+def _uid(series: int | None, day: date) -> str:
+    return f"series-{series}-{day}"

@@ -1,0 +1,192 @@
+"""Making the nights of a series: each once, also those that passed while nobody looked."""
+
+from __future__ import annotations
+
+from copy import copy
+from datetime import date, datetime
+from itertools import count
+from typing import Any
+
+from django.db import transaction
+from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.utils import timezone
+
+from pacman_engine.teams.limits import TimeLimits
+from tournament.core.database.locks import hold
+from tournament.domain.accounts.names import same_name_key
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import AuditEvent, Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.pipeline import controls
+from tournament.pipeline.planning.drafts import create_tournament, update_draft
+
+from .feed import CHANGES
+from .models import Series
+
+_DEADLINE = "submissions_close_at"
+
+
+@transaction.atomic
+def create_series(*, course: Course, **fields: Any) -> Series:
+    """Nights whose time has passed are not played. Raises Refusal."""
+    series = Series.objects.create(course=lock(course), next_at=timezone.now(), **fields)
+    _make_nights(series)
+    return series
+
+
+def change(*, series: Series, actor: controls.Actor, **fields: Any) -> None:
+    """For the nights to come; who sees results, for all of them. Raises Refusal."""
+    make_nights(series)
+    with transaction.atomic():
+        row = _locked(series)
+        before, shown = copy(row), _shown(row)
+        for name, value in fields.items():
+            setattr(row, name, value)
+        _plan_again(row, actor, timezone.now(), before=before)
+    if shown != _shown(row):
+        for night in row.nights.order_by("pk"):
+            controls.show(tournament=night, actor=actor, **_shown(row))
+
+
+@transaction.atomic
+def end(*, series: Series) -> None:
+    """No more nights come; saving it again takes it up."""
+    _plan_again(_locked(series), None, None)
+
+
+def follow_zone(*, course: Course) -> None:
+    """After the time zone of a course, which is locked, has changed."""
+    for series in course.series.exclude(next_at=None):
+        _plan_again(series, None, min(timezone.now(), series.next_at or timezone.now()))
+
+
+def customised_nights(series: Series) -> list[Tournament]:
+    """Return the drafts that stay even if the series ends or no longer has their date."""
+    drafts = series.nights.filter(state=TournamentState.DRAFT).order_by("night")
+    return [one for one in drafts if _is_customised(one, series)]
+
+
+def own_settings(series: Series) -> list[Tournament]:
+    """Return the open drafts that differ from the series in more than their deadline."""
+    return [
+        draft
+        for draft in _open().filter(series=series).order_by("night")
+        if draft.night and _overridden(draft, _night(series, draft.night)) - {_DEADLINE}
+    ]
+
+
+def due() -> QuerySet[Series]:
+    """Those whose next night has closed, or was started or cancelled by hand."""
+    none_open = ~Exists(_open().filter(series=OuterRef("pk")))
+    return Series.objects.exclude(next_at=None).filter(Q(next_at__lte=timezone.now()) | none_open)
+
+
+@transaction.atomic
+def make_nights(series: Series) -> None:
+    _make_nights(_locked(series))
+
+
+def _locked(series: Series) -> Series:
+    return lock(series.course_id).series.get(pk=series.pk)
+
+
+def _open() -> QuerySet[Tournament]:
+    drafts = Tournament.objects.filter(state=TournamentState.DRAFT)
+    return drafts.filter(submissions_close_at__gt=timezone.now())
+
+
+def _plan_again(
+    series: Series, actor: controls.Actor, since: datetime | None, *, before: Series | None = None
+) -> None:
+    """Apply the series to its open drafts, and keep what was changed on a draft itself.
+
+    `before` is the series as it was when the drafts were last updated.
+    """
+    before, days = before or series, series.days_from(since)
+    drafts = _open().filter(series=series)
+    hold(drafts)
+    dropped = []
+    for draft in drafts:
+        if draft.night not in days and not _is_customised(draft, before):
+            dropped.append(draft.pk)
+        elif draft.night and since:
+            fields = _merged(draft, _night(before, draft.night), _night(series, draft.night))
+            follows = draft.night in days and not _was_moved(draft, before)
+            fields[_DEADLINE] = (
+                series.moment(draft.night) if follows else draft.submissions_close_at
+            )
+            update_draft(tournament=draft, actor=actor, **fields)
+    # A calendar entry's SEQUENCE counts these events. It must not fall if the date comes back.
+    lost_events = AuditEvent.objects.filter(tournament__in=dropped, action__in=CHANGES).count()
+    Tournament.objects.filter(pk__in=dropped).delete()
+    series.next_at = since
+    series.revision += 1 + lost_events
+    _make_nights(series)
+
+
+def _was_moved(draft: Tournament, series: Series) -> bool:
+    # After a change of time zone, only `next_at` still has the planned deadline.
+    planned = (series.moment(draft.night) if draft.night else None, series.next_at)
+    is_next = not series.nights.filter(night__gt=draft.night).exists()
+    return draft.submissions_close_at not in (planned if is_next else planned[:1])
+
+
+def _is_customised(draft: Tournament, series: Series) -> bool:
+    return _was_moved(draft, series) or draft.extensions.exists() or draft.gradings.exists()
+
+
+def _merged(draft: Tournament, old: dict[str, Any], new: dict[str, Any]) -> dict[str, Any]:
+    """Return the series' `new` values, except where the draft differs from its `old` ones."""
+    return new | {name: _value(draft, name) for name in _overridden(draft, old)}
+
+
+def _overridden(draft: Tournament, planned: dict[str, Any]) -> set[str]:
+    return {
+        name
+        for name, value in planned.items()
+        if _comparable(name, value) != _comparable(name, _value(draft, name))
+    }
+
+
+def _value(draft: Tournament, name: str) -> Any:
+    return list(draft.teams.all()) if name == "teams" else getattr(draft, name)
+
+
+def _comparable(name: str, value: Any) -> Any:
+    if name == "limits":
+        return TimeLimits.parse(value or {}).document()
+    return set(value) if name in ("teams", "layouts", "baselines") and value is not None else value
+
+
+def _make_nights(series: Series) -> None:
+    """All that have closed, and the next one."""
+    now, days = timezone.now(), series.days_from(series.next_at)
+    made = set(series.nights.filter(night__in=days).values_list("night", flat=True))
+    series.next_at = None
+    for day in days:
+        if day not in made:
+            fields = _night(series, day) | _shown(series)
+            create_tournament(course=series.course, series=series, night=day, actor=None, **fields)
+        if series.moment(day) > now and _open().filter(series=series, night=day).exists():
+            series.next_at = series.moment(day)
+            break
+    series.save()
+
+
+def _night(series: Series, day: date) -> dict[str, Any]:
+    others = series.course.tournaments.exclude(series=series, night=day)
+    names = (series.name_of(day) + (f" ({n})" if n > 1 else "") for n in count(1))
+    return {
+        **series.pattern,
+        "name": next(one for one in names if not others.filter(name_key=same_name_key(one))),
+        "teams": series.course.teams.filter(pk__in=series.teams),
+        _DEADLINE: series.moment(day),
+        "starts_itself": True,
+    }
+
+
+def _shown(series: Series) -> dict[str, Any]:
+    if series.public_at and series.public_at <= timezone.now():
+        return {"shown_until": None, "public_at": None}
+    return {"shown_until": series.shown_until, "public_at": series.public_at}

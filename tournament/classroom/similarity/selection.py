@@ -1,0 +1,98 @@
+"""Selection of the code that is compared: what a team wrote and its agent runs. No database."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass
+from importlib import import_module
+from pathlib import PurePosixPath
+
+from pacman_engine.agent_api.importing import FLAT_NAMES
+from pacman_engine.teams.loader.local_imports import names_taken
+from pacman_engine.teams.upload.canonical_zip import TeamArchive
+from pacman_engine.teams.upload.import_graph import imported_files, is_framework_file
+from pacman_engine.teams.upload.strip_literals import source_text, without_literals
+
+MOST_TEXT = 200_000
+"""Characters compared of the main file, and again of all other files together."""
+_DEFINITION = re.compile(r"^(?:(?:async +)?def|class) +(\w+)", re.MULTILINE)
+
+
+@dataclass(frozen=True)
+class Selection:
+    """The text to compare by file name, and the files that the size limit cut or left out."""
+
+    files: dict[str, str]
+    cut: list[str]
+
+
+def select(archive: TeamArchive, *, unused_too: bool = False) -> Selection:
+    """Select the main file and what it imports, without copies of the framework.
+
+    With `unused_too`, the team's other Python files follow while there is space.
+    """
+    files, main = archive.files, archive.main
+    imported = imported_files(files, main)[1:]
+    framework = [path for path in imported if is_framework_file(path, files)]
+    helpers = {path: source_text(files[path]) for path in imported if path not in framework}
+    main_text = source_text(files[main])
+    if framework:
+        own_code = "\n".join(_within_limit(main, main_text, _by_size(helpers)).files.values())
+        for path in framework:
+            if added := _additions(PurePosixPath(path).stem, source_text(files[path]), own_code):
+                helpers[path] = added
+    unused = {
+        path: source_text(files[path])
+        for path in (sorted(files.keys() - {main, *imported}) if unused_too else ())
+        if path.endswith(".py") and not is_framework_file(path, files)
+    }
+    return _within_limit(main, main_text, [*_by_size(helpers), *_by_size(unused)])
+
+
+def _by_size(texts: dict[str, str]) -> list[tuple[str, str]]:
+    """Put small files first, because the large ones are usually tables."""
+    return sorted(texts.items(), key=lambda item: len(item[1]))
+
+
+def _within_limit(main: str, main_text: str, others: Iterable[tuple[str, str]]) -> Selection:
+    files, left = {main: main_text[:MOST_TEXT]}, MOST_TEXT
+    cut = [main] if len(main_text) > MOST_TEXT else []
+    for path, text in others:
+        files[path] = text[:left]
+        if len(text) > left:
+            cut.append(path)
+        left = max(0, left - len(text))
+    return Selection(files, cut)
+
+
+def _additions(module: str, text: str, own_code: str) -> str:
+    """Return the functions and classes that a team added to a contest module and uses.
+
+    All other lines are blank, so line numbers stay correct.
+    """
+    if module not in FLAT_NAMES:
+        return ""
+    provided = {*dir(import_module(FLAT_NAMES[module])), *_DEFINITION.findall(own_code)}
+    code = without_literals(text).split("\n")
+    blocks = {name: lines for name, lines in _blocks(code).items() if name not in provided}
+    taken = names_taken(module, own_code) | names_taken(f"contest.{module}", own_code)
+    waiting, kept = list(taken & blocks.keys()), set[int]()
+    while waiting:
+        lines = blocks.pop(waiting.pop(), [])
+        kept.update(lines)
+        waiting += blocks.keys() & {word for n in lines for word in re.findall(r"\w+", code[n])}
+    return "\n".join(line if n in kept else "" for n, line in enumerate(text.split("\n"))).rstrip()
+
+
+def _blocks(code: list[str]) -> dict[str, list[int]]:
+    """Return the line indices of each top-level function and class."""
+    blocks: dict[str, list[int]] = {}
+    current: list[int] = []
+    for number, line in enumerate(code):
+        if definition := _DEFINITION.match(line):
+            current = blocks.setdefault(definition[1], [])
+        elif line[:1].isidentifier():
+            current = []
+        current.append(number)
+    return blocks

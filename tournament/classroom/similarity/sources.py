@@ -1,0 +1,96 @@
+"""The files of a tournament's teams, and those that everybody was given."""
+
+from __future__ import annotations
+
+import zipfile
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from importlib.resources import files
+from typing import BinaryIO
+
+from django.db.models import QuerySet
+
+from pacman_engine.cli.new import STYLES, starter
+from pacman_engine.teams.upload.archive import TeamArchive, read_archive
+from tournament.core.cache import remembered
+from tournament.core.files import store
+from tournament.domain.agents.models import Agent
+from tournament.domain.agents.public_sources import baselines
+from tournament.domain.tournaments.models import Entry, Tournament
+
+from .passages import Pair, compare, prints_of
+from .selection import Selection, select
+
+
+def entries_of(tournament: Tournament) -> QuerySet[Entry]:
+    return tournament.entries.filter(team__is_baseline=False).select_related("team", "agent")
+
+
+def write_sources(file: BinaryIO, tournament: Tournament) -> None:
+    """A folder for each team under `submissions/`, and what was given under `base/`."""
+    with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
+        for entry in entries_of(tournament):
+            for name, data in _archive(entry.agent).files.items():
+                archive.writestr(f"submissions/{entry.team.slug}/{name}", data)
+        others = _published(tournament).exclude(team__in=entries_of(tournament).values("team"))
+        for folder, given in _given(others):
+            for name, data in given.files.items():
+                archive.writestr(f"base/{folder}/{name}", data)
+
+
+@dataclass(frozen=True)
+class Comparison:
+    """Similar pairs, the unusual hashes that they share, and the files cut by the size limit.
+
+    Teams are identified by their entry numbers.
+    """
+
+    pairs: list[Pair]
+    shared: set[int]
+    cut: dict[int, list[str]]
+
+
+def comparison(tournament: Tournament, entries: Sequence[Entry]) -> Comparison:
+    """Compare a tournament's entries. The result is cached until a submission changes."""
+    published = _published(tournament)
+
+    def make() -> Comparison:
+        given: set[int] = set()
+        for _, archive in _given(published):
+            given.update(prints_of(select(archive, unused_too=True).files))
+        teams, cut = {}, {}
+        for entry in entries:
+            code = code_of(entry.agent)
+            teams[entry.number] = list(prints_of(code.files))
+            if code.cut:
+                cut[entry.number] = code.cut
+        return Comparison(*compare(teams, given), cut)
+
+    version = (
+        sorted((entry.number, entry.agent.sha256) for entry in entries),
+        [agent.sha256 for agent in published],
+    )
+    return remembered(f"similar-{tournament.pk}", version, make)
+
+
+def code_of(agent: Agent) -> Selection:
+    return select(_archive(agent))
+
+
+def _published(tournament: Tournament) -> QuerySet[Agent]:
+    found = Agent.objects.filter(published=True, team__course=tournament.course_id)
+    return found.select_related("team").order_by("pk")
+
+
+def _given(published: QuerySet[Agent]) -> Iterator[tuple[str, TeamArchive]]:
+    starters = {f"{style}.py": starter(style).encode() for style in STYLES}
+    yield "starters", TeamArchive(starters, min(starters))
+    stock = files("pacman_engine") / "agent_api" / "reflex_agents.py"
+    yield "stock", TeamArchive({stock.name: stock.read_bytes()}, stock.name)
+    yield from baselines().items()
+    for agent in published:
+        yield f"{agent.team.slug}-v{agent.version}", _archive(agent)
+
+
+def _archive(agent: Agent) -> TeamArchive:
+    return read_archive(store.path(agent.sha256))

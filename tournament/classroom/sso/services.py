@@ -1,0 +1,99 @@
+"""Whose account a sign-in opens. Only provider and identifier open one; an address never does."""
+
+from __future__ import annotations
+
+import secrets
+from contextlib import suppress
+
+from django.db import transaction
+from django.db.models import F, Q
+from django.db.models.functions import Lower
+
+from tournament.classroom.courses.members import claim
+from tournament.core.database.locks import hold
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import Identity, User, no_address
+from tournament.domain.agents.people import open_places
+from tournament.domain.courses.models import Course, Enrolment
+
+from .claims import Claims
+
+
+def sign_in(claims: Claims) -> User | None:
+    """Their account, new if need be. Raises Refusal.
+
+    None if an account has their address that they may have made themselves: see `connect`.
+    """
+    user = _account(claims)
+    if user is not None:
+        take_places(claims, user)
+    return user
+
+
+def owner_of(claims: Claims) -> User | None:
+    identities = Identity.objects.filter(provider=claims.provider).select_related("user")
+    identity = identities.filter(uid=claims.uid_as_sent or claims.uid).first()
+    if identity is None and claims.uid_as_sent:
+        # Stored identifiers can be in any case, and one person may have an account for each
+        # spelling. The exact spelling has priority, then the most recently used account.
+        matches = identities.alias(lower=Lower("uid")).filter(lower=claims.uid)
+        recent_first = matches.order_by(F("user__last_login").desc(nulls_last=True), "pk")
+        identity = next((match for match in recent_first if match.uid.isascii()), None)
+    return identity.user if identity else None
+
+
+def connect(claims: Claims, user: User) -> None:
+    """For somebody who has shown both that they are `user` and whom the provider means."""
+    owner = owner_of(claims)
+    if owner != user and user.identities.filter(provider=claims.provider).exists():
+        raise Refusal("This account is already linked to a different university account.")
+    key = {"provider": claims.provider, "uid": claims.uid}
+    if (owner or Identity.objects.get_or_create({"user": user}, **key)[0].user) != user:
+        raise Refusal("That university account is already linked to another account on this site.")
+    take_places(claims, user)
+
+
+def take_places(claims: Claims, user: User) -> None:
+    """Rosters know them by their address, else by their login."""
+    for which in (Q(email__in=claims.emails), Q(login=claims.login) & ~Q(login="")):
+        for place in open_places().filter(which):
+            with suppress(Refusal):  # they have a place in that course
+                claim(place=place, user=user)
+
+
+def is_missing_from_rosters(user: User) -> bool:
+    """Return True if the user has no roster entry although some entries are still unclaimed."""
+    has_entry = Enrolment.objects.filter(user=user, on_roster=True).exists()
+    return not has_entry and open_places().exists()
+
+
+@transaction.atomic
+def _account(claims: Claims) -> User | None:
+    hold(Course.objects.all())  # a new account may enter one, and two tabs make one account
+    user = owner_of(claims)
+    if user is not None and not user.is_active:
+        raise Refusal("This account has been deactivated. Contact your instructor.")
+    holders = User.objects.filter(email__in=claims.emails).exclude(pk=user.pk if user else 0)
+    for former in holders.filter(identities__provider=claims.provider):
+        # The university gave the address away: a new password must not be sent there.
+        User.objects.filter(pk=former.pk).update(email=no_address())
+    is_taken = holders.exists()
+    if user is None:
+        return None if is_taken else _new(claims)
+    if claims.emails and user.email not in claims.emails:
+        user.email = no_address() if is_taken else claims.emails[0]
+        user.save(update_fields=["email"])
+    return user
+
+
+def _new(claims: Claims) -> User:
+    """Its user name, which everybody sees, says nothing of the person."""
+    names = iter(lambda: f"player-{secrets.randbelow(900_000) + 100_000}", "")
+    user = User.objects.create_user(
+        username=next(name for name in names if not User.objects.filter(username=name).exists()),
+        email=next(iter(claims.emails), no_address()),
+        first_name=claims.first_name,
+        last_name=claims.last_name,
+    )
+    Identity.objects.create(user=user, provider=claims.provider, uid=claims.uid)
+    return user

@@ -1,0 +1,68 @@
+"""Baselines: teams of the course itself, without members, which play outside the places."""
+
+from __future__ import annotations
+
+from itertools import count
+
+from django.db import transaction
+from django.db.models import Exists, OuterRef
+
+from pacman_engine.teams.upload.archive import TeamArchive, read_archive
+from tournament.core.files import store
+from tournament.domain.accounts.names import same_name_key
+from tournament.domain.agents import publishing
+from tournament.domain.agents.models import MAX_TEAM_NAME, Agent, Team
+from tournament.domain.agents.selectors import ready_agents
+from tournament.domain.agents.states import AgentState
+from tournament.domain.courses.enrolment import lock
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import Entry
+from tournament.pipeline.submissions import uploads
+from tournament.results.ratings.leaderboard import leaderboard
+
+from . import membership
+
+
+@transaction.atomic
+def add(*, course: Course, name: str, archive: TeamArchive, filename: str) -> Agent:
+    """A new baseline, or the next version of the one of this name. Raises Refusal."""
+    known = lock(course).teams.filter(is_baseline=True, name_key=same_name_key(name)).first()
+    team = known or membership.new_teams(course, [name], is_baseline=True)[0]
+    return uploads.add_version(team=team, user=None, filename=filename, archive=archive)
+
+
+def retire(*, team: Team, retired: bool = True) -> None:
+    """It enters only tournaments that choose it by name, or all of them again."""
+    Team.objects.filter(pk=team.pk).update(retired=retired)
+
+
+def inherit(*, course: Course, former: Course, best: int) -> None:
+    """The baselines of a former course, and the published versions of its `best` teams."""
+    kept = ready_agents(former).filter(team__is_baseline=True)
+    sources = [(agent.team.name, agent) for agent in kept]
+    sources += [(_with_course(agent.team), agent) for agent in _published(former)[:best]]
+    for name, agent in sources:
+        archive = read_archive(store.path(agent.sha256))
+        made = add(course=course, name=_free(course, name), archive=archive, filename="agent.zip")
+        publishing.publish(agents=[made.pk], published=agent.published)
+
+
+def _published(course: Course) -> list[Agent]:
+    """By the leaderboard, each team's latest published version, if possible one that played."""
+    found = Agent.objects.filter(team__course=course, published=True, state=AgentState.READY)
+    played = Exists(Entry.objects.filter(agent=OuterRef("pk")))
+    latest = {agent.team_id: agent for agent in found.order_by(played, "version")}
+    lines = leaderboard(course=course)
+    return [latest[line.team.pk] for line in lines if line.rank and line.team.pk in latest]
+
+
+def _with_course(team: Team) -> str:
+    """So that it is not taken for this year's "Team 3"."""
+    names = (f"{team} ({team.course})", f"{team} ({team.created_at.year})", team.name)
+    return next(name for name in names if len(name) <= MAX_TEAM_NAME)
+
+
+def _free(course: Course, name: str) -> str:
+    taken = set(course.teams.values_list("name_key", flat=True))
+    names = (f"{name[: MAX_TEAM_NAME - 4]} {n}" if n > 1 else name for n in count(1))
+    return next(one for one in names if same_name_key(one) not in taken)

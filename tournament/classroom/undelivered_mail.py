@@ -1,0 +1,121 @@
+"""A course's emails of all kinds that failed, may not have arrived, or are waiting for a retry."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import dataclass
+from operator import attrgetter
+from typing import Any
+
+from django.db.models import QuerySet
+from django.template.defaultfilters import pluralize
+from django.urls import reverse
+
+from tournament.classroom import password_reset as password_resets
+from tournament.classroom.courses import invitations as course_invitations
+from tournament.classroom.teams import invitations as team_invitations
+from tournament.core.background import work
+from tournament.core.background.mail import UNDELIVERED, Mail, send_again
+from tournament.core.background.work import WorkState
+from tournament.domain.accounts.models import PasswordResetMail
+from tournament.domain.agents.models import TeamInvitationMail
+from tournament.domain.courses.models import Course, InvitationMail
+from tournament.domain.tournaments.selectors import Need
+from tournament.results.notices import mail as notifications
+from tournament.results.notices.models import NoticeMail
+
+
+@dataclass(frozen=True)
+class Source:
+    """One kind of email, with the lookups from its rows to the course and to the recipient."""
+
+    kind: str
+    label: str
+    model: type[Mail]
+    course: str
+    recipient: str
+
+    def rows(self, course: Course) -> QuerySet[Any]:
+        return self.model._default_manager.filter(UNDELIVERED, **{self.course: course})
+
+
+SOURCES = (
+    Source(
+        course_invitations.KIND,
+        "Course invitation",
+        InvitationMail,
+        "enrolment__course",
+        "enrolment__user",
+    ),
+    Source(
+        team_invitations.KIND,
+        "Team invitation",
+        TeamInvitationMail,
+        "invitation__team__course",
+        "invitation__invitee",
+    ),
+    Source(notifications.KIND, "Notification", NoticeMail, "notice__course", "notice__user"),
+    Source(
+        password_resets.KIND,
+        "Password reset",
+        PasswordResetMail,
+        "user__enrolments__course",
+        "user",
+    ),
+)
+
+
+@dataclass(frozen=True)
+class Email:
+    source: Source
+    mail: Mail
+
+    @property
+    def key(self) -> str:
+        return f"{self.source.kind}:{self.mail.pk}"
+
+    def send_again(self) -> bool:
+        return send_again(self.mail)
+
+    def dismiss(self) -> bool:
+        """Delete the record of a failed email. Emails that will be retried are kept."""
+        failed = self.source.model._default_manager.filter(pk=self.mail.pk, state=WorkState.FAILED)
+        return bool(failed.delete()[0])
+
+
+def undelivered(course: Course) -> list[Email]:
+    """Return the emails, newest first."""
+    found = [
+        Email(source, mail)
+        for source in SOURCES
+        for mail in source.rows(course).select_related(source.recipient)
+    ]
+    return sorted(found, key=attrgetter("mail.created_at", "mail.pk"), reverse=True)
+
+
+def send_all_again(emails: list[Email]) -> int:
+    """Return the number of emails that were queued."""
+    queued = [email for email in emails if email.send_again()]
+    for kind in {email.source.kind for email in queued}:
+        work.wake_next(kind)
+    return len(queued)
+
+
+def needs(course: Course) -> list[Need]:
+    """Summarise the course's undelivered emails for the instructor overview. One query."""
+    first, *others = (source.rows(course).values_list("state", "handed_over") for source in SOURCES)
+    counts = Counter(
+        "delayed" if state == WorkState.QUEUED else "unconfirmed" if handed_over else "failed"
+        for state, handed_over in first.union(*others, all=True)
+    )
+    endings = {
+        "failed": "could not be sent",
+        "unconfirmed": "may not have arrived",
+        "delayed": "will be retried",
+    }
+    parts = [
+        f"{counts[status]} email{pluralize(counts[status])} {ending}"
+        for status, ending in endings.items()
+        if counts[status]
+    ]
+    return [Need("; ".join(parts), reverse("notices:undelivered"))] if parts else []

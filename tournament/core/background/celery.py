@@ -1,0 +1,33 @@
+"""The Celery application. Its broker only wakes workers; the truth is in rows (work.py)."""
+
+from __future__ import annotations
+
+import os
+from typing import Any
+
+from celery import Celery
+
+from pymw_bridge.celery.connections import worker_settings
+from tournament.core.background import broker
+
+os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
+
+broker.install()
+app = Celery("tournament")
+app.add_defaults(worker_settings())
+app.config_from_object("django.conf:settings", namespace="CELERY")
+app.autodiscover_tasks(["tournament.core.background"])
+
+
+def _acknowledge_locally(source: Any, **kwargs: Any) -> None:
+    """Turn off kombu's emulation of acknowledgements on Redis.
+
+    With the emulation, an acknowledgement that fails during an outage never frees its prefetch
+    slot. A worker without free slots stops reading from Redis, so it never reconnects either.
+    Wake-up messages need no redelivery, because the sweeper sends them again.
+    """
+    if source.broker_url.startswith(("redis", "sentinel")):
+        source.broker_transport_options["ack_emulation"] = False
+
+
+app.on_after_configure.connect(_acknowledge_locally)

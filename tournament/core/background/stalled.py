@@ -1,0 +1,52 @@
+"""Background work that does not get on, for those who look after the site."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from django.db.models import Count, Max, Q, QuerySet, Value
+
+from tournament.core.background import work
+from tournament.core.background.mail import Mail
+from tournament.core.background.work import WorkState
+
+
+@dataclass(frozen=True)
+class Backlog:
+    """One kind of work: how many pieces failed, and why the others wait, if they do."""
+
+    kind: str
+    words: str
+    failed: int
+    waiting: int
+    reason: str
+
+    @property
+    def is_email(self) -> bool:
+        """True for emails, whose failures are reported with the mail server's replies instead."""
+        return any(kind.name == self.kind and issubclass(kind.model, Mail) for kind in work.kinds())
+
+
+def backlogs() -> list[Backlog]:
+    """The kinds of work that somebody should know about. One query."""
+    return [backlog for backlog in unfinished() if backlog.failed or backlog.reason]
+
+
+def unfinished() -> list[Backlog]:
+    """Return the kinds of work that have queued, running or failed tasks. One query."""
+    first, *others = map(_counts, work.kinds())
+    return [Backlog(*row[:-1]) for row in sorted(first.union(*others)) if row[-1]]
+
+
+def _counts(kind: work.Kind) -> QuerySet[Any, Any]:
+    waiting = Q(state=WorkState.QUEUED)
+    states = (WorkState.QUEUED, WorkState.RUNNING, WorkState.FAILED)
+    undone = kind.model._default_manager.filter(state__in=states)
+    rows = undone.order_by().values(kind=Value(kind.name), words=Value(kind.words))
+    return rows.annotate(
+        failed=Count("pk", filter=Q(state=WorkState.FAILED)),
+        waiting=Count("pk", filter=waiting),
+        reason=Max("error", filter=waiting & Q(rests_until__isnull=False), default=""),
+        total=Count("pk"),
+    ).values_list("kind", "words", "failed", "waiting", "reason", "total")

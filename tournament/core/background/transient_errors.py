@@ -1,0 +1,58 @@
+"""Faults that are nobody's but the surroundings': a full disk, a database that is away.
+
+What fails because of them would fail again and again, and so would all work like it. So it waits
+until they are well again instead of using up its attempts.
+"""
+
+from __future__ import annotations
+
+import errno
+import re
+
+from django.db import InterfaceError, OperationalError
+
+_FILES = {
+    errno.ENOSPC: "The disk is full.",
+    errno.EDQUOT: "The site has exceeded its disk quota.",
+    errno.EROFS: "The disk is read-only.",
+    errno.EACCES: "The site does not have permission to write its files.",
+    errno.EPERM: "The site does not have permission to write its files.",
+    errno.EIO: "The disk reported an I/O error.",
+    errno.ESTALE: "The network file system is unavailable.",
+    errno.EMFILE: "Too many files are open.",
+    errno.ENFILE: "Too many files are open.",
+    errno.EAGAIN: "The server cannot start any more processes.",
+    errno.ENOMEM: "The server is out of memory.",
+}
+
+
+_NUMBERED = re.compile(r"\[Errno (\d+)\]")
+
+
+def trouble(error: BaseException | None) -> str:
+    """What of the surroundings made something fail, as a sentence; "" if they are not to blame."""
+    while error is not None:
+        found = _trouble(error)
+        if found:
+            return found
+        error = error.__cause__ or error.__context__
+    return ""
+
+
+def _trouble(error: BaseException) -> str:
+    from pacman_engine.pinned_runtime import RuntimeMissing  # only workers have the game in memory
+    from pacman_engine.teams.interface import BackendUnavailable
+
+    if isinstance(error, (BackendUnavailable, RuntimeMissing)):
+        return str(error)
+    if isinstance(error, MemoryError):
+        return _FILES[errno.ENOMEM]
+    if isinstance(error, (OperationalError, InterfaceError)):
+        return f"Database error: {error}"
+    return _FILES.get(error.errno or 0, "") if isinstance(error, OSError) else ""
+
+
+def trouble_elsewhere(message: str) -> str:
+    """The same for what failed in another process or kept it from starting, from its text."""
+    number = _NUMBERED.search(message)
+    return _FILES.get(int(number[1]), "") if number else ""

@@ -1,0 +1,59 @@
+"""Where the web process listens, and whether only this machine can reach it."""
+
+from __future__ import annotations
+
+import ipaddress
+from argparse import ArgumentParser, ArgumentTypeError
+
+from django.conf import settings
+
+from tournament.core import env
+
+_EVERYWHERE = {"": "127.0.0.1", "0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - read, not bound
+"""Hosts that mean all addresses of a machine, and the one by which it reaches itself."""
+
+
+def port_number(value: str) -> int:
+    """An argument type: a port from 1 to 65535."""
+    if not (value.isascii() and value.isdigit() and 1 <= int(value) <= 65535):
+        raise ArgumentTypeError(f"{value!r} is not a valid port; use a number from 1 to 65535")
+    return int(value)
+
+
+def add_bind_arguments(parser: ArgumentParser) -> None:
+    parser.add_argument(
+        "--host",
+        default=settings.WEB_HOST,
+        help="IP address to listen on (default: $WEB_HOST or 127.0.0.1)",
+    )
+    parser.add_argument(
+        "--port",
+        type=port_number,
+        default=settings.WEB_PORT,
+        help="port to listen on (default: $WEB_PORT or 8000)",
+    )
+
+
+def tell_children(host: str, port: int) -> None:
+    """Let all that this process starts name the address that a command was given."""
+    env.share("WEB_HOST", host)
+    env.share("WEB_PORT", str(port))
+
+
+def with_port(host: str, port: int) -> str:
+    return f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
+
+
+def address(host: str, port: int) -> str:
+    """Where a browser finds a site that listens there, without a slash at the end."""
+    return f"http://{with_port(_EVERYWHERE.get(host, host), port)}"
+
+
+def is_loopback(host: str) -> bool:
+    """True for names and addresses that only this machine can reach."""
+    if host == "localhost" or host.endswith(".localhost"):
+        return True
+    try:
+        return ipaddress.ip_address(host.strip("[]")).is_loopback
+    except ValueError:
+        return False

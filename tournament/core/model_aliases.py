@@ -1,0 +1,51 @@
+"""Keeps `tournament.APP.models` importable, because operators' scripts use these paths.
+
+Each alias is the same module object as its target, so Django registers every model only once.
+"""
+
+from __future__ import annotations
+
+import sys
+from importlib import import_module
+from importlib.machinery import ModuleSpec
+from types import ModuleType
+
+APP_PACKAGES = {
+    "tournament.accounts": "tournament.domain.accounts",
+    "tournament.agents": "tournament.domain.agents",
+    "tournament.contests": "tournament.classroom.disputes",
+    "tournament.courses": "tournament.domain.courses",
+    "tournament.grades": "tournament.classroom.grades",
+    "tournament.layouts": "tournament.domain.layouts",
+    "tournament.notices": "tournament.results.notices",
+    "tournament.practice": "tournament.classroom.practice",
+    "tournament.ratings": "tournament.results.ratings",
+    "tournament.replays": "tournament.results.replays",
+    "tournament.series": "tournament.classroom.series",
+    "tournament.standings": "tournament.results.standings",
+    "tournament.tournaments": "tournament.domain.tournaments",
+}
+"""The current package of each app by its released name. `tournament.volunteers` has not moved."""
+
+
+class ModelAliasImporter:
+    """Import hook that provides an empty `tournament.APP` package with a `models` alias in it."""
+
+    def find_spec(self, name: str, path: object = None, target: object = None) -> ModuleSpec | None:
+        if name.removesuffix(".models") not in APP_PACKAGES:
+            return None
+        return ModuleSpec(name, self, is_package=name in APP_PACKAGES)  # type: ignore[arg-type]
+
+    def create_module(self, spec: ModuleSpec) -> None:
+        """Let Python create an empty module."""
+
+    def exec_module(self, module: ModuleType) -> None:
+        name = module.__name__
+        if name not in APP_PACKAGES:
+            package = APP_PACKAGES[name.removesuffix(".models")]
+            sys.modules[name] = import_module(f"{package}.models")
+
+
+def install() -> None:
+    """Install the hook first, because an upgraded checkout may still have the old folders."""
+    sys.meta_path.insert(0, ModelAliasImporter())

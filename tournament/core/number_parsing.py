@@ -1,0 +1,47 @@
+"""Parsing and formatting of numbers that have a point or a comma as the decimal sign."""
+
+from __future__ import annotations
+
+import re
+from decimal import Decimal
+
+_GROUPED = re.compile(
+    r"(?P<whole>[1-9][0-9]{0,2}(?P<sign>[.,' ])[0-9]{3}(?:(?P=sign)[0-9]{3})*)"
+    r"(?:(?!(?P=sign))[.,](?P<fraction>[0-9]+))?"
+)
+
+
+_PLAIN = re.compile(r"[0-9]+[.,]?[0-9]*|[.,][0-9]+")
+
+
+_AMBIGUOUS = re.compile(r"[1-9][0-9]{0,2}[.,][0-9]{3}")
+
+
+_LONGEST = 30
+
+
+def parse_number(text: str) -> Decimal | None:
+    """Return the non-negative number in `text`, or None if there is none.
+
+    A single point or comma is the decimal sign, so `25.000` is 25. Thousands separators are
+    accepted where they cannot be a decimal sign, as in `1,000.50` and `1 000`.
+    """
+    text = " ".join(text.split())
+    if len(text) > _LONGEST:
+        return None
+    if _PLAIN.fullmatch(text):
+        return Decimal(text.replace(",", "."))
+    if found := _GROUPED.fullmatch(text):
+        whole = found["whole"].replace(found["sign"], "")
+        return Decimal(f"{whole}.{found['fraction'] or ''}")
+    return None
+
+
+def as_thousands(text: str) -> Decimal | None:
+    """Return the other reading of a text such as `1,200`, or None if it has only one."""
+    return Decimal(re.sub("[.,]", "", text)) if _AMBIGUOUS.fullmatch(text) else None
+
+
+def format_number(number: Decimal) -> str:
+    """Return the number without trailing zeros or an exponent."""
+    return f"{number.normalize():f}"

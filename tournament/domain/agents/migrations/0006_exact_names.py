@@ -1,0 +1,19 @@
+"""Names with other accents or emoji are other names on every database."""
+
+from django.db import migrations
+
+from tournament.core.database.fields import ExactField
+from tournament.domain.accounts.rekey_names import renew_keys
+
+
+class Migration(migrations.Migration):
+    dependencies = [("agents", "0005_trial")]
+
+    operations = [
+        migrations.AlterField(
+            model_name="team",
+            name="name_key",
+            field=ExactField(editable=False, max_length=160, unique=True),
+        ),
+        migrations.RunPython(renew_keys("agents", "Team"), migrations.RunPython.noop),
+    ]

@@ -1,0 +1,226 @@
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import Any
+
+from django.conf import settings
+from django.core import signing
+from django.db import models
+from django.urls import reverse
+from django.utils import timezone
+
+from tournament.core.background.mail import Mail
+from tournament.core.background.work import Work
+from tournament.core.database.fields import ExactField
+from tournament.core.http.arrival_time import arrived
+from tournament.domain.accounts.names import same_name_key
+from tournament.domain.courses.models import FIRST, Course
+
+from .states import AgentState, InvitationState
+
+MAX_TEAM_NAME = 40
+INVITATION_LIFE = timedelta(days=14)
+LINK_SALT = "tournament.agents.invitation"
+
+
+class Team(models.Model):
+    """Students who hand in together. A team is never deleted: its results stay."""
+
+    course = models.ForeignKey(
+        Course, on_delete=models.PROTECT, default=FIRST, related_name="teams"
+    )
+    name = models.CharField(max_length=MAX_TEAM_NAME)
+    name_key = ExactField(max_length=160, editable=False)
+    slug = models.SlugField(max_length=60, unique=True)
+    # The key of its name before it was first renamed, which rosters go on using.
+    former_key = ExactField(max_length=160, blank=True, default="", editable=False)
+    # An agent of the course: it has no members and no place. Only such a one is ever retired.
+    is_baseline = models.BooleanField(default=False)
+    retired = models.BooleanField(default=False)
+    allows_practice = models.BooleanField(default=False, db_default=False)
+    created_at = models.DateTimeField(auto_now_add=True)
+    members = models.ManyToManyField(
+        settings.AUTH_USER_MODEL, through="Membership", related_name="teams"
+    )
+
+    class Meta:
+        ordering = ["name"]
+        constraints = [
+            models.UniqueConstraint(fields=["course", "name_key"], name="team_named_once")
+        ]
+
+    def __str__(self) -> str:
+        return self.name
+
+    def save(self, *args: Any, **kwargs: Any) -> None:
+        self.name_key = same_name_key(self.name)
+        super().save(*args, **kwargs)
+
+    def get_absolute_url(self) -> str:
+        return reverse("agents:team", args=[self.slug])
+
+
+PLAYS = models.Q(memberships__isnull=False) | models.Q(is_baseline=True, retired=False)
+"""The teams that enter a tournament for all; others only where an instructor chooses them."""
+
+
+class Membership(models.Model):
+    """One person in one team; at most one in each course. The lead may remove others."""
+
+    course = models.ForeignKey(Course, on_delete=models.PROTECT, default=FIRST, related_name="+")
+    team = models.ForeignKey(Team, on_delete=models.PROTECT, related_name="memberships")
+    user = models.ForeignKey(
+        settings.AUTH_USER_MODEL, on_delete=models.CASCADE, related_name="memberships"
+    )
+    is_lead = models.BooleanField(default=False)
+    joined_at = models.DateTimeField(auto_now_add=True)
+
+    class Meta:
+        ordering = ["joined_at", "pk"]
+        constraints = [models.UniqueConstraint(fields=["course", "user"], name="one_team_a_course")]
+
+    def __str__(self) -> str:
+        return f"{self.user} in {self.team}"
+
+    def save(self, *args: Any, **kwargs: Any) -> None:
+        self.course_id = self.team.course_id
+        super().save(*args, **kwargs)
+
+
+class Invitation(models.Model):
+    """An invitation into a team, for a known person or for whoever has the link."""
+
+    team = models.ForeignKey(Team, on_delete=models.CASCADE, related_name="invitations")
+    invitee = models.ForeignKey(
+        settings.AUTH_USER_MODEL,
+        on_delete=models.CASCADE,
+        null=True,
+        blank=True,
+        related_name="invitations",
+    )
+    email = models.EmailField(blank=True, default="")
+    invited_by = models.ForeignKey(
+        settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, related_name="+"
+    )
+    state = models.CharField(max_length=10, choices=InvitationState, default=InvitationState.OPEN)
+    created_at = models.DateTimeField(auto_now_add=True)
+    expires_at = models.DateTimeField()
+    answered_at = models.DateTimeField(null=True, blank=True)
+
+    class Meta:
+        ordering = ["-created_at", "-pk"]
+        indexes = [models.Index(fields=["team", "state"])]
+
+    def __str__(self) -> str:
+        return f"{self.invitee or self.email} into {self.team}"
+
+    @property
+    def is_open(self) -> bool:
+        return self.state == InvitationState.OPEN and self.expires_at > arrived()
+
+    @property
+    def address(self) -> str:
+        """The email address of the invited person; empty if their account has none."""
+        return self.invitee.address if self.invitee else self.email
+
+    @property
+    def link(self) -> str:
+        """The address that accepts the invitation, for whoever has it; always the same one."""
+        token = signing.Signer(salt=LINK_SALT).sign(str(self.pk))
+        return settings.SITE_URL + reverse("agents:invitation", args=[token])
+
+    @staticmethod
+    def of_link(token: str) -> int | None:
+        """The key of the invitation that a link means; None if the link is not one of ours."""
+        try:
+            return int(signing.Signer(salt=LINK_SALT).unsign(token))
+        except signing.BadSignature:
+            return None
+
+
+class TeamInvitationMail(Mail):
+    invitation = models.OneToOneField(Invitation, on_delete=models.CASCADE, related_name="mail")
+
+    def __str__(self) -> str:
+        return f"email for invitation {self.invitation_id}"
+
+    @property
+    def address(self) -> str:
+        return self.invitation.address
+
+
+class Agent(models.Model):
+    """An upload: one version of a team's agent, kept for ever under its SHA-256 in the store."""
+
+    team = models.ForeignKey(Team, on_delete=models.PROTECT, related_name="agents")
+    version = models.PositiveIntegerField()
+    sha256 = models.CharField(max_length=64)
+    filename = models.CharField(max_length=100)
+    size = models.PositiveIntegerField(help_text="Bytes of the archive in the store.")
+    state = models.CharField(max_length=10, choices=AgentState, default=AgentState.CHECKING)
+    uploaded_by = models.ForeignKey(
+        settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, related_name="+"
+    )
+    uploaded_at = models.DateTimeField(default=timezone.now)
+    # It needs a module that the sandbox lacks, and so can play in native tournaments only.
+    native_only = models.BooleanField(default=False)
+    # An instructor has given its source to everybody.
+    published = models.BooleanField(default=False, db_default=False, db_index=True)
+    consent_at = models.DateTimeField()
+
+    class Meta:
+        ordering = ["-version"]
+        constraints = [
+            models.UniqueConstraint(fields=["team", "version"], name="agent_version_once")
+        ]
+        indexes = [
+            models.Index(fields=["team", "state", "version"], name="agent_by_state"),
+            models.Index(fields=["team", "uploaded_at"], name="agent_by_time"),
+        ]
+
+    def __str__(self) -> str:
+        return f"{self.team} v{self.version}"
+
+    def get_absolute_url(self) -> str:
+        return reverse("agents:agent", args=[self.pk])
+
+
+class Choice(models.Model):
+    """A team chose which of its versions plays; without one, that the newest does again.
+
+    What is uploaded later plays as soon as it is ready (see `turns`).
+    """
+
+    team = models.ForeignKey(Team, on_delete=models.PROTECT, related_name="choices")
+    agent = models.ForeignKey(Agent, on_delete=models.PROTECT, null=True, related_name="+")
+    chosen_by = models.ForeignKey(
+        settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, related_name="+"
+    )
+    chosen_at = models.DateTimeField(default=timezone.now)
+
+    class Meta:
+        ordering = ["-pk"]
+
+    def __str__(self) -> str:
+        return f"{self.agent or 'the newest version'} plays for {self.team}"
+
+
+class Check(Work):
+    """The check of one agent as background work; its report grows while it runs."""
+
+    agent = models.OneToOneField(Agent, on_delete=models.CASCADE, related_name="check_row")
+    report = models.JSONField(default=dict)
+    gif_sha256 = models.CharField(max_length=64, blank=True, default="")
+
+    def __str__(self) -> str:
+        return f"check of {self.agent}"
+
+
+class Trial(Work):
+    """The whole matches of a version that is ready, played when nothing else waits."""
+
+    agent = models.OneToOneField(Agent, on_delete=models.CASCADE, related_name="trial")
+    report = models.JSONField(default=dict)  # the document of `pacman_engine.trial`
+
+    def __str__(self) -> str:
+        return f"trial matches of {self.agent}"

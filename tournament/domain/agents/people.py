@@ -1,0 +1,61 @@
+"""Reading the people of a course; each function has a fixed number of queries."""
+
+from __future__ import annotations
+
+from django.db.models import Case, OuterRef, Q, QuerySet, Subquery, When
+
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Membership, Team
+from tournament.domain.courses.models import AnyCourse, CourseRole, Enrolment, role_with_article
+
+_STUDENT = Q(role=CourseRole.STUDENT)
+FILTERS = {
+    "": ("All", Q(has_left=False)),
+    "absent": ("Not yet registered", Q(has_left=False, user__is_placeholder=True)),
+    "alone": ("Without a team", Q(has_left=False, team_slug__isnull=True) & _STUDENT),
+    "staff": ("Staff", Q(has_left=False) & ~_STUDENT),
+    "left": ("Left the course", Q(has_left=True)),
+}
+COUNTED = Q(user__is_active=True) | Q(user__is_placeholder=True)
+"""Not those whose accounts are closed."""
+_SEARCHED = (
+    *("first_name", "last_name", "email", "login", "number"),
+    *(f"user__{name}" for name in ("username", "shown_name", "email", "first_name", "last_name")),
+)
+
+
+def people(course: AnyCourse, show: str = "", words: str = "") -> QuerySet[Enrolment]:
+    """Staff first, each with `team_name` and `team_slug`; `show` is a key of FILTERS."""
+    own = Membership.objects.filter(course=course, user=OuterRef("user"))
+    found = Enrolment.objects.filter(course=course).annotate(
+        team_name=Subquery(own.values("team__name")), team_slug=Subquery(own.values("team__slug"))
+    )
+    for word in words.split()[:5]:
+        anywhere = [(f"{name}__icontains", word) for name in _SEARCHED]
+        found = found.filter(Q(*anywhere, _connector=Q.OR))
+    order = (Case(When(_STUDENT, then=1), default=0), "last_name", "first_name", "user__username")
+    return found.filter(FILTERS[show][1]).select_related("user", "mail").order_by(*order)
+
+
+def open_places() -> QuerySet[Enrolment]:
+    """The people of all rosters who can still come."""
+    waiting = Enrolment.objects.filter(FILTERS["absent"][1], course__archived_at=None)
+    return waiting.select_related("course", "user")
+
+
+def places_for(user: User) -> QuerySet[Enrolment]:
+    """Those with the address of this account, which proves nothing: anybody can type one."""
+    return open_places().filter(email=user.email)
+
+
+def team_of(person: Enrolment) -> Team | None:
+    return Team.objects.filter(course=person.course_id, members=person.user_id).first()
+
+
+def invitation_words(person: Enrolment) -> str:
+    """Who invites, into which course and team."""
+    by, team = person.invited_by, team_of(person)
+    who = f"{by.get_full_name() or by} invited you" if by and by.is_active else "You are invited"
+    staff = "" if person.role == CourseRole.STUDENT else f" as {role_with_article(person.role)}"
+    own_team = f" Your team is {team}." if team else ""
+    return f"{who} to join the course {person.course}{staff}.{own_team}"

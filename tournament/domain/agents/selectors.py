@@ -1,0 +1,151 @@
+"""Reading teams, agents and invitations; each function has a fixed number of queries."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from django.db.models import Count, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models.functions import Concat, Trim
+from django.utils import timezone
+
+from tournament.core.background.work import WorkState
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.people import people
+from tournament.domain.courses.models import FIRST, AnyCourse, Enrolment
+
+from .active_version import by_turn, playing
+from .models import PLAYS, Agent, Check, Invitation, Membership, Team
+from .states import AgentState, InvitationState
+
+if TYPE_CHECKING:
+    from .active_version import AgentInTurn
+
+
+def ready_agents(course: AnyCourse = FIRST) -> QuerySet[Agent]:
+    """The version that plays of each baseline and team with members, by team name. One query."""
+    teams = Team.objects.filter(PLAYS, course=course).distinct()
+    ready = Agent.objects.filter(state=AgentState.READY)
+    return playing(teams, ready).order_by("team__name")
+
+
+def latest_agent(team: Team) -> AgentInTurn | None:
+    """The version that was uploaded last, with its check, trial and turn. One query."""
+    known = team.agents.select_related("check_row", "trial", "team")
+    return by_turn(known).order_by("-version").first()
+
+
+def playing_agent(team: Team) -> AgentInTurn | None:
+    """The version that would play now. One query."""
+    return by_turn(team.agents.filter(state=AgentState.READY)).first()
+
+
+def latest_ready_agent(team: Team) -> Agent | None:
+    """The version that plays unless the team chooses another one. One query."""
+    return team.agents.filter(state=AgentState.READY).order_by("-version").first()
+
+
+def team_of(user: User, course: AnyCourse = FIRST) -> Team | None:
+    """The team that `user` is in. One query."""
+    return Team.objects.filter(course=course, members=user).first()
+
+
+def versions(team: Team) -> QuerySet[Agent]:
+    """All versions, the latest first, with their checks and who uploaded them. One query."""
+    return (
+        team.agents.select_related("check_row", "uploaded_by", "team")
+        .defer("check_row__report")
+        .order_by("-version")
+    )
+
+
+def members(team: Team) -> QuerySet[Membership]:
+    """The members in the order they came, with `enrolment` (a key) and `roster_name`. One query."""
+    enrolled = Enrolment.objects.filter(course=team.course_id, user=OuterRef("user"))
+    name = Trim(Concat("first_name", Value(" "), "last_name"))
+    return team.memberships.select_related("user").annotate(
+        enrolment=Subquery(enrolled.values("pk")), roster_name=Subquery(enrolled.values(name=name))
+    )
+
+
+def open_invitations(team: Team) -> QuerySet[Invitation]:
+    """What the team has sent and nobody has answered yet. One query."""
+    return _open(Invitation.objects.filter(team=team)).select_related("invitee", "team", "mail")
+
+
+def invitations_for(
+    user: User, held: int | None = None, course: AnyCourse = FIRST
+) -> QuerySet[Invitation]:
+    """What `user` may answer. One query.
+
+    `held` is the key of an invitation by mail whose link they have opened.
+    """
+    found = Invitation.objects.filter(addressed_to(user, held), team__course=course)
+    return _open(found).select_related("team", "invited_by")
+
+
+def addressed_to(user: User, held: int | None) -> Q:
+    """The invitations that `user` may answer, also those that are over."""
+    return Q(invitee=user) | Q(invitee=None, pk=held)
+
+
+def _open(invitations: QuerySet[Invitation]) -> QuerySet[Invitation]:
+    return invitations.filter(state=InvitationState.OPEN, expires_at__gt=timezone.now())
+
+
+@dataclass(frozen=True)
+class TeamLine:
+    """A team as the instructor sees it: its people and its last version, if it has one."""
+
+    team: Team
+    people: list[Enrolment]
+    latest: Agent | None
+
+
+def team_lines(teams: Iterable[Team]) -> list[TeamLine]:
+    """One line per given team, in their order. Two queries."""
+    teams = list(teams)
+    members: dict[int, list[Enrolment]] = {team.pk: [] for team in teams}
+    own = Membership.objects.filter(course=OuterRef("course"), user=OuterRef("user"))
+    enrolled = Enrolment.objects.filter(course__in={team.course_id for team in teams})
+    placed = enrolled.annotate(team=Subquery(own.values("team"))).select_related("user")
+    for person in placed.filter(team__in=members):
+        members[person.team].append(person)
+    newest = Agent.objects.filter(team=OuterRef("team")).order_by("-version").values("pk")[:1]
+    agents = Agent.objects.filter(team__in=teams, pk=Subquery(newest))
+    agents = agents.select_related("check_row").defer("check_row__report")
+    latest = {agent.team_id: agent for agent in agents}
+    return [TeamLine(team, members[team.pk], latest.get(team.pk)) for team in teams]
+
+
+def teams_matching(words: str, course: AnyCourse = FIRST) -> QuerySet[Team]:
+    """Teams by part of their name or of a member's; all for an empty text."""
+    teams = Team.objects.filter(course=course, is_baseline=False).order_by("name_key")
+    if not words:
+        return teams
+    found = Q(name__icontains=words) | Q(members__in=people(course, words=words).values("user"))
+    return teams.filter(found).distinct()
+
+
+def failed_checks(course: AnyCourse = FIRST) -> QuerySet[Check]:
+    """Checks that broke through a fault of ours and need somebody."""
+    return (
+        Check.objects.filter(state=WorkState.FAILED, agent__team__course=course)
+        .select_related("agent__team")
+        .defer("report")
+        .order_by("-finished_at")
+    )
+
+
+def check_counts() -> dict[str, int]:
+    """How many checks wait and run. One query."""
+    return Check.objects.aggregate(
+        waiting=Count("pk", filter=Q(state=WorkState.QUEUED)),
+        running=Count("pk", filter=Q(state=WorkState.RUNNING)),
+    )
+
+
+def lock_team(pk: int) -> Team:
+    """The team with its row locked until the end of the transaction: one change at a time."""
+    return Team.objects.select_for_update().get(pk=pk)

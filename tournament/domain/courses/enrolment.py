@@ -1,0 +1,97 @@
+"""Getting into a course, and roles in it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.db import transaction
+
+from tournament.core.errors import Refusal
+from tournament.domain.accounts.models import Role, User
+from tournament.domain.courses.models import (
+    TEACHING,
+    AnyCourse,
+    Course,
+    CourseRole,
+    Enrolment,
+    key_of,
+)
+
+ARCHIVED = "{} has been archived and is now read-only."
+
+
+def lock(course: AnyCourse, *, even_archived: bool = False) -> Course:
+    """Whoever changes people or teams of a course does this first. Raises Refusal."""
+    row = Course.objects.select_for_update().get(pk=key_of(course))
+    if row.archived_at and not even_archived:
+        raise Refusal(ARCHIVED.format(row))
+    return row
+
+
+def into_the_only_course(*, instance: User, created: bool, raw: bool, **_: Any) -> None:
+    """Where one course runs a new account is in it, unless only its roster may be."""
+    courses = list(Course.objects.filter(archived_at=None)[:2]) if created and not raw else []
+    if len(courses) == 1 and courses[0].anyone_joins:
+        Enrolment.objects.create(course=courses[0], user=instance, role=instance.role)
+
+
+def why_not_in(course: Course, user: User) -> str:
+    """Why somebody can take no part in the course; "" if they can. One query."""
+    known = course.enrolments.filter(user=user).first()
+    if known and known.has_left:
+        return f"You are no longer in {course}. Ask an instructor to add you back."
+    if not known and not course.anyone_joins:
+        return (
+            f"Only people on the roster can join {course}. Use the link in your invitation email,"
+            " or ask your instructor for an invitation."
+        )
+    return ""
+
+
+@transaction.atomic
+def enrol(*, course: Course, user: User) -> None:
+    """Lets somebody into a course by their own wish. Raises Refusal."""
+    if why := why_not_in(lock(course), user):
+        raise Refusal(why)
+    Enrolment.objects.get_or_create(course=course, user=user)
+
+
+@transaction.atomic
+def appoint(*, course: AnyCourse, user: User, role: str, by: User | None = None) -> None:
+    """Gives somebody a role, who is in the course from then on. Raises Refusal.
+
+    `by` is None for the operator, who may do everything.
+    """
+    course = lock(course, even_archived=by is None)
+    User.objects.select_for_update().get(pk=user.pk)
+    person, _ = Enrolment.objects.get_or_create(course=course, user=user)
+    if role == CourseRole.OWNER and not user.is_active:
+        raise Refusal(f"{person} has no active account and cannot be made an owner.")
+    check_change(person, role, by)
+    person.role, person.has_left = role, False
+    person.save(update_fields=["role", "has_left"])
+    mirror_role(user)
+
+
+def check_change(person: Enrolment, role: str, by: User | None) -> None:
+    """Raises Refusal unless the course keeps an owner, and only owners decide about owners."""
+    owners = owners_of(person.course_id)
+    if by and owners and by.pk not in owners and CourseRole.OWNER in (role, person.role):
+        raise Refusal("Only an owner of the course can add or remove owners.")
+    if role != CourseRole.OWNER and owners == {person.user_id}:
+        raise Refusal(
+            f"{person} is the only owner of {person.course}. Make someone else an owner first."
+        )
+
+
+def owners_of(course: AnyCourse) -> set[int]:
+    """The keys of those who can sign in."""
+    owners = Enrolment.objects.filter(course=course, role=CourseRole.OWNER, user__is_active=True)
+    return set(owners.values_list("user", flat=True))
+
+
+def mirror_role(user: User) -> None:
+    """`User.role` says whether somebody is an instructor or owner of any course."""
+    teaches = user.enrolments.filter(role__in=TEACHING).exists()
+    user.role = Role.INSTRUCTOR if teaches else Role.STUDENT
+    user.save(update_fields=["role"])

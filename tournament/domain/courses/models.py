@@ -1,0 +1,151 @@
+from __future__ import annotations
+
+from typing import Any
+from zoneinfo import ZoneInfo
+
+from django.conf import settings
+from django.db import models
+from django.urls import reverse
+
+from tournament.core.background.mail import Mail
+from tournament.core.database.fields import ExactField
+from tournament.domain.accounts.names import same_name_key
+
+FIRST = 1
+"""The key of the course that every site has; programs that name no course mean this one."""
+MAX_NAME = 60
+MAX_TEXT = 150
+ACCESS_RULES = ("anyone_joins", "students_choose_teams")
+"""Settings that a new course inherits, so that it is no more open than its predecessor."""
+
+
+class CourseRole(models.TextChoices):
+    """Each may do what those before it may."""
+
+    STUDENT = "student", "Student"
+    ASSISTANT = "assistant", "Teaching assistant"
+    INSTRUCTOR = "instructor", "Instructor"
+    OWNER = "owner", "Owner"
+
+
+TEACHING = (CourseRole.INSTRUCTOR, CourseRole.OWNER)
+
+
+def role_with_article(role: str) -> str:
+    """Return the role for use in a sentence, such as "a student" or "an instructor"."""
+    label = CourseRole(role).label.lower()
+    return f"{'an' if label[0] in 'aeiou' else 'a'} {label}"
+
+
+class Course(models.Model):
+    """One class in one term. It is never deleted, and its address never changes."""
+
+    name = models.CharField(max_length=MAX_NAME)
+    name_key = ExactField(max_length=240, unique=True, editable=False)
+    slug = models.SlugField(max_length=60, unique=True)
+    anyone_joins = models.BooleanField(default=True)
+    students_choose_teams = models.BooleanField(default=True)
+    time_zone = models.CharField(max_length=60, blank=True, default="", db_default="")
+    # What the server lends each team in 24 hours, and how long a comparison may be.
+    practice_matches = models.PositiveIntegerField(default=48, db_default=48)
+    comparisons = models.PositiveIntegerField(default=0, db_default=0)
+    comparison_matches = models.PositiveIntegerField(default=300, db_default=300)
+    archived_at = models.DateTimeField(null=True, editable=False)
+
+    class Meta:
+        ordering = ["pk"]
+
+    def __str__(self) -> str:
+        return self.name
+
+    def save(self, *args: Any, **kwargs: Any) -> None:
+        self.name_key = same_name_key(self.name)
+        super().save(*args, **kwargs)
+
+    def get_absolute_url(self) -> str:
+        return f"/courses/{self.slug}/"
+
+    @property
+    def zone(self) -> ZoneInfo:
+        """Its own time zone, else the site's."""
+        return ZoneInfo(self.time_zone or settings.TIME_ZONE)
+
+    @property
+    def link(self) -> str:
+        return settings.SITE_URL + self.get_absolute_url()
+
+
+AnyCourse = Course | int
+"""A course, or its key."""
+
+
+def key_of(course: AnyCourse) -> int:
+    return course if isinstance(course, int) else course.pk
+
+
+class Enrolment(models.Model):
+    """One person in one course, and what its roster says of them.
+
+    Until they come, `user` is a placeholder, which is in teams and tournaments for them. The row of
+    whoever has left stays, for their grades.
+    """
+
+    course = models.ForeignKey(Course, on_delete=models.PROTECT, related_name="enrolments")
+    user = models.ForeignKey(
+        settings.AUTH_USER_MODEL, on_delete=models.CASCADE, related_name="enrolments"
+    )
+    role = models.CharField(max_length=10, choices=CourseRole, default=CourseRole.STUDENT)
+    has_left = models.BooleanField(default=False)
+    on_roster = models.BooleanField(default=False)
+    first_name = models.CharField(max_length=MAX_TEXT, blank=True)
+    last_name = models.CharField(max_length=MAX_TEXT, blank=True)
+    email = ExactField(max_length=254, blank=True, db_index=True)
+    login = ExactField(max_length=MAX_TEXT, blank=True, db_index=True)
+    number = models.CharField(max_length=MAX_TEXT, blank=True)
+    # As the last import had it: only when this changes does the next one move the person.
+    roster_team = models.CharField(max_length=MAX_TEXT, blank=True)
+    token = ExactField(max_length=32, blank=True, db_index=True)
+    invited_by = models.ForeignKey(
+        settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, related_name="+"
+    )
+
+    class Meta:
+        ordering = ["pk"]
+        constraints = [models.UniqueConstraint(fields=["course", "user"], name="enrolled_once")]
+
+    def __str__(self) -> str:
+        """What staff calls the person."""
+        known_by = self.email or self.login or self.number
+        return self.full_name or (known_by if self.user.is_placeholder else self.user.username)
+
+    def get_absolute_url(self) -> str:
+        return reverse("course:person", args=[self.pk])
+
+    @property
+    def full_name(self) -> str:
+        """By the roster, else by the account."""
+        return f"{self.first_name} {self.last_name}".strip() or self.user.get_full_name()
+
+    @property
+    def address(self) -> str:
+        """By the roster, else by the account."""
+        return self.email or self.user.address
+
+    @property
+    def link(self) -> str:
+        """Whoever opens it first can take this place."""
+        return settings.SITE_URL + reverse("courses:join", args=[self.token])
+
+
+class InvitationMail(Mail):
+    """The latest invitation or reminder to somebody of a roster."""
+
+    enrolment = models.OneToOneField(Enrolment, on_delete=models.CASCADE, related_name="mail")
+    is_reminder = models.BooleanField(default=False)
+
+    def __str__(self) -> str:
+        return f"email to {self.enrolment}"
+
+    @property
+    def address(self) -> str:
+        return self.enrolment.email

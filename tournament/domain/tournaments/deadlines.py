@@ -1,0 +1,82 @@
+"""Deadline rules shared by starts, extensions, pages, reminders and the calendar.
+
+A deadline is shown to the minute and includes that minute: 23:59:30 is on time for 23:59.
+"""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta, tzinfo
+
+from django.db.models import F, Q, QuerySet
+from django.utils import timezone
+
+from tournament.domain.tournaments.models import Extension, Tournament
+
+MINUTE = timedelta(minutes=1)
+GRACE = timedelta(minutes=1)
+"""Delay between the end of a deadline and an automatic start, so that most uploads can finish."""
+MAX_YEARS = 5
+"""A date further away than this is taken for a typing error."""
+_NEAR = timedelta(days=180)
+
+
+def minute_of(moment: datetime) -> datetime:
+    return moment.astimezone(UTC).replace(second=0, microsecond=0)
+
+
+def end_of(deadline: datetime) -> datetime:
+    """Return the last instant that is on time for the deadline."""
+    return minute_of(deadline) + MINUTE - timedelta.resolution
+
+
+def earliest_open() -> datetime:
+    """Return the earliest deadline that has not passed, for comparisons in queries."""
+    return minute_of(timezone.now())
+
+
+def is_open(deadline: datetime) -> bool:
+    return deadline >= earliest_open()
+
+
+def common_deadline(tournament: Tournament) -> datetime | None:
+    """Return the deadline of teams without an extension: the start, if that came first."""
+    times = (tournament.submissions_close_at, tournament.start_asked_at, tournament.started_at)
+    return min(filter(None, times), default=None)
+
+
+def team_deadline(tournament: Tournament, extended_until: datetime | None) -> datetime | None:
+    """Return one team's deadline. An extension never makes it earlier."""
+    return max(filter(None, (common_deadline(tournament), extended_until)), default=None)
+
+
+def cutoff(tournament: Tournament) -> datetime | None:
+    """Return the last instant that is on time without an extension, or None if there is no limit.
+
+    A start before the deadline closes submissions at once. A start during the deadline's minute
+    does not shorten that minute.
+    """
+    deadline = common_deadline(tournament)
+    if deadline is not None and deadline == tournament.submissions_close_at:
+        return end_of(deadline)
+    return deadline
+
+
+def active_extensions() -> QuerySet[Extension]:
+    """Return the extensions that can still change a tournament.
+
+    If a draft's deadline is moved past an extension, the extension is kept but inactive.
+    It applies again if the deadline is moved back.
+    """
+    is_later = (
+        Q(tournament__started_at__isnull=False)
+        | Q(tournament__submissions_close_at=None)
+        | Q(until__gt=F("tournament__submissions_close_at"))
+    )
+    return Extension.objects.filter(is_later, outcome="")
+
+
+def format_moment(moment: datetime, zone: tzinfo) -> str:
+    """Format as "Friday 12 February, 02:00 CET", with the year if it is not obvious."""
+    local, now = moment.astimezone(zone), timezone.now().astimezone(zone)
+    year = "" if local.year == now.year and abs(local - now) < _NEAR else f" {local.year}"
+    return f"{local:%A %-d %B}{year}, {local:%H:%M %Z}"

@@ -1,0 +1,50 @@
+"""Tournaments with their entries, jobs, matches and events, and the seat of the master."""
+
+from __future__ import annotations
+
+from tournament.domain.tournaments.models.events import AuditEvent
+from tournament.domain.tournaments.models.jobs import Failure, Job
+from tournament.domain.tournaments.models.master_seat import MasterSeat
+from tournament.domain.tournaments.models.matches import Fault, Match, Ruling, Side, Winner
+from tournament.domain.tournaments.models.queue_sweep import QueueSweep
+from tournament.domain.tournaments.models.tournament import (
+    HIDDEN,
+    MAX_LENGTH,
+    MAX_NAME,
+    MAX_REASON,
+    MAX_ROUNDS,
+    MIN_LENGTH,
+    Backend,
+    ComputedBy,
+    Entry,
+    Extension,
+    Participant,
+    RulesName,
+    Tournament,
+)
+
+__all__ = [
+    "HIDDEN",
+    "MAX_LENGTH",
+    "MAX_NAME",
+    "MAX_REASON",
+    "MAX_ROUNDS",
+    "MIN_LENGTH",
+    "AuditEvent",
+    "Backend",
+    "ComputedBy",
+    "Entry",
+    "Extension",
+    "Failure",
+    "Fault",
+    "Job",
+    "MasterSeat",
+    "Match",
+    "Participant",
+    "QueueSweep",
+    "RulesName",
+    "Ruling",
+    "Side",
+    "Tournament",
+    "Winner",
+]

@@ -1,0 +1,106 @@
+"""The matches of jobs that are done, and what agents did wrong in them."""
+
+from __future__ import annotations
+
+from django.db import models
+from django.db.models import Q
+from django.urls import reverse
+
+from tournament.domain.tournaments.models.jobs import Job
+from tournament.domain.tournaments.models.tournament import MAX_REASON, Entry
+
+MAX_PLACE = 120
+
+
+class Side(models.TextChoices):
+    RED = "red", "Red"
+    BLUE = "blue", "Blue"
+
+
+class Winner(models.TextChoices):
+    RED = "red", "Red"
+    BLUE = "blue", "Blue"
+    DRAW = "draw", "Draw"
+
+
+class Ruling(models.TextChoices):
+    """As what an instructor lets a match count."""
+
+    STANDS = "", "The result stands"
+    ANNULLED = "annulled", "The match is annulled"
+    RED = "red", "The match is awarded to {red}"
+    BLUE = "blue", "The match is awarded to {blue}"
+    DRAW = "draw", "The match counts as a draw"
+
+
+class Match(models.Model):
+    """One match of a done job. `score` is red's view, with forfeits already counted in."""
+
+    job = models.ForeignKey(Job, on_delete=models.CASCADE, related_name="matches")
+    number = models.PositiveSmallIntegerField()
+    red_is_first = models.BooleanField()
+    layout_name = models.CharField(max_length=80)
+    score = models.IntegerField()
+    winner = models.CharField(max_length=4, choices=Winner.choices)
+    end = models.CharField(max_length=12)
+    moves = models.PositiveIntegerField()
+    seconds = models.FloatField(default=0.0)
+    digest = models.CharField(max_length=64)
+    evidence_digest = models.CharField(max_length=64)
+    # The same for matches that went alike; empty for those that were written down without one.
+    fingerprint = models.CharField(max_length=16, blank=True, default="", db_default="")
+    replay_sha256 = models.CharField(max_length=64)
+    # By side: {"total", "largest", "largest_move"}; None where time is not counted in fuel.
+    fuel = models.JSONField(null=True, default=None)
+    # A ruling changes what the job comes to. The fields above stay what was played.
+    ruling = models.CharField(max_length=8, choices=Ruling, blank=True, default=Ruling.STANDS)
+    reason = models.CharField(max_length=MAX_REASON, blank=True, default="")
+
+    class Meta:
+        verbose_name_plural = "matches"
+        ordering = ["job", "number"]
+        constraints = [
+            models.UniqueConstraint(fields=["job", "number"], name="match_number_once_per_job"),
+            models.CheckConstraint(condition=Q(number__in=[1, 2, 3]), name="job_has_three_matches"),
+            models.CheckConstraint(
+                condition=Q(winner__in=Winner.values), name="match_winner_is_known"
+            ),
+        ]
+
+    def __str__(self) -> str:
+        return f"{self.job} match {self.number}"
+
+    def get_absolute_url(self) -> str:
+        return reverse("replays:match", args=[self.pk])
+
+    def ruling_words(self, ruling: str | None = None) -> str:
+        """Its ruling, or this one, with the names of its teams."""
+        label = Ruling(self.ruling if ruling is None else ruling).label
+        return label.format(red=self.red.team, blue=self.blue.team)
+
+    @property
+    def red(self) -> Entry:
+        return self.job.first if self.red_is_first else self.job.second
+
+    @property
+    def blue(self) -> Entry:
+        return self.job.second if self.red_is_first else self.job.first
+
+
+class Fault(models.Model):
+    """An agent's fault in a match: what the referee decided, never what the agent printed."""
+
+    match = models.ForeignKey(Match, on_delete=models.CASCADE, related_name="faults")
+    entry = models.ForeignKey(Entry, on_delete=models.CASCADE, related_name="faults")
+    side = models.CharField(max_length=4, choices=Side.choices)
+    agent = models.PositiveSmallIntegerField()
+    move = models.PositiveIntegerField()
+    kind = models.CharField(max_length=20, db_index=True)
+    # "late.py line 35": for its own team alone. Faults of one kind and place are one error.
+    place = models.CharField(max_length=MAX_PLACE, blank=True, default="")
+
+    class Meta:
+        ordering = ["match", "move"]
+
+    def __str__(self) -> str:
+        return f"{self.kind} at move {self.move}"

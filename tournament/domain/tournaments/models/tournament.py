@@ -1,0 +1,289 @@
+"""Tournaments, and the teams that enter them."""
+
+from __future__ import annotations
+
+from copy import copy
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING
+
+from django.conf import settings
+from django.core.validators import MaxValueValidator, MinValueValidator
+from django.db import models
+from django.db.models import Q
+from django.urls import reverse
+from django.utils import timezone
+
+from tournament.core.database.fields import ExactField
+from tournament.domain.courses.models import FIRST, Course
+from tournament.domain.tournaments.formats import Schedule, System
+from tournament.domain.tournaments.states import (
+    ENTRY_TRANSITIONS,
+    LIVE_STATES,
+    TOURNAMENT_TRANSITIONS,
+    EntryState,
+    TournamentState,
+)
+
+if TYPE_CHECKING:
+    from tournament.domain.agents.models import Team
+
+MIN_LENGTH, MAX_LENGTH = 4, 6000
+MAX_ROUNDS = 10
+MAX_NAME = 60
+MAX_REASON = 200
+HIDDEN = datetime(2000, 1, 1, tzinfo=UTC)
+"""Results that are shown until then are not shown at all."""
+
+
+class Backend(models.TextChoices):
+    """Where agents run; the results of one tournament all come from the same backend."""
+
+    WASM = "wasm", "Sandbox"
+    NATIVE = "native", "Native"
+    PROCESS = "process", "Light isolation"
+
+
+class ComputedBy(models.TextChoices):
+    """Whose machines may play a tournament's jobs."""
+
+    SERVER = "server", "This server only"
+    TRUSTED = "trusted", "Trusted hosts"
+    VOLUNTEERS = "volunteers", "All volunteers"
+    DEADLINE = "deadline", "Trusted hosts until the deadline, then all volunteers"
+    PROJECT = "project", "Hosts of an official BOINC project"
+
+
+class RulesName(models.TextChoices):
+    MODERN = "modern", "Modern"
+    CLASSIC = "classic", "Classic"
+
+
+class Tournament(models.Model):
+    """Jobs between teams; everything that decides their results is fixed when it starts."""
+
+    TRANSITIONS = TOURNAMENT_TRANSITIONS
+
+    course = models.ForeignKey(
+        Course, on_delete=models.PROTECT, default=FIRST, related_name="tournaments"
+    )
+    name = models.CharField(max_length=MAX_NAME)
+    # Names that people would take for the same are the same (see accounts.names).
+    name_key = ExactField(max_length=160, editable=False)
+    slug = models.SlugField(max_length=90, unique=True)
+    state = models.CharField(
+        max_length=10, choices=TournamentState.choices, default=TournamentState.DRAFT
+    )
+    all_ready = models.BooleanField(default=True)
+    teams = models.ManyToManyField("agents.Team", blank=True, related_name="+")
+    # With `all_ready`: the keys of the baselines that take part. None: all that are not retired.
+    baselines = models.JSONField(null=True, blank=True, default=None)
+    counts = models.BooleanField(default=True)
+    rules = models.CharField(max_length=10, choices=RulesName.choices, default=RulesName.MODERN)
+    limits = models.JSONField(default=dict, blank=True)
+    backend = models.CharField(max_length=10, choices=Backend.choices)
+    computed_by = models.CharField(
+        max_length=10, choices=ComputedBy.choices, default=ComputedBy.DEADLINE
+    )
+    # What else decides a result, pinned at the start; empty where the backend has no such thing.
+    image = models.CharField(max_length=64, blank=True, default="", editable=False)
+    wasmtime = models.CharField(max_length=20, blank=True, default="", editable=False)
+    engine_version = models.CharField(max_length=20, blank=True, default="", editable=False)
+    rules_version = models.CharField(max_length=20, blank=True, default="", editable=False)
+    layouts = models.JSONField(default=list)
+    length = models.PositiveIntegerField(
+        default=1200, validators=[MinValueValidator(MIN_LENGTH), MaxValueValidator(MAX_LENGTH)]
+    )
+    rounds = models.PositiveSmallIntegerField(
+        default=1, validators=[MinValueValidator(1), MaxValueValidator(MAX_ROUNDS)]
+    )
+    system = models.CharField(max_length=12, choices=System, default=System.ROUND_ROBIN)
+    group_size = models.PositiveSmallIntegerField(default=Schedule.group_size)
+    finalists = models.PositiveSmallIntegerField(default=Schedule.finalists)
+    # About how many jobs are still to be paired; it does not finish before this is 0.
+    unpaired = models.PositiveIntegerField(default=0, editable=False)
+    submissions_close_at = models.DateTimeField(null=True, blank=True)
+    starts_itself = models.BooleanField(default=False)
+    # The deadline that people were reminded of.
+    reminded_of = models.DateTimeField(null=True, editable=False)
+    series = models.ForeignKey(
+        "series.Series", on_delete=models.PROTECT, null=True, blank=True, related_name="nights"
+    )
+    night = models.DateField(null=True, blank=True)
+    # Jobs that end later are for the staff alone, until `public_at`. None: all are public.
+    shown_until = models.DateTimeField(null=True, blank=True)
+    public_at = models.DateTimeField(null=True, blank=True)
+    # The key of every match's seed: unknown until the end, so that nobody plays a match ahead.
+    secret = models.CharField(max_length=64, editable=False)
+    created_by = models.ForeignKey(
+        settings.AUTH_USER_MODEL,
+        on_delete=models.PROTECT,
+        null=True,
+        blank=True,
+        related_name="+",
+    )
+    created_at = models.DateTimeField(default=timezone.now, editable=False)
+    # When somebody told it to start, if it had to wait for checks; later uploads do not count.
+    start_asked_at = models.DateTimeField(null=True, editable=False)
+    started_at = models.DateTimeField(null=True, editable=False)
+    finished_at = models.DateTimeField(null=True, editable=False)
+
+    shows_all = False
+
+    class Meta:
+        ordering = ["-created_at", "-pk"]
+        indexes = [models.Index(fields=["state", "finished_at"], name="tournament_by_state")]
+        constraints = [
+            models.UniqueConstraint(fields=["course", "name_key"], name="tournament_named_once"),
+            models.UniqueConstraint(fields=["series", "night"], name="night_runs_once"),
+            models.CheckConstraint(
+                condition=Q(length__gte=MIN_LENGTH, length__lte=MAX_LENGTH),
+                name="tournament_length_is_bounded",
+            ),
+            models.CheckConstraint(
+                condition=Q(rounds__gte=1, rounds__lte=MAX_ROUNDS),
+                name="tournament_rounds_are_bounded",
+            ),
+            models.CheckConstraint(
+                condition=Q(state__in=TournamentState.values), name="tournament_state_is_known"
+            ),
+            models.CheckConstraint(
+                condition=Q(state__in=["draft", "starting", "cancelled"])
+                | Q(started_at__isnull=False),
+                name="tournament_under_way_has_started",
+            ),
+        ]
+
+    def __str__(self) -> str:
+        return self.name
+
+    def get_absolute_url(self) -> str:
+        return reverse("tournaments:detail", args=[self.slug])
+
+    @property
+    def is_live(self) -> bool:
+        return self.state in LIVE_STATES
+
+    @property
+    def has_ended(self) -> bool:
+        return self.state in (TournamentState.FINISHED, TournamentState.CANCELLED)
+
+    @property
+    def schedule(self) -> Schedule:
+        return Schedule(self.system, self.rounds, self.group_size, self.finalists)
+
+    @property
+    def withholds(self) -> bool:
+        """True while it is hidden or frozen; one that ended before its freeze is not."""
+        end = self.finished_at or timezone.now()
+        return self.shown_until is not None and self.shown_until < end
+
+    @property
+    def is_hidden(self) -> bool:
+        """True if it withholds everything."""
+        start = self.started_at or timezone.now()
+        return self.shown_until is not None and self.shown_until < start
+
+    @property
+    def cutoff(self) -> datetime | None:
+        """What ended later is left out of all that is read through this object."""
+        return self.shown_until if self.withholds and not self.shows_all else None
+
+    def shows(self, moment: datetime | None) -> bool:
+        """Whether what happened then may be told; None is for what has not happened yet."""
+        return self.cutoff is None or (moment is not None and moment <= self.cutoff)
+
+    def in_full(self) -> Tournament:
+        """The same with its hidden results: for the staff, and for pairing."""
+        whole = copy(self)
+        whole.shows_all = True
+        return whole
+
+
+class Entry(models.Model):
+    """A team's place in a tournament; it pins one version of the team's agent."""
+
+    TRANSITIONS = ENTRY_TRANSITIONS
+
+    tournament = models.ForeignKey(Tournament, on_delete=models.CASCADE, related_name="entries")
+    team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="entries")
+    agent = models.ForeignKey("agents.Agent", on_delete=models.PROTECT, related_name="entries")
+    number = models.PositiveSmallIntegerField()
+    state = models.CharField(max_length=12, choices=EntryState.choices, default=EntryState.ACTIVE)
+    reason = models.CharField(max_length=MAX_REASON, blank=True, default="")
+    group = models.PositiveSmallIntegerField(default=0)
+    # Both tell of results, which may be hidden, so both say since when they hold.
+    in_final_since = models.DateTimeField(null=True)
+    byes = models.JSONField(default=list)  # [round, time in ISO] of those without an opponent
+    # Of a version that entered after the start. Its lots need a secret that nobody has seen, and
+    # it may need the numpy that the tournament's image lacks.
+    secret = models.CharField(max_length=64, blank=True, default="", editable=False)
+    image = models.CharField(max_length=64, blank=True, default="", editable=False)
+
+    class Meta:
+        ordering = ["tournament", "number"]
+        constraints = [
+            models.UniqueConstraint(fields=["tournament", "team"], name="team_enters_once"),
+            models.UniqueConstraint(fields=["tournament", "number"], name="entry_number_is_unique"),
+            models.CheckConstraint(
+                condition=Q(state__in=EntryState.values), name="entry_state_is_known"
+            ),
+        ]
+
+    def __str__(self) -> str:
+        return f"{self.team} in {self.tournament}"
+
+    @property
+    def is_active(self) -> bool:
+        return self.state == EntryState.ACTIVE
+
+    def add_bye(self, number: int) -> None:
+        self.byes.append([number, timezone.now().isoformat()])
+
+    def byes_in(self, tournament: Tournament) -> list[int]:
+        """The rounds, as far as that object of its tournament shows them."""
+        return [number for number, at in self.byes if tournament.shows(datetime.fromisoformat(at))]
+
+
+class Participant(models.Model):
+    """Somebody who was in the team when the tournament began; who comes or goes later changes
+    nothing in it."""
+
+    entry = models.ForeignKey(Entry, on_delete=models.CASCADE, related_name="participants")
+    user = models.ForeignKey(
+        settings.AUTH_USER_MODEL, on_delete=models.CASCADE, related_name="participations"
+    )
+    is_lead = models.BooleanField(default=False)
+    joined_at = models.DateTimeField()
+
+    class Meta:
+        ordering = ["entry", "joined_at", "pk"]
+        constraints = [
+            models.UniqueConstraint(fields=["entry", "user"], name="person_enters_once"),
+        ]
+
+    def __str__(self) -> str:
+        return f"{self.user} for {self.entry}"
+
+    @property
+    def team(self) -> Team:
+        return self.entry.team
+
+
+class Extension(models.Model):
+    """One team's own deadline. The reason is for that team and the staff."""
+
+    tournament = models.ForeignKey(Tournament, on_delete=models.CASCADE, related_name="extensions")
+    team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="extensions")
+    until = models.DateTimeField()
+    reason = models.CharField(max_length=MAX_REASON)
+    # What came of it, as a sentence; empty until it has ended and the tournament has begun.
+    outcome = models.CharField(max_length=500, blank=True, default="")
+
+    class Meta:
+        ordering = ["until", "pk"]
+        constraints = [
+            models.UniqueConstraint(fields=["tournament", "team"], name="team_is_extended_once"),
+        ]
+
+    def __str__(self) -> str:
+        return f"extension of {self.team} in {self.tournament}"

@@ -1,0 +1,111 @@
+"""How far tournaments are. Every open page asks for it again and again: it must stay cheap."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from django.db.models import Count, Subquery, Sum
+
+from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.tournaments.estimate import MATCHES_PER_JOB, Estimate, remaining
+from tournament.domain.tournaments.labels import about
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import JobState, TournamentState
+
+
+@dataclass(frozen=True)
+class Progress:
+    """How far a tournament is, in jobs; `share` runs from 0 to 1 and counts half-played jobs."""
+
+    done: int = 0
+    running: int = 0
+    waiting: int = 0
+    undecided: int = 0
+    cancelled: int = 0
+    share: float = 0.0
+    estimate: Estimate | None = None
+
+    @property
+    def total(self) -> int:
+        """All jobs that were or will be played."""
+        return self.done + self.running + self.waiting + self.undecided
+
+    @property
+    def matches(self) -> int:
+        return self.done * MATCHES_PER_JOB
+
+    @property
+    def all_matches(self) -> int:
+        return self.total * MATCHES_PER_JOB
+
+    @property
+    def words(self) -> str:
+        return f"{self.matches} of {self.all_matches} matches"
+
+    @property
+    def eta(self) -> str:
+        time = about(self.estimate)
+        return f"{time} left" if time else ""
+
+
+def progress(tournament: Tournament) -> Progress:
+    """How far the tournament is and how long the rest will take. At most four queries."""
+    counts = _counts(tournament)
+    if tournament.is_live:
+        counts[JobState.WAITING] = counts.get(JobState.WAITING, 0) + tournament.unpaired
+    running = counts.get(JobState.RUNNING, 0)
+    under_way = tournament.jobs.filter(state=JobState.RUNNING).aggregate(part=Sum("progress"))
+    open_jobs = running + counts.get(JobState.WAITING, 0)
+    done = counts.get(JobState.DONE, 0)
+    over = done + counts.get(JobState.UNDECIDED, 0)
+    live = tournament.state == TournamentState.RUNNING and open_jobs
+    return Progress(
+        **{state.value: counts.get(state, 0) for state in JobState},
+        share=(over + (under_way["part"] or 0)) / (over + open_jobs) if over + open_jobs else 0.0,
+        estimate=remaining(tournament, open_jobs=open_jobs, done=done) if live else None,
+    )
+
+
+def version_of(tournament: Tournament) -> str:
+    """Another word whenever a job began or ended, or somebody decided something. One query,
+    answered by indexes: pages ask every two seconds."""
+    moving = [tournament.jobs.filter(state=state) for state in (JobState.DONE, JobState.RUNNING)]
+    # Whatever else counts is an event, of which none is ever taken away.
+    counts = [
+        Subquery(rows.order_by().values("tournament").annotate(n=Count("pk")).values("n"))
+        for rows in (tournament.events.all(), *moving)
+    ]
+    numbers = Tournament.objects.values_list("pk", *counts).get(pk=tournament.pk)
+    return ".".join(str(number or 0) for number in numbers)
+
+
+def _counts(tournament: Tournament) -> dict[str, int]:
+    rows = tournament.jobs.order_by().values_list("state")
+    return dict(rows.annotate(number=Count("pk")))
+
+
+@dataclass(frozen=True)
+class Strip:
+    """What the live strip says about the tournament that runs; numbers are matches."""
+
+    name: str
+    url: str
+    done: int
+    total: int
+    eta: str
+
+
+def live_strip(course: AnyCourse = FIRST) -> Strip | None:
+    """The tournament that is being played, the oldest of several. At most five queries."""
+    running = Tournament.objects.filter(state=TournamentState.RUNNING).order_by("started_at", "pk")
+    tournament = running.filter(course=course).first()
+    if tournament is None:
+        return None
+    found = progress(tournament)
+    return Strip(
+        name=tournament.name,
+        url=tournament.get_absolute_url(),
+        done=found.matches,
+        total=found.all_matches,
+        eta=found.eta,
+    )

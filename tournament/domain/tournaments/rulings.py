@@ -1,0 +1,49 @@
+"""What a job comes to when an instructor has annulled or decided some of its matches."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from pacman_engine.job_outcome import job_outcome, representative
+from tournament.domain.tournaments.models import Job, Match, Ruling
+from tournament.domain.tournaments.states import JobWinner
+
+FIELDS = ("outcome", "first_wins", "second_wins", "score", "representative")
+_SCORES: dict[str, int] = {Ruling.RED: 1, Ruling.BLUE: -1, Ruling.DRAW: 0}
+
+
+def add_up(job: Job, matches: Sequence[Match]) -> None:
+    """Sets the FIELDS of the job, without saving it."""
+    counted = [one for one in matches if one.ruling != Ruling.ANNULLED]
+    outcome = job_outcome([_as_ruled(one) for one in counted])
+    job.outcome = {0: JobWinner.FIRST, 1: JobWinner.SECOND, None: JobWinner.DRAW}[outcome["winner"]]
+    if all(one.end == "void" and not one.ruling for one in counted):
+        job.outcome = JobWinner.VOID
+    job.first_wins, job.second_wins = outcome["wins"]
+    job.score = outcome["score"]
+    job.representative = representative([_as_played(one) for one in counted or matches], outcome)
+
+
+def carry_over(job: Job, matches: Sequence[Match]) -> None:
+    """For a job that was played again: a match that came out the same keeps its ruling."""
+    before = (job.former or {}).get("rulings", {})
+    for match in matches:
+        if match.evidence_digest in before:
+            match.ruling, match.reason = before[match.evidence_digest]
+            match.save(update_fields=["ruling", "reason"])
+    if before:
+        add_up(job, matches)
+        job.save(update_fields=FIELDS)
+
+
+def _as_played(match: Match) -> dict[str, Any]:
+    kept = {name: getattr(match, name) for name in ("number", "winner", "score", "end")}
+    return {**kept, "red": int(not match.red_is_first), "faults": match.faults.exists()}
+
+
+def _as_ruled(match: Match) -> dict[str, Any]:
+    """Decided against what was played, it is won by one point, as a forfeit is."""
+    if match.ruling in (Ruling.STANDS, match.winner):
+        return _as_played(match)
+    return {**_as_played(match), "winner": match.ruling, "score": _SCORES[match.ruling]}

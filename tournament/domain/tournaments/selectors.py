@@ -1,0 +1,196 @@
+"""Reading tournaments, jobs and how far they are; fixed numbers of queries."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from dataclasses import dataclass
+
+from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
+from django.db.models.functions import Coalesce
+
+from tournament.domain.agents.models import Team
+from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.tournaments.audit import GIVEN_UP
+from tournament.domain.tournaments.entrants import awaited, is_broken
+from tournament.domain.tournaments.models import AuditEvent, Entry, Job, Tournament
+from tournament.domain.tournaments.progress import Progress
+from tournament.domain.tournaments.states import (
+    LIVE_STATES,
+    OPEN_JOB_STATES,
+    JobState,
+    TournamentState,
+)
+from tournament.domain.tournaments.visibility import not_hidden, shown, shown_of
+
+UNDER_WAY = (TournamentState.STARTING, TournamentState.RUNNING, TournamentState.PAUSED)
+# Out of so many tournaments of a team come its latest jobs.
+RECENT_TOURNAMENTS = 5
+# The events that stop a tournament or end that: by a person, or by the site itself.
+HELD = "hold"
+TURNS = ("pause", "resume", HELD, "edit", "wait", "recall", GIVEN_UP)
+
+
+def visible_tournaments(*, drafts: bool, course: AnyCourse = FIRST) -> QuerySet[Tournament]:
+    """Tournaments with their number of teams, the latest first; drafts for instructors."""
+    entries = Entry.objects.filter(tournament=OuterRef("pk")).order_by().values("tournament")
+    number = Subquery(entries.annotate(number=Count("pk")).values("number"))
+    found = Tournament.objects.filter(course=course).annotate(team_count=Coalesce(number, 0))
+    found = found.order_by("-created_at", "-pk")
+    if drafts:
+        return found
+    return found.exclude(state=TournamentState.DRAFT).exclude(started_at__isnull=True)
+
+
+def jobs_of(tournament: Tournament, *, state: str = "", team: str = "") -> QuerySet[Job]:
+    """The jobs for a list, without their specs; of one state and one team (its slug) if given."""
+    jobs = Job.objects.filter(shown_of(tournament)).defer("spec").order_by("pk")
+    jobs = jobs.select_related("first__team", "second__team")
+    if state:
+        jobs = jobs.filter(state=state)
+    if team:
+        jobs = jobs.filter(Q(first__team__slug=team) | Q(second__team__slug=team))
+    return jobs
+
+
+def job_with_matches(pk: int) -> Job | None:
+    """One job with everything that its page shows, also faults and lost attempts. Four queries."""
+    return (
+        Job.objects.select_related("tournament", "first__team", "second__team")
+        .select_related("first__agent", "second__agent")
+        .prefetch_related("matches__faults", "lost_attempts")
+        .filter(pk=pk)
+        .first()
+    )
+
+
+def events_of(tournament: Tournament) -> QuerySet[AuditEvent]:
+    return tournament.events.select_related("actor", "job")
+
+
+def recent_jobs(team: Team, limit: int = 10) -> list[Job]:
+    """The team's latest done jobs, out of its latest tournaments. Four queries."""
+    entries = Entry.objects.filter(not_hidden(), team=team, tournament__started_at__isnull=False)
+    last = F("tournament__finished_at").desc(nulls_first=True)
+    latest = list(entries.order_by(last, "-pk").values_list("pk", flat=True)[:RECENT_TOURNAMENTS])
+    sides = [Job.objects.filter(**{f"{side}__in": latest}) for side in ("first", "second")]
+    done = [
+        ended
+        for side in sides
+        for ended in side.filter(shown(), outcome__gt="").values_list("finished_at", "pk")
+    ]
+    newest = [pk for _, pk in sorted(done, reverse=True)[:limit]]
+    jobs = Job.objects.select_related("tournament", "first__team", "second__team").defer("spec")
+    found = jobs.in_bulk(newest)
+    return [found[pk] for pk in newest]
+
+
+@dataclass(frozen=True)
+class Need:
+    """Something that waits for an instructor: a sentence, and where to go (may be empty).
+
+    `advice` says what to do about it, and `link` is the label of `url`.
+    """
+
+    sentence: str
+    url: str = ""
+    advice: str = ""
+    link: str = "Open"
+
+
+def needs_of(tournament: Tournament, found: Progress) -> list[Need]:
+    """What the tournament needs from an instructor. At most three queries."""
+    needs = _undecided(tournament, found.undecided) + _start_needs(tournament)
+    if tournament.state in (TournamentState.PAUSED, TournamentState.DRAFT):
+        held = _held(Tournament.objects.filter(pk=tournament.pk))
+        needs += [Need(sentence) for _, sentence in held]
+    return needs
+
+
+def _start_needs(tournament: Tournament) -> list[Need]:
+    """Why a tournament that was told to start does not begin by itself. At most three queries."""
+    if tournament.state != TournamentState.STARTING:
+        return []
+    return [
+        Need(
+            f"The check of {agent} failed because of a server error. Run the check again, or start"
+            " without waiting.",
+            url,
+        )
+        for agent in awaited(tournament)
+        if is_broken(agent)
+        for url in [agent.get_absolute_url()]
+    ]
+
+
+def _undecided(tournament: Tournament, jobs: int) -> list[Need]:
+    if not jobs:
+        return []
+    words = "1 pairing needs" if jobs == 1 else f"{jobs} pairings need"
+    url = f"{tournament.get_absolute_url()}jobs/?state={JobState.UNDECIDED}"
+    return [Need(f"{words} your decision.", url)]
+
+
+def _held(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, str]]:
+    """What the site itself has paused, or could not start, with its reasons. One query."""
+    found = tournaments.filter(state__in=(TournamentState.PAUSED, TournamentState.DRAFT))
+    events = AuditEvent.objects.filter(tournament=OuterRef("pk"), action__in=TURNS).order_by("-pk")
+    last = {
+        "last_action": Subquery(events.values("action")[:1]),
+        "last_sentence": Subquery(events.values("sentence")[:1]),
+    }
+    paused = Q(state=TournamentState.PAUSED, last_action=HELD)
+    given_up = Q(state=TournamentState.DRAFT, last_action=GIVEN_UP)
+    return [(t, t.last_sentence) for t in found.annotate(**last).filter(paused | given_up)]
+
+
+def attention(course: AnyCourse = FIRST) -> list[Need]:
+    """What the tournaments of a course need from an instructor.
+
+    A fixed number of queries, and at most three for each tournament that waits to start.
+    """
+    # Looked for among the few jobs in these states, not in every tournament there ever was.
+    undecided = Job.objects.filter(state=JobState.UNDECIDED).order_by()
+    mine = undecided.filter(tournament=OuterRef("pk")).values("tournament")
+    number = Subquery(mine.annotate(number=Count("pk")).values("number"))
+    tournaments = Tournament.objects.filter(course=course)
+    found = (
+        tournaments.exclude(state=TournamentState.CANCELLED)
+        .filter(Q(pk__in=undecided.values("tournament")) | Q(state=TournamentState.STARTING))
+        .annotate(undecided=Coalesce(number, 0))
+        .order_by("-started_at")
+    )
+    needs = [
+        Need(f"{t.name}: {need.sentence}", need.url)
+        for t in found
+        for need in _undecided(t, t.undecided) + _start_needs(t)
+    ]
+    needs += [
+        Need(f"{t.name}: {sentence}", t.get_absolute_url()) for t, sentence in _held(tournaments)
+    ]
+    return needs
+
+
+def completed_tournaments() -> list[Tournament]:
+    """Live tournaments without an open job: the master finishes them. One query."""
+    open_jobs = Job.objects.filter(tournament=OuterRef("pk"), state__in=OPEN_JOB_STATES)
+    return list(Tournament.objects.filter(~Exists(open_jobs), state__in=LIVE_STATES, unpaired=0))
+
+
+def pinned_images(*, under_way: bool = False) -> defaultdict[str, list[str]]:
+    """The names of the tournaments by the image they are pinned to. Two queries.
+
+    All of them, or only those that are `under_way`, which cannot go on without it.
+    """
+    found: defaultdict[str, list[str]] = defaultdict(list)
+    rows = Tournament.objects.exclude(image="").order_by("-started_at")
+    if under_way:
+        rows = rows.filter(state__in=UNDER_WAY)
+    late = Entry.objects.filter(tournament__in=rows).exclude(image="").order_by().distinct()
+    pins = (*rows.values_list("image", "name"), *late.values_list("image", "tournament__name"))
+    for image, name in pins:
+        found[image].append(name)
+    return found
+
+
+def entry_of(tournament: Tournament, number: int) -> Entry | None:
+    return tournament.entries.select_related("team").filter(number=number).first()

@@ -1,0 +1,83 @@
+"""Making a tournament, and changing it until it starts."""
+
+from __future__ import annotations
+
+import secrets
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from django.conf import settings
+from django.db import transaction
+
+from pacman_engine.teams.limits import TimeLimits
+from tournament.domain.accounts.models import User
+from tournament.domain.accounts.names import free_slug, same_name_key
+from tournament.domain.agents.models import Team
+from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.pipeline.errors import NotADraft
+
+
+def create_tournament(
+    *,
+    name: str,
+    actor: User | None,
+    teams: Iterable[Team] = (),
+    **fields: Any,
+) -> Tournament:
+    """Writes a draft. Without `teams` every team that has a ready agent at the start takes part.
+
+    Without a `backend` it is the one of this site's upload checks; without a `secret` nobody knows
+    the lots before the end.
+    """
+    teams = list(teams)
+    fields.setdefault("backend", settings.SANDBOX)
+    fields.setdefault("secret", secrets.token_hex(32))
+    fields["limits"] = TimeLimits.parse(fields.get("limits") or {}).document()
+    tournament = Tournament(
+        name=name,
+        name_key=same_name_key(name),
+        created_by=actor,
+        all_ready=not teams,
+        **fields,
+    )
+    with transaction.atomic():
+        taken = {*RESERVED_SLUGS, *Tournament.objects.order_by().values_list("slug", flat=True)}
+        tournament.slug = free_slug(name, taken, "tournament", 80)
+        tournament.full_clean()
+        tournament.save()
+        tournament.teams.set(teams)
+        record(tournament=tournament, actor=actor, action="create", sentence=f"Created {name}.")
+    return tournament
+
+
+def update_draft(
+    *,
+    tournament: Tournament,
+    actor: User | None,
+    name: str,
+    teams: Iterable[Team] = (),
+    **fields: Any,
+) -> Tournament:
+    """Changes a draft; raises NotADraft once it has started."""
+    teams = list(teams)
+    with transaction.atomic():
+        draft = Tournament.objects.select_for_update().get(pk=tournament.pk)
+        if draft.state != TournamentState.DRAFT:
+            raise NotADraft("This tournament is no longer a draft, so it cannot be edited.")
+        for field, value in _changes(name, teams, fields).items():
+            setattr(draft, field, value)
+        draft.full_clean()
+        draft.save()
+        draft.teams.set(teams)
+        record(tournament=draft, actor=actor, action="edit", sentence="Edited the draft.")
+    return draft
+
+
+def _changes(name: str, teams: list[Team], fields: Mapping[str, Any]) -> dict[str, Any]:
+    named = {"name": name, "name_key": same_name_key(name)}
+    return {**fields, **named, "all_ready": not teams}
+
+
+RESERVED_SLUGS = frozenset({"new", "live"})

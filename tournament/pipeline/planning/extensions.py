@@ -1,0 +1,195 @@
+"""One team's extension, and its version entering a tournament that has begun.
+
+Nobody waits for an extension. The tournament begins on time with what the team has; if another
+version plays for it at the end, its jobs alone are played with that.
+"""
+
+from __future__ import annotations
+
+import secrets
+from collections import Counter
+from dataclasses import dataclass
+from datetime import datetime
+
+from django.db import transaction
+from django.db.models import QuerySet
+from django.utils import timezone
+
+from tournament.core.errors import Refusal
+from tournament.core.sandbox_backends import await_numpy, missing_numpy
+from tournament.domain.agents.models import Agent, Team
+from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.audit import MAX_SENTENCE, record
+from tournament.domain.tournaments.entrants import agents_of, place_after, places_of
+from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.models import Backend, Entry, Extension, Tournament
+from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
+from tournament.pipeline import controls
+from tournament.pipeline.blockers import obstacle
+from tournament.pipeline.controls import Actor
+from tournament.pipeline.job_specs import layouts_of, spec_of
+from tournament.pipeline.planning.jobs import add_jobs
+from tournament.pipeline.planning.pins import pins_for
+from tournament.pipeline.planning.start import note_participants
+from tournament.pipeline.submissions import in_flight
+from tournament.pipeline.submissions.checks import HAD_NUMPY
+from tournament.results.notices.services import News, tell_teams
+
+
+@dataclass(frozen=True)
+class Outcome:
+    """The result of granting or settling an extension."""
+
+    message: str
+    is_refused: bool = False  # the team's submission could not enter the tournament
+
+
+def extend(
+    *, tournament: Tournament, team: Team, until: datetime | None, reason: str, actor: Actor
+) -> Outcome:
+    """Lets the team hand in until then, or until now; returns what follows. Raises Refusal."""
+    now = timezone.now()
+    until = until or now
+    with transaction.atomic():
+        row = Tournament.objects.select_for_update().get(pk=tournament.pk)
+        _check(row, team, until)
+        given = {"until": until, "reason": reason, "outcome": ""}
+        longer = row.extensions.filter(team=team, outcome="", until__gt=until).first()
+        extension, _ = row.extensions.update_or_create(team=team, defaults=given)
+        ends = deadlines.format_moment(until, row.course.zone)
+        if longer:
+            ends += f" instead of {deadlines.format_moment(longer.until, row.course.zone)}"
+        # `privacy.deletion` finds these entries by their first words.
+        sentence = f"{team} has an extension until {ends}. Reason: {reason}"
+        _announce(extension, "extend", sentence, actor)
+    return (settle(extension) if row.started_at and until <= now else None) or Outcome(sentence)
+
+
+@transaction.atomic
+def withdraw(*, extension: Extension, actor: Actor) -> None:
+    """Raises Refusal once something has come of it."""
+    # The team's deadline is the common one again, so a reminder may be due.
+    Tournament.objects.filter(pk=extension.tournament_id).update(reminded_of=None)
+    if not Extension.objects.filter(pk=extension.pk, outcome="").delete()[0]:
+        raise Refusal("This extension has already ended, so it cannot be revoked.")
+    _announce(extension, "extend", f"The extension for {extension.team} was revoked.", actor)
+
+
+def ended() -> QuerySet[Extension]:
+    """Those that are to be settled."""
+    over = deadlines.earliest_open() - deadlines.GRACE
+    waiting = Extension.objects.filter(outcome="", until__lt=over)
+    return waiting.filter(
+        tournament__state__in=STARTED_STATES, tournament__course__archived_at=None
+    )
+
+
+def settle(extension: Extension) -> Outcome | None:
+    """Enter the team's active submission. Return None if the extension cannot be settled yet."""
+    stored = (extension.tournament.course_id, deadlines.end_of(extension.until))
+    seen = in_flight.stored_count(*stored, team=extension.team_id)
+    place = place_after(extension)
+    agent = next(iter(agents_of([place])), None)
+    lacks_numpy = agent is not None and _lacks_numpy(extension.tournament, agent)
+    if lacks_numpy and missing_numpy():
+        await_numpy()
+        return None
+    if place.is_awaited:
+        return None
+    with controls.changing(extension.tournament) as row:
+        same = row.extensions.filter(pk=extension.pk, until=extension.until, outcome="")
+        if not same.exists() or row.state not in STARTED_STATES:
+            return None
+        if in_flight.stored_count(*stored, team=extension.team_id) != seen:
+            return None
+        refused = False
+        try:
+            if agent is None:
+                raise Refusal(f"{place.why}.")
+            image = pins_for(row.backend, [agent]).image if lacks_numpy else ""
+            outcome = _enter(row, agent, image, on_time=extension.reason == in_flight.REASON)
+        except Refusal as refusal:
+            outcome = f"{place.team} could not enter: {refusal}"[:MAX_SENTENCE]
+            refused = True
+        same.update(outcome=outcome)
+        key = _announce(extension, "enter", outcome, None)
+        if refused:
+            in_flight.notify_instructors(row, key, outcome)
+    if row.unpaired:
+        add_jobs(row)
+    return Outcome(outcome, refused)
+
+
+def _check(tournament: Tournament, team: Team, until: datetime) -> None:
+    closes = deadlines.common_deadline(tournament)
+    if tournament.state == TournamentState.CANCELLED:
+        raise Refusal(f"{tournament} has been cancelled.")
+    if closes is None:
+        raise Refusal(
+            "This draft has no deadline to extend. Every team can submit until you start the"
+            " tournament."
+        )
+    if until < closes:
+        deadline = deadlines.format_moment(closes, tournament.course.zone)
+        raise Refusal(f"Choose a time after the tournament's deadline ({deadline}).")
+    if not tournament.started_at and not places_of(tournament, team):
+        raise Refusal(f"{team} is not in this tournament. Edit the draft to add the team first.")
+
+
+def _announce(extension: Extension, action: str, sentence: str, actor: Actor) -> str:
+    """Log the event and notify the team. Return the key of the notification."""
+    tournament = extension.tournament
+    event = record(tournament=tournament, actor=actor, action=action, sentence=sentence)
+    news = News(f"event-{event.pk}", tournament.name, sentence, "my-team/", "My team")
+    tell_teams(tournament.course_id, {extension.team_id: news})
+    return news.key
+
+
+def _lacks_numpy(tournament: Tournament, agent: Agent) -> bool:
+    """True if the version has a use for numpy, and none of those that began had."""
+    users = Agent.objects.filter(**{f"check_row__report__{HAD_NUMPY}": True})
+    if tournament.backend != Backend.WASM or not users.filter(pk=agent.pk).exists():
+        return False
+    return not users.filter(entries__tournament=tournament, entries__secret="").exists()
+
+
+def _enter(tournament: Tournament, agent: Agent, image: str, *, on_time: bool) -> str:
+    """Enter the submission. Raises Refusal before it changes anything.
+
+    A submission that was `on_time` keeps the team's Swiss opponents, so nobody gets a free win.
+    """
+    entries = {one.pk: one for one in tournament.entries.select_related("team", "agent")}
+    known = next((one for one in entries.values() if one.team_id == agent.team_id), None)
+    if known and known.agent == agent:
+        return (
+            f"{agent.team} keeps v{agent.version} in this tournament, so its results are unchanged."
+        )
+    if known and not known.is_active:
+        raise Refusal("the team was removed from the tournament.")
+    entry = known or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
+    entry.agent, entry.secret, entry.image = agent, secrets.token_hex(32), image
+    layouts = layouts_of(tournament)
+    if why := obstacle(spec_of(tournament, tournament.slug, entry, entry, layouts)):
+        raise Refusal(why)
+    controls.reopen(tournament, pair=True)
+    if known and tournament.system == System.SWISS and not (agent.team.is_baseline or on_time):
+        controls.unpair(entry)  # its opponents were those of the earlier version's strength
+    elif known:
+        controls.requeue_all(
+            entry,
+            lambda job: spec_of(
+                tournament, job.key, entries[job.first_id], entries[job.second_id], layouts
+            ),
+        )
+    if known:
+        entry.save(update_fields=["agent", "secret", "image", "byes"])
+        return f"{agent.team} entered v{agent.version}. The team's pairings will be played again."
+    if not agent.team.is_baseline:
+        sizes = Counter(one.group for one in entries.values() if one.group)
+        entry.group = min(sizes, key=sizes.__getitem__, default=0)
+    entry.save()
+    note_participants([entry])
+    return (
+        f"{agent.team} joined the tournament with v{agent.version}. Only its own pairings will be"
+        " played."
+    )

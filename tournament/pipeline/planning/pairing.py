@@ -1,0 +1,170 @@
+"""Who meets whom next: what a tournament's system asks for, less the jobs that it has.
+
+So one question serves its start, each later round, a team that comes late and a start that was cut
+short.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from django.utils import timezone
+
+from pacman_engine.job_random import Lots
+from tournament.domain.agents.models import Team
+from tournament.domain.tournaments.formats import System, round_robin
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.states import OPEN_JOB_STATES
+from tournament.pipeline.planning import swiss
+from tournament.results.ratings.bradley_terry import UNKNOWN, Fit
+from tournament.results.ratings.leaderboard import leaderboard
+from tournament.results.ratings.pair_counts import sums_of_jobs
+from tournament.results.standings import aggregates, systems
+
+
+class Meeting(NamedTuple):
+    round: int
+    first: Entry
+    second: Entry
+    one_sided: bool = False
+
+
+@dataclass(frozen=True)
+class Step:
+    """What can be paired now. `changed` entries got a bye or came into the final."""
+
+    meetings: list[Meeting] = field(default_factory=list)
+    changed: list[Entry] = field(default_factory=list)
+    is_round: bool = False  # then all of it is written at once, or nothing
+    is_last: bool = False
+
+
+def groups_of(tournament: Tournament, teams: Sequence[Team]) -> dict[int, int]:
+    """The group of each team: dealt out back and forth by the leaderboard, then by lot."""
+    if tournament.system != System.GROUPS:
+        return {}
+    ranks = {line.team.pk: line.rank for line in leaderboard(course=tournament.course_id)}
+    order = sorted(
+        (ranks.get(team.pk, len(ranks) + 1), _lot(tournament, number), team.pk)
+        for number, team in enumerate(teams, 1)
+        if not team.is_baseline
+    )
+    groups = range(1, tournament.schedule.groups(len(order)) + 1)
+    snake = [*groups, *reversed(groups)]
+    return {team: snake[place % len(snake)] for place, (*_, team) in enumerate(order)}
+
+
+def _lot(tournament: Tournament, entry: int) -> int:
+    return Lots(tournament.secret, tournament.slug, "pairing").number(2**64, entry)
+
+
+class Pairer:
+    """A tournament as it stands, with its hidden results."""
+
+    def __init__(self, tournament: Tournament) -> None:
+        self.tournament = tournament.in_full()
+        self.entries = list(tournament.entries.select_related("team", "agent").order_by("number"))
+        self.teams = [entry for entry in self.entries if not entry.team.is_baseline]
+        self.jobs = list(tournament.jobs.values_list("round", "first", "second", "one_sided"))
+        self.is_playing = tournament.jobs.filter(state__in=OPEN_JOB_STATES).exists()
+
+    def next_step(self) -> Step:
+        have = {(number, frozenset(two)) for number, *two, _ in self.jobs}
+        missing = [
+            one
+            for one in self._certain()
+            if (one.round, frozenset((one.first.pk, one.second.pk))) not in have
+        ]
+        is_swiss = self.tournament.system == System.SWISS
+        has_groups = len({entry.group for entry in self.teams}) > 1
+        final_comes = has_groups and not any(entry.in_final_since for entry in self.teams)
+        if missing or self.is_playing or not (is_swiss or final_comes):
+            return Step(missing, is_last=not (is_swiss or final_comes))
+        return self._swiss() if is_swiss else self._finalists()
+
+    def _certain(self) -> Iterator[Meeting]:
+        """The meetings that wait for no result."""
+        rounds = self.tournament.rounds
+        if self.tournament.system == System.ROUND_ROBIN:
+            yield from self._all_against_all(self.entries)
+            return
+        baselines = [entry for entry in self.entries if entry.team.is_baseline]
+        yield from (Meeting(1, team, baseline) for baseline in baselines for team in self.teams)
+        for group in sorted({entry.group for entry in self.teams} - {0}):
+            yield from self._all_against_all([one for one in self.teams if one.group == group])
+        yield from self._all_against_all([one for one in self.teams if one.in_final_since], rounds)
+
+    def _all_against_all(self, entries: list[Entry], after: int = 0) -> Iterator[Meeting]:
+        for number in range(1, self.tournament.rounds + 1):
+            for first, second in round_robin(len(entries), number):
+                yield Meeting(after + number, entries[first], entries[second])
+
+    def _finalists(self) -> Step:
+        """The best of each group; between teams that share a place the lot decides."""
+        by_key = {entry.pk: entry for entry in self.teams}
+        best: list[Entry] = []
+        played = aggregates.played(self.tournament)
+        for places in systems.stages(self.tournament, self.teams, played).values():
+            places.sort(key=lambda one: (one.rank, _lot(self.tournament, by_key[one.key].number)))
+            best += [by_key[place.key] for place in places[: self.tournament.finalists]]
+        for entry in best:
+            entry.in_final_since = timezone.now()
+        return Step(changed=best, is_last=not best)
+
+    def _swiss(self) -> Step:
+        """The next round; but first whoever has missed one makes up for it."""
+        teams = {entry.pk for entry in self.teams}
+        jobs = [job for job in self.jobs if job[2] in teams]
+        byes = [(number, one.pk, swiss.BYE, False) for one in self.teams for number, _ in one.byes]
+        met = {frozenset(two) for _, *two, _ in jobs + byes}
+        had = {(number, first) for number, first, *_ in jobs + byes}
+        had |= {(number, second) for number, _, second, one_sided in jobs if not one_sided}
+        last = max((number for number, _ in had), default=0)
+        active = {entry.pk: entry for entry in self.teams if entry.is_active}
+        for number in range(1, last + 1):
+            behind = [key for key in active if (number, key) not in had]
+            if behind and (meetings := list(self._make_up(number, behind, active, met))):
+                return Step(meetings, is_round=True)
+        on_time = sum(number == 1 and not one_sided for number, *_, one_sided in jobs + byes)
+        rounds = self.tournament.schedule.swiss_rounds(2 * on_time or len(active))
+        if last >= rounds or len(active) < 2:
+            return Step(is_last=True)
+        points = self._points(last + 1, active)
+        pairs = swiss.pair(list(points), points, met, rounds)
+        free = [active[one] for one, other in pairs if other == swiss.BYE]
+        for entry in free:
+            entry.add_bye(last + 1)
+        meetings = [Meeting(last + 1, active[a], active[b]) for a, b in pairs if b != swiss.BYE]
+        return Step(meetings, free, is_round=True, is_last=not pairs)
+
+    def _make_up(
+        self, number: int, behind: list[int], active: dict[int, Entry], met: set[frozenset[int]]
+    ) -> Iterator[Meeting]:
+        """Each against a team that stood next to it before that round."""
+        points = self._points(number, active)
+        for own, key in ((place, key) for place, key in enumerate(points) if key in behind):
+            nearness = [
+                (abs(points[other] - points[key]), abs(place - own), other)
+                for place, other in enumerate(points)
+                if other != key and frozenset((key, other)) not in met
+            ]
+            if nearness:
+                *_, other = min(nearness)
+                met.add(frozenset((key, other)))
+                yield Meeting(number, active[key], active[other], one_sided=other not in behind)
+                behind[:] = [one for one in behind if one not in (key, other)]
+
+    def _points(self, before: int, active: dict[int, Entry]) -> dict[int, int]:
+        """Before that round, the best first: by points, then by rating, then by lot."""
+        played = aggregates.played(self.tournament)
+        jobs = [job for job in played if job.round < before or job.second not in active]
+        table = systems.swiss_tallies(self.tournament, self.entries, jobs, before)
+        strengths = Fit(sums_of_jobs(jobs)).strengths
+
+        def worth(key: int) -> tuple[int, float, int]:
+            strength = round(strengths.get(key, UNKNOWN).mean, 2)
+            return table[key].points, strength, _lot(self.tournament, active[key].number)
+
+        return {key: table[key].points for key in sorted(active, key=worth, reverse=True)}

@@ -1,0 +1,40 @@
+"""Changing who may play a tournament, before or after its start."""
+
+from __future__ import annotations
+
+from django.db import transaction
+from django.db.models import F
+
+from tournament.core.database.locks import hold
+from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.labels import REASSIGNED, alternatives
+from tournament.domain.tournaments.models import ComputedBy, Tournament
+from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
+from tournament.domain.tournaments.transitions import move_all
+from tournament.pipeline.controls import STOPPED, Actor
+
+
+class CannotReassign(Exception):
+    """The tournament cannot be given to these machines; `str()` is a message for the user."""
+
+
+@transaction.atomic
+def reassign(*, tournament: Tournament, actor: Actor, computed_by: ComputedBy) -> None:
+    """Give all unfinished jobs to other machines. Raises CannotReassign.
+
+    A workunit keeps the terms that it was created with, so the jobs get a new generation. The
+    master then cancels their workunits.
+    """
+    row = Tournament.objects.select_for_update().get(pk=tournament.pk)
+    if computed_by not in alternatives(row):
+        raise CannotReassign(
+            f"“{computed_by.label}” is already selected or is not available on this site."
+        )
+    row.computed_by = computed_by
+    row.save(update_fields=["computed_by"])
+    jobs = row.jobs.filter(state__in=OPEN_JOB_STATES)
+    hold(jobs)
+    move_all(jobs, [JobState.RUNNING], JobState.WAITING, **STOPPED)
+    jobs.update(generation=F("generation") + 1)
+    sentence = f"Changed where matches may run to “{computed_by.label}”."
+    record(tournament=row, actor=actor, action=REASSIGNED, sentence=sentence)

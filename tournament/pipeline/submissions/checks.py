@@ -1,0 +1,167 @@
+"""The check of an upload as background work: queued, run in a worker, decided once."""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+
+from django.conf import settings
+from django.db import transaction
+
+from pacman_engine.check_report import Report
+from pacman_engine.teams.diagnosis.native_only import imports, may_use
+from pacman_engine.teams.upload.archive import TeamArchive, read_archive
+from pacman_engine.worker_tasks import report_at
+from tournament.core import lab
+from tournament.core.background import work
+from tournament.core.background.transient_errors import trouble
+from tournament.core.errors import Refusal
+from tournament.core.files import store
+from tournament.core.sandbox_backends import (
+    await_numpy,
+    image_for_team,
+    missing_numpy,
+    offers_native,
+)
+from tournament.core.sanitize import plain_document
+from tournament.domain.agents.models import Agent, Check
+from tournament.domain.agents.states import AGENT_TRANSITIONS, AgentState
+from tournament.domain.layouts.selectors import layouts_ahead
+from tournament.results.ratings import queue as rating_queue
+
+from . import trials
+
+KIND = "checks"
+HAD_NUMPY = "had_numpy"
+"""Key of a report: whether the agent imports numpy and found it."""
+WITHOUT_NUMPY = "without_numpy"
+"""Key of a report: true if the agent has no use for numpy, whether it is there or not."""
+WAITS_FOR_NUMPY = "waits_for_numpy"
+"""Key of a report: the step at which the server is that makes numpy ready for it."""
+VERDICTS = {"ready": AgentState.READY, "rejected": AgentState.REJECTED}
+
+log = logging.getLogger(__name__)
+
+
+def queue(check: Check) -> None:
+    """Wakes a worker for a waiting check when the transaction is committed."""
+    transaction.on_commit(lambda: work.wake(KIND, check.pk))
+
+
+def run_check(check: Check) -> None:
+    """The runner: plays the check match by match and shows each step as it happens.
+
+    The student's code runs in children of this process only. Raises work.LeaseLost if another
+    worker took the row over; errors of ours go up and the row is tried again.
+    """
+    agent = check.agent
+    archive = read_archive(store.path(agent.sha256))
+    uses_numpy = settings.SANDBOX == "wasm" and imports(archive, "numpy")
+    step = await_numpy() if uses_numpy else ""
+    if step:
+        work.postpone(check, report={**check.report, WAITS_FOR_NUMPY: step})
+        return
+    has_numpy = uses_numpy and not missing_numpy()
+    notes = {
+        "warnings": check.report.get("warnings", []),
+        HAD_NUMPY: has_numpy,
+        WITHOUT_NUMPY: not may_use(archive, "numpy"),
+    }
+    result = _checked(archive, agent, lambda report: _show(check, _kept(report, notes)))
+    gif_sha256 = _film(result.get("replay"), check)
+    with transaction.atomic():
+        work.finish(check, report=_kept(result, notes), gif_sha256=gif_sha256)
+        decide(agent=agent, verdict=result["verdict"], native_only=result.get("native_only", False))
+        if agent.state == AgentState.READY and settings.WHOLE_MATCHES:
+            trials.queue(agent=agent)
+
+
+def _checked(archive: TeamArchive, agent: Agent, show: Callable[[Report], None]) -> Report:
+    """The report of the engine, made in the lab if a machine is free there."""
+    image = image_for_team(archive) if settings.SANDBOX == "wasm" else None
+    layouts = layouts_ahead(agent.team.course_id)
+    if image is not None and not offers_native():
+        with suppress(lab.NobodyFree):
+            report: Report = lab.lend_a_hand(
+                lab.CHECK,
+                agent.sha256,
+                image.sha256,
+                [[layout.name, layout.text] for layout in layouts],
+                files=[(str(store.path(agent.sha256)), agent.sha256)],
+                watch=lambda share: show(report_at(share)),
+            )
+            return report
+    # Only workers need the game in memory, every process imports this module.
+    from pacman_engine.check import check_agent
+
+    return check_agent(
+        archive,
+        backend=settings.SANDBOX,
+        image=image,
+        native=offers_native(),
+        layouts=layouts,
+        on_step=show,
+    )
+
+
+def decide(*, agent: Agent, verdict: str, native_only: bool = False) -> None:
+    """Sets the agent's state to the verdict of its check ("ready" or "rejected")."""
+    state = VERDICTS[verdict]
+    if state not in AGENT_TRANSITIONS[agent.state]:
+        raise ValueError(f"an agent cannot go from {agent.state} to {state}")
+    agent.state = state
+    agent.native_only = native_only
+    agent.save(update_fields=["state", "native_only"])
+    if state == AgentState.READY:
+        rating_queue.after_lineup(agent)
+
+
+def check_again(*, agent: Agent) -> None:
+    """Queues a check that failed through a fault of ours once more; raises Refusal."""
+    with transaction.atomic():
+        check = Check.objects.select_for_update().get(agent=agent)
+        if not work.retry(check):
+            raise Refusal(
+                "A check can be run again only if it failed because of a server error."
+                " To get a new check, submit your code again."
+            )
+        queue(check)
+
+
+def film_again(check: Check) -> None:
+    """Plays a check again for its film alone, which was lost; verdict and report stay."""
+    archive = read_archive(store.path(check.agent.sha256))
+    replay = _checked(archive, check.agent, lambda report: None).get("replay")
+    Check.objects.filter(pk=check.pk).update(gif_sha256=_film(replay, check))
+
+
+def _show(check: Check, report: dict[str, Any]) -> None:
+    """Saves the report so far, if this worker still holds the row, and holds it for longer."""
+    work.keep(check, report=report)
+
+
+def _kept(report: dict[str, Any], notes: dict[str, Any]) -> dict[str, Any]:
+    """What the row keeps of a report: everything but the replay, as text any database takes.
+
+    `notes` are what was known before; their warnings stand first.
+    """
+    kept = plain_document({key: report[key] for key in report if key != "replay"})
+    return {**notes, **kept, "warnings": [*notes["warnings"], *kept.get("warnings", [])]}
+
+
+def _film(replay: dict[str, Any] | None, check: Check) -> str:
+    """The GIF of the match against the baseline in the store; "" if there is none to show."""
+    from pacman_engine.render import render_gif
+
+    if not replay:
+        return ""
+    try:
+        return store.put(render_gif(replay))
+    except Exception as error:
+        if trouble(error):
+            raise  # the check is made again as soon as there is room for its film
+        # A film that cannot be drawn is a fault of ours and changes no verdict.
+        log.exception("could not render the GIF for check %s", check.pk)
+        return ""

@@ -1,0 +1,120 @@
+"""Submissions that arrive on time but are stored only after the tournament has started.
+
+A start cannot wait for these: a proxy may still be buffering the upload, or another web process
+may be reading it. The transaction that stores the submission therefore checks whether it missed a
+start. If it did, the team gets an extension that ends at the deadline, and `extensions.settle`
+enters the submission after its check.
+
+Both sides lock the tournament. If the submission gets the lock first, the start notices through
+`stored_count` that its plan is out of date.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from datetime import datetime
+
+from django.db import transaction
+from django.db.models import Q
+
+from tournament.core.http.arrival_time import LONGEST, arrived, began
+from tournament.domain.agents.models import Agent, Choice, Team
+from tournament.domain.courses.models import TEACHING, Enrolment
+from tournament.domain.tournaments import deadlines
+from tournament.domain.tournaments.audit import record
+from tournament.domain.tournaments.entrants import may_take_part
+from tournament.domain.tournaments.models import Extension, Tournament
+from tournament.domain.tournaments.states import COMING_STATES, TournamentState
+from tournament.results.notices.services import News, tell, tell_teams
+
+# Stored in `Extension.reason` and compared later, so a new wording needs a data migration.
+REASON = "Submitted on time; the server was still receiving it at the start."
+
+
+def stored_count(course: int, until: datetime, *, team: int | None = None) -> int:
+    """Count the uploads and choices of active submission that arrived by `until`."""
+    owner = Q(team=team) if team else Q(team__course=course)
+    uploads = Agent.objects.filter(owner, uploaded_at__lte=until)
+    return uploads.count() + Choice.objects.filter(owner, chosen_at__lte=until).count()
+
+
+@contextmanager
+def submitting(team: Team) -> Iterator[datetime]:
+    """Open the transaction that stores a team's upload or choice, and yield its arrival time."""
+    arrival = arrived()
+    first_byte = min(began(), arrival)
+    with transaction.atomic():
+        tournaments = _lock_affected(team, first_byte)
+        yield arrival
+        for tournament in tournaments:
+            _catch_up(tournament, team, first_byte, arrival)
+
+
+def notify_instructors(tournament: Tournament, key: str, sentence: str) -> None:
+    """Send a notification that links to the tournament's extensions."""
+    path = f"tournaments/{tournament.slug}/extensions/"
+    news = News(f"{key}-staff", tournament.name, sentence, path, "Extensions")
+    staff = Enrolment.objects.filter(course=tournament.course_id, role__in=TEACHING, has_left=False)
+    tell(tournament.course_id, dict.fromkeys(staff.values_list("user", flat=True), news))
+
+
+def _lock_affected(team: Team, since: datetime) -> list[Tournament]:
+    """Lock the tournaments that are yet to start, or were open to the team at `since`."""
+    minute = deadlines.minute_of(since)
+    extended = Extension.objects.filter(team=team, until__gte=minute).values("tournament")
+    affected = (
+        Q(state__in=COMING_STATES)
+        | Q(started_at__gte=minute)
+        | Q(started_at=None, finished_at__gte=minute)
+        | Q(pk__in=extended)
+    )
+    tournaments = Tournament.objects.filter(affected, course=team.course_id)
+    # Two queries, so that the database waits only for the rows that it has to lock.
+    keys = list(tournaments.values_list("pk", flat=True))
+    return list(Tournament.objects.select_for_update().filter(pk__in=keys).order_by("pk"))
+
+
+def _catch_up(tournament: Tournament, team: Team, first_byte: datetime, arrival: datetime) -> None:
+    if tournament.state in COMING_STATES and first_byte >= arrival:
+        return
+    extension = tournament.extensions.filter(team=team).first()
+    common = deadlines.cutoff(tournament)
+    own = deadlines.end_of(extension.until) if extension else None
+    cutoff = max(filter(None, (common, own)), default=None)
+    if cutoff is None or first_byte >= cutoff or not (extension or may_take_part(tournament, team)):
+        return
+    if tournament.state == TournamentState.CANCELLED:
+        if tournament.start_asked_at and not tournament.started_at:
+            sentence = (
+                f"{team} submitted on time, but the tournament was cancelled while the server"
+                " was still receiving the submission."
+            )
+            _announce(tournament, team, sentence)
+    elif arrival > cutoff:
+        sentence = (
+            f"{team} began an upload on time, but it took more than"
+            f" {LONGEST // deadlines.MINUTE} minutes and counts as late. An instructor can grant"
+            " an extension."
+        )
+        _announce(tournament, team, sentence)
+    elif tournament.started_at and (extension is None or extension.outcome):
+        _admit(tournament, team, extension)
+
+
+def _admit(tournament: Tournament, team: Team, settled: Extension | None) -> None:
+    until = deadlines.team_deadline(tournament, settled.until if settled else None)
+    fields = {"until": until, "reason": settled.reason if settled else REASON, "outcome": ""}
+    tournament.extensions.update_or_create(team=team, defaults=fields)
+    sentence = (
+        f"{team} submitted on time, but the tournament had already started. The submission"
+        " will be entered automatically if it passes its check."
+    )
+    _announce(tournament, team, sentence)
+
+
+def _announce(tournament: Tournament, team: Team, sentence: str) -> None:
+    key = f"event-{record(tournament=tournament, action='extend', sentence=sentence).pk}"
+    news = News(key, tournament.name, sentence, "my-team/", "My team")
+    tell_teams(tournament.course_id, {team.pk: news})
+    notify_instructors(tournament, key, sentence)

@@ -1,0 +1,107 @@
+"""An upload becomes a version of the team's agent, and its check is queued."""
+
+from __future__ import annotations
+
+import re
+from contextlib import nullcontext
+from datetime import timedelta
+
+from django.conf import settings
+from django.db import transaction
+from django.db.models import Max
+from django.template.defaultfilters import pluralize
+from django.utils import timezone
+
+from pacman_engine.teams.upload.archive import Limits, TeamArchive, read_upload
+from tournament.core.background.work import WorkState
+from tournament.core.errors import Refusal
+from tournament.core.files import store
+from tournament.core.http.arrival_time import arrived
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Agent, Check, Team
+from tournament.domain.agents.selectors import lock_team
+from tournament.domain.agents.states import AgentState
+from tournament.pipeline.submissions.in_flight import submitting
+
+from .checks import queue
+
+MOST_NOTES = 5
+WAIT_FOR_CHECK = (
+    "Your previous submission is still being checked. Submit again when the check has finished."
+)
+
+
+def upload(*, team: Team, user: User, filename: str, data: bytes, main: str = "") -> Agent:
+    """Keeps the upload as the team's next version and queues its check.
+
+    `user` has given the consent that the form asks for, and may say by `main` which file plays.
+    Raises Refusal (quota, running check) or ArchiveError (content); both say what to change.
+    """
+    check_quota(team)
+    archive = read_upload(data, filename, Limits(upload_bytes=settings.UPLOAD_MAX_BYTES), main)
+    return add_version(team=team, user=user, filename=filename, archive=archive)
+
+
+def add_version(*, team: Team, user: User | None, filename: str, archive: TeamArchive) -> Agent:
+    """The same for what was read already; the versions of baselines are nobody's."""
+    content = archive.to_zip()
+    sha256 = store.put(content)
+    with transaction.atomic(), submitting(team) if user else nullcontext(arrived()) as arrival:
+        lock_team(team.pk)
+        check_quota(team)
+        agent = Agent.objects.create(
+            team=team,
+            version=_next_version(team),
+            sha256=sha256,
+            filename=shown_filename(filename),
+            size=len(content),
+            uploaded_by=user,
+            uploaded_at=arrival,
+            consent_at=arrival,
+        )
+        queue(Check.objects.create(agent=agent, report=_first_report(archive)))
+    return agent
+
+
+def check_quota(team: Team) -> None:
+    """Raises Refusal if the team must wait before its next upload."""
+    if open_checks(team):
+        raise Refusal(WAIT_FOR_CHECK)
+    hour = timezone.now() - timedelta(hours=1)
+    recent = Agent.objects.filter(team=team, uploaded_at__gt=hour)
+    if recent.count() < settings.UPLOADS_PER_HOUR:
+        return
+    oldest = recent.order_by("uploaded_at").values_list("uploaded_at", flat=True)[0]
+    minutes = int((oldest - hour).total_seconds() // 60) + 1
+    raise Refusal(
+        f"Your team has reached the limit of {settings.UPLOADS_PER_HOUR} submissions per hour."
+        f" You can submit again in {minutes} min."
+    )
+
+
+def open_checks(team: Team) -> bool:
+    """True while a check of this team waits or runs."""
+    unfinished = (WorkState.QUEUED, WorkState.RUNNING)
+    return Check.objects.filter(
+        agent__team=team, agent__state=AgentState.CHECKING, state__in=unfinished
+    ).exists()
+
+
+def shown_filename(filename: str) -> str:
+    """The file's own name, without folders and without what cannot be printed."""
+    name = re.split(r"[/\\]", filename)[-1]
+    return "".join(c if c.isprintable() else "_" for c in name)[-100:] or "upload"
+
+
+def _next_version(team: Team) -> int:
+    return (Agent.objects.filter(team=team).aggregate(last=Max("version"))["last"] or 0) + 1
+
+
+def _first_report(archive: TeamArchive) -> dict[str, object]:
+    notes = list(archive.notes)
+    if len(notes) > MOST_NOTES:
+        hidden = len(notes) - MOST_NOTES
+        more = f"{hidden} more note{pluralize(hidden)} not shown. To see all notes, run"
+        more += " pacman-engine check."
+        notes[MOST_NOTES:] = [more]
+    return {"main": archive.main, "warnings": notes}

@@ -1,0 +1,86 @@
+"""Checks for `doctor`: whether the mail server accepts a connection, and the site's emails."""
+
+from __future__ import annotations
+
+import ssl
+from smtplib import SMTPAuthenticationError, SMTPException, SMTPNotSupportedError
+
+from django.conf import settings
+from django.core.checks import CheckMessage, Warning
+from django.core.mail import get_connection
+from django.db import DatabaseError
+
+from tournament.core.background import work
+from tournament.core.background.mail import UNDELIVERED, Mail
+from tournament.core.background.smtp import describe
+
+SECONDS = 10
+
+
+def findings() -> list[CheckMessage]:
+    if not settings.EMAIL_HOST:
+        return []
+    try:
+        undelivered = [finding for kind in work.kinds() for finding in _undelivered(kind)]
+    except DatabaseError:  # other checks report a missing database or pending migrations
+        undelivered = []
+    return [*_connection(), *undelivered]
+
+
+def _undelivered(kind: work.Kind) -> list[CheckMessage]:
+    if not issubclass(kind.model, Mail):
+        return []
+    mails = kind.model._default_manager.filter(UNDELIVERED)
+    latest = mails.order_by("started_at").last()
+    if latest is None:
+        return []
+    return [
+        Warning(
+            f"Some {kind.words} were delayed, rejected or not confirmed by the mail server "
+            f"({mails.count()} in total). Latest error: {latest.error}",
+            hint="Course staff can resend or dismiss these emails at /instructor/emails/.",
+            id="tournament.W041",
+        )
+    ]
+
+
+def _connection() -> list[CheckMessage]:
+    """Signs in, if there is a password, and sends nothing."""
+    try:
+        with get_connection(timeout=SECONDS):
+            return []
+    except (SMTPException, OSError) as error:
+        place = f"{settings.EMAIL_HOST}:{settings.EMAIL_PORT}"
+        return [
+            Warning(
+                f"Cannot send email through {place}: {describe(error)}",
+                hint=_hint(error),
+                id="tournament.W021",
+            )
+        ]
+
+
+def _hint(error: Exception) -> str:
+    if isinstance(error, SMTPAuthenticationError):
+        return (
+            "Check EMAIL_HOST_USER and EMAIL_HOST_PASSWORD. If your provider has disabled password"
+            " sign-in for SMTP, as Microsoft 365 is doing, ask your IT department for a relay."
+        )
+    if isinstance(error, SMTPNotSupportedError):
+        return (
+            "The mail server does not support STARTTLS or authentication on this port. Try "
+            "another EMAIL_PORT, or set EMAIL_USE_TLS=0."
+        )
+    if isinstance(error, ssl.SSLCertVerificationError):
+        return (
+            "Check that the mail server's certificate is valid for EMAIL_HOST and was issued by "
+            "a trusted certificate authority."
+        )
+    if isinstance(error, ssl.SSLError):
+        return "This port does not use implicit TLS. Unset EMAIL_USE_SSL, or set EMAIL_PORT=465."
+    if settings.EMAIL_PORT == 465 and settings.EMAIL_USE_TLS:
+        return "Port 465 uses implicit TLS, not STARTTLS. Unset EMAIL_USE_TLS."
+    return (
+        "Check that EMAIL_HOST and EMAIL_PORT are correct and that no firewall is blocking the "
+        "connection."
+    )

@@ -1,0 +1,236 @@
+"""Standings, jobs, matches and people as tables for people and programs."""
+
+from __future__ import annotations
+
+import csv
+import io
+import json
+from collections.abc import Callable, Iterable, Iterator
+from itertools import chain
+from typing import Any, BinaryIO
+
+from django.db.models import QuerySet
+
+from tournament.core.files.downloads import file_of
+from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.tournaments.models import Entry, Fault, Job, Match, Tournament
+from tournament.domain.tournaments.states import JobState
+from tournament.domain.tournaments.visibility import shown_of
+from tournament.results.exports import people
+from tournament.results.exports.xlsx import KIND as WORKBOOK
+from tournament.results.exports.xlsx import write_workbook
+from tournament.results.standings.selectors import standings
+
+Row = dict[str, Any]
+PIECE = 500  # jobs
+
+# A spreadsheet takes a cell that begins so for a formula, and runs it.
+FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
+
+
+def standings_rows(tournament: Tournament) -> list[Row]:
+    return [
+        {
+            "rank": line.rank or None,
+            "team": line.entry.team.name,
+            "version": line.entry.agent.version,
+            "state": line.entry.state,
+            "points": line.tally.points,
+            "jobs": line.tally.jobs,
+            "won": line.tally.won,
+            "drawn": line.tally.drawn,
+            "lost": line.tally.lost,
+            "void": line.tally.void,
+            "matches_won": line.tally.matches_won,
+            "matches_lost": line.tally.matches_lost,
+            "score_difference": line.tally.score,
+            "faults": line.faults,
+            "baseline": line.entry.team.is_baseline,
+        }
+        for line in standings(tournament)
+    ]
+
+
+def jobs_rows(tournament: Tournament) -> Iterator[Row]:
+    entries = _entries(tournament)
+    jobs = Job.objects.filter(shown_of(tournament)).defer("spec", "former", "hosts")
+    for job in chain.from_iterable(_pieces(jobs)):
+        first, second = entries[job.first_id], entries[job.second_id]
+        yield {
+            "job": job.pk,
+            "key": job.key,
+            "round": job.round,
+            "first": first.team.name,
+            "second": second.team.name,
+            "state": job.state,
+            "outcome": job.outcome,
+            "first_wins": job.first_wins,
+            "second_wins": job.second_wins,
+            "score": job.score,
+            "counts": first.is_active and second.is_active and not job.annulled,
+            "seconds": None if job.seconds is None else round(job.seconds, 3),
+            "reason": job.annulled or job.reason,
+            "one_sided": job.one_sided,
+        }
+
+
+def matches_rows(tournament: Tournament) -> Iterator[Row]:
+    """The matches of done jobs."""
+    entries = _entries(tournament)
+    done = Job.objects.filter(shown_of(tournament), state=JobState.DONE).only("first", "second")
+    for jobs in _pieces(done):
+        sides = {job.pk: (entries[job.first_id], entries[job.second_id]) for job in jobs}
+        faults = _faults(sides)
+        matches = Match.objects.filter(job__in=sides).order_by("job_id", "number")
+        for match in matches:
+            first, second = sides[match.job_id]
+            red, blue = (first, second) if match.red_is_first else (second, first)
+            yield {
+                "job": match.job_id,
+                "number": match.number,
+                "red": red.team.name,
+                "blue": blue.team.name,
+                "layout": match.layout_name,
+                "winner": match.winner,
+                "score": match.score,
+                "end": match.end,
+                "moves": match.moves,
+                "faults": "; ".join(faults.get(match.pk, ())),
+                "digest": match.digest,
+                "evidence_digest": match.evidence_digest,
+                **_fuel(match),
+                "replay": match.replay_sha256,
+                "ruling": match.ruling,
+                "reason": match.reason,
+            }
+
+
+def _entries(tournament: Tournament) -> dict[int, Entry]:
+    return {entry.pk: entry for entry in tournament.entries.select_related("team")}
+
+
+def _faults(jobs: Iterable[int]) -> dict[int, list[str]]:
+    """The faults in the matches of these jobs, in words, by match."""
+    found: dict[int, list[str]] = {}
+    for fault in Fault.objects.filter(match__job__in=jobs).order_by("match", "move", "pk"):
+        found.setdefault(fault.match_id, []).append(f"{fault.side} {fault.kind} at {fault.move}")
+    return found
+
+
+def _pieces(jobs: QuerySet[Job]) -> Iterator[list[Job]]:
+    """The jobs in the order of their keys, a few in each query: a database's client may hold all
+    that one query finds."""
+    last, whole = 0, True
+    while whole:
+        piece = list(jobs.filter(pk__gt=last).order_by("pk")[:PIECE])
+        whole = len(piece) == PIECE
+        last = piece[-1].pk if piece else last
+        yield piece
+
+
+def _fuel(match: Match) -> Row:
+    """What each side used; empty cells where time was not counted in fuel."""
+    fuel = match.fuel or {"red": {}, "blue": {}}
+    return {
+        f"{side}_fuel{suffix}": fuel[side].get(name)
+        for side in ("red", "blue")
+        for suffix, name in FUEL_COLUMNS.items()
+    }
+
+
+FUEL_COLUMNS = {"": "total", "_largest": "largest", "_largest_move": "largest_move"}
+TABLES = {
+    "standings": standings_rows,
+    "jobs": jobs_rows,
+    "matches": matches_rows,
+    "people": people.of_tournament,
+}
+FOR_STAFF = frozenset({"people"})
+
+
+KINDS = {"csv": "text/csv; charset=utf-8", "json": "application/json", "xlsx": WORKBOOK}
+"""The forms of a table, and what browsers are told that each is."""
+
+
+def write(tournament: Tournament, table: str, form: str) -> BinaryIO:
+    """A file with the table as it is at this moment, at its beginning; gone when it is closed."""
+
+    def fill(file: BinaryIO) -> None:
+        row = Tournament.objects.get(pk=tournament.pk)
+        row = row.in_full() if tournament.shows_all else row
+        rows = TABLES[table](row)
+        if form == "json":
+            file.writelines(piece.encode() for piece in as_json(row, table, rows))
+        else:
+            _fill(file, table, rows, form)
+
+    return file_of(fill)
+
+
+def write_everybody(form: str, course: AnyCourse = FIRST) -> BinaryIO:
+    """The same with all people and their teams, as CSV or workbook."""
+    return write_rows("teams", lambda: people.everybody(course), form)
+
+
+def write_rows(name: str, rows: Callable[[], Iterable[Row]], form: str) -> BinaryIO:
+    return file_of(lambda file: _fill(file, name, rows(), form))
+
+
+def _fill(file: BinaryIO, name: str, rows: Iterable[Row], form: str) -> None:
+    if form == "xlsx":
+        write_workbook(file, name, rows)
+    else:
+        file.writelines(piece.encode() for piece in as_csv(rows))
+
+
+def as_csv(rows: Iterable[Row]) -> Iterator[str]:
+    """The rows with a head line; text that a spreadsheet would run is quoted by an apostrophe."""
+    # Spreadsheets take a file without a byte-order mark for one of the country's old encoding.
+    yield "\ufeff"
+    line = io.StringIO()
+    writer = csv.writer(line, lineterminator="\r\n")
+    for number, row in enumerate(rows):
+        if not number:
+            writer.writerow(row)
+        writer.writerow(_cells(row.values()))
+        yield line.getvalue()
+        line.seek(0)
+        line.truncate()
+
+
+def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator[str]:
+    """One object: what the tournament was, its secret only after the end, and the rows."""
+    is_open = tournament.has_ended and not tournament.cutoff
+    late = tournament.entries.exclude(secret="").values_list("team__name", "secret")
+    document = {
+        "tournament": tournament.slug,
+        "name": tournament.name,
+        "state": tournament.state,
+        "rules": tournament.rules,
+        "length": tournament.length,
+        "rounds": tournament.rounds,
+        "layouts": tournament.layouts,
+        "limits": tournament.limits,
+        "backend": tournament.backend,
+        "image": tournament.image,
+        "wasmtime": tournament.wasmtime,
+        "engine_version": tournament.engine_version,
+        "rules_version": tournament.rules_version,
+        "secret": tournament.secret if is_open else None,
+        "late_secrets": dict(late) if is_open else None,
+        "system": tournament.system,
+        "frozen_at": tournament.cutoff and tournament.cutoff.isoformat(),
+    }
+    yield f'{json.dumps(document)[:-1]}, "{table}": ['
+    for number, row in enumerate(rows):
+        yield f"{', ' if number else ''}{json.dumps(row)}"
+    yield "]}"
+
+
+def _cells(values: Iterable[Any]) -> list[Any]:
+    return [harmless(value) if isinstance(value, str) else value for value in values]
+
+
+def harmless(text: str) -> str:
+    """`text` as a CSV cell that no spreadsheet takes for a formula."""
+    return f"'{text}" if text.startswith(FORMULA_STARTS) else text

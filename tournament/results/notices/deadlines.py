@@ -1,0 +1,84 @@
+"""Reminders of deadlines, for those who asked for them."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from django.db import transaction
+from django.db.models import F, Q, QuerySet
+from django.utils import timezone
+
+from tournament.domain.agents.models import Membership
+from tournament.domain.tournaments.deadlines import active_extensions, format_moment
+from tournament.domain.tournaments.entrants import Place, place_after, places_of
+from tournament.domain.tournaments.models import Extension, Tournament
+from tournament.domain.tournaments.states import EntryState, TournamentState
+
+from .mail import DEADLINE
+from .models import Notice
+from .services import News, tell
+
+AHEAD = timedelta(hours=12)
+
+
+def due() -> QuerySet[Tournament]:
+    """Drafts that close soon; again if their deadline was moved."""
+    now = timezone.now()
+    return Tournament.objects.filter(
+        Q(reminded_of=None) | ~Q(reminded_of=F("submissions_close_at")),
+        state=TournamentState.DRAFT,
+        submissions_close_at__range=(now, now + AHEAD),
+        course__archived_at=None,
+    )
+
+
+def remind(tournament: Tournament) -> None:
+    """Remind the teams that have no extension."""
+    course, closes = tournament.course, tournament.submissions_close_at
+    if closes is None:
+        return
+    extended = active_extensions().filter(tournament=tournament).values("team")
+    people = _subscribers().filter(course=course).exclude(team__in=extended)
+    key = f"{DEADLINE}-{tournament.pk}-{closes.timestamp():.0f}"
+    when = f"Submissions close on {format_moment(closes, course.zone)}"
+    places = places_of(tournament) if people else []
+    by_team = {place.team.pk: _reminder(tournament, key, when, place) for place in places}
+    news = {one.user_id: by_team[one.team_id] for one in people if one.team_id in by_team}
+    with transaction.atomic():
+        Tournament.objects.filter(pk=tournament.pk).update(reminded_of=closes)
+        tell(course.pk, news)
+
+
+def due_extensions() -> QuerySet[Extension]:
+    """Return the extensions that end soon, whether or not their tournament has started."""
+    now = timezone.now()
+    soon = active_extensions().filter(
+        until__gt=now, until__lte=now + AHEAD, tournament__course__archived_at=None
+    )
+    return soon.exclude(tournament__state=TournamentState.CANCELLED).select_related(
+        "tournament__course"
+    )
+
+
+def remind_of_extension(extension: Extension) -> None:
+    """Remind each member once, and again if the extension is moved."""
+    tournament = extension.tournament
+    key = f"{DEADLINE}-extension-{tournament.pk}-{extension.until.timestamp():.0f}"
+    reminded = Notice.objects.filter(key=key).values("user")
+    people = _subscribers().filter(team=extension.team_id).exclude(user__in=reminded)
+    removed = tournament.entries.filter(team=extension.team_id).exclude(state=EntryState.ACTIVE)
+    if not people or removed.exists():
+        return
+    when = f"Your extension ends on {format_moment(extension.until, tournament.course.zone)}"
+    news = _reminder(tournament, key, when, place_after(extension))
+    with transaction.atomic():
+        tell(tournament.course_id, {one.user_id: news for one in people})
+
+
+def _subscribers() -> QuerySet[Membership]:
+    return Membership.objects.filter(user__mails_deadlines=True, user__is_active=True)
+
+
+def _reminder(tournament: Tournament, key: str, when: str, place: Place) -> News:
+    sentence = f"{when}. As things stand, {place.words}."
+    return News(key, tournament.name, sentence, "my-team/", "My team")

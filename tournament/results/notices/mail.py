@@ -1,0 +1,43 @@
+"""Notices by mail, for those who asked for that."""
+
+from __future__ import annotations
+
+from django.core.mail import EmailMessage
+from django.template.loader import render_to_string
+
+from tournament.core.background.mail import NotYet
+from tournament.domain.accounts.models import User
+from tournament.domain.tournaments.visibility import shown
+
+from .models import Notice, NoticeMail
+from .unsubscribe import Subscription
+
+KIND = "notices"
+DEADLINE = "deadline"
+"""So begin the keys of reminders."""
+
+
+def wants(user: User, key: str) -> bool:
+    wish = user.mails_deadlines if key.startswith(DEADLINE) else user.mails_notices
+    return wish and bool(user.address)
+
+
+def compose(mail: NoticeMail) -> EmailMessage | None:
+    notices = Notice.objects.filter(shown()).select_related("user", "course")
+    notice = notices.filter(pk=mail.notice_id).first()
+    if notice is None:
+        raise NotYet
+    if not wants(notice.user, notice.key):
+        return None
+    topic = "deadlines" if notice.key.startswith(DEADLINE) else "notices"
+    subscription = Subscription(notice.user_id, topic)
+    first = " ".join(notice.sentence.partition(". ")[0].split())
+    return EmailMessage(
+        f"{notice.title}: {first.removesuffix('.')[:100]}",
+        render_to_string("notices/mail.txt", {"notice": notice, "subscription": subscription}),
+        to=[notice.user.address],
+        headers={
+            "List-Unsubscribe": f"<{subscription.url}>",
+            "List-Unsubscribe-Post": "List-Unsubscribe=One-Click",
+        },
+    )

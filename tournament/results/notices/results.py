@@ -1,0 +1,126 @@
+"""What teams are told of their results, and why they came out so."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import defaultdict
+from dataclasses import replace
+from typing import NamedTuple
+
+from django.db.models import Count, Max, QuerySet
+
+from pacman_engine.trial_text import ordinal
+from tournament.domain.agents.models import Membership
+from tournament.domain.tournaments.labels import fault_words
+from tournament.domain.tournaments.models import Fault, Job, Match, Participant, Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.results.standings.aggregates import COUNTED_FAULTS
+from tournament.results.standings.models import EntryTotals
+
+from .models import Notice
+from .services import News, tell, tell_teams
+
+OFTEN = 3
+"""From so many equal faults on a team does not have to wait for the end."""
+
+
+class Error(NamedTuple):
+    """Equal faults of one entry, and the latest of them."""
+
+    matches: int
+    fault: Fault
+
+    @property
+    def path(self) -> str:
+        return f"matches/{self.fault.match_id}/#move={self.fault.move}"
+
+    @property
+    def what(self) -> str:
+        return self.fault.place or f"an agent {fault_words(self.fault.kind)}"
+
+
+def tell_errors(job: Job, faults: list[Fault]) -> None:
+    """After a job with these. A version's error is told once, in however many tournaments."""
+    tournament = job.tournament
+    alike = defaultdict(list)
+    for fault in [] if tournament.withholds else faults:
+        alike[fault.entry_id, fault.kind, fault.place].append(fault)
+    for (entry, kind, place), new in alike.items():
+        matches = Fault.objects.filter(entry=entry, kind=kind, place=place).count()
+        if matches - len(new) < OFTEN <= matches:
+            error, agent = Error(matches, new[-1]), new[-1].entry.agent
+            same = hashlib.sha256(f"{kind} {place}".encode()).hexdigest()
+            sentence = f"Submission v{agent.version} keeps forfeiting matches. {_why([error])}"
+            news = News(f"error-{agent.pk}-{same}", tournament.name, sentence, error.path,
+                        "Watch replay", tournament.pk, job.finished_at)  # fmt: skip
+            tell_teams(tournament.course_id, {agent.team_id: news})
+
+
+def tell_places(tournament: Tournament) -> None:
+    """Once its totals are kept, to those who took part; again whenever their place changes.
+
+    Errors are told only to those who are still in the team.
+    """
+    if tournament.state != TournamentState.FINISHED or tournament.withholds:
+        return
+    totals = EntryTotals.objects.filter(entry__tournament=tournament).defer("against").in_bulk()
+    errors = _errors(Fault.objects.filter(entry__tournament=tournament))
+    teams = dict(Membership.objects.filter(course=tournament.course_id).values_list("user", "team"))
+    people = Participant.objects.filter(entry__in=totals).order_by()
+    news = {
+        user: _place(tournament, totals[entry], errors[entry] if teams.get(user) == team else [])
+        for user, entry, team in people.values_list("user", "entry", "entry__team")
+    }
+    tell(tournament.course_id, news, corrects=True)
+    Notice.objects.filter(tournament=tournament, key__startswith="error-").update(is_read=True)
+
+
+def tell_of_job(job: Job, sentence: str, match: Match | None = None) -> None:
+    """To both teams, after the event that says the same."""
+    tournament, news = job.tournament, {}
+    key = f"job-{job.pk}-{tournament.events.count()}"
+    which = f"Match {match.number} vs" if match else "Pairing vs"
+    for own, other in ((job.first, job.second), (job.second, job.first)):
+        news[own.team_id] = News(key, tournament.name, f"{which} {other.team}. {sentence}",
+                                 f"jobs/{job.pk}/", "View pairing", tournament.pk,
+                                 job.finished_at)  # fmt: skip
+    tell_teams(tournament.course_id, news)
+
+
+def _place(tournament: Tournament, totals: EntryTotals, errors: list[Error]) -> News:
+    tally = totals.tally
+    news = News(f"place-{totals.pk}", tournament.name, "Your team was removed from the tournament.",
+                f"tournaments/{tournament.slug}/", "View standings", tournament.pk,
+                tournament.finished_at)  # fmt: skip
+    if totals.rank is None:
+        return news
+    why = f"Pairings: {tally.won} won, {tally.drawn} drawn, {tally.lost} lost."
+    if errors:
+        why, news = _why(errors), replace(news, path=errors[0].path, link_words="Watch replay")
+    rank = f"Your team finished {ordinal(totals.rank)} of {totals.teams}."
+    return replace(news, sentence=f"{rank} {why}")
+
+
+def _why(errors: list[Error]) -> str:
+    matches = sum(error.matches for error in errors)
+    worst = errors[0]
+    if matches == 1:
+        return f"An error cost you 1 match ({worst.what})."
+    if len(errors) == 1:
+        return f"The same error cost you {matches} matches ({worst.what})."
+    return (
+        f"{len(errors)} different errors cost you {matches} matches."
+        f" The most frequent one ({worst.what}) cost you {worst.matches}."
+    )
+
+
+def _errors(faults: QuerySet[Fault]) -> defaultdict[int, list[Error]]:
+    """By entry, the commonest first. Two queries."""
+    alike = faults.filter(COUNTED_FAULTS).order_by().values("entry", "kind", "place")
+    counted = alike.annotate(latest=Max("pk"), matches=Count("match", distinct=True))
+    matches = {row["latest"]: row["matches"] for row in counted}
+    found = defaultdict(list)
+    latest = Fault.objects.filter(pk__in=matches).order_by("pk")
+    for fault in sorted(latest, key=lambda fault: -matches[fault.pk]):
+        found[fault.entry_id].append(Error(matches[fault.pk], fault))
+    return found

@@ -1,0 +1,21 @@
+from __future__ import annotations
+
+from django.db.models import QuerySet
+
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.visibility import shown
+
+from .mail import DEADLINE
+from .models import Notice
+
+NEWEST = 3
+
+
+def notices_of(user: int, course: Course) -> QuerySet[Notice]:
+    """The latest first; without reminders, which pages say better."""
+    own = Notice.objects.filter(shown(), user=user, course=course)
+    return own.exclude(key__startswith=DEADLINE)
+
+
+def unread(user: int, course: Course) -> QuerySet[Notice]:
+    return notices_of(user, course).filter(is_read=False)[:NEWEST]

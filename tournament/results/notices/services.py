@@ -1,0 +1,75 @@
+"""Telling people something; call it in the transaction that makes it true."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from django.db import transaction
+from django.utils import timezone
+
+from tournament.core.background import work
+from tournament.domain.accounts.models import User
+from tournament.domain.agents.models import Membership
+
+from . import mail
+from .models import MAX_SENTENCE, Notice, NoticeMail
+
+BATCH = 200
+_OLD_RANK_WORDING = re.compile(r"\d+(st|nd|rd|th) of \d+\. |Your team was taken out\.")
+
+
+@dataclass(frozen=True)
+class News:
+    """The fields of a Notice that are the same for all who get it."""
+
+    key: str
+    title: str
+    sentence: str
+    path: str
+    link_words: str
+    tournament_id: int | None = None
+    finished_at: datetime | None = None
+
+
+def tell_teams(course: int, news: Mapping[int, News]) -> None:
+    """By team, to those who are in it now."""
+    members = Membership.objects.filter(team__in=news).values_list("user", "team")
+    tell(course, {user: news[team] for user, team in members})
+
+
+def tell(course: int, news: Mapping[int, News], *, corrects: bool = False) -> None:
+    """By person. Nobody gets a key twice; if it `corrects`, theirs gets the new words, unmailed."""
+    news = {user: replace(one, sentence=one.sentence[:MAX_SENTENCE]) for user, one in news.items()}
+    people = User.objects.filter(pk__in=news, is_active=True, is_placeholder=False).in_bulk()
+    told = Notice.objects.filter(key__in={one.key for one in news.values()}).order_by("pk")
+    for notice in told.all():
+        new = news.get(notice.user_id)
+        if new and new.key == notice.key:
+            people.pop(notice.user_id, None)
+            if corrects:
+                _correct(notice, new)
+    fresh = [Notice(user_id=user, course_id=course, **vars(news[user])) for user in people]
+    Notice.objects.bulk_create(fresh, batch_size=BATCH, ignore_conflicts=True)
+    wanted = {user: news[user].key for user in people if mail.wants(people[user], news[user].key)}
+    if wanted:
+        mails = [NoticeMail(notice=one) for one in told if wanted.get(one.user_id) == one.key]
+        NoticeMail.objects.bulk_create(mails, batch_size=BATCH, ignore_conflicts=True)
+        transaction.on_commit(lambda: work.wake_next(mail.KIND))
+
+
+def _reports_a_change(stored: str, new: str) -> bool:
+    """Compare by numbers if an earlier release worded the stored notification differently."""
+    if _OLD_RANK_WORDING.match(stored):
+        return sorted(re.findall(r"\d+", stored)) != sorted(re.findall(r"\d+", new))
+    return stored != new
+
+
+def _correct(notice: Notice, news: News) -> None:
+    row = Notice.objects.filter(pk=notice.pk)
+    if _reports_a_change(notice.sentence, news.sentence):
+        row.update(**vars(news), is_read=False, told_at=timezone.now())
+    elif notice.path != news.path:
+        row.update(path=news.path)

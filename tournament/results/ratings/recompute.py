@@ -1,0 +1,172 @@
+"""Computing the ratings of a course, as background work.
+
+The matches of a tournament are read when it has changed. Strengths are fitted from the sums of all
+tournaments, so their differences are the same in whatever order results came, went or changed.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Mapping
+
+from django.db import transaction
+from django.db.models import QuerySet
+
+from tournament.core.background import work
+from tournament.domain.agents.active_version import playing
+from tournament.domain.agents.models import Agent, Team
+from tournament.domain.agents.states import AgentState
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.visibility import SETTLED
+from tournament.results.standings.aggregates import fault_counts
+
+from . import pair_counts, rank_ranges, scale
+from .bradley_terry import Strength
+from .models import Refresh, TeamRating, TournamentRating, VersionRating
+
+BATCH = 200
+
+
+def refresh(row: Refresh) -> None:
+    """The runner; it answers all that was asked for the course until now."""
+    course = row.course_id
+    others = list(Refresh.objects.filter(course=course).exclude(pk=row.pk))
+    if any(work.goes_before(other, row) for other in others):
+        work.postpone(row)
+        return
+    undone = [one for one in (row, *others) if one.state != work.WorkState.DONE]
+    changed = {one.tournament_id for one in undone if one.tournament_id}
+    tournaments = list(
+        Tournament.objects.filter(SETTLED, course=course).order_by("started_at", "pk")
+    )
+    known = set(_of(tournaments).values_list("pk", flat=True))
+    for tournament in tournaments:
+        if tournament.pk in changed or tournament.pk not in known:
+            changed.add(tournament.pk)
+            _rate(tournament).save()
+            work.keep(row)
+    # An earlier attempt may have ended between the tournaments and the strengths.
+    refitted = bool(changed) or sum(one.attempt for one in undone) > 1
+    ready = Agent.objects.filter(state=AgentState.READY)
+    lineup: list[Agent] = list(playing(Team.objects.filter(course=course), ready))
+    stored = VersionRating.objects.filter(course=course)
+    versions = list(stored.select_related("agent"))
+    if refitted:
+        versions = _versions(course, [one for one in tournaments if one.counts], lineup, versions)
+    teams = _teams(lineup, versions)
+    with transaction.atomic():
+        work.finish(row)
+        # Those that are running put themselves back, or are lost and will be run again.
+        over = [one.pk for one in others if one.state != work.WorkState.RUNNING]
+        Refresh.objects.filter(pk__in=over).delete()
+        if refitted:
+            withdrawn = changed - {one.pk for one in tournaments}
+            TournamentRating.objects.filter(pk__in=withdrawn).delete()
+            stored.delete()
+            VersionRating.objects.bulk_create(versions, batch_size=BATCH)
+        TeamRating.objects.filter(course=course).delete()
+        TeamRating.objects.bulk_create(teams, batch_size=BATCH)
+
+
+def _of(tournaments: Collection[Tournament]) -> QuerySet[TournamentRating]:
+    return TournamentRating.objects.filter(tournament__in=tournaments)
+
+
+def _rate(tournament: Tournament) -> TournamentRating:
+    """Which places are within luck is asked of its own matches alone."""
+    pairs, faults = pair_counts.pairs_of(tournament), fault_counts(tournament)
+    entries = list(tournament.entries.select_related("team"))
+    teams = {one.agent_id: one.pk for one in entries if not one.team.is_baseline}
+    found = scale.on_scale(pair_counts.add_up([pairs]), teams, (), {}).strengths
+    return TournamentRating(
+        tournament=tournament,
+        pairs=pairs,
+        faults={one.agent_id: faults[one.pk] for one in entries if one.pk in faults},
+        places=rank_ranges.ranges({teams[key]: one for key, one in found.items() if key in teams}),
+    )
+
+
+def _versions(
+    course: int, tournaments: list[Tournament], lineup: list[Agent], before: list[VersionRating]
+) -> list[VersionRating]:
+    rows = _of(tournaments).defer("places").in_bulk()
+    played: defaultdict[int, list[int]] = defaultdict(list)
+    faults: Counter[str] = Counter()
+    for number, tournament in enumerate(tournaments):
+        faults.update(rows[tournament.pk].faults)
+        for key in {key for *two, _ in rows[tournament.pk].pairs for key in two}:
+            played[key].append(number)
+    added, matches = pair_counts.add_up(rows[one.pk].pairs for one in tournaments), Counter[int]()
+    for two, ends in added.items():
+        matches.update(dict.fromkeys(two, sum(ends)))
+    agents = {
+        one.pk: one for one in Agent.objects.filter(team__course=course).select_related("team")
+    }
+    baselines = {key: agents[key] for key in played if agents[key].team.is_baseline}
+    kept = _inherited(course, baselines.values())
+    kept |= {one.pk: Strength(*one.kept) for one in before if one.kept}
+    field = [one.pk for one in lineup if not one.team.is_baseline]
+    began = [one.started_at or one.created_at for one in tournaments]
+    scaled = scale.on_scale(added, field, baselines, kept)
+    return [
+        VersionRating(
+            agent=agents[key],
+            course_id=course,
+            **strength._asdict(),
+            link=0.0 if key in baselines else scaled.link,
+            drawing=scaled.drawing,
+            matches=matches[key],
+            faults=faults[str(key)],
+            first=played[key][0],
+            last=played[key][-1],
+            first_at=began[played[key][0]],
+            last_at=began[played[key][-1]],
+            kept=kept.get(key, strength) if key in baselines else None,
+        )
+        for key, strength in scaled.strengths.items()
+    ]
+
+
+def _inherited(course: int, baselines: Collection[Agent]) -> dict[int, Strength]:
+    """The strengths that the same sources have in the latest earlier course that has any."""
+    sources = [one.sha256 for one in baselines]
+    same = VersionRating.objects.filter(agent__sha256__in=sources, course__lt=course)
+    rows = list(same.select_related("agent").order_by("course_id", "matches"))
+    found = {one.agent.sha256: one.strength for one in rows if one.course_id == rows[-1].course_id}
+    return {one.pk: found[one.sha256] for one in baselines if one.sha256 in found}
+
+
+def _teams(lineup: list[Agent], versions: list[VersionRating]) -> list[TeamRating]:
+    by_key = {one.pk: one for one in versions}
+    latest = {one.agent.team_id: one for one in sorted(versions, key=lambda one: one.last)}
+    rows = {
+        agent.team_id: _team(agent, by_key.get(agent.pk) or latest[agent.team_id])
+        for agent in lineup
+        if agent.team_id in latest
+    }
+    _place({key: row for key, row in rows.items() if not row.team.is_baseline})
+    return list(rows.values())
+
+
+def _team(agent: Agent, known: VersionRating) -> TeamRating:
+    is_own = known.pk == agent.pk
+    strength = known.strength if is_own else scale.successor_of(known.strength)
+    return TeamRating(
+        team=agent.team,
+        course_id=known.course_id,
+        version=agent.version,
+        **strength._asdict(),
+        link=known.link,
+        drawing=known.drawing,
+        matches=known.matches if is_own else 0,
+        best=0,
+        worst=0,
+        band=0,
+    )
+
+
+def _place(rows: Mapping[int, TeamRating]) -> None:
+    strengths = {key: row.strength for key, row in rows.items()}
+    ranges, bands = rank_ranges.ranges(strengths), rank_ranges.bands(strengths)
+    for key, row in rows.items():
+        (row.best, row.worst), row.band = ranges[key], bands[key]

@@ -1,0 +1,89 @@
+"""Reading ratings; nothing is fitted here."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from django.db.models import Exists, OuterRef, Q
+
+from tournament.domain.agents.models import PLAYS, Agent, Team
+from tournament.domain.agents.states import AgentState
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import Job, Tournament
+from tournament.domain.tournaments.visibility import shown
+from tournament.results.standings.aggregates import COUNTED
+from tournament.results.standings.models import EntryTotals, TeamTotals
+from tournament.results.standings.points import Tally
+from tournament.results.standings.selectors import Line, entries_of
+
+from .models import TeamRating, TournamentRating, VersionRating
+from .rank_ranges import matches_to_decide, range_words
+
+LATEST = 12
+NO_VERSION = "No submission has passed its check"
+NOT_PLAYED = "Waiting for their first published results from a rated tournament"
+TAKEN_OUT = "Removed from the tournaments that they entered"
+
+
+@dataclass(frozen=True)
+class Duel:
+    """Two teams, the stronger first; `tally` is what it did against the other in all versions."""
+
+    one: TeamRating
+    other: TeamRating
+    tally: Tally
+    jobs: list[Job]
+
+    @property
+    def percent(self) -> int:
+        return self.one.strength.percent_over(self.other.strength)
+
+    @property
+    def more_matches(self) -> int | None:
+        return matches_to_decide(self.one.strength, self.other.strength, self.one.drawing)
+
+
+def duel(ratings: Iterable[TeamRating]) -> Duel:
+    """With their jobs of the latest tournaments. Four queries."""
+    one, other = sorted(ratings, key=lambda rating: -rating.mean)
+    kept = TeamTotals.objects.filter(team=one.team).values_list("against", flat=True).first()
+    own = dict(entries_of(one.team).values_list("tournament", "pk")[:LATEST])
+    theirs = list(other.team.entries.filter(tournament__in=own).values_list("pk", flat=True))
+    ours = own.values()
+    met = Q(first__in=ours, second__in=theirs) | Q(first__in=theirs, second__in=ours)
+    jobs = Job.objects.filter(COUNTED, shown(), met).defer("spec").order_by("-pk")
+    jobs = jobs.select_related("tournament", "first__agent__team", "second__agent__team")
+    return Duel(one, other, Tally(*(kept or {}).get(str(other.pk), ())), list(jobs[:LATEST]))
+
+
+def within_luck(tournament: Tournament, lines: Iterable[Line]) -> dict[int, str]:
+    """By entry, the places that it might as well have; its own is always among them. One query."""
+    if tournament.is_live or tournament.withholds:
+        return {}
+    rated = TournamentRating.objects.filter(tournament=tournament)
+    places = rated.values_list("places", flat=True).first() or {}
+    found = ((line, places.get(str(line.entry.pk))) for line in lines)
+    return {
+        line.entry.pk: range_words(min(ends[0], line.rank), max(ends[1], line.rank))
+        for line, ends in found
+        if ends and line.rank
+    }
+
+
+def unlisted(course: Course) -> dict[str, list[Team]]:
+    """The teams that the leaderboard lacks, by the reason. One query."""
+    teams = Team.objects.filter(PLAYS, course=course).exclude(totals__tournaments__gt=0).distinct()
+    ready = Agent.objects.filter(team=OuterRef("pk"), state=AgentState.READY)
+    out = EntryTotals.objects.filter(entry__team=OuterRef("pk"), rank=None)
+    found: dict[str, list[Team]] = {}
+    for team in teams.annotate(is_ready=Exists(ready), is_out=Exists(out)):
+        why = TAKEN_OUT if team.is_out else NOT_PLAYED if team.is_ready else NO_VERSION
+        found.setdefault(why, []).append(team)
+    return found
+
+
+def latest_versions(team: Team) -> list[VersionRating]:
+    """Of those that have played, in the order in which they did. One query."""
+    rated = VersionRating.objects.filter(agent__team=team).select_related("agent")
+    return list(rated.order_by("-last")[:LATEST])[::-1]

@@ -1,0 +1,149 @@
+"""Reading tables: what finished tournaments come to is kept, live ones are added up.
+
+Each function has a fixed number of queries, however many tournaments and jobs there are.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from django.db.models import QuerySet
+
+from tournament.domain.agents.models import Team
+from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.models import Entry, Tournament
+from tournament.domain.tournaments.states import STARTED_STATES
+from tournament.domain.tournaments.visibility import not_hidden, unsettled
+from tournament.results.standings import aggregates, systems
+from tournament.results.standings.models import TeamTotals
+from tournament.results.standings.points import Played, Tally
+
+NO_TALLY = Tally()
+
+
+@dataclass(frozen=True)
+class Line:
+    """One line of a tournament's standings; `rank` is None for a team that was taken out."""
+
+    entry: Entry
+    tally: Tally
+    faults: int
+    rank: int | None
+    opponents: int = 0
+
+
+@dataclass(frozen=True)
+class Season:
+    """A team's part in one tournament."""
+
+    entry: Entry
+    tally: Tally
+    rank: int | None
+    teams: int
+
+
+@dataclass(frozen=True)
+class Opponent:
+    """What a team did against one other."""
+
+    team: Team
+    tally: Tally
+
+
+def standings(tournament: Tournament) -> list[Line]:
+    """The lines in order of their ranks, then the teams that were taken out. Four queries."""
+    entries = list(_entries(tournament))
+    if tournament.system == System.ROUND_ROBIN and all(map(_is_kept, entries)):
+        places = aggregates.places(entries, {entry.pk: entry.totals.tally for entry in entries})
+        faults = {entry.pk: entry.totals.faults for entry in entries}
+    else:
+        places = systems.places(tournament, entries, aggregates.played(tournament))
+        faults = aggregates.fault_counts(tournament)
+    by_key = {entry.pk: entry for entry in entries}
+    lines = [
+        Line(by_key[place.key], place.tally, faults.get(place.key, 0), place.rank, place.opponents)
+        for place in places
+    ]
+    out = [entry for entry in entries if not entry.is_active]
+    return lines + [Line(entry, NO_TALLY, faults.get(entry.pk, 0), None) for entry in out]
+
+
+def tables(tournament: Tournament) -> dict[str, list[Line]]:
+    """The standings as a page has them, by title: a final and each group have their own."""
+    lines = standings(tournament)
+    if tournament.system == System.ROUND_ROBIN:
+        return {"": lines}
+    found = {"": [line for line in lines if line.rank]}
+    if tournament.system == System.GROUPS:
+        by_key, entries = {line.entry.pk: line for line in lines}, [line.entry for line in lines]
+        stages = systems.stages(tournament, entries, aggregates.played(tournament))
+        found = {
+            f"Group {number}" if number else "Final": [
+                replace(by_key[place.key], tally=place.tally) for place in places
+            ]
+            for number, places in stages.items()
+        }
+    found["Baselines"] = [line for line in lines if line.rank == 0]
+    found["Removed"] = [line for line in lines if line.rank is None]
+    return {title: lines for title, lines in found.items() if lines}
+
+
+def group_tallies(tournament: Tournament, entries: list[Entry]) -> dict[int, Tally]:
+    """Return each entry's results before the final; nothing for a format without groups."""
+    if tournament.system != System.GROUPS:
+        return {}
+    return systems.group_tallies(tournament, entries, aggregates.played(tournament))
+
+
+def entries_of(team: Team) -> QuerySet[Entry]:
+    """The team's part in tournaments that are live or finished, the latest first."""
+    entries = Entry.objects.filter(not_hidden(), team=team, tournament__state__in=STARTED_STATES)
+    return entries.order_by("-tournament__started_at", "-pk")
+
+
+def history(entries: QuerySet[Entry]) -> list[Season]:
+    """These entries with the team's rank in each tournament. Four queries."""
+    own = list(entries.select_related("tournament", "agent", "totals"))
+    live = {entry.tournament for entry in own if not _is_kept(entry)}
+    fields: dict[int, list[Entry]] = {one.pk: [] for one in live}
+    for entry in Entry.objects.filter(tournament__in=live).select_related("team"):
+        fields[entry.tournament_id].append(entry)
+    jobs = aggregates.played(*live)
+    return [
+        Season(entry, entry.totals.tally, entry.totals.rank, entry.totals.teams)
+        if _is_kept(entry)
+        else _live_season(entry, fields[entry.tournament_id], jobs)
+        for entry in own
+    ]
+
+
+def head_to_head(team: Team) -> list[Opponent]:
+    """What the team did against each opponent in tournaments that started. Four queries."""
+    kept = TeamTotals.objects.filter(team=team).first()
+    table = {int(key): Tally(*numbers) for key, numbers in (kept.against if kept else {}).items()}
+    live = Entry.objects.filter(tournament__in=unsettled())
+    own = set(live.filter(team=team).values_list("pk", flat=True))
+    for opponent, tally in aggregates.against(own):
+        table[opponent] = table.get(opponent, NO_TALLY) + tally
+    opponents = Team.objects.in_bulk(table)
+    lines = [Opponent(other, table[pk]) for pk, other in opponents.items()]
+    return sorted(lines, key=lambda line: line.team.name.casefold())
+
+
+def _is_kept(entry: Entry) -> bool:
+    """No query if it was read with its totals."""
+    return hasattr(entry, "totals")
+
+
+def _live_season(entry: Entry, field: list[Entry], jobs: list[Played]) -> Season:
+    keys = {one.pk for one in field}
+    places = systems.places(entry.tournament, field, [job for job in jobs if job.first in keys])
+    ranks = {place.key: place.rank for place in places}
+    tally = next((place.tally for place in places if place.key == entry.pk), NO_TALLY)
+    return Season(
+        entry=entry, tally=tally, rank=ranks.get(entry.pk), teams=sum(map(bool, ranks.values()))
+    )
+
+
+def _entries(tournament: Tournament) -> QuerySet[Entry]:
+    return tournament.entries.select_related("team", "agent", "totals").order_by("number")

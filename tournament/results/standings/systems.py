@@ -1,0 +1,114 @@
+"""Places in each system: a round robin, Swiss rounds, groups with a final."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Sequence
+
+from django.db.models import Q
+
+from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.models import MAX_ROUNDS, Entry, Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.visibility import shown_of
+from tournament.results.standings import aggregates
+from tournament.results.standings.points import Place, Played, Tally, rank
+
+FINAL = 0
+WALKOVER = Tally(jobs=1, won=1)
+
+
+def places(tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Played]) -> list[Place]:
+    """The entries that take part in order of their ranks, each with all that it collected."""
+    table = aggregates.tallies(jobs)
+    if tournament.system == System.ROUND_ROBIN:
+        return aggregates.places(entries, table)
+    teams = [entry for entry in entries if not entry.team.is_baseline]
+    baselines = aggregates.places((entry for entry in entries if entry.team.is_baseline), table)
+    if tournament.system == System.SWISS:
+        return _swiss(tournament, teams, jobs) + baselines
+    final = stages(tournament, teams, jobs)[FINAL]
+    ahead = {place.key for place in final}
+    # Groups are compared with each other, so a removed opponent must not cost a group its wins.
+    in_groups = group_tallies(tournament, teams, jobs)
+    rest = (one for one in teams if one.pk not in ahead)
+    others = aggregates.places(rest, in_groups, by_average=True)
+    for place in final + others:
+        place.tally = table.get(place.key, Tally())
+    for place in others:
+        place.rank += len(final)
+    return final + others + baselines
+
+
+def stages(
+    tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Played]
+) -> dict[int, list[Place]]:
+    """The table of the FINAL, and that of each group by its number."""
+    early = aggregates.tallies(job for job in jobs if job.round <= tournament.rounds)
+    late = aggregates.tallies(job for job in jobs if job.round > tournament.rounds)
+    finalists = [one for one in entries if (at := one.in_final_since) and tournament.shows(at)]
+    found = {FINAL: aggregates.places(finalists, late)}
+    for group in sorted({entry.group for entry in entries} - {0}):
+        found[group] = aggregates.places((one for one in entries if one.group == group), early)
+    return found
+
+
+def group_tallies(
+    tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Played]
+) -> defaultdict[int, Tally]:
+    """Return the results before the final, with a win for each job against a removed team.
+
+    If that job was played and won, its score still counts.
+    """
+    early = [job for job in jobs if job.round <= tournament.rounds]
+    table = swiss_tallies(tournament, entries, early, before=tournament.rounds + 1)
+    if out := [one.pk for one in entries if not one.is_active]:
+        wins = Q(first__in=out, outcome="second") | Q(second__in=out, outcome="first")
+        won = tournament.jobs.filter(aggregates.VALID, shown_of(tournament), wins)
+        rows = won.filter(round__lte=tournament.rounds).values_list("first", "second", "score")
+        for first, second, score in rows:
+            table[first] += Tally(score=score)
+            table[second] += Tally(score=-score)
+    return table
+
+
+def swiss_tallies(
+    tournament: Tournament,
+    entries: Sequence[Entry],
+    jobs: Sequence[Played],
+    before: int = MAX_ROUNDS + 1,
+) -> defaultdict[int, Tally]:
+    """With a win for each round without an opponent, or with one that was taken out."""
+    table = defaultdict(Tally, aggregates.tallies(jobs))
+    free = [one.pk for one in entries for number in one.byes_in(tournament) if number < before]
+    if out := [one.pk for one in entries if not one.is_active and not one.team.is_baseline]:
+        theirs = Q(first__in=out, one_sided=False) | Q(second__in=out)
+        lost = tournament.jobs.filter(theirs, round__lt=before)
+        for paired_at, *two in lost.values_list("created_at", "first", "second"):
+            free += two if tournament.shows(paired_at) else []
+    for key in free:
+        table[key] += WALKOVER
+    return table
+
+
+def _swiss(tournament: Tournament, teams: Sequence[Entry], jobs: Sequence[Played]) -> list[Place]:
+    """Of teams with equal points, the one whose opponents have more is ahead (Buchholz).
+
+    A round without a result (a bye, an opponent that was removed, an annulled job) counts as one
+    against an opponent with the team's own points.
+    """
+    found = aggregates.places(teams, swiss_tallies(tournament, teams, jobs))
+    points = Counter({place.key: place.tally.points for place in found})
+    opponents: Counter[int] = Counter()
+    played: Counter[int] = Counter()
+    for job in jobs:
+        opponents[job.first] += points[job.second]
+        opponents[job.second] += 0 if job.one_sided else points[job.first]
+        played.update([job.first] if job.one_sided else [job.first, job.second])
+    # Until the end, a missing result may be a job that has not been played yet.
+    is_complete = tournament.state == TournamentState.FINISHED and not tournament.cutoff
+    rounds = max((place.tally.jobs for place in found), default=0) if is_complete else 0
+    for place in found:
+        unplayed = max(rounds, place.tally.jobs) - played[place.key]
+        place.opponents = opponents[place.key] + unplayed * place.tally.points
+    return rank(found)

@@ -1,0 +1,40 @@
+"""The PyMW interface that brings jobs to an official BOINC project, and home what is not for it."""
+
+from __future__ import annotations
+
+from django.conf import settings
+
+from pacman_engine import ENGINE_VERSION
+from pymw_bridge.boinc.functions.image import function_image
+from pymw_bridge.interfaces.fallback import FallbackInterface
+from pymw_bridge.interfaces.multicore import MulticoreInterface
+from pymw_bridge.interfaces.official import OfficialInterface
+from tournament.core.files import images
+from tournament.pipeline.dispatch.validate import Validator
+from tournament.volunteers.project import APPS
+
+from .interface import ENTRIES
+from .output_check import finding_in
+from .terms import terms_of
+from .validator import outcome
+
+
+def official_interface(*, workers: int, nice: int, checker: Validator) -> FallbackInterface:
+    """Hosts of a project that is not ours, and `workers` processes here for what is not for them.
+
+    They are believed as strangers are: VOLUNTEER_QUORUM of them must agree, and whatever charges a
+    team with a fault is played here. So is what nobody takes for VOLUNTEER_PATIENCE seconds. Raises
+    InterfaceException if the project takes no jobs from us.
+    """
+    hosts = OfficialInterface(
+        project=settings.PYMW_OFFICIAL_PROJECT,
+        account_key=settings.PYMW_OFFICIAL_KEY,
+        app=APPS[ENGINE_VERSION],
+        terms=terms_of,
+        entries=ENTRIES,
+        function_image=lambda: function_image(images.store()),
+        quorum=settings.VOLUNTEER_QUORUM,
+        examine=lambda task, output: outcome(checker.run(finding_in, task.call.args[0], output)),
+    )
+    server = MulticoreInterface(workers, nice=nice)
+    return FallbackInterface(hosts, server, patience=float(settings.VOLUNTEER_PATIENCE))

@@ -1,0 +1,123 @@
+"""On which terms jobs go to hosts: who may compute them, and what that takes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import datetime
+from typing import Any
+
+from django.conf import settings
+from django.db.models import Avg, Exists, OuterRef
+from django.utils import timezone
+
+from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.pinned_runtime import image_for
+from pymw_bridge.boinc.states import Reach
+from pymw_bridge.boinc.tasks.submission import Terms
+from pymw_bridge.task import Task
+from tournament.domain.agents.models import Membership
+from tournament.domain.tournaments.deadlines import end_of
+from tournament.domain.tournaments.estimate import DEFAULT_SECONDS_PER_MOVE, MATCHES_PER_JOB
+from tournament.domain.tournaments.labels import STILL_PRIVATE, to_project
+from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
+from tournament.domain.tournaments.states import JobState
+from tournament.volunteers.project import APPS
+
+MEMORY = 1.0e9  # two guests, the image's code, the worker itself
+DISK = 1.0e9
+MOST_OUTPUT = 16_000_000
+SHORTEST, LONGEST = 5.0, 3600.0
+DEADLINE_FACTOR = 20.0  # hosts pause, and have other projects
+
+
+def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
+    """The terms of these jobs, in their order; None: this server only. Four queries."""
+    jobs = _jobs([task.call.args[0]["job"] for task in tasks])
+    members = _members(jobs.values())
+    seconds = _seconds({job.tournament for job in jobs.values()})
+    now = timezone.now()
+    return [
+        _terms(task.call.args[0], jobs.get(task.call.args[0]["job"]), members, seconds, now)
+        for task in tasks
+    ]
+
+
+def reach_of(tournament: Tournament, now: datetime) -> Reach | None:
+    """Which hosts may compute a tournament's jobs that go out now; None: no host at all."""
+    if tournament.backend != METERED_BACKEND or tournament.computed_by == ComputedBy.SERVER:
+        return None
+    if (tournament.computed_by == ComputedBy.PROJECT) is not to_project():
+        return None  # who chose the one has not read what the other means
+    if tournament.computed_by == ComputedBy.DEADLINE:
+        closes = tournament.submissions_close_at
+        return Reach.VOLUNTEERS if closes is not None and end_of(closes) < now else Reach.TRUSTED
+    return Reach.TRUSTED if tournament.computed_by == ComputedBy.TRUSTED else Reach.VOLUNTEERS
+
+
+def _terms(
+    spec: dict[str, Any],
+    job: Job | None,
+    members: dict[int, set[int]],
+    seconds: dict[int, float],
+    now: datetime,
+) -> Terms | None:
+    reach = reach_of(job.tournament, now) if job is not None else None
+    if job is None or reach is None:
+        return None
+    if job.tournament.computed_by == ComputedBy.DEADLINE and vars(job)["too_early"]:
+        reach = Reach.TRUSTED
+    estimate = seconds.get(job.tournament_id) or _guess(spec)
+    estimate = min(LONGEST, max(SHORTEST, estimate))
+    own = _parties(job, members)
+    return Terms(
+        reach=reach,
+        excluded=tuple(sorted(own)),
+        delay_bound=max(settings.VOLUNTEER_DEADLINE, DEADLINE_FACTOR * estimate),
+        seconds_estimate=estimate,
+        memory_bound=MEMORY,
+        disk_bound=DISK,
+        max_output=MOST_OUTPUT,
+        label=job.key,
+        batch=job.tournament.slug,
+        private=True,
+        image=image_for(spec["backend"], spec["engine_version"], spec["runtime"]),
+        wasmtime=spec["runtime"]["wasmtime"],
+        app_name=APPS[spec["engine_version"]],
+    )
+
+
+def _parties(job: Job, members: dict[int, set[int]]) -> set[int]:
+    """Whose hosts must not play it: who is in one of the teams, and who uploaded their agents."""
+    entries = (job.first, job.second)
+    uploaders = (entry.agent.uploaded_by_id for entry in entries)
+    authors = {uploader for uploader in uploaders if uploader is not None}
+    return authors.union(*(members.get(entry.team_id, set()) for entry in entries))
+
+
+def _jobs(keys: Sequence[str]) -> dict[str, Job]:
+    early = Tournament.objects.filter(STILL_PRIVATE, pk=OuterRef("tournament"))
+    jobs = Job.objects.filter(key__in=keys).defer("spec").annotate(too_early=Exists(early))
+    return {
+        job.key: job for job in jobs.select_related("tournament", "first__agent", "second__agent")
+    }
+
+
+def _members(jobs: Collection[Job]) -> dict[int, set[int]]:
+    """By team, the people in it."""
+    teams = {team for job in jobs for team in (job.first.team_id, job.second.team_id)}
+    members: dict[int, set[int]] = {}
+    rows = Membership.objects.filter(team__in=teams).values_list("team", "user")
+    for team, user in rows:
+        members.setdefault(team, set()).add(user)
+    return members
+
+
+def _seconds(tournaments: Collection[Tournament]) -> dict[int, float]:
+    """By tournament, how long its jobs took so far, in seconds of one core."""
+    done = Job.objects.filter(tournament__in=tournaments, state=JobState.DONE)
+    means = done.order_by().values("tournament").annotate(mean=Avg("seconds"))
+    return {row["tournament"]: row["mean"] for row in means if row["mean"]}
+
+
+def _guess(spec: dict[str, Any]) -> float:
+    return float(MATCHES_PER_JOB * spec["length"] * DEFAULT_SECONDS_PER_MOVE)

@@ -1,0 +1,261 @@
+from __future__ import annotations
+
+import hmac
+import logging
+from typing import Any
+
+from django import forms
+from django.conf import settings
+from django.contrib.auth import password_validation
+from django.contrib.auth.forms import AuthenticationForm, PasswordResetForm
+from django.core.exceptions import NON_FIELD_ERRORS, ValidationError
+from django.core.mail import get_connection
+from django.db.models import Q
+from django.http import HttpRequest
+
+from tournament.classroom.password_reset import send_password_reset
+from tournament.domain.accounts import throttle
+from tournament.domain.accounts.models import MAX_SHOWN_NAME, User
+from tournament.domain.accounts.names import (
+    MAX_USERNAME,
+    clean_email,
+    clean_title,
+    clean_username,
+    same_name_key,
+)
+
+log = logging.getLogger(__name__)
+
+
+NAMES = ["first_name", "last_name"]
+FOR_GRADES = "Your full name is visible only to the course staff, who use it in grade lists."
+
+
+class SignUpForm(forms.ModelForm):
+    """Name, address, password; an invite code where the site asks for one."""
+
+    password = forms.CharField(
+        widget=forms.PasswordInput(attrs={"autocomplete": "new-password"}),
+        strip=False,
+        max_length=200,
+        help_text="Use at least 8 characters, and avoid passwords that are easy to guess.",
+    )
+    invite_code = forms.CharField(
+        max_length=100, help_text="The code that your instructor gave to the class."
+    )
+
+    class Meta:
+        model = User
+        fields = ["username", "email", *NAMES]
+        labels = {"username": "Username", "email": "Email address"}
+        help_texts = {
+            "username": f"1 to {MAX_USERNAME} letters, digits, dots, dashes or underscores."
+            " Other students can see your username.",
+            "last_name": FOR_GRADES,
+        }
+
+    def __init__(self, *args: Any, is_invited: bool = False, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.registration = "open" if is_invited else settings.REGISTRATION
+        self.fields["username"].widget.attrs.update(autocomplete="username", autocapitalize="none")
+        self.fields["email"].widget.attrs["autocomplete"] = "email"
+        if self.registration != "invite":
+            del self.fields["invite_code"]
+        if self.registration == "domain":
+            domains = " or ".join(f"@{domain}" for domain in settings.REGISTRATION_DOMAINS)
+            self.fields["email"].help_text = f"Use an address that ends in {domains}."
+
+    def clean_username(self) -> str:
+        name = clean_username(self.cleaned_data["username"])
+        if User.objects.filter(shown_key=name).exists():
+            raise ValidationError("This username is taken. Choose another one.")
+        return name
+
+    def clean_email(self) -> str:
+        email = clean_email(self.cleaned_data["email"])
+        domain = email.rpartition("@")[2]
+        if self.registration == "domain" and domain not in settings.REGISTRATION_DOMAINS:
+            raise ValidationError("Use your university email address.", code="domain")
+        return email
+
+    def clean_invite_code(self) -> str:
+        code = self.cleaned_data["invite_code"].strip()
+        if not hmac.compare_digest(code.encode(), settings.REGISTRATION_INVITE_CODE.encode()):
+            raise ValidationError(
+                "This invite code is not correct. Ask your instructor for the code."
+            )
+        return code
+
+    def _post_clean(self) -> None:
+        super()._post_clean()
+        if "username" in self.errors or "email" in self.errors:
+            # The model says the same once more, of the whole form.
+            self.errors.pop(NON_FIELD_ERRORS, None)
+        password = self.cleaned_data.get("password")
+        if password:
+            try:
+                password_validation.validate_password(password, self.instance)
+            except ValidationError as error:
+                self.add_error("password", error)
+
+    def save(self, commit: bool = True) -> User:
+        self.instance.set_password(self.cleaned_data["password"])
+        self.instance.invited = "invite_code" in self.cleaned_data
+        return super().save(commit)
+
+
+class NameForm(forms.ModelForm):
+    """How somebody is called on pages, and on lists for grades."""
+
+    class Meta:
+        model = User
+        fields = ["shown_name", *NAMES]
+        labels = {"shown_name": "Display name"}
+        help_texts = {
+            "shown_name": "You can use any alphabet. Leave blank to show your username.",
+            "last_name": FOR_GRADES,
+        }
+
+    def clean_shown_name(self) -> str:
+        name = self.cleaned_data["shown_name"]
+        name = name and clean_title(name, longest=MAX_SHOWN_NAME)
+        key = same_name_key(name)
+        others = User.objects.exclude(pk=self.instance.pk).filter(
+            Q(shown_key=key) | Q(username=key)
+        )
+        # Some databases take "zoë" for the user name "zoe".
+        if any(key in names for names in others.values_list("shown_key", "username")):
+            raise ValidationError("Someone else already uses this name. Choose another one.")
+        self.instance.shown_key = key or None
+        return name
+
+
+class SignInForm(AuthenticationForm):
+    """User name or e-mail address, and password; slows down after too many failures."""
+
+    error_messages = {
+        "invalid_login": "Incorrect username or password. Try again, or reset your password.",
+        "inactive": "This account has been deactivated. Contact your instructor.",
+        "slow": "Too many failed attempts. Try again in %(minutes)s min, or reset your password.",
+    }
+
+    def __init__(self, request: HttpRequest | None = None, *args: Any, **kwargs: Any) -> None:
+        super().__init__(request, *args, **kwargs)
+        self.fields["username"].label = "Username or email address"
+        # Longer than a user name, because an address may stand here.
+        self.fields["username"].max_length = 254
+        self.fields["username"].widget.attrs.update(maxlength=254)
+        self.fields["username"].validators = []
+
+    def clean_username(self) -> str:
+        name = self.cleaned_data["username"].strip().lower()
+        if "@" not in name:
+            return name
+        user = User.objects.filter(email=clean_email(name)).only("username").first()
+        return user.username if user else name
+
+    def clean(self) -> dict[str, Any]:
+        tried = self._tried()
+        left = throttle.wait(*tried)
+        if left is not None:
+            minutes = int(left.total_seconds() // 60) + 1
+            raise ValidationError(
+                self.error_messages["slow"], code="slow", params={"minutes": minutes}
+            )
+        try:
+            cleaned = super().clean()
+        except ValidationError:
+            throttle.count(*tried)
+            raise
+        throttle.forget(tried[0], tried[1])
+        return cleaned
+
+    def _tried(self) -> list[tuple[throttle.Limit, str]]:
+        name = self.cleaned_data.get("username", "")
+        place = throttle.place(self.request) if self.request else ""
+        return [
+            (throttle.SIGN_IN_NAME_AND_PLACE, f"{name}|{place}"),
+            (throttle.SIGN_IN_NAME, name),
+            (throttle.SIGN_IN_PLACE, place),
+        ]
+
+
+class ResetForm(PasswordResetForm):
+    """Asks for the address to send a new password to."""
+
+    request: HttpRequest | None = None
+
+    def clean_email(self) -> str:
+        email = clean_email(self.cleaned_data["email"])
+        place = throttle.place(self.request) if self.request else ""
+        tried = [(throttle.RESET_ADDRESS, email), (throttle.RESET_PLACE, place)]
+        if throttle.wait(*tried) is not None:
+            raise ValidationError(
+                "Too many reset emails have been requested. Try again in 15 minutes."
+            )
+        _require_mail_server()
+        throttle.count(*tried)
+        return email
+
+    def save(self, *args: Any, **kwargs: Any) -> None:
+        for user in self.get_users(self.cleaned_data["email"]):
+            send_password_reset(user)
+
+
+def _require_mail_server() -> None:
+    """Asked before anybody is looked up, so that the answer does not tell who has an account."""
+    try:
+        with get_connection():
+            return
+    except OSError as error:
+        log.warning("cannot connect to the mail server: %s", error)
+        raise ValidationError(
+            "The site cannot send email right now. Try again later, or ask your instructor."
+        ) from error
+
+
+class EmailForm(forms.Form):
+    """A new address, confirmed by the password."""
+
+    email = forms.EmailField(label="New email address", max_length=254)
+    password = forms.CharField(
+        label="Current password",
+        widget=forms.PasswordInput(attrs={"autocomplete": "current-password"}),
+        strip=False,
+    )
+
+    def __init__(self, user: User, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.user = user
+
+    def clean_password(self) -> str:
+        if not self.user.check_password(self.cleaned_data["password"]):
+            raise ValidationError("Incorrect password.")
+        return self.cleaned_data["password"]
+
+    def clean_email(self) -> str:
+        email = clean_email(self.cleaned_data["email"])
+        if User.objects.filter(email=email).exclude(pk=self.user.pk).exists():
+            raise ValidationError("An account with this email address already exists.")
+        return email
+
+
+class DeleteForm(forms.Form):
+    """Confirmed by the password; by the user name where the university has the password."""
+
+    proof = forms.CharField(label="Current password", widget=forms.PasswordInput, strip=False)
+
+    def __init__(self, user: User, *args: Any) -> None:
+        super().__init__(*args)
+        self.user = user
+        if not user.has_usable_password():
+            self.fields["proof"] = forms.CharField(
+                label=f"Type your username ({user.username}) to confirm"
+            )
+
+    def clean_proof(self) -> None:
+        proof = self.cleaned_data["proof"]
+        if self.user.has_usable_password() and not self.user.check_password(proof):
+            raise ValidationError("Incorrect password.")
+        if not self.user.has_usable_password() and proof != self.user.username:
+            raise ValidationError("This does not match your username.")

@@ -1,0 +1,29 @@
+from __future__ import annotations
+
+from django.urls import path
+
+from tournament.web.privacy import views as privacy
+from tournament.web.sso.views import connect
+
+from . import views
+
+app_name = "accounts"
+urlpatterns = [
+    path("accounts/", views.account, name="account"),
+    path("accounts/sign-up/", views.sign_up, name="sign_up"),
+    path("accounts/sign-in/", views.SignIn.as_view(), name="sign_in"),
+    path("accounts/sign-out/", views.SignOut.as_view(), name="sign_out"),
+    path("accounts/name/", views.change_name, name="change_name"),
+    path("accounts/email/", views.change_email, name="change_email"),
+    path("accounts/password/", views.change_password, name="change_password"),
+    path("accounts/connect/", connect, name="connect"),
+    path("accounts/data.zip", privacy.data, name="data"),
+    path("accounts/delete/", privacy.delete, name="delete"),
+    path("accounts/reset/", views.Reset.as_view(), name="reset"),
+    path("accounts/reset/sent/", views.ResetSent.as_view(), name="reset_sent"),
+    path(
+        "accounts/reset/<uidb64>/<token>/",
+        views.ResetConfirm.as_view(),
+        name="password_reset_confirm",
+    ),
+]

@@ -1,0 +1,149 @@
+from __future__ import annotations
+
+from typing import Any
+
+from django.conf import settings
+from django.contrib import messages
+from django.contrib.auth import login, update_session_auth_hash
+from django.contrib.auth import views as auth
+from django.contrib.auth.forms import PasswordChangeForm
+from django.forms import Form
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render, resolve_url
+from django.urls import reverse_lazy
+from django.utils.http import url_has_allowed_host_and_scheme
+from django.views.decorators.http import require_http_methods, require_safe
+
+from tournament.classroom import accounts
+from tournament.domain.accounts import throttle
+from tournament.domain.permissions import Resource
+from tournament.web.common.access import SignedInRequest, purpose_of, requires
+
+from .forms import EmailForm, NameForm, ResetForm, SignInForm, SignUpForm
+
+OWN = "Sign in to change your name, email address or password."
+
+
+def _next(request: HttpRequest) -> str:
+    """Where the person wanted to go, if that is a page of this site."""
+    target = request.POST.get("next") or request.GET.get("next", "")
+    ours = url_has_allowed_host_and_scheme(
+        target, allowed_hosts={request.get_host()}, require_https=request.is_secure()
+    )
+    return target if ours else resolve_url(settings.LOGIN_REDIRECT_URL)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+def sign_up(request: HttpRequest) -> HttpResponse:
+    if request.user.is_authenticated:
+        return redirect(_next(request))
+    form = SignUpForm(request.POST or None)
+    tried = (throttle.SIGN_UP_PLACE, throttle.place(request))
+    if request.method == "POST" and throttle.wait(tried) is not None:
+        form.add_error(None, "Too many sign-ups have come from your network. Try again in an hour.")
+    elif request.method == "POST" and form.is_valid():
+        throttle.count(tried)
+        login(request, form.save())
+        return redirect(_next(request))
+    target = _next(request)
+    context = {"form": form, "next": target, "purpose": purpose_of(target)}
+    return render(request, "accounts/sign_up.html", context, status=_status(form))
+
+
+@requires(Resource.ACCOUNT, OWN)
+@require_safe
+def account(request: HttpRequest) -> HttpResponse:
+    return render(request, "accounts/account.html")
+
+
+@requires(Resource.ACCOUNT, OWN)
+@require_http_methods(["GET", "HEAD", "POST"])
+def change_email(request: SignedInRequest) -> HttpResponse:
+    form = EmailForm(request.user, request.POST or None)
+    if request.method == "POST" and form.is_valid():
+        accounts.change_email(user=request.user, email=form.cleaned_data["email"])
+        messages.success(request, "Your email address has been changed.")
+        return redirect("accounts:account")
+    return render(request, "accounts/change_email.html", {"form": form}, status=_status(form))
+
+
+@requires(Resource.ACCOUNT, OWN)
+@require_http_methods(["GET", "HEAD", "POST"])
+def change_name(request: SignedInRequest) -> HttpResponse:
+    form = NameForm(request.POST or None, instance=request.user)
+    if request.method == "POST" and form.is_valid():
+        form.save()
+        messages.success(request, "Your name has been changed.")
+        return redirect("accounts:account")
+    return render(request, "accounts/change_name.html", {"form": form}, status=_status(form))
+
+
+@requires(Resource.ACCOUNT, OWN)
+@require_http_methods(["GET", "HEAD", "POST"])
+def change_password(request: SignedInRequest) -> HttpResponse:
+    form = PasswordChangeForm(request.user, request.POST or None)
+    form.fields["old_password"].label = "Current password"
+    _label_new_password(form)
+    if request.method == "POST" and form.is_valid():
+        update_session_auth_hash(request, form.save())
+        messages.success(request, "Your password has been changed.")
+        return redirect("accounts:account")
+    return render(request, "accounts/change_password.html", {"form": form}, status=_status(form))
+
+
+def _label_new_password(form: Form) -> None:
+    """Give the forms that change and reset a password the same wording."""
+    first, second = form.fields["new_password1"], form.fields["new_password2"]
+    first.help_text = "Use at least 8 characters, and avoid passwords that are easy to guess."
+    second.label, second.help_text = "Confirm new password", ""
+
+
+def _status(form: Form) -> int:
+    return 422 if form.is_bound and form.errors else 200
+
+
+class SignIn(auth.LoginView):
+    template_name = "accounts/sign_in.html"
+    authentication_form = SignInForm
+    redirect_authenticated_user = True
+
+    def get_context_data(self, **more: Any) -> dict[str, Any]:
+        context = super().get_context_data(**more)
+        return {**context, "purpose": purpose_of(context["next"])}
+
+    def form_invalid(self, form: Form) -> HttpResponse:
+        return self.render_to_response(self.get_context_data(form=form), status=422)
+
+
+class SignOut(auth.LogoutView):
+    http_method_names = ["post"]
+
+
+class Reset(auth.PasswordResetView):
+    template_name = "accounts/reset.html"
+    form_class = ResetForm
+    success_url = reverse_lazy("accounts:reset_sent")
+
+    def get_form(self, form_class: type[Form] | None = None) -> Form:
+        form = super().get_form(form_class)
+        form.request = self.request
+        form.fields["email"].label = "Email address"
+        return form
+
+
+class ResetSent(auth.PasswordResetDoneView):
+    template_name = "accounts/reset_sent.html"
+
+
+class ResetConfirm(auth.PasswordResetConfirmView):
+    template_name = "accounts/reset_confirm.html"
+    success_url = reverse_lazy("accounts:sign_in")
+
+    def get_form(self, form_class: type[Form] | None = None) -> Form:
+        form = super().get_form(form_class)
+        _label_new_password(form)
+        return form
+
+    def form_valid(self, form: Any) -> HttpResponse:
+        messages.success(self.request, "Your password has been reset. You can now sign in.")
+        return super().form_valid(form)

@@ -1,0 +1,159 @@
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from django import forms
+from django.conf import settings
+from django.core.exceptions import ValidationError
+
+from pacman_engine.agents import good_team_names
+from pacman_engine.teams.upload.archive import ArchiveError, Limits, our_team, read_upload
+from pacman_engine.teams.upload.junk import ASIDE_SUFFIXES, JUNK_FOLDERS
+from pacman_engine.teams.upload.unzip import megabytes
+from tournament.classroom.teams.membership import MAX_MEMBERS
+from tournament.domain.accounts.names import clean_title
+from tournament.domain.agents.models import MAX_TEAM_NAME, Team
+from tournament.domain.agents.people import COUNTED, people
+from tournament.domain.agents.selectors import teams_matching
+from tournament.web.common.number_fields import IntegerField
+
+CONSENT = (
+    "I agree that this code may run on the course's computers and, in tournaments that use"
+    " volunteers, on volunteers' computers."
+)
+
+
+class TeamForm(forms.Form):
+    name = forms.CharField(
+        label="Team name",
+        max_length=200,
+        help_text=f"Up to {MAX_TEAM_NAME} characters. The name is public.",
+    )
+
+    def clean_name(self) -> str:
+        return clean_title(self.cleaned_data["name"], longest=MAX_TEAM_NAME)
+
+
+class MergeForm(forms.Form):
+    into = forms.ModelChoiceField(
+        Team.objects.none(),
+        label="Merge into",
+        empty_label="Choose a team",
+        help_text="All members move to the selected team. Submissions and results are not moved,"
+        " and the staff can still see them on this page.",
+    )
+
+    def __init__(self, *args: Any, team: Team) -> None:
+        super().__init__(*args)
+        self.fields["into"].queryset = teams_matching("", team.course_id).exclude(pk=team.pk)
+
+
+class MemberForm(forms.Form):
+    person = forms.ModelChoiceField(
+        None, label="Add a student without a team", empty_label="Choose a student"
+    )
+
+    def __init__(self, *args: Any, team: Team) -> None:
+        super().__init__(*args)
+        self.fields["person"].queryset = people(team.course_id, "alone").filter(COUNTED)
+
+
+class LotForm(forms.Form):
+    size = IntegerField(label="Team size", min_value=1, max_value=MAX_MEMBERS, initial=2)
+    roster_only = forms.BooleanField(label="Only students on the roster", required=False)
+
+
+class BaselineForm(TeamForm):
+    """Gives `name`, `archive` and `filename`."""
+
+    name = forms.CharField(
+        max_length=200,
+        help_text="To update an existing baseline, enter its name.",
+    )
+    shipped = forms.ChoiceField(
+        label="Sample team",
+        required=False,
+        choices=lambda: [("", "None"), *((name, name) for name in good_team_names())],
+    )
+    file = forms.FileField(label="Or upload a .py or .zip file", required=False, max_length=1000)
+
+    def clean(self) -> dict[str, Any]:
+        shipped, file = self.cleaned_data.pop("shipped", ""), self.cleaned_data.pop("file", None)
+        limits = Limits(upload_bytes=settings.UPLOAD_MAX_BYTES)
+        if bool(shipped) == bool(file):
+            most = megabytes(limits.upload_bytes)
+            raise ValidationError(f"Either choose a sample team or upload a file (up to {most}).")
+        try:
+            archive = read_upload(file.read(), file.name, limits) if file else our_team(shipped)
+        except ArchiveError as error:
+            raise ValidationError(error.sentence) from error
+        return {**self.cleaned_data, "archive": archive, "filename": file.name if file else shipped}
+
+
+class InviteForm(forms.Form):
+    who = forms.CharField(label="Username or email address", max_length=254)
+
+
+class UploadForm(forms.Form):
+    """The file and the consent; what is in the file is looked at by the upload service.
+
+    `main` is asked for only where that service finds several that could play.
+    """
+
+    file = forms.FileField(
+        label="A .py file, or a .zip file with all your files",
+        allow_empty_file=True,
+        max_length=1000,
+        error_messages={"required": "Choose a file to submit."},
+    )
+    main = forms.CharField(label="Main file", required=False, max_length=1000, widget=forms.Select)
+    consent = forms.BooleanField(
+        label=CONSENT,
+        error_messages={"required": "Tick this box to allow the site to run your code."},
+    )
+
+    choices: list[str] = []
+
+    def __init__(self, *args: Any, was_too_large: bool = False, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if was_too_large:
+            self.fields["file"].error_messages["required"] = self.too_large
+
+    @property
+    def most(self) -> int:
+        """Bytes that a file may have."""
+        return int(settings.UPLOAD_MAX_BYTES)
+
+    @property
+    def too_large(self) -> str:
+        """What is said of a larger one, by the site or by the page before it sends anything."""
+        limit = megabytes(self.most)
+        return f"The file is larger than {limit}. Remove any files that your agent does not need."
+
+    @property
+    def for_people(self) -> str:
+        """Endings of files that the page need not send, unless the code asks for them."""
+        return " ".join(sorted({*ASIDE_SUFFIXES, ".exe", ".dll"}))
+
+    @property
+    def junk(self) -> str:
+        """Folders that the page need not look into, dropped or in a zip."""
+        return " ".join(sorted(JUNK_FOLDERS))
+
+    def clean_file(self) -> Any:
+        if len(self.files.getlist("file")) > 1:
+            raise ValidationError("You can upload only one file. Put your files in a .zip file.")
+        return self.cleaned_data["file"]
+
+    def refuse(self, sentence: str, choices: Sequence[str] = ()) -> None:
+        """Shows why the file was not taken, and lets people choose what is to play."""
+        self.add_error("file", ValidationError(sentence))
+        if choices:
+            self.choices = list(choices)
+            shown = [("", "Choose a file"), *((name, name) for name in choices)]
+            self.fields["main"].widget.choices = shown
+
+    def first_error(self) -> str:
+        """One sentence for a reader who sees only one."""
+        return next(iter(self.errors.values()))[0]

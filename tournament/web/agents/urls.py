@@ -1,0 +1,51 @@
+from __future__ import annotations
+
+from django.urls import path
+
+from tournament.web.courses.views import people
+
+from .views import baselines, instructor, invitations, matches, placing, team, uploads
+
+_MATCH = "agents/<int:pk>/matches/<int:number>/"
+
+app_name = "agents"
+urlpatterns = [
+    path("my-team/", team.my_team, name="my_team"),
+    path("my-team/status/", team.status, name="status"),
+    path("my-team/versions/", team.versions, name="versions"),
+    path("my-team/found/", team.found, name="found"),
+    path("my-team/leave/", team.leave, name="leave"),
+    path("my-team/upload/", uploads.send, name="upload"),
+    path("my-team/invite/", invitations.send, name="invite"),
+    path("memberships/<int:pk>/remove/", team.remove, name="remove"),
+    path("invitations/<int:pk>/answer/", invitations.answer, name="answer"),
+    path("invitations/<int:pk>/revoke/", invitations.revoke, name="revoke"),
+    path("invitations/<str:token>/", invitations.by_link, name="invitation"),
+    path("teams/<slug:slug>/", team.team, name="team"),
+    path("teams/<slug:slug>/give/", invitations.give, name="give"),
+    path("teams/<slug:slug>/add/", placing.add, name="add"),
+    path("teams/<slug:slug>/rename/", placing.rename, name="rename"),
+    path("teams/<slug:slug>/merge/", placing.merge, name="merge"),
+    path("teams/<slug:slug>/retire/", baselines.retire, name="retire"),
+    path("memberships/<int:pk>/lead/", placing.make_lead, name="make_lead"),
+    path("agents/<int:pk>/", uploads.report, name="agent"),
+    path("agents/<int:pk>/report/", uploads.report_part, name="report"),
+    path("agents/<int:pk>/source/", uploads.source, name="source"),
+    path("agents/<int:pk>/film.gif", uploads.film, name="film"),
+    path("agents/<int:pk>/choose/", team.choose, name="choose"),
+    path("agents/<int:pk>/again/", uploads.again, name="again"),
+    path("agents/<int:pk>/publish/", uploads.publish, name="publish"),
+    path(_MATCH, matches.match, name="match"),
+    path(f"{_MATCH}film.json", matches.film, name="match_film"),
+    path(f"{_MATCH}notes-<str:side>.json", matches.notes, name="match_notes"),
+    path(f"{_MATCH}proof.json", matches.proof, name="match_proof"),
+    path("instructor/", instructor.overview, name="instructor"),
+    path("instructor/work/again/", instructor.work_again, name="work_again"),
+    path("instructor/teams/", instructor.teams, name="teams"),
+    path("instructor/teams/draw/", placing.draw, name="draw"),
+    path("instructor/baselines/", baselines.index, name="baselines"),
+    path("instructor/teams.csv", instructor.teams_table, {"form": "csv"}, name="teams_csv"),
+    path("instructor/teams.xlsx", instructor.teams_table, {"form": "xlsx"}, name="teams_xlsx"),
+    path("instructor/people/", people.index, name="people"),
+    path("instructor/people/promote/", people.promote, name="promote"),
+]

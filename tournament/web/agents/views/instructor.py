@@ -1,0 +1,108 @@
+"""The instructor's pages: is it going well, and what needs me?"""
+
+from __future__ import annotations
+
+import re
+
+from django.contrib import messages
+from django.core.paginator import Paginator
+from django.db.models import Count, Q
+from django.http import Http404, HttpRequest, HttpResponse
+from django.http.response import HttpResponseBase
+from django.shortcuts import redirect, render
+from django.template.defaultfilters import pluralize
+from django.utils.cache import patch_cache_control
+from django.views.decorators.http import require_POST, require_safe
+
+from tournament.core.background import work
+from tournament.core.background.stalled import backlogs
+from tournament.core.files.downloads import download
+from tournament.domain.agents import selectors
+from tournament.domain.agents.models import Team
+from tournament.domain.agents.people import COUNTED, people
+from tournament.domain.permissions import Resource
+from tournament.results.agent_status import failing
+from tournament.results.exports.tables import KINDS, write_everybody
+from tournament.web.agents.forms import LotForm
+from tournament.web.common.access import may, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.common.todo import needs_of
+from tournament.web.stalls import report
+
+PER_PAGE = 50
+
+
+@requires(Resource.STAFF)
+@require_safe
+def overview(request: HttpRequest) -> HttpResponse:
+    course = course_of(request)
+    ready = list(selectors.ready_agents(course))
+    absent = Count("pk", filter=Q(user__is_placeholder=True))
+    context = {
+        **people(course).filter(COUNTED).aggregate(people=Count("pk"), absent=absent),
+        "teams": course.teams.filter(is_baseline=False).count(),
+        "ready": len(ready),
+        "failing": _fail(len(failing(ready))),
+        "checks": selectors.check_counts(),
+        "needs": needs_of(course) if may(request, Resource.MANAGE) else report.of_course(course),
+        "backlogs": [one for one in backlogs() if one.failed and not one.is_email],
+        "failed": selectors.failed_checks(course)[:20],
+        "tab": "overview",
+    }
+    return render(request, "agents/instructor/overview.html", context)
+
+
+def _fail(number: int) -> str:
+    """How many of the ready agents are known to fail; empty if none is."""
+    return f"{number} crashing" if number else ""
+
+
+@requires(Resource.MANAGE)
+@require_POST
+def work_again(request: HttpRequest) -> HttpResponse:
+    """Tries all failed pieces of one kind of background work again."""
+    kind = request.POST.get("kind", "")
+    if kind not in {known.name for known in work.kinds()}:
+        raise Http404("Unknown kind of background task.")
+    count = work.retry_all(kind)
+    messages.success(request, f"{count} background task{pluralize(count)} requeued.")
+    return redirect("agents:instructor")
+
+
+@requires(Resource.STAFF)
+@require_safe
+def teams(request: HttpRequest) -> HttpResponse:
+    words = request.GET.get("q", "").strip()[:100]
+    course = course_of(request)
+    pages = Paginator(sorted(selectors.teams_matching(words, course), key=_in_order), PER_PAGE)
+    page = pages.get_page(request.GET.get("page"))
+    lines = selectors.team_lines(page)
+    context = {
+        "page": page,
+        "lines": lines,
+        "failing": failing(line.latest for line in lines if line.latest),
+        "words": words,
+        "alone": people(course, "alone").filter(COUNTED).count(),
+        "lot": LotForm(initial={"roster_only": course.enrolments.filter(on_roster=True).exists()}),
+        "tab": "teams",
+    }
+    return render(request, "agents/instructor/teams.html", context)
+
+
+def _in_order(team: Team) -> str:
+    """Team 2 comes before Team 10."""
+    return re.sub(r"\d+", lambda number: number[0].zfill(9), team.name_key)
+
+
+@requires(Resource.STAFF)
+@require_safe
+def teams_table(request: HttpRequest, form: str) -> HttpResponseBase:
+    """Who is in which team."""
+    response = download(
+        request,
+        lambda: write_everybody(form, course_of(request)),
+        name=f"teams.{form}",
+        kind=KINDS[form],
+    )
+    patch_cache_control(response, no_store=True)
+    return response

@@ -1,0 +1,117 @@
+"""Sending, answering and withdrawing invitations."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.http import Http404, HttpRequest, HttpResponse
+from django.http.response import HttpResponseBase
+from django.shortcuts import get_object_or_404, redirect, render
+from django.views.decorators.http import require_http_methods, require_POST
+
+from tournament.classroom.teams import invitations
+from tournament.core.background.work import WorkState
+from tournament.core.errors import Refusal
+from tournament.domain.agents import selectors
+from tournament.domain.agents.models import Invitation, Team, TeamInvitationMail
+from tournament.domain.permissions import Resource, require
+from tournament.web.agents.forms import InviteForm, UploadForm
+from tournament.web.common.access import SignedInRequest, purpose, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.common.messages import told
+
+from .team import HELD, held_invitation, team_page
+
+
+@requires(Resource.ACCOUNT)
+@require_POST
+def send(request: SignedInRequest) -> HttpResponse:
+    team = selectors.team_of(request.user, course_of(request))
+    if team is None:
+        return redirect("agents:my_team")
+    form = InviteForm(request.POST)
+    if form.is_valid():
+        who = form.cleaned_data["who"]
+        try:
+            invitation = invitations.invite(team=team, by=request.user, who=who)
+            _report(request, invitation)
+            return redirect("agents:my_team")
+        except Refusal as refusal:
+            form.add_error("who", str(refusal))
+    return team_page(request, team, UploadForm(), form, status=422)
+
+
+@requires(Resource.TEAMS)
+@require_POST
+def give(request: SignedInRequest, slug: str) -> HttpResponse:
+    """Staff invites somebody into a team that nobody is in any more."""
+    team = get_object_or_404(Team, slug=slug, memberships=None, is_baseline=False)
+    form = InviteForm(request.POST)
+    with told(request):
+        who = form.cleaned_data["who"] if form.is_valid() else ""
+        _report(request, invitations.invite(team=team, by=request.user, who=who))
+    return redirect(team)
+
+
+def _report(request: HttpRequest, invitation: Invitation) -> None:
+    failed = TeamInvitationMail.objects.filter(invitation=invitation, state=WorkState.FAILED)
+    if invitation.invitee:
+        sent = f"Invitation sent. {invitation.invitee} can accept it on the My team page."
+        messages.success(request, sent)
+    elif mail := failed.first():
+        result = "may not have arrived" if mail.is_unconfirmed else "could not be sent"
+        advice = f"Send them this link yourself: {invitation.link}"
+        messages.warning(request, f"The email to {invitation.email} {result}. {advice}")
+    else:
+        messages.success(request, f"An invitation is on its way to {invitation.email}.")
+
+
+def _told(token: str) -> str:
+    """Who invites, into what: for the pages where one signs in or up."""
+    invitation = invitations.from_token(token)
+    return invitations.words(invitation) if invitation and invitation.is_open else ""
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@purpose(_told)
+def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
+    """The page that a link leads to, also before signing in; answering is a POST to it."""
+    invitation = invitations.from_token(token)
+    if invitation is None:
+        raise Http404
+    if request.method == "POST":
+        return _answer(request, invitation)
+    # Whoever signs up by another way than this page finds it all the same.
+    request.session[HELD] = invitation.pk
+    context = {"invitation": invitation, "words": invitations.words(invitation)}
+    return render(request, "agents/invitation.html", context)
+
+
+@requires(Resource.ACCOUNT)
+@require_POST
+def answer(request: SignedInRequest, pk: int) -> HttpResponseBase:
+    """The answer of somebody who found the invitation under My team."""
+    theirs = selectors.addressed_to(request.user, held_invitation(request))
+    return _answer(request, get_object_or_404(Invitation, theirs, pk=pk))
+
+
+@requires(Resource.ACCOUNT)
+def _answer(request: SignedInRequest, invitation: Invitation) -> HttpResponse:
+    with told(request):
+        if request.POST.get("answer") == "accept":
+            team = invitations.accept(invitation=invitation, user=request.user)
+            messages.success(request, f"Welcome to {team}.")
+        else:
+            invitations.decline(invitation=invitation, user=request.user)
+            messages.success(request, "Invitation declined.")
+    return redirect("agents:my_team")
+
+
+@requires(Resource.ACCOUNT)
+@require_POST
+def revoke(request: HttpRequest, pk: int) -> HttpResponse:
+    invitation = get_object_or_404(Invitation.objects.select_related("team"), pk=pk)
+    require(request.user, Resource.UPLOAD, invitation.team)
+    with told(request):
+        invitations.revoke(invitation=invitation)
+        messages.success(request, "Invitation revoked.")
+    return redirect("agents:my_team")

@@ -1,0 +1,281 @@
+"""My team, and what everybody sees of a team."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+from django.contrib import messages
+from django.core.exceptions import ValidationError
+from django.core.paginator import Paginator
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
+
+from tournament.classroom.teams import membership
+from tournament.core.errors import Refusal
+from tournament.domain.agents import selectors
+from tournament.domain.agents.models import Agent, Membership, Team
+from tournament.domain.agents.people import places_for
+from tournament.domain.courses.enrolment import ARCHIVED, why_not_in
+from tournament.domain.permissions import Resource, allowed, require
+from tournament.domain.tournaments.selectors import recent_jobs
+from tournament.domain.tournaments.team_deadlines import cups_of, too_late
+from tournament.pipeline.submissions import activation
+from tournament.pipeline.submissions.uploads import open_checks
+from tournament.results import forfeits
+from tournament.results.agent_status import failing
+from tournament.results.notices.selectors import unread
+from tournament.results.ratings.leaderboard import LeaderboardLine, leaderboard
+from tournament.results.ratings.selectors import latest_versions
+from tournament.results.standings.selectors import Season, entries_of, head_to_head, history
+from tournament.web.agents.check_progress import place_of, steps_of
+from tournament.web.agents.forms import InviteForm, MemberForm, MergeForm, TeamForm, UploadForm
+from tournament.web.agents.trial_progress import whole_matches
+from tournament.web.common.access import SignedInRequest, may, requires
+from tournament.web.common.current_course import course_of, part_of
+from tournament.web.common.messages import told
+from tournament.web.standings import rating_plots
+
+MY_TEAM = "You need an account to create or join a team, submit agents and see your results."
+UNTIL = (
+    "The next submission that passes its check will become active instead."
+    " Tournaments that have started or are past their deadline are not affected."
+)
+HELD = "invitation"
+SHOWN_VERSIONS = 10
+SHOWN_JOBS = 6
+SHOWN_SEASONS = 20
+
+
+@requires(Resource.ACCOUNT, MY_TEAM)
+@require_safe
+def my_team(request: SignedInRequest) -> HttpResponse:
+    team = selectors.team_of(request.user, course_of(request))
+    if team is None:
+        return no_team(request, TeamForm())
+    agreed = Agent.objects.filter(uploaded_by=request.user).exists()
+    return team_page(request, team, UploadForm(initial={"consent": agreed}), InviteForm())
+
+
+def held_invitation(request: HttpRequest) -> int | None:
+    """The key of the invitation whose link was opened in this browser, signed in or not."""
+    held: int | None = request.session.get(HELD)
+    return held
+
+
+def no_team(request: SignedInRequest, form: TeamForm, status: int = 200) -> HttpResponse:
+    """The page of somebody without a team: found one or accept an invitation."""
+    course = course_of(request)
+    closed = ARCHIVED.format(course) if course.archived_at else why_not_in(course, request.user)
+    context = {
+        "form": form,
+        "invitations": selectors.invitations_for(request.user, held_invitation(request), course),
+        "roster_places": places_for(request.user),
+        "may_enrol": not closed and not part_of(request).role,
+        "closed": closed or ("" if course.students_choose_teams else membership.BY_STAFF),
+    }
+    return render(request, "agents/no_team.html", context, status=status)
+
+
+def team_page(
+    request: HttpRequest, team: Team, upload: UploadForm, invite: InviteForm, status: int = 200
+) -> HttpResponse:
+    """The page of a member; the forms may come back with their errors."""
+    members = list(selectors.members(team))
+    course, lines = course_of(request), leaderboard(course=team.course_id)
+    record = record_context(team, lines)
+    versions = versions_context(team)
+    context = {
+        **status_context(team, lines, versions["versions"]),
+        **versions,
+        "members": members,
+        "is_lead": any(m.is_lead and m.user_id == request.user.pk for m in members),
+        "is_free": course.students_choose_teams and not course.archived_at,
+        "places_left": membership.MAX_MEMBERS - len(members),
+        "invitations": selectors.open_invitations(team),
+        "notices": unread(request.user.pk, course),
+        "upload": upload,
+        "sender": sender_of(request, team),
+        "invite": invite,
+        **record,
+        **outcome_context(record["seasons"]),
+    }
+    return render(request, "agents/my_team.html", context, status=status)
+
+
+def sender_of(request: HttpRequest, team: Team) -> str:
+    """For whom a page was made: it must not hand in for whoever signs in after that."""
+    return f"{request.user.pk}.{team.pk}"
+
+
+def record_context(
+    team: Team, lines: list[LeaderboardLine], page: str | None = None
+) -> dict[str, Any]:
+    """What the team has played: its strength, a page of its tournaments, its latest jobs."""
+    found = Paginator(entries_of(team), SHOWN_SEASONS).get_page(page)
+    rated = [line.rating for line in lines if line.rating]
+    own = next((one for one in rated if one.pk == team.pk), None)
+    baselines = [one for one in rated if one.team.is_baseline and one.pk != team.pk]
+    return {
+        "page": found,
+        "seasons": history(found.object_list),
+        "rating": own,
+        "history": own and rating_plots.history(latest_versions(team), baselines),
+        "recent": recent_jobs(team, SHOWN_JOBS),
+    }
+
+
+def outcome_context(seasons: list[Season]) -> dict[str, Any]:
+    """What the latest of these tournaments (given latest first) was to the team. One query."""
+    latest = seasons[0] if seasons else None
+    return {"latest": latest, "lost": forfeits.in_season(latest) if latest else None}
+
+
+def status_context(
+    team: Team, lines: list[LeaderboardLine], versions: Iterable[Agent] = ()
+) -> dict[str, Any]:
+    """What the live status of the team's last version shows; `lines` is the whole leaderboard.
+
+    `versions` are others on the same page.
+    """
+    latest = selectors.latest_agent(team)
+    whole = whole_matches(latest) if latest else None
+    cups = cups_of(team, latest)
+    return {
+        "team": team,
+        "agent": latest,
+        "steps": steps_of(latest.check_row) if latest else [],
+        **playing_context(team),
+        "cups": [cup for cup in cups if not cup.is_open],
+        "late": too_late(cups, latest),
+        "coming_cups": [cup for cup in cups if cup.is_open],
+        "place": next((line for line in lines if line.team.pk == team.pk), None),
+        "places": sum(bool(line.rank) for line in lines),
+        "whole": whole,
+        "failing": failing({*versions, latest} if latest else ()),
+        "lost_whole": forfeits.in_trial(latest) if latest else None,
+        "queued": place_of(latest.check_row) if latest else None,
+        "live": open_checks(team) or (whole is not None and whole.live),
+    }
+
+
+def playing_context(team: Team) -> dict[str, Any]:
+    """The version that plays, and the newer one that would if the team had not chosen."""
+    playing = selectors.playing_agent(team)
+    was_chosen = playing is not None and playing.chosen == playing.pk
+    passed_over = selectors.latest_ready_agent(team) if was_chosen else None
+    return {"playing": playing, "passed_over": passed_over}
+
+
+def versions_context(team: Team) -> dict[str, Any]:
+    """The latest versions for the table of a member."""
+    found = list(selectors.versions(team)[: SHOWN_VERSIONS + 1])
+    return {
+        "versions": found[:SHOWN_VERSIONS],
+        "more_versions": len(found) > SHOWN_VERSIONS,
+        "may_choose": True,
+    }
+
+
+@requires(Resource.ACCOUNT)
+@require_safe
+def versions(request: SignedInRequest) -> HttpResponse:
+    """The live table of versions on My team."""
+    team = selectors.team_of(request.user, course_of(request))
+    if team is None:
+        return HttpResponse(status=404)
+    shown = versions_context(team)
+    context = {
+        "team": team,
+        "live": open_checks(team),
+        "playing": selectors.playing_agent(team),
+        **shown,
+        "failing": failing(shown["versions"]),
+    }
+    return render(request, "agents/versions.html", context)
+
+
+@requires(Resource.ACCOUNT)
+@require_safe
+def status(request: SignedInRequest) -> HttpResponse:
+    """The live part of My team."""
+    team = selectors.team_of(request.user, course_of(request))
+    if team is None:
+        return HttpResponse(status=404)
+    return render(
+        request, "agents/status.html", status_context(team, leaderboard(course=team.course_id))
+    )
+
+
+@require_POST
+def choose(request: SignedInRequest, pk: int) -> HttpResponse:
+    """Lets a version play."""
+    agent = get_object_or_404(Agent.objects.select_related("team"), pk=pk)
+    require(request.user, Resource.UPLOAD, agent.team)
+    with told(request):
+        activation.choose(agent=agent, user=request.user)
+        messages.success(request, f"v{agent.version} is now your active submission. {UNTIL}")
+    return redirect("agents:my_team")
+
+
+@requires(Resource.ACCOUNT)
+@require_POST
+def found(request: SignedInRequest) -> HttpResponse:
+    form = TeamForm(request.POST)
+    if form.is_valid():
+        try:
+            membership.found_team(
+                user=request.user, name=form.cleaned_data["name"], course=course_of(request)
+            )
+            return redirect("agents:my_team")
+        except (Refusal, ValidationError) as error:
+            form.add_error("name", str(error))
+    return no_team(request, form, 422)
+
+
+@requires(Resource.ACCOUNT)
+@require_POST
+def leave(request: SignedInRequest) -> HttpResponse:
+    with told(request):
+        team = membership.leave(user=request.user, course=course_of(request))
+        kept = "" if team.memberships.exists() else " You can rejoin it within a year."
+        messages.success(request, f"You have left {team}.{kept}")
+    return redirect("agents:my_team")
+
+
+@requires(Resource.ACCOUNT)
+@require_POST
+def remove(request: SignedInRequest, pk: int) -> HttpResponse:
+    member = get_object_or_404(Membership.objects.select_related("team", "user"), pk=pk)
+    if not may(request, Resource.TEAMS):
+        require(request.user, Resource.UPLOAD, member.team)
+    with told(request):
+        membership.remove(member=member, by=request.user)
+        messages.success(request, f"{member.user} has been removed from {member.team}.")
+    back = part_of(request).team == member.team_id
+    return redirect("agents:my_team") if back else redirect(member.team)
+
+
+@require_http_methods(["GET", "HEAD"])
+def team(request: HttpRequest, slug: str) -> HttpResponse:
+    """The public page of a team; its versions are shown to its members and instructors only."""
+    team = get_object_or_404(Team, slug=slug)
+    require(request.user, Resource.STANDINGS)
+    inside = allowed(request.user, Resource.LOGS, team)
+    versions = selectors.versions(team) if inside else None
+    context = {
+        "team": team,
+        "members": selectors.members(team),
+        "playing": selectors.playing_agent(team),
+        "versions": versions,
+        "failing": failing(versions or []),
+        "may_choose": allowed(request.user, Resource.UPLOAD, team),
+        "give": InviteForm(),
+        "rename": TeamForm(initial={"name": team.name}),
+        "merge": MergeForm(team=team),
+        "add": MemberForm(team=team),
+        **record_context(team, leaderboard(course=team.course_id), request.GET.get("page")),
+        "opponents": head_to_head(team),
+    }
+    return render(request, "agents/team.html", context)

@@ -1,0 +1,177 @@
+"""Uploading a version; its check report, source and film."""
+
+from __future__ import annotations
+
+from contextlib import nullcontext
+from threading import Lock
+
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponse, JsonResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.urls import reverse
+from django.utils.http import content_disposition_header
+from django.views.decorators.http import require_POST, require_safe
+
+from pacman_engine.teams.upload.archive import ArchiveError
+from tournament.core.errors import Refusal
+from tournament.core.files import store
+from tournament.domain.agents import publishing, selectors
+from tournament.domain.agents.models import Agent, Team
+from tournament.domain.permissions import Resource, require
+from tournament.domain.tournaments.models import Tournament
+from tournament.pipeline.controls import refuse_during_extension
+from tournament.pipeline.submissions.checks import check_again
+from tournament.pipeline.submissions.uploads import upload
+from tournament.results.agent_status import failing
+from tournament.web.agents.check_progress import place_of, steps_of
+from tournament.web.agents.forms import InviteForm, UploadForm
+from tournament.web.agents.trial_progress import whole_matches
+from tournament.web.common.access import SignedInRequest, purpose, requires
+from tournament.web.common.current_course import course_of, part_of
+from tournament.web.common.messages import told
+from tournament.web.common.time_plot import TimeUse, time_plot
+from tournament.web.common.upload_handler import IN_MEMORY
+
+from .matches import FOR_THE_TEAM
+from .team import sender_of, team_page
+
+_LARGE = Lock()  # one large file at a time is read into memory
+
+NO_TEAM = "Create or join a team before you submit."
+ELSEWHERE = (
+    "Nothing was submitted, because this page was opened for a different account or team. You are"
+    " now signed in as {user}, in the team {team}. To submit for this team, choose the file again."
+)
+
+
+@requires(Resource.ACCOUNT)
+@require_POST
+def send(request: SignedInRequest) -> HttpResponse:
+    """Takes an upload; answers in JSON to the script of the drop zone, else with pages."""
+    scripted = "application/json" in request.headers.get("Accept", "")
+    team = selectors.team_of(request.user, course_of(request))
+    if team is None and scripted:
+        return JsonResponse({"error": NO_TEAM, "reload": True}, status=422)
+    if team is None:
+        messages.error(request, NO_TEAM)
+        return redirect("agents:my_team")
+    form = UploadForm(request.POST, request.FILES, was_too_large=_was_too_large(request))
+    strange = request.POST.get("sender", "") not in ("", sender_of(request, team))
+    if strange:
+        form.refuse(ELSEWHERE.format(user=request.user, team=team))
+    agent = _take(request, team, form)
+    if agent is None and scripted:
+        answer = {"error": form.first_error(), "reload": strange, "choices": form.choices}
+        return JsonResponse(answer, status=422)
+    if agent is None:
+        return team_page(request, team, form, InviteForm(), status=422)
+    if scripted:
+        return JsonResponse({"location": agent.get_absolute_url()}, status=201)
+    return redirect(agent)
+
+
+def _take(request: SignedInRequest, team: Team, form: UploadForm) -> Agent | None:
+    if not form.is_valid():
+        return None
+    file, main = form.cleaned_data["file"], form.cleaned_data["main"]
+    try:
+        with _LARGE if file.size > IN_MEMORY else nullcontext():
+            data = file.read()
+            return upload(team=team, user=request.user, filename=file.name, data=data, main=main)
+    except Refusal as refused:
+        form.refuse(str(refused))
+    except ArchiveError as refused:
+        form.refuse(refused.sentence, refused.choices)
+    return None
+
+
+def _was_too_large(request: HttpRequest) -> bool:
+    request.FILES  # noqa: B018 (reading the files is what finds out)
+    return getattr(request, "upload_too_large", False)
+
+
+def _agent(request: HttpRequest, pk: int, resource: Resource) -> Agent:
+    agents = Agent.objects.select_related("team", "check_row", "trial", "uploaded_by")
+    agent = get_object_or_404(agents, pk=pk)
+    require(request.user, resource, agent.team)
+    return agent
+
+
+@require_safe
+@purpose(FOR_THE_TEAM)
+def report(request: SignedInRequest, pk: int) -> HttpResponse:
+    """The check report of one version."""
+    return _report(request, pk, "agents/agent.html")
+
+
+@require_safe
+def report_part(request: SignedInRequest, pk: int) -> HttpResponse:
+    """The live part of the report."""
+    return _report(request, pk, "agents/report.html")
+
+
+def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
+    agent = _agent(request, pk, Resource.LOGS)
+    check = agent.check_row
+    whole = whole_matches(agent)
+    context = {
+        "agent": agent,
+        "check": check,
+        "report": check.report,
+        "failing": failing([agent]),
+        "steps": steps_of(check),
+        "fault": check.report.get("fault"),
+        "whole": whole,
+        "queued": place_of(check),
+        "live": not check.is_over or (whole is not None and whole.live),
+        "plot": time_plot(TimeUse.of_check(check.report.get("time"))),
+        "own": part_of(request).team == agent.team_id,
+        "playing": selectors.playing_agent(agent.team),
+        "gif_url": reverse("agents:film", args=[agent.pk]) if store.has(check.gif_sha256) else "",
+    }
+    return render(request, template, context)
+
+
+@require_safe
+@purpose(FOR_THE_TEAM)
+def source(request: HttpRequest, pk: int) -> HttpResponse:
+    """The uploaded files as a zip."""
+    agent = _agent(request, pk, Resource.SOURCE)
+    name = f"{agent.team.slug}-v{agent.version}.zip"
+    return _stored(agent.sha256, "application/zip", name)
+
+
+@require_safe
+def film(request: HttpRequest, pk: int) -> HttpResponse:
+    """The GIF of the match against the baseline."""
+    return _stored(_agent(request, pk, Resource.LOGS).check_row.gif_sha256, "image/gif")
+
+
+def _stored(sha256: str, content_type: str, attachment: str = "") -> HttpResponse:
+    answer = HttpResponse(store.get(sha256), content_type=content_type)
+    answer["Cache-Control"] = "private, max-age=3600"
+    if attachment:
+        answer["Content-Disposition"] = content_disposition_header(True, attachment)
+    return answer
+
+
+@require_POST
+def again(request: HttpRequest, pk: int) -> HttpResponse:
+    """Checks a version again whose check broke through a fault of ours."""
+    agent = _agent(request, pk, Resource.LOGS)
+    with told(request):
+        check_again(agent=agent)
+    return redirect(agent)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def publish(request: HttpRequest, pk: int) -> HttpResponse:
+    """Gives the source of a version to everybody, or no longer."""
+    agent = get_object_or_404(Agent, pk=pk)
+    published = bool(request.POST.get("published"))
+    with told(request):
+        if published and not agent.team.is_baseline:
+            refuse_during_extension(Tournament.objects.filter(entries__agent=agent))
+        publishing.publish(agents=[pk], published=published)
+    return redirect(agent)

@@ -1,0 +1,122 @@
+"""What a client or the BOINC Manager asks before it attaches."""
+
+from __future__ import annotations
+
+import hmac
+from datetime import timedelta
+
+from django.conf import settings
+from django.http import HttpRequest, HttpResponse
+from django.template.defaultfilters import pluralize
+from django.urls import reverse
+from django.utils.html import format_html
+from django.utils.safestring import mark_safe
+from django.views.decorators.http import require_safe
+
+from pymw_bridge.boinc.protocol.account_rpc import (
+    BoincError,
+    Platform,
+    ProjectConfig,
+    passwd_hash,
+    write_account,
+    write_error,
+    write_master_page_lines,
+    write_project_config,
+)
+from tournament.domain.accounts import throttle
+from tournament.domain.accounts.names import clean_email
+from tournament.volunteers.account_keys import device_key, email_password
+from tournament.volunteers.models import AppVersion, Volunteer
+from tournament.volunteers.project import project_settings
+from tournament.volunteers.services.devices import TooManyDevices, device_for_email
+from tournament.web.volunteers.instructions import PLATFORMS
+
+LOOKUP_ADDRESS = throttle.Limit("BOINC look-up of an address from a place", 10)
+LOOKUP_PLACE = throttle.Limit("BOINC look-up from a place", 60, timedelta(hours=1))
+MAX_PARAMETER = 254
+WRONG = "Incorrect email address or BOINC password. Find your password on the Volunteer page."
+ELSEWHERE = "You cannot create an account from BOINC. Sign up on the project's website first."
+XML = "text/xml; charset=utf-8"
+
+
+@require_safe
+def master_page(request: HttpRequest) -> HttpResponse:
+    """What people attach to: a page with two lines for clients, and the way on for people."""
+    tags = mark_safe(write_master_page_lines(project_settings().addresses[0]))  # noqa: S308 - ours
+    page = format_html(
+        '<!doctype html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n{}'
+        "<title>{}</title>\n</head>\n<body>\n<p>This is the URL of a BOINC project.</p>\n"
+        '<p><a href="{}">How to volunteer</a></p>\n</body>\n</html>\n',
+        tags,
+        settings.VOLUNTEER_PROJECT_NAME,
+        f"{settings.SITE_URL}{reverse('volunteers:start')}",
+    )
+    headers = {"Content-Security-Policy": "default-src 'none'; frame-ancestors 'none'"}
+    return HttpResponse(page, headers=headers)
+
+
+@require_safe
+def project_config(request: HttpRequest) -> HttpResponse:
+    """What the project is called, and for which platforms it has programs.
+
+    Its address is the one that it was asked at, so that nobody attaches twice.
+    """
+    usable = AppVersion.objects.workers().order_by("platform")
+    names = usable.values_list("platform", flat=True).distinct()
+    config = ProjectConfig(
+        name=settings.VOLUNTEER_PROJECT_NAME,
+        master_url=f"{settings.SITE_URL}{request.path.rpartition('/')[0]}/",
+        platforms=tuple(Platform(name, PLATFORMS.get(name, name)) for name in names),
+        min_passwd_length=1,
+    )
+    return HttpResponse(write_project_config(config), content_type=XML)
+
+
+@require_safe
+def lookup_account(request: HttpRequest) -> HttpResponse:
+    """The account key for an e-mail address and the BOINC password; slows down guessing.
+
+    Whether there is an account of this address is never told, nor by how long an answer takes.
+    """
+    email = clean_email(request.GET.get("email_addr", "")[:MAX_PARAMETER])
+    given = request.GET.get("passwd_hash", "")[:MAX_PARAMETER]
+    place = throttle.place(request)
+    tries = ((LOOKUP_ADDRESS, f"{email}|{place}"), (LOOKUP_PLACE, place))
+    wait = throttle.wait(*tries)
+    if wait is not None:
+        minutes = int(wait.total_seconds() // 60) + 1
+        advice = f"Try again in {minutes} minute{pluralize(minutes)}."
+        return _error(BoincError.GENERIC, f"Too many failed attempts. {advice}")
+    volunteer = _volunteer(email, given)
+    if volunteer is None:
+        throttle.count(*tries)
+        return _error(BoincError.BAD_PASSWD, WRONG)
+    return _key_of(volunteer)
+
+
+@require_safe
+def create_account(request: HttpRequest) -> HttpResponse:
+    """Accounts are made on the site only: one of nobody in particular would count for nothing."""
+    return _error(BoincError.ACCT_CREATION_DISABLED, ELSEWHERE)
+
+
+def _volunteer(email: str, given: str) -> Volunteer | None:
+    """The volunteer whose address and password these are."""
+    people = Volunteer.objects.filter(user__is_active=True).select_related("user")
+    found = people.filter(user__email=email).first()
+    # Nobody's password takes as long to make as somebody's.
+    right = passwd_hash(email_password(found or Volunteer(user_id=0, nonce="")), email)
+    same = hmac.compare_digest(given.lower().encode("utf-8", "replace"), right.encode())
+    return found if same and found is not None and found.user.email == email else None
+
+
+def _key_of(volunteer: Volunteer) -> HttpResponse:
+    try:
+        device = device_for_email(user=volunteer.user)
+    except TooManyDevices as error:
+        return _error(BoincError.GENERIC, str(error))
+    return HttpResponse(write_account(device_key(device)), content_type=XML)
+
+
+def _error(number: BoincError, text: str) -> HttpResponse:
+    return HttpResponse(write_error(number, text), content_type=XML)

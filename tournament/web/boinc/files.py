@@ -1,0 +1,105 @@
+"""Files: outputs that clients send, programs and inputs that they fetch."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from django.http import FileResponse, Http404, HttpRequest, HttpResponse, StreamingHttpResponse
+from django.http.response import HttpResponseBase
+from django.views.decorators.http import require_POST, require_safe
+
+from pymw_bridge.boinc.protocol.upload import UploadReply, UploadStatus, write_upload_reply
+from pymw_bridge.boinc.transfer.downloads import Download, Part, part_of
+from tournament.core.http.concurrency import SENDING, TAKING, Crowded, Held, slots
+from tournament.volunteers.project import downloads, uploads
+from tournament.web.boinc.middleware import declared_length, plain
+from tournament.web.replays.views import FOR_EVER
+
+PIECE = 65_536
+# So many bytes the system takes at once: whoever reads them slowly holds no thread.
+SHORT = 16_384
+BUSY = UploadReply(UploadStatus.TRANSIENT, message="too many uploads; try again shortly")
+
+
+@require_POST
+def upload(request: HttpRequest, result: str, token: str) -> HttpResponse:
+    """Takes an output as it comes in: nothing of it is held in memory or parsed as a form."""
+    try:
+        with slots(SENDING).one():
+            reply = uploads().receive(result, token, request.read, declared_length(request))
+    except Crowded:
+        reply = write_upload_reply(BUSY)
+    return HttpResponse(reply, content_type="text/plain")
+
+
+@require_safe
+def public_file(request: HttpRequest, name: str) -> HttpResponseBase:
+    """A program or public input; its name means its content for ever."""
+    return _sent(request, downloads().public(name))
+
+
+@require_safe
+def private_file(request: HttpRequest, result: str, token: str, name: str) -> HttpResponseBase:
+    """An input of a result that is being computed, for whoever has its token."""
+    return _sent(request, downloads().private(result, token, name))
+
+
+def _sent(request: HttpRequest, found: Download | None) -> HttpResponseBase:
+    if found is None:
+        raise Http404
+    part = part_of(found.nbytes, request.headers.get("Range", ""))
+    if part.end - part.start <= SHORT:
+        return _described(StreamingHttpResponse([_bytes_of(found.path, part)]), found, part)
+    taking = slots(TAKING)
+    try:
+        taking.take()
+    except Crowded:
+        return plain("Too many downloads; try again shortly.", status=503)
+    try:
+        file = Held(found.path.open("rb"), taking)
+    except BaseException:
+        taking.give_back()
+        raise
+    return _described(_streamed(file, found, part), found, part)
+
+
+def _bytes_of(path: Path, part: Part) -> bytes:
+    with path.open("rb") as file:
+        file.seek(part.start)
+        return file.read(part.end - part.start)
+
+
+def _streamed(file: Held, found: Download, part: Part) -> HttpResponseBase:
+    file.seek(part.start)
+    if part.end == found.nbytes:
+        return FileResponse(file)
+    return StreamingHttpResponse(_Pieces(file, part.end - part.start))
+
+
+def _described(response: HttpResponseBase, found: Download, part: Part) -> HttpResponseBase:
+    response.status_code = part.status
+    response["Content-Type"] = "application/octet-stream"
+    response["Content-Length"] = str(part.end - part.start)
+    if part.content_range(found.nbytes):
+        response["Content-Range"] = part.content_range(found.nbytes)
+    response["Accept-Ranges"] = "bytes"
+    response["Cache-Control"] = "private, no-store" if found.private else FOR_EVER
+    response["X-Content-Type-Options"] = "nosniff"
+    return response
+
+
+class _Pieces:
+    """So many bytes of a file, piece by piece."""
+
+    def __init__(self, file: Held, nbytes: int) -> None:
+        self._file = file
+        self._left = nbytes
+
+    def __iter__(self) -> Iterator[bytes]:
+        while self._left > 0 and (piece := self._file.read(min(PIECE, self._left))):
+            self._left -= len(piece)
+            yield piece
+
+    def close(self) -> None:
+        self._file.close()

@@ -1,0 +1,114 @@
+"""What base.html needs on every page: navigation, live strip, banner, version, assets."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from django.conf import settings
+from django.http import HttpRequest
+from django.urls import reverse
+from django.utils.functional import SimpleLazyObject
+
+from tournament import __version__
+from tournament.domain.permissions import Resource, parts_of
+from tournament.domain.tournaments.progress import live_strip
+from tournament.web.common.access import may
+from tournament.web.common.current_course import course_of, part_of
+
+SHEETS = [
+    f"css/{name}.css"
+    for name in (
+        "tokens",
+        "base",
+        "frame",
+        "components",
+        "tables",
+        "forms",
+        "reports",
+        "tournaments",
+        "ratings",
+        "layouts",
+        "volunteers",
+    )
+]
+SCRIPTS = [
+    f"js/{name}.js"
+    for name in (
+        "live",
+        "copy",
+        "dialog",
+        "sort",
+        "gif-toggle",
+        "crosstab",
+        "tabs",
+        "local-time",
+        "upload",
+    )
+]
+
+
+@dataclass(frozen=True)
+class Item:
+    """An entry of the navigation; `short` is its word on a phone when `word` is too long there."""
+
+    word: str
+    url: str
+    icon: str
+    current: bool
+    apart: bool = False
+    short: str = ""
+
+
+def navigation(request: HttpRequest) -> list[Item]:
+    """The entries of the top bar (on a phone the bottom bar) for this visitor."""
+    user = request.user
+
+    def item(word: str, path: str, icon: str, **more: Any) -> Item:
+        url = path if more.get("apart") else _home(request) + path[1:]
+        return Item(word, url, icon, request.path_info.startswith(path), **more)
+
+    items = [
+        item("Play", "/play/", "play"),
+        item("Leaderboard", "/leaderboard/", "leaderboard", short="Ranks"),
+        item("Tournaments", "/tournaments/", "tournaments"),
+        item("My team", "/my-team/", "team"),
+        item("Volunteer", "/volunteer/", "volunteer"),
+    ]
+    if may(request, Resource.STAFF):
+        items.append(item("Instructor", "/instructor/", "instructor", short="Staff"))
+    if user.is_authenticated:
+        items.append(item(str(user), "/accounts/", "account", apart=True, short="Account"))
+    else:
+        items.append(item("Sign in", "/accounts/sign-in/", "account", apart=True))
+    return items
+
+
+def frame(request: HttpRequest) -> dict[str, Any]:
+    """Context processor: everything base.html prints around the content, looked up when used."""
+    return {
+        "frame": SimpleLazyObject(lambda: _frame(request)),
+        "here": SimpleLazyObject(lambda: part_of(request)),
+        "may": SimpleLazyObject(lambda: {one: may(request, one) for one in Resource}),
+    }
+
+
+def _home(request: HttpRequest) -> str:
+    return course_of(request).get_absolute_url() if len(parts_of(request.user)) > 1 else "/"
+
+
+def _frame(request: HttpRequest) -> dict[str, Any]:
+    return {
+        "home": _home(request),
+        "several": len(parts_of(request.user)) > 1,
+        "universities": [
+            (provider["APP"]["name"], reverse(f"{kind}_login", args=["university"]))
+            for kind, provider in settings.SOCIALACCOUNT_PROVIDERS.items()
+        ],
+        "nav": navigation(request),
+        "strip": live_strip(course_of(request)),
+        "light_isolation": settings.SANDBOX == "process" and may(request, Resource.MANAGE),
+        "version": __version__,
+        "sheets": SHEETS,
+        "scripts": SCRIPTS,
+    }

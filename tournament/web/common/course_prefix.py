@@ -1,0 +1,67 @@
+"""Takes `/courses/SLUG/` from addresses, and gives it to links on a site with several courses."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from django.conf import settings
+from django.contrib import messages
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import set_urlconf
+from django.utils import timezone
+
+from tournament.domain.courses.enrolment import ARCHIVED
+from tournament.domain.permissions import parts_of
+
+from .current_course import COOKIE, course_of, named, split, urlconf_of
+
+_CLOSED_IN_ARCHIVES = {
+    "agents",
+    "tournaments",
+    "layouts",
+    "replays",
+    "rosters",
+    "series",
+    "contests",
+    "practice",
+}
+_OF_A_COURSE = _CLOSED_IN_ARCHIVES | {"course", "standings", "play", "volunteers", "similarity"}
+_OF_A_COURSE |= {"notices", "grades"}
+_PICTURES = {"replays:gif", "replays:still"}  # the same for everybody, so no session is read
+_YEAR = 365 * 86_400
+
+
+class CourseMiddleware:
+    def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
+        self.get_response = get_response
+
+    def __call__(self, request: HttpRequest) -> HttpResponse:
+        slug, request.path_info = split(request.path_info)
+        with timezone.override(None):
+            response = self.get_response(request)
+        is_page = (
+            request.headers.get("Accept", "").startswith("text/html") and not response.streaming
+        )
+        if slug and is_page and request.COOKIES.get(COOKIE) != slug:
+            response.set_cookie(COOKIE, slug, _YEAR, secure=settings.HTTPS, samesite="Lax")
+        return response
+
+    def process_view(self, request: HttpRequest, *_: object) -> HttpResponse | None:
+        found = request.resolver_match
+        if found is None or found.view_name in _PICTURES:
+            return None
+        of_a_course = found.app_name in _OF_A_COURSE or found.view_name in ("home", "live_strip")
+        if split(request.path)[0] and not (of_a_course and named(request)):
+            raise Http404("This course or page does not exist.")
+        if not of_a_course:
+            return None
+        course = course_of(request)
+        timezone.activate(course.zone)
+        if len(parts_of(request.user)) > 1:
+            set_urlconf(urlconf_of(course.slug))
+        changes = request.method == "POST" and found.app_name in _CLOSED_IN_ARCHIVES
+        if changes and course.archived_at:
+            messages.error(request, ARCHIVED.format(course))
+            return redirect("home")
+        return None

@@ -1,0 +1,60 @@
+"""Fields that several forms have."""
+
+from __future__ import annotations
+
+from html import escape
+from typing import Any
+
+from django import forms
+from django.core.exceptions import ValidationError
+from django.utils import timezone
+from django.utils.functional import lazy
+from django.utils.safestring import SafeString, mark_safe
+from django.utils.timezone import get_current_timezone_name
+
+from tournament.core.sanitize import plain_text
+from tournament.domain.tournaments.deadlines import MAX_YEARS
+from tournament.domain.tournaments.models import HIDDEN, MAX_REASON
+
+
+class PlainCheckboxes(forms.CheckboxSelectMultiple):
+    """Hundreds of boxes at the price of some: Django renders two templates for each."""
+
+    def render(
+        self, name: str, value: Any, attrs: dict[str, Any] | None = None, renderer: Any = None
+    ) -> SafeString:
+        chosen = set(self.format_value(value))
+        group = (attrs or {}).get("id", f"id_{name}")
+        boxes = (
+            f'<div><label for="{group}_{place}"><input type="checkbox" name="{name}" value="{key}" '
+            f'id="{group}_{place}"{" checked" if str(key) in chosen else ""}> '
+            f"{escape(str(label))}</label></div>"
+            for place, (key, label) in enumerate(self.choices)
+        )
+        return mark_safe(f'<div id="{group}">{"".join(boxes)}</div>')  # noqa: S308 - escaped above
+
+
+class MomentField(forms.DateTimeField):
+    """By the clock of the course; optional."""
+
+    def __init__(self, label: str, words: str) -> None:
+        super().__init__(
+            label=label,
+            help_text=lazy(lambda: f"{words} Time zone: {get_current_timezone_name()}.", str)(),
+            required=False,
+            widget=forms.DateTimeInput(attrs={"type": "datetime-local"}, format="%Y-%m-%dT%H:%M"),
+        )
+
+    def validate(self, value: Any) -> None:
+        if value and not HIDDEN.year < value.year <= timezone.now().year + MAX_YEARS:
+            raise ValidationError(f"Check the year: {value.year} is too far from today.")
+
+
+class ReasonField(forms.CharField):
+    """One line, for other people to read."""
+
+    def __init__(self, *, max_length: int = MAX_REASON, **options: Any) -> None:
+        super().__init__(max_length=max_length, **options)
+
+    def to_python(self, value: Any) -> str:
+        return plain_text(" ".join((value or "").split()))

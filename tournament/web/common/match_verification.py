@@ -1,0 +1,57 @@
+"""How far a visitor's browser can prove a match: with its agents, or by the rules alone."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Any
+
+from django.urls import reverse
+
+from pacman_engine.fuel import METERED_BACKEND
+from pacman_engine.replay import Replay
+from pacman_engine.rerun import foreign_version
+from pymw_bridge.interpreter.constants import WASMTIME
+from tournament.core.files.images import store
+from tournament.domain.agents import public_sources
+from tournament.domain.agents.models import Agent
+from tournament.domain.permissions import Resource, allowed
+
+if TYPE_CHECKING:
+    from tournament.domain.permissions import Person
+
+
+def plan(replay: Replay, agents: Sequence[Agent], user: Person) -> dict[str, Any]:
+    """What `static/js/play/verify.js` needs for a match in which these versions played.
+
+    ``images`` begins with that of the referee. ``archives`` are the addresses of red's and blue's;
+    there are none for a ``reason``.
+    """
+    today = public_sources.images()
+    alone = {"replay": replay, "images": [today["plain"]], "archives": []}
+    if reason := _why_not_again(replay):
+        return {**alone, "reason": reason}
+    archives = [_address(sha256, agents, user) for sha256 in replay["evidence"]["archives"]]
+    private = [replay[side] for side, at in zip(("red", "blue"), archives, strict=True) if not at]
+    if private:
+        return {**alone, "reason": f"The code of {' and '.join(private)} is not published."}
+    image = replay["evidence"]["runtime"]["image"]
+    images = [image] if image in today.values() else [today["plain"], image]
+    return {"replay": replay, "images": images, "archives": archives, "reason": ""}
+
+
+def _why_not_again(replay: Replay) -> str:
+    if "evidence" not in replay:
+        return "The replay does not record which code and runtime were used."
+    runtime = replay["evidence"]["runtime"]
+    if runtime["backend"] != METERED_BACKEND:
+        return "The match was played outside the sandbox."
+    if runtime["wasmtime"] != WASMTIME or store().get(runtime["image"]) is None:
+        return "The site no longer has the runtime image that the match was played in."
+    return foreign_version(replay) or ""
+
+
+def _address(sha256: str, agents: Sequence[Agent], user: Person) -> str:
+    for agent in agents:
+        if agent.sha256 == sha256 and allowed(user, Resource.SOURCE, agent.team):
+            return reverse("agents:source", args=[agent.pk])
+    return public_sources.address_of(sha256) if public_sources.is_public(sha256) else ""

@@ -1,0 +1,79 @@
+"""The list of courses; beginning one, its settings, its end."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.contrib import messages
+from django.core.exceptions import PermissionDenied
+from django.forms import model_to_dict
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
+
+from tournament.classroom.archive_warnings import archive_warnings
+from tournament.classroom.courses import lifecycle
+from tournament.core.errors import Refusal
+from tournament.domain.permissions import Resource, allowed, parts_of, require
+from tournament.web.common.access import PURPOSES, SignedInRequest, may, requires
+from tournament.web.common.current_course import course_of, urlconf_of
+from tournament.web.common.messages import cleaned, told
+from tournament.web.courses.forms import CourseForm, NewCourseForm
+from tournament.web.practice.forms import LendingForm
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def index(request: HttpRequest) -> HttpResponse:
+    latest_first = reversed(parts_of(request.user).values())
+    parts = sorted(latest_first, key=lambda one: (bool(one.course.archived_at), not one.role))
+    return render(request, "courses/list.html", {"parts": parts})
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.ACCOUNT, PURPOSES[Resource.MANAGE])
+def create(request: SignedInRequest) -> HttpResponse:
+    user = request.user
+    taught = [
+        pk for pk, one in parts_of(user).items() if allowed(user, Resource.SEQUEL, one.course)
+    ]
+    if not taught:
+        raise PermissionDenied("Only instructors can create courses.")
+    form = NewCourseForm(request.POST or None, taught=taught, initial=request.GET.dict())
+    if form.is_valid():
+        try:
+            course = lifecycle.create_course(owner=user, **form.cleaned_data)
+        except Refusal as refusal:
+            form.add_error("name", str(refusal))
+        else:
+            names = ", ".join(course.teams.values_list("name", flat=True)) or "none yet"
+            messages.success(request, f"Created {course}. Baselines: {names}.")
+            return redirect(reverse("agents:people", urlconf_of(course.slug)))
+    return render(request, "courses/new.html", {"form": form}, status=422 if form.errors else 200)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.STAFF)
+def settings(request: HttpRequest) -> HttpResponse:
+    course = course_of(request)
+    if request.method == "POST":
+        require(request.user, Resource.MANAGE, course)
+        with told(request, "Course settings saved."):
+            lifecycle.change_course(course=course, **cleaned(CourseForm(request.POST)))
+        return redirect("course:settings")
+    now = model_to_dict(course)
+    context: dict[str, Any] = {"form": CourseForm(initial=now), "lending": LendingForm(initial=now)}
+    if may(request, Resource.OWN) and not course.archived_at:
+        context["archive_warnings"] = archive_warnings(course)
+    return render(request, "courses/settings.html", context)
+
+
+@require_POST
+@requires(Resource.OWN)
+def archive(request: HttpRequest) -> HttpResponse:
+    """Or opens it again."""
+    ends = bool(request.POST.get("archived"))
+    with told(request, "Course archived." if ends else "Course reopened."):
+        (lifecycle.archive if ends else lifecycle.reopen)(course=course_of(request))
+    return redirect("course:settings")

@@ -1,0 +1,81 @@
+"""Getting into a course: by an invitation, or by one's own wish."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.contrib.auth import login
+from django.db import transaction
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.cache import never_cache
+from django.views.decorators.http import require_http_methods, require_POST
+
+from tournament.classroom.courses import invitations, members
+from tournament.domain.agents.people import invitation_words, open_places, places_for
+from tournament.domain.courses import enrolment
+from tournament.domain.courses.models import Enrolment
+from tournament.domain.permissions import Resource
+from tournament.web.accounts.forms import SignUpForm
+from tournament.web.common.access import SignedInRequest, purpose, requires
+from tournament.web.common.current_course import course_of, urlconf_of
+from tournament.web.common.messages import told
+
+
+def _told(token: str) -> str:
+    place = open_places().filter(token=token).first()
+    return invitation_words(place) if place else ""
+
+
+@never_cache
+@require_http_methods(["GET", "HEAD", "POST"])
+@purpose(_told)
+def by_link(request: HttpRequest, token: str) -> HttpResponse:
+    """Who invites into what; a POST accepts, with a new account if nobody is signed in."""
+    own = Enrolment.objects.filter(token=token, user=request.user.pk or 0, has_left=False).first()
+    if own:
+        messages.success(request, f"{invitation_words(own)} You have now joined.")
+        page = "agents:my_team" if own.role == "student" else "agents:instructor"
+        return redirect(reverse(page, urlconf_of(own.course.slug)))
+    place = open_places().filter(token=token).first()
+    if place is None:
+        return render(request, "courses/join.html", {"words": members.USED}, status=404)
+    form = SignUpForm(request.POST or None, initial={"email": place.email}, is_invited=True)
+    del form.fields["first_name"], form.fields["last_name"]
+    if request.method == "POST" and (request.user.is_authenticated or form.is_valid()):
+        with told(request):
+            _accept(request, place, form)
+        return redirect(request.path)
+    context = {"place": place, "words": invitation_words(place), "form": form, "next": request.path}
+    return render(request, "courses/join.html", context, status=422 if form.errors else 200)
+
+
+def _accept(request: HttpRequest, place: Enrolment, form: SignUpForm) -> None:
+    if request.user.is_authenticated:
+        return members.claim(place=place, user=request.user)
+    user = form.save(commit=False)
+    user.first_name, user.last_name = place.first_name, place.last_name
+    with transaction.atomic():
+        enrolment.lock(place.course_id)
+        user.save()
+        members.claim(place=place, user=user)
+    return login(request, user)
+
+
+@require_POST
+@requires(Resource.ACCOUNT)
+def send_again(request: SignedInRequest) -> HttpResponse:
+    """For whoever signed up by themselves, and is on a roster."""
+    done = f"Your invitation is being sent to {request.user.email}. Check your spam folder too."
+    with told(request, done):
+        for place in places_for(request.user):
+            invitations.invite(course=place.course_id, people=[place.pk])
+    return redirect("agents:my_team")
+
+
+@require_POST
+@requires(Resource.ACCOUNT)
+def enrol(request: SignedInRequest) -> HttpResponse:
+    with told(request, f"You have joined {course_of(request)}."):
+        enrolment.enrol(course=course_of(request), user=request.user)
+    return redirect("agents:my_team")

@@ -1,0 +1,149 @@
+"""The people of a course, for its staff."""
+
+from __future__ import annotations
+
+from django.conf import settings
+from django.contrib import messages
+from django.core.paginator import Paginator
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.template.defaultfilters import pluralize
+from django.utils.http import urlencode
+from django.views.decorators.http import require_POST, require_safe
+
+from tournament.classroom import undelivered_mail
+from tournament.classroom.accounts import find_person
+from tournament.classroom.courses import invitations, members
+from tournament.classroom.privacy.deletion import delete_student
+from tournament.classroom.teams import assignment
+from tournament.domain.agents import people as people_queries
+from tournament.domain.courses import enrolment
+from tournament.domain.courses.models import CourseRole, Enrolment, role_with_article
+from tournament.domain.permissions import Resource, require
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.common.messages import cleaned, told
+from tournament.web.courses.forms import AddForm, MoveForm, RoleForm
+
+PER_PAGE = 50
+
+
+@require_safe
+@requires(Resource.STAFF)
+def index(request: HttpRequest) -> HttpResponse:
+    course, words = course_of(request), request.GET.get("q", "").strip()[:100]
+    show = next((one for one in people_queries.FILTERS if one == request.GET.get("show")), "")
+    counts = {name: people_queries.people(course, name).count() for name in people_queries.FILTERS}
+    pages = Paginator(people_queries.people(course, show, words), PER_PAGE)
+    context = {
+        "page": pages.get_page(request.GET.get("page")),
+        "words": words,
+        "query": urlencode({"q": words, "show": show}),
+        "filters": [
+            {"url": f"?show={name}", "word": word, "current": name == show, "count": counts[name]}
+            for name, (word, _) in people_queries.FILTERS.items()
+        ],
+        "absent": counts["absent"],
+        "sends_mail": bool(settings.EMAIL_HOST),
+        "undelivered": undelivered_mail.needs(course),
+        "add": AddForm(initial={"role": CourseRole.ASSISTANT}),
+    }
+    return render(request, "courses/people.html", context)
+
+
+@require_safe
+@requires(Resource.STAFF)
+def person(request: HttpRequest, pk: int) -> HttpResponse:
+    found = _person(request, pk)
+    team = people_queries.team_of(found)
+    context = {
+        "person": found,
+        "team": team,
+        "move": MoveForm(course=found.course, initial={"team": team}),
+        "role": RoleForm(initial={"role": found.role}),
+    }
+    return render(request, "courses/person.html", context)
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
+    """All who have not come, or one of them."""
+    with told(request):
+        sent = invitations.invite(course=course_of(request), people=None if pk is None else [pk])
+        if sent:
+            messages.success(request, f"Sending {sent} invitation email{pluralize(sent)}.")
+        else:
+            messages.warning(
+                request,
+                "No emails were sent. The site skips people who have no email address or who were"
+                " already emailed in the last 10 minutes.",
+            )
+    return redirect("agents:people")
+
+
+@require_POST
+@requires(Resource.TEAMS)
+def move(request: HttpRequest, pk: int) -> HttpResponse:
+    found = _person(request, pk)
+    with told(request, "Team changed. Tournaments that have already started are not affected."):
+        to = cleaned(MoveForm(request.POST, course=found.course))
+        assignment.move(course=found.course, user=found.user, to=to["name"] or to["team"])
+    return redirect(found)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def promote(request: SignedInRequest) -> HttpResponse:
+    """Gives any account of the site a role; that of an instructor, unless one is named."""
+    with told(request):
+        given = cleaned(AddForm({"role": CourseRole.INSTRUCTOR, **request.POST.dict()}))
+        user, role = find_person(given["name"]), given["role"]
+        enrolment.appoint(course=course_of(request), user=user, role=role, by=request.user)
+        messages.success(request, f"{user} is now {role_with_article(role)}.")
+    return redirect("agents:people")
+
+
+@require_POST
+@requires(Resource.STAFF)
+def role(request: SignedInRequest, pk: int) -> HttpResponse:
+    """Instructors give roles; assistants can only step down."""
+    found = _person(request, pk)
+    steps_down = found.user == request.user and request.POST.get("role") == CourseRole.STUDENT
+    if not steps_down:
+        require(request.user, Resource.MANAGE, found.course)
+    with told(request, "Role changed."):
+        given = cleaned(RoleForm(request.POST))
+        enrolment.appoint(course=found.course, user=found.user, by=request.user, **given)
+    return redirect("home" if steps_down else found)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def give_place(request: HttpRequest, pk: int) -> HttpResponse:
+    """An instructor knows which account somebody of the roster has."""
+    found = _person(request, pk)
+    with told(request, f"The account is now linked to {found}."):
+        members.claim(place=found, user=find_person(request.POST.get("account", "")))
+    return redirect(found)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def remove(request: SignedInRequest, pk: int) -> HttpResponse:
+    found = _person(request, pk)
+    with told(request, f"{found} has been removed from the course."):
+        members.remove(person=found, by=request.user)
+    return redirect("home" if found.user == request.user else "agents:people")
+
+
+@require_POST
+@requires(Resource.OWN)
+def delete(request: HttpRequest, pk: int) -> HttpResponse:
+    with told(request):
+        messages.success(request, delete_student(person=_person(request, pk)))
+    return redirect("agents:people")
+
+
+def _person(request: HttpRequest, pk: int) -> Enrolment:
+    return get_object_or_404(course_of(request).enrolments.select_related("user", "mail"), pk=pk)

@@ -1,0 +1,31 @@
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+
+from tournament.classroom.disputes.models import MAX_TEXT
+from tournament.domain.tournaments.models import Match, Ruling
+from tournament.web.common.fields import ReasonField
+
+
+class ContestForm(forms.Form):
+    reason = ReasonField(
+        label="What do you think went wrong?",
+        help_text="Visible to both teams and the staff.",
+        max_length=MAX_TEXT,
+        required=False,
+    )
+
+
+class RulingForm(forms.Form):
+    reason = ReasonField(help_text="The reason is sent to both teams and shown with the match.")
+
+    def __init__(self, data: Any = None, *, match: Match) -> None:
+        super().__init__(data, auto_id="ruling-%s")
+        self.fields["ruling"] = forms.ChoiceField(
+            choices=[(one, match.ruling_words(one)) for one in Ruling.values],
+            initial=match.ruling,
+            required=False,
+            widget=forms.RadioSelect,
+        )

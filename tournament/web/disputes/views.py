@@ -1,0 +1,88 @@
+from __future__ import annotations
+
+from typing import Any
+
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_POST, require_safe
+
+from tournament.classroom.disputes import services
+from tournament.classroom.disputes.selectors import contests_of
+from tournament.domain.agents.models import Team
+from tournament.domain.permissions import Resource, allowed, require
+from tournament.domain.tournaments.models import Match
+from tournament.web.common.access import SignedInRequest, may, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.common.lookups import match_for
+from tournament.web.common.messages import cleaned, told
+from tournament.web.tournaments.views.job import verdict_of
+
+from .forms import ContestForm, RulingForm
+
+
+def section_of(request: HttpRequest, match: Match) -> dict[str, Any]:
+    """What the page of a match has for its two teams and the staff."""
+    if not any(allowed(request.user, Resource.LOGS, one.team) for one in (match.red, match.blue)):
+        return {}
+    contests, team = list(contests_of(match).select_related("team")), _own_team(request, match)
+    asked = any(one.team == team and one.state != "failed" for one in contests)
+    return {
+        "contests": contests,
+        "is_played_again": not all(one.is_over for one in contests),
+        "own_team": team,
+        "may_contest": not asked and bool(team or may(request, Resource.MANAGE)),
+        "contest_form": ContestForm(),
+        "ruling_form": RulingForm(match=match),
+    }
+
+
+@require_safe
+@requires(Resource.ACCOUNT)
+def live(request: HttpRequest, pk: int) -> HttpResponse:
+    match = match_for(request, pk)
+    return render(request, "disputes/_answers.html", {"match": match, **section_of(request, match)})
+
+
+@require_POST
+@requires(Resource.ACCOUNT)
+def contest(request: SignedInRequest, pk: int) -> HttpResponse:
+    """Or accepts the answer."""
+    match = match_for(request, pk)
+    team = _own_team(request, match)
+    if team is None:
+        require(request.user, Resource.MANAGE, course_of(request))
+    with told(request):
+        if team and "accept" in request.POST:
+            services.accept(match=match, team=team)
+        else:
+            reason = cleaned(ContestForm(request.POST))["reason"]
+            services.contest(match=match, team=team, reason=reason, actor=request.user)
+    return redirect(match)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def ruling(request: SignedInRequest, pk: int) -> HttpResponse:
+    """Shows what it would change; with `publish` it is made."""
+    match = match_for(request, pk)
+    publishes = "publish" in request.POST
+    with told(request, "Ruling published. Both teams will be notified." if publishes else ""):
+        data = cleaned(RulingForm(request.POST, match=match))
+        if not publishes:
+            preview = services.preview(match, data["ruling"])
+            context = {
+                "match": match,
+                "words": match.ruling_words(data["ruling"]),
+                "before": verdict_of(match.job),
+                "after": verdict_of(preview.job),
+                "changes": preview.changes,
+                "annulled": preview.job.annulled,
+            }
+            return render(request, "disputes/ruling.html", context | data)
+        services.rule(match=match, actor=request.user, **data)
+    return redirect(match)
+
+
+def _own_team(request: HttpRequest, match: Match) -> Team | None:
+    teams = (match.red.team, match.blue.team)
+    return next((team for team in teams if allowed(request.user, Resource.UPLOAD, team)), None)

@@ -1,0 +1,176 @@
+from __future__ import annotations
+
+import io
+from contextlib import suppress
+from statistics import median
+from typing import Any
+
+from django.contrib import messages
+from django.core.paginator import Paginator
+from django.core.signing import BadSignature
+from django.http import HttpRequest, HttpResponse
+from django.http.response import HttpResponseBase
+from django.shortcuts import get_object_or_404, redirect, render
+from django.utils.text import slugify
+from django.views.decorators.cache import never_cache
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
+
+from tournament.classroom.grades import selectors, services
+from tournament.classroom.grades.export import prepare_export
+from tournament.classroom.grades.models import Grading
+from tournament.core.files.downloads import download
+from tournament.core.number_parsing import format_number
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import STARTED_STATES
+from tournament.results.exports import tables
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.common.messages import cleaned, told
+
+from .forms import ExportForm, FillForm, GradingForm
+
+PER_PAGE, LATEST = 50, 5
+
+
+@require_safe
+@requires(Resource.STAFF)
+def index(request: HttpRequest) -> HttpResponse:
+    course = course_of(request)
+    context = {
+        "gradings": Grading.objects.filter(tournament__course=course).select_related("tournament"),
+        "latest": course.tournaments.filter(state__in=STARTED_STATES).order_by("-started_at")[
+            :LATEST
+        ],
+    }
+    return render(request, "grades/list.html", context)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def create(request: HttpRequest, slug: str) -> HttpResponse:
+    tournament = get_object_or_404(Tournament, slug=slug, state__in=STARTED_STATES)
+    return _rule(request, Grading(tournament=tournament, name=tournament.name))
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def edit(request: HttpRequest, pk: int) -> HttpResponse:
+    return _rule(request, _found(pk))
+
+
+@require_safe
+@requires(Resource.STAFF)
+def detail(request: HttpRequest, pk: int) -> HttpResponse:
+    """The preview."""
+    grading = _found(pk)
+    preview = selectors.preview_of(grading)
+    values = [one.value for one in preview.grades]
+    context = {
+        "grading": grading,
+        "preview": preview,
+        "obstacle": selectors.obstacle(grading),
+        "open_ends": selectors.open_ends(grading),
+        "ungraded": selectors.ungraded(grading, preview.grades),
+        "spread": values
+        and {"lowest": min(values), "median": median(values), "highest": max(values)},
+        "page": Paginator(preview.grades, PER_PAGE).get_page(request.GET.get("page")),
+        "form": ExportForm(),
+    }
+    return render(request, "grades/detail.html", context)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def publish(request: SignedInRequest, pk: int) -> HttpResponse:
+    grading, seen = _found(pk), request.POST.get("seen", "")
+    with told(request):
+        changed = services.publish(grading=grading, seen=seen, actor=request.user)
+        messages.success(request, f"Grades published ({changed} new or changed).")
+    return redirect(grading)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def remove(request: SignedInRequest, pk: int) -> HttpResponse:
+    with told(request, "The grading scheme and its grades have been deleted."):
+        services.remove(grading=_found(pk), actor=request.user)
+    return redirect("grades:list")
+
+
+@never_cache
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.STAFF)
+def fill(request: HttpRequest, pk: int) -> HttpResponseBase:
+    """Takes a platform's export, says what becomes of each row, and gives it back filled."""
+    grading = _found(pk)
+    with suppress(BadSignature):  # there is none yet
+        return _review(request, grading, FillForm(request.POST, grading.name))
+    with told(request):
+        sheet = cleaned(ExportForm(request.POST, request.FILES))["file"]
+        return _review(request, grading, FillForm.of(sheet, grading.name))
+    return redirect(grading)
+
+
+@never_cache
+@require_safe
+@requires(Resource.STAFF)
+def table(request: HttpRequest, pk: int, form: str) -> HttpResponseBase:
+    grading = _found(pk)
+    return download(
+        request,
+        lambda: tables.write_rows("grades", lambda: selectors.rows_of(grading), form),
+        name=_file_name(grading, form),
+        kind=tables.KINDS[form],
+    )
+
+
+@require_safe
+@requires(Resource.ACCOUNT)
+def own(request: SignedInRequest) -> HttpResponse:
+    grades = selectors.own_grades(request.user.pk, course_of(request))
+    return render(request, "grades/own.html", {"grades": grades})
+
+
+def _found(pk: int) -> Grading:
+    return get_object_or_404(Grading.objects.select_related("tournament"), pk=pk)
+
+
+def _rule(request: HttpRequest, grading: Grading) -> HttpResponse:
+    form = GradingForm(request.POST or None, grading=grading)
+    if form.is_valid():
+        with told(request):
+            services.save(grading=grading, **form.cleaned_data)
+            total = format_number(grading.most)
+            messages.success(request, f"Scheme saved. The highest possible grade is {total}.")
+            return redirect(grading)
+    context = {"form": form, "grading": grading}
+    return render(request, "grades/form.html", context, status=422 if form.errors else 200)
+
+
+def _review(request: HttpRequest, grading: Grading, form: FillForm) -> HttpResponseBase:
+    sheet = form.export
+    context: dict[str, Any] = {"grading": grading, "form": form, "platform": sheet.platform}
+    if form.is_valid() and not form.needs_confirmation:
+        export = prepare_export(grading, sheet, form.cleaned_data)
+        if request.POST.get("download") == export.seal:
+            name = _file_name(grading, "txt" if sheet.platform.separator == "\t" else "csv")
+            return download(request, lambda: io.BytesIO(export.content), name=name, kind="text/csv")
+        if "download" in request.POST:
+            messages.warning(
+                request, "The file has changed since the last preview. Review it, then download it."
+            )
+        context |= {
+            "export": export,
+            "lines": sorted(export.rows, key=lambda row: (row.value is not None, not row.note)),
+            "filled": len(export.filled),
+            "missing": export.missing,
+            "most": export.out_of,
+            "seal": export.seal,
+            "doubt": selectors.doubt_about_files(grading),
+        }
+    return render(request, "grades/fill.html", context)
+
+
+def _file_name(grading: Grading, ending: str) -> str:
+    return f"{slugify(grading.name) or grading.tournament.slug}-grades.{ending}"

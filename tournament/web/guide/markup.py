@@ -1,0 +1,144 @@
+"""Makes a text of the guide of its Markdown. HTML in it is shown as it is written, never obeyed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from itertools import pairwise
+from typing import Any
+
+from django.utils.html import escape, format_html
+from django.utils.safestring import SafeString
+from markdown_it import MarkdownIt
+from markdown_it.token import Token
+
+from tournament.web.guide.document import Section, Text
+from tournament.web.guide.links import address, anchors, picture, words
+
+
+def read(source: str) -> Text:
+    """The sections of a text that begins with its title."""
+    markdown = MarkdownIt("commonmark", {"html": False}).enable("table")
+    for name, rule in _RULES.items():
+        markdown.add_render_rule(name, rule)
+    tokens = markdown.parse(source)
+    _lead_on_the_site(tokens)
+    _label_cells(tokens)
+    starts = [place for place, token in enumerate(tokens) if token.type == "heading_open"]
+    titles = [_plain(tokens[start + 1]) for start in starts]
+    parts = pairwise([*starts, len(tokens)])
+    sections = []
+    for (start, end), title, anchor in zip(parts, titles, anchors(titles), strict=True):
+        tokens[start].attrSet("id", anchor)
+        level, below = int(tokens[start].tag[1:]), tokens[start + 3 : end]
+        shown = _without_contents(below) if level == 1 else tokens[start:end]
+        html = SafeString(markdown.renderer.render(shown, markdown.options, {}))
+        sections.append(Section(level, title, anchor, tuple(_passages(below)), html))
+    return Text(tuple(sections))
+
+
+def _plain(inline: Token) -> str:
+    """The words of a paragraph or a heading, without their markup."""
+    breaks = ("softbreak", "hardbreak")
+    return "".join(" " if c.type in breaks else c.content for c in inline.children or ())
+
+
+def _lead_on_the_site(tokens: Sequence[Token]) -> None:
+    """Links and pictures get their addresses here; a file that is not here is only named."""
+    children = (child for token in tokens for child in token.children or ())
+    for child, after in pairwise([*children, Token("", "", 0)]):
+        if child.type == "image":
+            child.attrSet("src", picture(str(child.attrGet("src"))))
+            child.attrSet("loading", "lazy")
+        elif child.type == "link_open":
+            link = str(child.attrGet("href"))
+            child.attrs = {"href": address(link)}
+            after.content = words(link, after.content)
+            if not child.attrs["href"]:
+                child.tag, child.attrs = "span", {"title": f"{link} in the source repository"}
+            tag = child.tag
+        elif child.type == "link_close":
+            child.tag = tag
+
+
+def _label_cells(tokens: Sequence[Token]) -> None:
+    """On a phone the cells of a row stand below each other, each with the name of its column."""
+    names: list[str] = []
+    for token, inline in pairwise(tokens):
+        if token.type == "table_open":
+            names = []
+        elif token.type == "th_open":
+            names.append(_plain(inline))
+        elif token.type == "tr_open":
+            column = iter(names)
+        elif token.type == "td_open":
+            token.attrSet("data-label", next(column))
+        if token.attrs.pop("style", None):  # which aligns numbers, and pages obey no inline style
+            token.attrSet("class", "num")
+
+
+def _without_contents(tokens: list[Token]) -> list[Token]:
+    """What a text begins with, less the list that leads to its sections: each page has one."""
+    for start, token in enumerate(tokens):
+        if token.type == "bullet_list_open":
+            links = (c for t in tokens[start:] for c in t.children or () if c.type == "link_open")
+            if str(next(links, token).attrGet("href")).startswith("#"):
+                return tokens[:start]
+    return tokens
+
+
+def _passages(tokens: Sequence[Token]) -> Iterator[str]:
+    """What belongs together is found together: a paragraph, a row of a table, a sample."""
+    row: list[str] = []
+    for before, token in pairwise([Token("", "", 0), *tokens]):
+        if before.type == "td_open":
+            row.append(_plain(token))
+        elif token.type == "tr_close" and row:
+            yield " · ".join(filter(None, row))
+            row = []
+        elif token.type == "inline" and before.type != "th_open":
+            yield _plain(token)
+        elif token.type in ("fence", "code_block"):
+            yield token.content.strip()
+
+
+def _heading_close(_: Any, tokens: Sequence[Token], place: int, *more: Any) -> str:
+    anchor, title = str(tokens[place - 2].attrGet("id")), _plain(tokens[place - 1])
+    link = '<a class="here" href="#{}" aria-label="Link to “{}”">#</a></{}>\n'
+    return format_html(link, anchor, title, tokens[place].tag)
+
+
+def _sample(_: Any, tokens: Sequence[Token], place: int, *more: Any) -> str:
+    token = tokens[place]
+    lines = escape(token.content.rstrip("\n"))
+    if token.info == "console":  # the prompt is drawn, and not copied
+        lines = SafeString(
+            "\n".join(
+                f'<span class="prompt">{line[2:]}</span>' if line.startswith("$ ") else line
+                for line in lines.split("\n")
+            )
+        )
+    name = f"sample-{(token.map or [0])[0]}"
+    return format_html(
+        '<div class="copied"><pre class="sample" tabindex="0"><code id="{0}">{1}</code></pre>'
+        '<button type="button" class="button button-small" data-copy="#{0}" hidden>Copy</button>'
+        "</div>\n",
+        name,
+        lines,
+    )
+
+
+def _table_open(*_: Any) -> str:
+    return '<div class="table-frame"><table>\n'
+
+
+def _table_close(*_: Any) -> str:
+    return "</table></div>\n"
+
+
+_RULES: dict[str, Callable[..., str]] = {
+    "heading_close": _heading_close,
+    "fence": _sample,
+    "code_block": _sample,
+    "table_open": _table_open,
+    "table_close": _table_close,
+}

@@ -1,0 +1,157 @@
+"""Rank the sections of the guide by how well they answer a question."""
+
+from __future__ import annotations
+
+import math
+from collections import defaultdict
+from dataclasses import dataclass, field
+
+from django.utils.safestring import SafeString
+
+from tournament.web.guide.contents import Reader
+from tournament.web.guide.search import index
+from tournament.web.guide.search.query import Query, Term, parse
+from tournament.web.guide.search.tokens import QUESTION_WORDS, SEAM, keywords, parted, words
+
+MAX_RESULTS = 20
+
+# The weight of a match, by where the term was found.
+_HEADING = 0.45
+_SECTION = 1.2
+_BEST_PASSAGE = 0.7
+# Factors that apply to those weights.
+_SYNONYM = 0.85
+_CODE_SAMPLE = 0.5
+_IDENTIFIER = 1.5
+_NOT_IN_HEADING = 0.7
+"""The weight of a term that is in a section's text but not in its heading or example questions."""
+_POPULARITY = 0.08
+"""Sections with more example questions rank slightly higher. This is the exponent of that boost."""
+_READER_WEIGHTS = {
+    Reader.STUDENT: {Reader.STUDENT: 1.0, Reader.INSTRUCTOR: 0.55, Reader.VOLUNTEER: 0.55},
+    Reader.INSTRUCTOR: {Reader.INSTRUCTOR: 1.0, Reader.OPERATOR: 0.85, Reader.STUDENT: 0.5},
+}
+"""For each kind of visitor, the weight of the pages for each reader."""
+_OTHER_READER = 0.4
+
+
+@dataclass(frozen=True)
+class Result:
+    """A section, with an HTML excerpt of its most relevant passage."""
+
+    location: index.Location
+    passage: SafeString
+
+
+@dataclass
+class _Matches:
+    """The matches in one section. Every weight is multiplied by the term's importance."""
+
+    terms: float = 0.0
+    """The summed importance of the terms that the section contains."""
+    text: float = 0.0
+    headings: defaultdict[str, float] = field(default_factory=lambda: defaultdict(float))
+    """For each heading or example question, the summed weight of the terms that it contains."""
+    passages: defaultdict[int, float] = field(default_factory=lambda: defaultdict(float))
+    excerpts: defaultdict[int, float] = field(default_factory=lambda: defaultdict(float))
+    """How well each passage would serve as the section's excerpt."""
+
+    def score(self, fit: dict[str, float]) -> float:
+        """Add up the weights of the whole text, the best heading and the best passage."""
+        headings = (_HEADING * weight * fit[heading] for heading, weight in self.headings.items())
+        return self.text + max(headings, default=0.0) + max(self.passages.values(), default=0.0)
+
+
+def _heading_fit(heading: str, unmatched: str, typed: set[str]) -> float:
+    """Prefer a heading that has no other keywords, and one that is phrased like the question."""
+    precision = 1 - len(keywords(unmatched)) / max(1, len(keywords(heading)))
+    own = set(words(heading.replace(SEAM, "").lower()))
+    same_phrasing = len(own & typed) / len(own | typed)
+    return 1 + precision + 2 * same_phrasing + (own <= typed) + len(own & typed & QUESTION_WORDS)
+
+
+def search(question: str, visitor: Reader = Reader.STUDENT) -> tuple[Query, list[Result]]:
+    """Return the parsed question and the best sections, preferring the visitor's own pages."""
+    query = parse(question)
+    if not query.terms:
+        return query, []
+    sections: defaultdict[int, _Matches] = defaultdict(_Matches)
+    all_terms = sum(_add_matches(term, sections) for term in query.terms)
+    locations, typed = index.locations(), set(words(question.lower()))
+    expression = " OR ".join(term.expression for term in query.terms)
+    fit = {
+        heading: _heading_fit(heading, unmatched, typed)
+        for heading, unmatched in index.unmatched_words(expression).items()
+    }
+
+    def score(number: int) -> float:
+        location, coverage = locations[number], sections[number].terms / all_terms
+        # A page for other readers has to contain most of the question.
+        reader = _READER_WEIGHTS[visitor].get(location.reader, _OTHER_READER * coverage)
+        popularity = math.pow(1 + len(location.questions), _POPULARITY)
+        return sections[number].score(fit) * math.sqrt(coverage) * reader * popularity
+
+    results = []
+    for number in sorted(sorted(sections), key=score, reverse=True)[:MAX_RESULTS]:
+        excerpts = sections[number].excerpts
+        best = max([index.first_passage(number), *sorted(excerpts)], key=excerpts.__getitem__)
+        results.append(Result(locations[number], index.excerpt(best, expression)))
+    return query, results
+
+
+def _add_matches(term: Term, sections: defaultdict[int, _Matches]) -> float:
+    """Add one term's matches to `sections`, and return the term's importance."""
+    locations, passages = index.locations(), index.passages()
+    headings = {
+        row: weight
+        for expression, weight in _variants(term)
+        for row in index.find_headings(expression)
+    }
+    texts, subjects = _find(term, "passage names"), _find(term, "subject")
+    repeats: defaultdict[int, float] = defaultdict(float)
+    for (number, _), weight in headings.items():
+        repeats[number] += weight
+    in_headings = set(repeats)
+    for passage, weight in texts.items():
+        repeats[passages[passage].location] += weight
+
+    importance = _importance(term, len(repeats))
+    for number, count in repeats.items():
+        # A long section has to repeat a term more often to be about that term.
+        expected = 0.5 + len(locations[number].section.passages) / 10
+        sections[number].text += importance * _SECTION * count / (count + expected)
+        sections[number].terms += importance * (1 if number in in_headings else _NOT_IN_HEADING)
+    for (number, heading), weight in headings.items():
+        sections[number].headings[heading] += importance * weight
+    for passage, weight in texts.items():
+        number = passages[passage].location
+        sections[number].passages[passage] += importance * _BEST_PASSAGE * weight
+        # A word of the title suits the whole section, so it says nothing about one passage.
+        if (number, parted(locations[number].section.title)) not in headings:
+            relevance = weight + subjects.get(passage, 0.0) / 2
+            sections[number].excerpts[passage] += importance * relevance
+    return importance
+
+
+def _importance(term: Term, sections: int) -> float:
+    """Weigh a term by the number of sections that contain it.
+
+    The usual IDF is flattened. The guide is so short that many everyday words are rare in it, and
+    they would otherwise outweigh the topic of the question.
+    """
+    rarity = math.log(1 + len(index.locations()) / (1 + sections))
+    return math.sqrt(rarity) * (_IDENTIFIER if term.identifier else 1.0)
+
+
+def _find(term: Term, columns: str) -> dict[int, float]:
+    """Return the weight of the term in each passage that contains it."""
+    return {
+        passage: weight * (_CODE_SAMPLE if index.passages()[passage].is_code else 1.0)
+        for expression, weight in _variants(term)
+        for passage in index.find(expression, columns)
+    }
+
+
+def _variants(term: Term) -> list[tuple[str, float]]:
+    """Return the term's expressions with their weights. The exact one is last, so that it wins."""
+    return [*([(term.expression, _SYNONYM)] if term.synonyms else []), (term.exact, 1.0)]

@@ -1,0 +1,70 @@
+"""The pages of the guide: the first one, each text, the search."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from django.conf import settings
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.template.loader import render_to_string
+from django.utils.safestring import SafeString
+from django.views.decorators.http import require_safe
+
+from pacman_engine.teams.upload.unzip import megabytes
+from tournament.classroom.teams.membership import MAX_MEMBERS
+from tournament.domain.permissions import Resource
+from tournament.web.common.access import may
+from tournament.web.guide import loader
+from tournament.web.guide.contents import Reader
+from tournament.web.guide.redirects import MOVED_PAGES, moved_sections
+from tournament.web.guide.search import ranking
+
+LONGEST_QUESTION = 500
+
+
+@require_safe
+def index(request: HttpRequest) -> HttpResponse:
+    """The way in: the game at a glance, all texts, and what this site sets itself."""
+    context = {
+        "all_texts": _all_texts(),
+        "board": loader.text("rules").chapter("the-board"),
+        "max_members": MAX_MEMBERS,
+        "largest": megabytes(settings.UPLOAD_MAX_BYTES),
+        "per_hour": settings.UPLOADS_PER_HOUR,
+    }
+    return render(request, "guide/index.html", context)
+
+
+@cache
+def _all_texts() -> SafeString:
+    """The list of all chapters, which is the same for everybody and has a hundred addresses."""
+    return render_to_string("guide/_shelves.html", {"shelves": loader.shelves()})
+
+
+@require_safe
+def text(request: HttpRequest, name: str) -> HttpResponse:
+    """Show one page of docs/, or redirect from its former name."""
+    if name in MOVED_PAGES:
+        return redirect("guide:text", MOVED_PAGES[name], permanent=True)
+    try:
+        found = loader.text(name)
+    except KeyError:
+        raise Http404("The guide has no such page.") from None
+    context = {
+        "text": found,
+        "name": name,
+        "shelves": loader.shelves(),
+        "moved": moved_sections(name),
+    }
+    return render(request, "guide/text.html", context)
+
+
+@require_safe
+def search(request: HttpRequest) -> HttpResponse:
+    """Where the guide answers a question."""
+    question = request.GET.get("q", "").strip()[:LONGEST_QUESTION]
+    visitor = Reader.INSTRUCTOR if may(request, Resource.STAFF) else Reader.STUDENT
+    query, results = ranking.search(question, visitor)
+    context = {"question": question, "query": query, "results": results}
+    return render(request, "guide/search.html", context)

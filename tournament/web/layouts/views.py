@@ -1,0 +1,152 @@
+"""The page of layouts, the form for a new one, and the files to play on at home."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+from dataclasses import dataclass
+from typing import Any
+
+from django.contrib import messages
+from django.core.exceptions import ValidationError
+from django.http import FileResponse, Http404, HttpRequest, HttpResponse
+from django.http.response import HttpResponseBase
+from django.shortcuts import get_object_or_404, redirect, render
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
+
+from pacman_engine.layout import Layout
+from tournament.domain.layouts import services
+from tournament.domain.layouts.models import CourseLayout
+from tournament.domain.layouts.selectors import shipped, tournaments_on
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.models import Tournament
+from tournament.web.common.access import SignedInRequest, may, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.layouts.forms import LayoutForm
+from tournament.web.layouts.svg import Drawing
+
+
+@dataclass(frozen=True)
+class Card:
+    """A layout as the page shows it; those that are shipped have no row."""
+
+    layout: Layout
+    row: CourseLayout | None = None
+    tournaments: tuple[Tournament, ...] = ()
+
+    @property
+    def drawing(self) -> Drawing:
+        return Drawing(self.layout.text)
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def index(request: HttpRequest) -> HttpResponse:
+    """All layouts; the retired ones for instructors only."""
+    may_manage = may(request, Resource.MANAGE)
+    rows = list(course_of(request).layouts.select_related("added_by"))
+    played = tournaments_on(
+        [row.name for row in rows], drafts=may_manage, course=course_of(request)
+    )
+    cards = [
+        Card(row.layout, row, tuple(played[row.name]))
+        for row in rows
+        if may_manage or not row.retired
+    ]
+    context = {
+        "own": cards,
+        "shipped": [Card(layout) for layout in shipped(rows)],
+        "may_manage": may_manage,
+    }
+    return render(request, "layouts/list.html", context)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def add(request: SignedInRequest) -> HttpResponse:
+    if request.method != "POST":
+        return render(request, "layouts/form.html", {"form": LayoutForm()})
+    form = LayoutForm(request.POST, request.FILES, course_of(request))
+    if form.is_valid() and _added(request, form):
+        return redirect("layouts:list")
+    return render(request, "layouts/form.html", _looked_at(form), status=400)
+
+
+def _added(request: SignedInRequest, form: LayoutForm) -> bool:
+    assert form.layout is not None  # noqa: S101 - the form is valid
+    name = form.cleaned_data["name"]
+    try:
+        services.add_layout(name=name, layout=form.layout, actor=request.user, course=form.course)
+    except ValidationError as error:
+        form.add_error("name", error)
+        return False
+    messages.success(request, f"Layout {name} added. You can now use it in tournaments.")
+    for remark in form.remarks:
+        messages.warning(request, remark)
+    return True
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def look(request: HttpRequest) -> HttpResponse:
+    """How a layout looks while it is being drawn, and what is wrong with it."""
+    return render(
+        request,
+        "layouts/_look.html",
+        _looked_at(LayoutForm(request.POST, request.FILES, course_of(request))),
+    )
+
+
+def _looked_at(form: LayoutForm) -> dict[str, Any]:
+    form.is_valid()
+    text = form["text"].value() or ""
+    said = [*form.errors.get("text", ()), *form.remarks, "This layout is fair to both sides."]
+    return {"form": form, "drawing": Drawing(text) if text.strip() else None, "say": said[0]}
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def control(request: HttpRequest, pk: int, action: str) -> HttpResponse:
+    """Retire a layout, offer it again, or remove it."""
+    layout = get_object_or_404(CourseLayout, pk=pk)
+    if action == "remove":
+        try:
+            services.remove(layout)
+        except services.InUse as error:
+            messages.error(request, str(error))
+        else:
+            messages.success(request, f"Layout {layout} deleted.")
+    elif action == "retire":
+        services.retire(layout)
+        messages.success(request, f"Layout {layout} retired. New tournaments cannot use it.")
+    else:
+        services.retire(layout, retired=False)
+        messages.success(request, f"Layout {layout} restored. New tournaments can use it again.")
+    return redirect("layouts:list")
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def download(request: HttpRequest, name: str) -> HttpResponseBase:
+    """The file of one of the course's own layouts."""
+    # Some databases also find names with other accents.
+    found = course_of(request).layouts.filter(name=name)
+    row = next((one for one in found if one.name == name), None)
+    if row is None:
+        raise Http404("There is no such layout.")
+    return _file(f"{row.text}\n".encode(), f"{row.name}.lay", "text/plain")
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def download_all(request: HttpRequest) -> HttpResponseBase:
+    """A zip of the course's own layouts that are not retired."""
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
+        for row in course_of(request).layouts.filter(retired=False):
+            archive.writestr(f"{row.name}.lay", f"{row.text}\n")
+    return _file(packed.getvalue(), "layouts.zip", "application/zip")
+
+
+def _file(data: bytes, name: str, kind: str) -> FileResponse:
+    return FileResponse(io.BytesIO(data), as_attachment=True, filename=name, content_type=kind)

@@ -1,0 +1,43 @@
+from __future__ import annotations
+
+from django.contrib import messages
+from django.core.paginator import Paginator
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_http_methods, require_POST
+
+from tournament.classroom.series.feed import address_of
+from tournament.domain.accounts.models import User
+from tournament.domain.permissions import Resource
+from tournament.results.notices.selectors import notices_of
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of, part_of
+from tournament.web.common.messages import cleaned
+
+from .forms import MailForm
+
+PER_PAGE = 20
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.ACCOUNT)
+def index(request: SignedInRequest) -> HttpResponse:
+    """All notices, and what comes by mail."""
+    user, course = request.user, course_of(request)
+    if request.method == "POST":
+        User.objects.filter(pk=user.pk).update(**cleaned(MailForm(request.POST)))
+        messages.success(request, "Email settings saved.")
+        return redirect("notices:list")
+    context = {
+        "page": Paginator(notices_of(user.pk, course), PER_PAGE).get_page(request.GET.get("page")),
+        "form": MailForm(initial={name: getattr(user, name) for name in MailForm.base_fields}),
+        "calendar": address_of(course, part_of(request).team),
+    }
+    return render(request, "notices/list.html", context)
+
+
+@require_POST
+@requires(Resource.ACCOUNT)
+def read(request: SignedInRequest) -> HttpResponse:
+    notices_of(request.user.pk, course_of(request)).filter(is_read=False).update(is_read=True)
+    return redirect("home" if "home" in request.POST else "agents:my_team")

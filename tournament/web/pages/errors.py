@@ -1,0 +1,24 @@
+"""The error page for requests that Django rejects before a view can answer."""
+
+from __future__ import annotations
+
+from django.conf import settings
+from django.core.exceptions import RequestDataTooBig, TooManyFieldsSent
+from django.http import HttpRequest, HttpResponse
+from django.template.loader import render_to_string
+
+from tournament.classroom.rosters.table import TOO_LARGE
+
+
+def bad_request(request: HttpRequest, exception: Exception) -> HttpResponse:
+    """Name the limit if the form exceeded one."""
+    limit = ""
+    if isinstance(exception, RequestDataTooBig):
+        is_roster = request.resolver_match and "rosters" in request.resolver_match.app_names
+        megabytes = settings.DATA_UPLOAD_MAX_MEMORY_SIZE / 10**6
+        limit = TOO_LARGE if is_roster else f"A form may contain at most {megabytes:g} MB of text."
+    elif isinstance(exception, TooManyFieldsSent):
+        limit = f"A form may contain at most {settings.DATA_UPLOAD_MAX_NUMBER_FIELDS} values."
+    # Rendered without the request: the session and the form may be unreadable.
+    page = render_to_string("400.html", {"limit": limit})
+    return HttpResponse(page, status=413 if limit else 400)

@@ -1,0 +1,80 @@
+"""The pages that belong to no app: the front page, the live strip."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.conf import settings
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.templatetags.static import static
+from django.urls import reverse
+from django.views.decorators.http import require_safe
+
+from tournament.domain.agents import selectors as agents
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments import progress
+from tournament.domain.tournaments import selectors as tournaments
+from tournament.domain.tournaments.labels import volunteers_help
+from tournament.domain.tournaments.states import TournamentState
+from tournament.domain.tournaments.team_deadlines import open_cups
+from tournament.results.notices.selectors import unread
+from tournament.results.ratings.leaderboard import leaderboard
+from tournament.results.replays.selectors import latest_gif
+from tournament.results.standings.selectors import entries_of, history
+from tournament.web.agents.views.team import held_invitation, outcome_context, status_context
+from tournament.web.common.access import may
+from tournament.web.common.current_course import course_of
+from tournament.web.common.todo import needs_of
+from tournament.web.stalls.background import failures
+from tournament.web.volunteers.queries.public import volunteers_now
+
+TOP = 10
+SOON = 3
+
+
+@require_safe
+def home(request: HttpRequest) -> HttpResponse:
+    """The first page: what this is for visitors, how it stands for the signed in."""
+    course = course_of(request)
+    lines = leaderboard(course=course)
+    context: dict[str, Any] = {
+        "top": [line for line in lines if line.rank][:TOP],
+        "gif": latest_gif(course),
+        "running": tournaments.visible_tournaments(drafts=False, course=course).filter(
+            state=TournamentState.RUNNING
+        )[:5],
+        "coming": open_cups(course, None)[:SOON],
+        "helpers": volunteers_now() if volunteers_help() else None,
+    }
+    if not request.user.is_authenticated:
+        context["scheduler_url"] = f"{settings.SITE_URL}{reverse('boinc:scheduler')}"
+        return render(request, "home.html", context)
+    context["notices"] = unread(request.user.pk, course)
+    team = agents.team_of(request.user, course)
+    if team is not None:
+        del context["coming"]  # its own status tells which version would play there
+        seasons = history(entries_of(team)[:1])
+        context |= {**status_context(team, lines), **outcome_context(seasons)}
+    else:
+        context["invitations"] = agents.invitations_for(
+            request.user, held_invitation(request), course
+        )
+    if may(request, Resource.MANAGE):
+        context["needs"] = [*needs_of(course), *failures()]
+    return render(request, "home_signed_in.html", context)
+
+
+@require_safe
+def live_strip(request: HttpRequest) -> HttpResponse:
+    """The live strip as a fragment; empty when nothing runs."""
+    strip = progress.live_strip(course_of(request))
+    if strip is None:
+        return HttpResponse("")
+    return render(request, "components/live_strip.html", {"strip": strip})
+
+
+@require_safe
+def favicon(request: HttpRequest) -> HttpResponse:
+    """Where browsers look for the mark when what they show is no page: a GIF, a replay."""
+    return redirect(static("img/mark.svg"))

@@ -1,0 +1,84 @@
+"""What students install to play at home: this very version of the project, as a wheel."""
+
+from __future__ import annotations
+
+import io
+import re
+import subprocess
+import sys
+import tempfile
+import zipfile
+from functools import cache
+from importlib.metadata import Distribution, distribution
+from pathlib import Path
+
+from django.conf import settings
+from django.http import Http404, HttpRequest, HttpResponse
+from django.http.response import HttpResponseBase
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.http import require_safe
+
+from tournament import __version__
+from tournament.core.files.downloads import download as send_file
+from tournament.core.sandbox_backends import missing_numpy
+from tournament.domain.permissions import Resource
+from tournament.web.common.access import requires
+
+PROJECT = "pacman-tournament"
+WHEEL = f"{PROJECT.replace('-', '_')}-{__version__}-py3-none-any.whl"
+INFORMATION = f"{PROJECT.replace('-', '_')}-{__version__}.dist-info"
+_ANY_VERSION = re.compile(r"pacman_tournament-\d+(\.\d+)*-py3-none-any\.whl")
+_OF_THIS_MACHINE = {"INSTALLER", "REQUESTED", "direct_url.json", "uv_cache.json"}
+"""What an installer writes beside the files of a package."""
+
+
+@require_safe
+@requires(Resource.IMAGE)
+def get_started(request: HttpRequest) -> HttpResponse:
+    """From nothing to a first match on the reader's own computer."""
+    address = f"{settings.SITE_URL}{reverse('kit', args=[WHEEL])}"
+    context = {"wheel": address, "file": WHEEL, "missing_numpy": missing_numpy()}
+    return render(request, "get_started.html", context)
+
+
+@require_safe
+@requires(Resource.IMAGE)
+def download(request: HttpRequest, name: str) -> HttpResponseBase:
+    """The wheel; pip takes it by this address."""
+    if name != WHEEL:
+        if _ANY_VERSION.fullmatch(name):  # course handouts contain the URL of an earlier release
+            return redirect("kit", WHEEL)
+        raise Http404("Package not found. The Get started page has the install command.")
+    return send_file(request, lambda: io.BytesIO(packed()), name=WHEEL, kind="application/zip")
+
+
+@cache
+def packed() -> bytes:
+    """The wheel of what runs here, packed by each process that is asked for it."""
+    is_checkout = (settings.BASE_DIR / "pyproject.toml").is_file()
+    return _built() if is_checkout else _packed_again(distribution(PROJECT))
+
+
+def _built() -> bytes:
+    with tempfile.TemporaryDirectory() as folder:
+        command = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", folder]
+        subprocess.run(command, cwd=settings.BASE_DIR, check=True, capture_output=True)  # noqa: S603
+        return (Path(folder) / WHEEL).read_bytes()
+
+
+def _packed_again(installed: Distribution) -> bytes:
+    """The wheel that a package was installed from, by the list of its files that came with it."""
+    listed = [
+        file
+        for file in installed.files or ()
+        if file.hash and ".." not in file.parts and file.name not in _OF_THIS_MACHINE
+    ]
+    record = [f"{file},{file.hash.mode}={file.hash.value},{file.size}" for file in listed]
+    wheel = io.BytesIO()
+    with zipfile.ZipFile(wheel, "w", zipfile.ZIP_DEFLATED) as archive:
+        for file in listed:
+            archive.writestr(file.as_posix(), file.read_binary())
+        name = f"{INFORMATION}/RECORD"
+        archive.writestr(name, "\n".join([*record, f"{name},,", ""]))
+    return wheel.getvalue()

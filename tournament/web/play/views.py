@@ -1,0 +1,83 @@
+"""The page Play, empty or with an uploaded version in it, and the opponents that it fetches."""
+
+from __future__ import annotations
+
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, render
+from django.views.decorators.gzip import gzip_page
+from django.views.decorators.http import require_safe
+
+from pacman_engine.agents import BASELINE, good_team_names
+from pacman_engine.cli.new import STYLES, starter
+from pacman_engine.comparison import OPPONENTS, USUAL_MATCHES
+from pacman_engine.layout import DEFAULT_LAYOUT
+from tournament.classroom.practice.selectors import conditions_of, own_versions
+from tournament.core.files import store
+from tournament.core.http.csp import with_editor
+from tournament.core.sandbox_backends import missing_numpy
+from tournament.domain.agents import public_sources
+from tournament.domain.agents.models import Agent
+from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.permissions import Resource, require
+from tournament.web.agents.check_progress import TITLES
+from tournament.web.agents.forms import UploadForm
+from tournament.web.agents.views.matches import FOR_THE_TEAM
+from tournament.web.common.access import purpose, requires
+from tournament.web.common.current_course import course_of, part_of
+from tournament.web.guide.hint_links import places
+
+
+@with_editor
+@require_safe
+@requires(Resource.PLAY)
+def page(request: HttpRequest) -> HttpResponse:
+    return _page(request, None)
+
+
+@with_editor
+@require_safe
+@purpose(FOR_THE_TEAM)
+def version(request: HttpRequest, pk: int) -> HttpResponse:
+    """With ?file=NAME&line=NUMBER its script opens it there."""
+    agent = get_object_or_404(Agent.objects.select_related("team"), pk=pk)
+    require(request.user, Resource.SOURCE, agent.team)
+    return _page(request, agent)
+
+
+@gzip_page
+@require_safe
+@requires(Resource.PLAY)
+def team(request: HttpRequest, sha256: str) -> HttpResponse:
+    """The archive of a baseline or of a published version."""
+    if not public_sources.is_public(sha256):
+        raise Http404("This team does not exist, or its code has not been published.")
+    ours = public_sources.baseline_of(sha256)
+    content = ours.to_zip() if ours else store.get(sha256)
+    return HttpResponse(content, content_type="application/zip")
+
+
+def _page(request: HttpRequest, agent: Agent | None) -> HttpResponse:
+    baselines = public_sources.baselines()
+    context = {
+        "agent": agent,
+        "baselines": {name: baselines[name] for name in good_team_names()},
+        "published": public_sources.published(course_of(request)),
+        "uploaded": own_versions(part_of(request).team),
+        "usual": OPPONENTS,
+        "usual_matches": USUAL_MATCHES,
+        "board": DEFAULT_LAYOUT,
+        "upload": UploadForm(),
+        "given": {
+            "images": public_sources.images(),
+            "withoutNumpy": missing_numpy(),
+            "starter": starter(STYLES[0]),
+            "baseline": public_sources.address_of(baselines[BASELINE].sha256),
+            "boards": {
+                layout.name: layout.text for layout in offered_layouts(course=course_of(request))
+            },
+            "conditions": conditions_of(course_of(request).pk),
+            "steps": TITLES,
+            "hintPlaces": places(),
+        },
+    }
+    return render(request, "play/page.html", context)

@@ -1,0 +1,178 @@
+"""Asking for practice, and following it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.core.paginator import Paginator
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.urls import reverse
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
+
+from pacman_engine.comparison import USUAL_MATCHES
+from pacman_engine.layout import Layout
+from tournament.classroom.courses.lifecycle import change_course
+from tournament.classroom.practice import opponents, selectors, services
+from tournament.classroom.practice.models import Practice, PracticeState
+from tournament.core.errors import Refusal
+from tournament.domain.agents.models import Team
+from tournament.domain.agents.selectors import team_of
+from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.permissions import Resource, allowed, is_member, require
+from tournament.web.common.access import SignedInRequest, may, purpose, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.common.messages import cleaned, told
+
+from .forms import ComparisonForm, LendingForm, PracticeForm
+
+PRIVATE = "Only the teams involved can see these practice matches."
+PER_PAGE = 24
+LATEST = 8
+
+
+@requires(Resource.ACCOUNT)
+@require_http_methods(["GET", "HEAD", "POST"])
+def index(request: SignedInRequest) -> HttpResponse:
+    """Both forms; the one with `old` asks for a comparison."""
+    team = team_of(request.user, course_of(request))
+    if team is None:
+        return redirect("agents:my_team")
+    versions, offered = selectors.own_versions(team.pk), opponents.offered(team)
+    boards, posted = offered_layouts(course=team.course_id), request.method == "POST"
+    compares = "old" in request.POST
+    forms = {
+        "practice": PracticeForm(
+            request.POST if posted and not compares else None,
+            versions=versions,
+            offered=offered,
+            boards=boards,
+        ),
+        "comparison": ComparisonForm(
+            request.POST if compares else None, versions=versions, offered=offered
+        ),
+    }
+    form = forms["comparison" if compares else "practice"]
+    if form.is_valid():
+        require(request.user, Resource.UPLOAD, team)
+        try:
+            return redirect(_asked(form.cleaned_data, boards, here="browser" in request.POST))
+        except Refusal as refusal:
+            form.add_error(None, str(refusal))
+    context = {
+        **forms,
+        "team": team,
+        "versions": versions,
+        "usual_matches": USUAL_MATCHES,
+        "quota": selectors.quota_of(team),
+        "practices": selectors.with_titles(selectors.practices_of(team, private=True)[:LATEST]),
+    }
+    return render(request, "practice/index.html", context, status=422 if posted else 200)
+
+
+def _asked(data: dict[str, Any], boards: list[Layout], *, here: bool) -> str:
+    """The address at which it is played."""
+    if "old" not in data:
+        return services.practise(**data).get_absolute_url()
+    if here:
+        return f"{reverse('play:version', args=[data['new'].pk])}?old={data['old'].pk}"
+    return services.compare(**data, boards=boards).get_absolute_url()
+
+
+@requires(Resource.ACCOUNT)
+@require_POST
+def allow(request: SignedInRequest) -> HttpResponse:
+    """Other teams to practise against the own one, or not."""
+    team, wanted = team_of(request.user, course_of(request)), bool(request.POST.get("allowed"))
+    if team is not None:
+        require(request.user, Resource.UPLOAD, team)
+        when = "now" if wanted else "no longer"
+        with told(request, f"Other teams can {when} practise against your team."):
+            services.allow(team=team, allowed=wanted)
+    return redirect("practice:index")
+
+
+@requires(Resource.MANAGE)
+@require_POST
+def lend(request: HttpRequest) -> HttpResponse:
+    with told(request, "Practice limits saved."):
+        change_course(course=course_of(request), **cleaned(LendingForm(request.POST)))
+    return redirect("course:settings")
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def of_team(request: HttpRequest, slug: str) -> HttpResponse:
+    """What the visitor may see of a team's practice."""
+    team = get_object_or_404(Team, slug=slug)
+    found = selectors.practices_of(team, private=allowed(request.user, Resource.LOGS, team))
+    page = Paginator(found, PER_PAGE).get_page(request.GET.get("page"))
+    context = {"team": team, "page": page, "practices": selectors.with_titles(page)}
+    return render(request, "practice/list.html", context)
+
+
+@require_safe
+@purpose(PRIVATE)
+def detail(request: HttpRequest, pk: int) -> HttpResponse:
+    practice = visible(request, pk)
+    own = _own_team(request, practice)
+    context = {
+        **_progress(request, practice),
+        "title": selectors.with_titles([practice])[0][1],
+        "own": own,
+        "publishes": practice.team_publishes
+        if own == practice.team
+        else practice.partner_publishes,
+    }
+    return render(request, "practice/detail.html", context)
+
+
+@require_safe
+def live(request: HttpRequest, pk: int) -> HttpResponse:
+    return render(request, "practice/_progress.html", _progress(request, visible(request, pk)))
+
+
+@require_POST
+def stop(request: HttpRequest, pk: int) -> HttpResponse:
+    practice = visible(request, pk)
+    if not may(request, Resource.MANAGE):
+        require(request.user, Resource.UPLOAD, practice.team)
+    services.end(practice=practice, state=PracticeState.CANCELLED, why="Stopped early.")
+    return redirect(practice)
+
+
+@require_POST
+def publish(request: HttpRequest, pk: int) -> HttpResponse:
+    practice = visible(request, pk)
+    team = _own_team(request, practice) or practice.team
+    require(request.user, Resource.UPLOAD, team)
+    services.publish(practice=practice, team=team, wanted=bool(request.POST.get("wanted")))
+    return redirect(practice)
+
+
+def visible(request: HttpRequest, pk: int) -> Practice:
+    """Raises what `require` does, unless it is public or the visitor's."""
+    found = Practice.objects.select_related("team", "partner", "agent__team", "old__team")
+    practice = get_object_or_404(found, pk=pk)
+    if not practice.is_public:
+        require(request.user, Resource.LOGS, _own_team(request, practice) or practice.team)
+    return practice
+
+
+def _own_team(request: HttpRequest, practice: Practice) -> Team | None:
+    teams = (practice.team, practice.partner)
+    return next((team for team in teams if team and is_member(request.user, team)), None)
+
+
+def _progress(request: HttpRequest, practice: Practice) -> dict[str, Any]:
+    matches = list(practice.matches.all())
+    comparison = selectors.comparison_of(practice, matches)
+    rows = Paginator(selectors.rows_of(practice, matches), PER_PAGE)
+    return {
+        "practice": practice,
+        "wait": selectors.wait_of(practice) if practice.is_open else None,
+        "comparison": comparison and comparison.document(),
+        "tally": selectors.tally_words(matches),
+        "page": rows.get_page(request.GET.get("page")),
+        "may_stop": may(request, Resource.MANAGE) or is_member(request.user, practice.team),
+    }

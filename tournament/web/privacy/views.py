@@ -1,0 +1,49 @@
+"""Having one's data, and deleting one's account."""
+
+from __future__ import annotations
+
+from django.contrib import messages
+from django.contrib.auth import logout
+from django.http import HttpResponse
+from django.http.response import HttpResponseBase
+from django.shortcuts import redirect, render
+from django.views.decorators.cache import never_cache
+from django.views.decorators.http import require_http_methods, require_safe
+
+from tournament.classroom.privacy.deletion import delete_person
+from tournament.classroom.privacy.export import write_data
+from tournament.core.errors import Refusal
+from tournament.core.files.downloads import download, file_of
+from tournament.domain.permissions import Resource
+from tournament.web.accounts.forms import DeleteForm
+from tournament.web.common.access import SignedInRequest, requires
+
+
+@never_cache
+@require_safe
+@requires(Resource.ACCOUNT)
+def data(request: SignedInRequest) -> HttpResponseBase:
+    return download(
+        request,
+        lambda: file_of(lambda file: write_data(file, request.user)),
+        name=f"{request.user.username}.zip",
+        kind="application/zip",
+    )
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.ACCOUNT)
+def delete(request: SignedInRequest) -> HttpResponse:
+    form = DeleteForm(request.user, request.POST or None)
+    if form.is_valid():
+        try:
+            done = delete_person(user=request.user)
+        except Refusal as refusal:
+            form.add_error(None, str(refusal))
+        else:
+            logout(request)
+            messages.success(request, done)
+            return redirect("home")
+    return render(
+        request, "accounts/delete.html", {"form": form}, status=422 if form.errors else 200
+    )

@@ -1,0 +1,68 @@
+"""Serving pictures and replays out of the store. A name is its content, so caches keep it."""
+
+from __future__ import annotations
+
+from django.db.models import Q
+from django.http import FileResponse, HttpRequest, HttpResponse, HttpResponseNotModified
+from django.http.response import HttpResponseBase
+from django.shortcuts import get_list_or_404, get_object_or_404, redirect
+from django.utils.text import slugify
+from django.views.decorators.http import require_POST, require_safe
+
+from tournament.core.files import store
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.models import Match
+from tournament.domain.tournaments.visibility import shown
+from tournament.results.replays.models import Gif
+from tournament.results.replays.services import draw_again
+from tournament.web.common.access import requires
+from tournament.web.common.lookups import match_for
+
+FOR_EVER = "public, max-age=31536000, immutable"
+
+
+@require_safe
+@requires(Resource.GIF)
+def gif(request: HttpRequest, sha256: str) -> HttpResponseBase:
+    return _picture(request, sha256, Q(sha256=sha256), "image/gif")
+
+
+@require_safe
+@requires(Resource.GIF)
+def still(request: HttpRequest, sha256: str) -> HttpResponseBase:
+    return _picture(request, sha256, Q(still_sha256=sha256), "image/png")
+
+
+@require_safe
+@requires(Resource.REPLAY)
+def replay(request: HttpRequest, pk: int) -> HttpResponseBase:
+    """The replay document of a match, to download; `pacman_engine verify` plays it again."""
+    match = match_for(request, pk)
+    response = HttpResponse(store.get(match.replay_sha256), content_type="application/json")
+    name = slugify(f"{match.red.team.name} {match.blue.team.name} {match.job_id} {match.number}")
+    response["Content-Disposition"] = f'attachment; filename="{name}.json"'
+    return response
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def draw(request: HttpRequest, pk: int) -> HttpResponse:
+    """Draws the picture of a match again that failed or was lost."""
+    match = get_object_or_404(Match.objects.select_related("job").defer("job__spec"), pk=pk)
+    draw_again(match=match)
+    return redirect(match.job)
+
+
+def _picture(request: HttpRequest, sha256: str, wanted: Q, kind: str) -> HttpResponseBase:
+    # Only what a match shows may be fetched by name: the store holds private content too.
+    is_public = Gif.objects.filter(wanted, shown("match__job__")).exists()
+    if not is_public:
+        match_for(request, get_list_or_404(Gif, wanted)[0].match_id)
+    etag = f'"{sha256}"'
+    if request.headers.get("If-None-Match") == etag:
+        response: HttpResponseBase = HttpResponseNotModified()
+    else:
+        response = FileResponse(store.path(sha256).open("rb"), content_type=kind)
+    response["Cache-Control"] = FOR_EVER if is_public else "private, no-cache"
+    response["ETag"] = etag
+    return response

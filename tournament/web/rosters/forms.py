@@ -1,0 +1,141 @@
+"""The two steps of an import. Between them the list lies in the page, not on the server."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import astuple
+from typing import Any
+
+from django import forms
+from django.conf import settings
+from django.core import signing
+from django.core.exceptions import ValidationError
+from django.http import QueryDict
+
+from tournament.classroom.rosters.columns import conflict, guess
+from tournament.classroom.rosters.headings import Meaning
+from tournament.classroom.rosters.plan import Plan, plan_of
+from tournament.classroom.rosters.questions import Questions
+from tournament.classroom.rosters.rows import address_in, read_lines
+from tournament.classroom.rosters.table import (
+    ENCODINGS,
+    MOST_BYTES,
+    TOO_LARGE,
+    Table,
+    Unreadable,
+    read_file,
+    read_text,
+)
+from tournament.domain.courses.models import Course
+
+_SALT = "tournament.rosters"
+
+
+class ListForm(forms.Form):
+    """Gives `table`."""
+
+    file = forms.FileField(
+        label="Drop a file here or choose one", required=False, allow_empty_file=True
+    )
+    text = forms.CharField(
+        label="Or paste the list",
+        help_text="You can paste spreadsheet cells, or the list of recipients from an email.",
+        required=False,
+        strip=False,
+        widget=forms.Textarea(attrs={"rows": 6, "wrap": "off", "spellcheck": "false"}),
+    )
+    encoding = forms.ChoiceField(
+        label="File encoding",
+        required=False,
+        choices=[("", "Detect automatically"), *ENCODINGS.items()],
+    )
+
+    def __init__(self, *args: Any, upload_too_large: bool = False) -> None:
+        super().__init__(*args)
+        self._upload_too_large = upload_too_large
+        self.fields["text"].widget.attrs |= {"data-max-bytes": MOST_BYTES, "data-error": TOO_LARGE}
+
+    def clean(self) -> dict[str, Any]:
+        if self._upload_too_large:
+            megabytes = min(MOST_BYTES, settings.UPLOAD_MAX_BYTES) / 10**6
+            raise ValidationError(f"The file is too large. The limit is {megabytes:g} MB.")
+        file, text, encoding = (self.cleaned_data.get(name) or "" for name in self.fields)
+        if not file and not text:
+            raise ValidationError(
+                f"Choose a file or paste a list of at most {MOST_BYTES // 10**6} MB."
+            )
+        try:
+            data = self.cleaned_data["file"].read(MOST_BYTES + 1) if file else b""
+            return {"table": read_file(data, encoding) if file else read_text(text)}
+        except Unreadable as error:
+            raise ValidationError(str(error)) from error
+
+
+class ReviewForm(forms.Form):
+    """What the columns mean, and what else is decided. Raises BadSignature for a foreign list."""
+
+    table = forms.CharField(widget=forms.HiddenInput)
+    rule = forms.CharField(
+        label="Pattern for missing email addresses",
+        help_text="For example, LOGIN@example.edu or s-NUMBER@example.edu. LOGIN and NUMBER are"
+        " replaced by each person's login and student number.",
+        required=False,
+        max_length=100,
+    )
+    invite = forms.BooleanField(label="Send invitation emails now", required=False)
+    remove = forms.BooleanField(
+        label="Remove these students from the course and their teams",
+        help_text="Their results in past tournaments are kept.",
+        required=False,
+    )
+
+    def __init__(self, data: QueryDict) -> None:
+        super().__init__(data)
+        self.sheet = Table(*signing.loads(data.get("table", ""), salt=_SALT))
+        self.assistants = data.getlist("assistants")
+        self.names = [f"column-{at}" for at in range(len(self.sheet.header))]
+        for at, name in enumerate(self.names):
+            label = self.sheet.header[at] or f"Column {at + 1}"
+            self.fields[name] = forms.ChoiceField(
+                label=label, choices=Meaning.choices, required=False
+            )
+
+    @classmethod
+    def of(cls, table: Table) -> ReviewForm:
+        """Filled in as the table was understood."""
+        data = QueryDict("invite=on", mutable=True)
+        data["table"] = signing.dumps(astuple(table), salt=_SALT, compress=True)
+        data.update({f"column-{at}": meaning for at, meaning in enumerate(guess(table))})
+        return cls(data)
+
+    def clean_rule(self) -> str:
+        local, at, domain = self.cleaned_data["rule"].partition("@")
+        local = re.sub(r"(?i)[{<]?(login|number)[}>]?", lambda word: word[1].upper(), local)
+        rule = f"{local}{at}{domain.lower()}"
+        if rule and rule != "LOGIN" and not (address_in(rule) and re.search("LOGIN|NUMBER", rule)):
+            raise ValidationError("Enter an email address that contains LOGIN or NUMBER.")
+        return rule
+
+    def clean(self) -> None:
+        if twice := conflict(self.sheet.header, self.meanings):
+            raise ValidationError(
+                f"Two columns are set to “{twice.label}”. Change one of them.", code="conflict"
+            )
+
+    @property
+    def meanings(self) -> list[Meaning]:
+        return [Meaning(self.cleaned_data.get(name, "")) for name in self.names]
+
+    def columns(self) -> list[tuple[forms.BoundField, list[str]]]:
+        """The field of each, and some of its cells."""
+        rows = [cells for _, cells in self.sheet.rows[:20]]
+        return [
+            (self[name], [row[at] for row in rows if row[at]][:3])
+            for at, name in enumerate(self.names)
+        ]
+
+    def plan(self, course: Course) -> Plan:
+        """Of what is valid in the form."""
+        questions = Questions(self.data)
+        lines = read_lines(self.sheet, self.meanings, self.cleaned_data.get("rule", ""), questions)
+        return plan_of(course, lines, self.meanings, questions, self.assistants)

@@ -1,0 +1,85 @@
+"""The page that takes a list, shows what was understood, and imports it."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from django.contrib import messages
+from django.core.signing import BadSignature
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_http_methods
+
+from tournament.classroom.rosters.columns import doubts
+from tournament.classroom.rosters.rows import Do
+from tournament.classroom.rosters.services import import_roster
+from tournament.core.errors import Refusal
+from tournament.domain.permissions import Resource
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
+
+from .forms import ListForm, ReviewForm
+
+SHOWN = 500
+"""Lines of each kind on the page."""
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def page(request: SignedInRequest) -> HttpResponse:
+    with suppress(BadSignature):  # there is no list yet
+        return _review(request, ReviewForm(request.POST))
+    data = (request.POST, request.FILES) if request.method == "POST" else ()
+    form = ListForm(*data, upload_too_large=getattr(request, "upload_too_large", False))
+    if form.is_valid():
+        return _review(request, ReviewForm.of(form.cleaned_data["table"]))
+    return render(request, "rosters/list.html", {"form": form}, status=422 if form.errors else 200)
+
+
+def _review(request: SignedInRequest, form: ReviewForm) -> HttpResponse:
+    if form.is_valid() and "import" in request.POST:
+        try:
+            return _import(request, form)
+        except Refusal as refusal:
+            form.add_error(None, str(refusal))
+    plan = form.plan(course_of(request))
+    values = [question for question in plan.questions if question.is_value]
+    questions = [question for question in plan.questions if not question.is_value]
+    skipped = [line for line in plan.lines if line.do == Do.SKIP and not line.was_asked]
+    context = {
+        "form": form,
+        "plan": plan,
+        "notes": [*form.sheet.notes, *doubts(form.sheet, form.meanings)],
+        "odd": list(plan.notes.items())[:SHOWN],
+        "steps": sorted(plan.steps, key=lambda step: (not step.words, not step.line.is_staff))[
+            :SHOWN
+        ],
+        "questions": questions[:SHOWN],
+        "too_many_questions": len(questions) > SHOWN,
+        "values": values,
+        "values_are_doubtful": any(question.is_doubtful for question in values),
+        "overwritten": [step for step in plan.steps if step.overwrites],
+        "skipped": [line for line in skipped if not line.lacks_identifier],
+        "unidentified": [line for line in skipped if line.lacks_identifier],
+        "several_names": [step.line for step in plan.steps if step.line.has_several_names],
+        "lacks_addresses": any(not step.line.email for step in plan.steps),
+    }
+    return render(request, "rosters/review.html", context, status=422 if form.errors else 200)
+
+
+def _import(request: SignedInRequest, form: ReviewForm) -> HttpResponse:
+    course, remove = course_of(request), form.cleaned_data["remove"]
+    done = import_roster(
+        course=course,
+        plan=lambda: form.plan(course),
+        seen=request.POST["import"],
+        by=request.user,
+        invite=form.cleaned_data["invite"],
+        remove=remove,
+    )
+    left = f", {len(done.missing)} removed" if remove else ""
+    summary = f"Roster imported: {len(done.new)} new, {len(done.changed)} changed{left}."
+    if unconfirmed := len(done.staff) - sum(step.makes_assistant for step in done.steps):
+        summary += f" Staff members left out because you did not tick them: {unconfirmed}."
+    messages.success(request, summary)
+    return redirect("agents:people")

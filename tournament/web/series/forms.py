@@ -1,0 +1,154 @@
+from __future__ import annotations
+
+from calendar import day_name
+from datetime import date, time
+from typing import Any
+
+from django import forms
+from django.utils import timezone
+
+from tournament.classroom.series.dates import MOST_DAYS, TOO_LONG, read_dates, write_dates
+from tournament.classroom.series.models import MAX_NAME, Series
+from tournament.domain.accounts.names import clean_title, same_name_key
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.deadlines import MAX_YEARS
+from tournament.domain.tournaments.models import Tournament
+from tournament.web.common.fields import PlainCheckboxes
+from tournament.web.tournaments.forms import TournamentForm, initial_of
+
+WHEN = ("at", "first_day", "last_day", "weekdays", "also", "without")
+
+
+def _day(label: str, help_text: str) -> forms.DateField:
+    widget = forms.DateInput(attrs={"type": "date"}, format="%Y-%m-%d")
+    return forms.DateField(label=label, help_text=help_text, required=False, widget=widget)
+
+
+def _is_far(day: date) -> bool:
+    return abs(day.year - timezone.now().year) > MAX_YEARS
+
+
+class SeriesForm(TournamentForm):
+    """That of a tournament, with dates in the place of its deadline."""
+
+    name = forms.CharField(
+        max_length=MAX_NAME,
+        help_text="Each scheduled tournament gets this name, followed by its date.",
+    )
+    at = forms.TimeField(
+        label="Time",
+        initial=time(2),
+        widget=forms.TimeInput(attrs={"type": "time"}, format="%H:%M"),
+    )
+    first_day = _day("First day", "Leave blank to start today.")
+    last_day = _day("Last day", "Leave blank to run only on the extra dates.")
+    weekdays = forms.TypedMultipleChoiceField(
+        label="Days of the week",
+        choices=list(enumerate(day_name)),
+        coerce=int,
+        initial=list(range(len(day_name))),
+        required=False,
+        widget=PlainCheckboxes,
+    )
+    also = forms.CharField(
+        label="Extra dates",
+        help_text="For example: 2027-01-15, 12 Feb 2027",
+        required=False,
+        max_length=5000,
+    )
+    without = forms.CharField(
+        label="Skip dates",
+        help_text="For example: 2026-12-24 to 2027-01-06, or Dec 24 - Jan 6",
+        required=False,
+        max_length=5000,
+    )
+
+    def __init__(
+        self, *args: Any, course: Course, series: Series | None = None, **kwargs: Any
+    ) -> None:
+        self.series, self.of_course = series, course
+        if series is not None:
+            kwargs["initial"] = _initial(series)
+        super().__init__(*args, course=course, **kwargs)
+        del self.fields["submissions_close_at"], self.fields["starts_itself"]
+        self.fields["at"].help_text = f"The deadline for each tournament. Time zone: {course.zone}."
+
+    def clean_name(self) -> str:
+        name = clean_title(self.cleaned_data["name"], longest=MAX_NAME)
+        others = (one for one in self.of_course.series.all() if one != self.series)
+        if same_name_key(name) in {same_name_key(one.name) for one in others}:
+            raise forms.ValidationError("A series with this name already exists.")
+        return name
+
+    def clean_also(self) -> list[str]:
+        return self._dates("also", timezone.localdate())
+
+    def clean_without(self) -> list[str]:
+        today = timezone.localdate()
+        return self._dates("without", max(today, self.cleaned_data.get("first_day") or today))
+
+    def _dates(self, field: str, since: date) -> list[str]:
+        days = read_dates(self.cleaned_data[field], since)
+        if far := [day for day in days if _is_far(date.fromisoformat(day))]:
+            raise forms.ValidationError(f"Check the year of {far[0]}. It is too far from today.")
+        return days
+
+    def warnings_about_dates(self) -> list[str]:
+        """Name the newly entered dates that have no effect, often because of a wrong year."""
+        data, today = self.cleaned_data, timezone.localdate().isoformat()
+        old = {name: getattr(self.series, name, []) for name in ("also", "without")}
+        unskipped = Series(course=self.of_course, **(self._when() | {"without": []})).days
+        ends = [*unskipped, *filter(None, (data["first_day"], data["last_day"]))]
+        first, last = (pick(ends, default=date.max).isoformat() for pick in (min, max))
+        past = [day for day in data["also"] if day < today and day not in old["also"]]
+        outside = [
+            day for day in data["without"] if not first <= day <= last and day not in old["without"]
+        ]
+        found = {
+            "These dates have passed and will not be played": past,
+            "These skip dates are outside the series and have no effect": outside,
+        }
+        return [f"{text}: {write_dates(days)}." for text, days in found.items() if days]
+
+    def clean(self) -> dict[str, Any]:
+        data = super().clean()
+        if all(name in data for name in WHEN):
+            if data["last_day"]:
+                data["first_day"] = data["first_day"] or timezone.localdate()
+            if problem := self._problem(Series(course=self.of_course, **self._when())):
+                self.add_error("last_day", problem)
+        return data
+
+    def _problem(self, series: Series) -> str:
+        first, last = series.first_day, series.last_day
+        if first and not last:
+            return "Enter a last day, or leave the first day blank as well."
+        if first and last and not 0 <= (last - first).days < MOST_DAYS:
+            return "The last day is before the first day." if last < first else TOO_LONG
+        days = series.days
+        if far := [day for day in days if _is_far(day)]:
+            return f"Check the year of {far[0]}. It is too far from today."
+        if days and (days[-1] - days[0]).days >= MOST_DAYS:
+            return TOO_LONG
+        if self.series is None and not series.days_from(timezone.now()):
+            return "This series has no future dates. Enter a last day or some extra dates."
+        return ""
+
+    def _when(self) -> dict[str, Any]:
+        return {name: self.cleaned_data[name] for name in WHEN}
+
+    def values(self) -> dict[str, Any]:
+        pattern = super().values()
+        own = {name: pattern.pop(name) for name in ("name", "shown_until", "public_at")}
+        teams = [team.pk for team in pattern.pop("teams")]
+        return {**own, **self._when(), "teams": teams, "pattern": pattern}
+
+
+def _initial(series: Series) -> dict[str, Any]:
+    like = Tournament(name=series.name, all_ready=not series.teams, **series.pattern)
+    like.shown_until, like.public_at = series.shown_until, series.public_at
+    return {
+        **initial_of(like),
+        **{name: getattr(series, name) for name in (*WHEN, "teams")},
+        **{name: write_dates(getattr(series, name)) for name in ("also", "without")},
+    }

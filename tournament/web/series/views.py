@@ -1,0 +1,113 @@
+from __future__ import annotations
+
+from django.contrib import messages
+from django.core.paginator import Paginator
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.utils.text import get_text_list
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
+
+from tournament.classroom.series import feed, services
+from tournament.classroom.series.dates import rule_words
+from tournament.classroom.series.models import Series
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.deadlines import format_moment
+from tournament.domain.tournaments.selectors import visible_tournaments
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.common.messages import told
+from tournament.web.tournaments.views.manage import copied
+
+from .forms import SeriesForm
+
+SHOWN = 10
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
+    series = None if pk is None else get_object_or_404(Series, pk=pk)
+    course = course_of(request)
+    form = SeriesForm(request.POST or None, course=course, series=series, initial=copied(request))
+    if not form.is_valid():
+        context = {"form": form, "series": series, "kept": _before_saving(series) if series else ""}
+        return render(request, "series/form.html", context, status=400 if form.errors else 200)
+    about_dates = form.warnings_about_dates()
+    with told(request, "Series saved. Its tournaments will start automatically."):
+        if series is None:
+            series = services.create_series(course=course, **form.values())
+        else:
+            services.change(series=series, actor=request.user, **form.values())
+            series.refresh_from_db()
+        for warning in filter(None, [*about_dates, _kept(series), _own(series)]):
+            messages.warning(request, warning)
+    return redirect(series or "tournaments:list")
+
+
+def _kept(series: Series) -> str:
+    """Name the runs that do not follow the series' dates."""
+    runs = [
+        f"{one} (deadline: {format_moment(one.submissions_close_at, series.course.zone)})"
+        if one.submissions_close_at
+        else one.name
+        for one in services.customised_nights(series)
+    ]
+    if not runs:
+        return ""
+    return (
+        f"These runs are kept even if you end the series or skip their dates: {'; '.join(runs)}."
+        " Each has its own deadline, an extension or a grading scheme. To cancel one of them,"
+        " open its page."
+    )
+
+
+def _before_saving(series: Series) -> str:
+    """Say what happens to individually changed runs if their date is removed."""
+    kept = services.customised_nights(series)
+    names = [f"“{one}”" for one in services.own_settings(series) if one not in kept]
+    if not names:
+        return _kept(series)
+    return (
+        f"The settings of {get_text_list(names, 'and')} were changed individually. If you end the"
+        " series or skip the date of such a run, the run is deleted along with its settings."
+        f" {_kept(series)}"
+    )
+
+
+def _own(series: Series) -> str:
+    names = get_text_list([f"“{one}”" for one in services.own_settings(series)], "and")
+    return f"The changes that you made separately to {names} were kept." if names else ""
+
+
+@require_safe
+@requires(Resource.MANAGE)
+def detail(request: HttpRequest, pk: int) -> HttpResponse:
+    series = get_object_or_404(Series.objects.select_related("course"), pk=pk)
+    nights = visible_tournaments(drafts=True, course=series.course).filter(series=series)
+    days = series.days_from(series.next_at)
+    context = {
+        "series": series,
+        "rule": rule_words(series),
+        "page": Paginator(nights.order_by("-night"), SHOWN).get_page(request.GET.get("page")),
+        "moments": [series.moment(day) for day in days[:SHOWN]],
+        "left": len(days),
+        "kept": _before_saving(series),
+    }
+    return render(request, "series/detail.html", context)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def end(request: HttpRequest, pk: int) -> HttpResponse:
+    series = get_object_or_404(Series, pk=pk)
+    with told(request, "Series ended. No more tournaments will be scheduled."):
+        services.end(series=series)
+        messages.warning(request, _kept(series))
+    return redirect(series)
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def calendar(request: HttpRequest) -> HttpResponse:
+    content = feed.calendar_of(course_of(request), feed.team_in(request.GET.get("team", "")))
+    return HttpResponse(content, content_type="text/calendar; charset=utf-8")

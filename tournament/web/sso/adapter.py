@@ -1,0 +1,55 @@
+"""Where django-allauth ends and the site takes over; imported only if a provider is set.
+
+allauth's own accounts stay unused: on MySQL they take identifiers for equal that differ in case,
+they keep all that a provider says, and they hold on to an address that has changed.
+"""
+
+from __future__ import annotations
+
+import logging
+from typing import Any, NoReturn
+
+from allauth.core.exceptions import ImmediateHttpResponse
+from allauth.socialaccount.adapter import DefaultSocialAccountAdapter
+from django.http import HttpRequest
+
+from tournament.classroom.sso import claims
+from tournament.core.errors import Refusal
+from tournament.core.sso_settings import SAML
+
+from . import views
+
+log = logging.getLogger(__name__)
+
+
+class SignatureError(Exception):
+    """A SAML response is not signed by any key in the provider's cached metadata."""
+
+
+class Adapter(DefaultSocialAccountAdapter):  # type: ignore[misc]
+    def pre_social_login(self, request: HttpRequest, sociallogin: Any) -> NoReturn:
+        provider = sociallogin.provider
+        read = claims.of_saml if provider.id == SAML else claims.of_oidc
+        try:
+            said = read(sociallogin.account.extra_data, provider.app.settings)
+            response = views.arrived(request, said, sociallogin.get_redirect_url(request))
+        except Refusal as refusal:
+            if isinstance(refusal, claims.ClaimsRejected):
+                log.warning("Single sign-on rejected: %s", refusal.reason)
+            response = views.failed(request, str(refusal))
+        raise ImmediateHttpResponse(response)
+
+    def on_authentication_error(
+        self,
+        request: HttpRequest,
+        provider: Any,
+        exception: Exception | None = None,
+        extra_context: dict[str, Any] | None = None,
+        **_: Any,
+    ) -> NoReturn:
+        saml_error = (extra_context or {}).get("saml_last_error_reason") or ""
+        if "Signature validation failed" in saml_error:
+            raise SignatureError(saml_error)
+        oidc_error = " ".join(request.GET.get(name, "") for name in ("error", "error_description"))
+        reason = exception or saml_error or oidc_error.strip()[:300] or None
+        raise ImmediateHttpResponse(views.broke(request, reason))

@@ -1,0 +1,126 @@
+"""What people see when they come back from their university."""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable
+from dataclasses import asdict
+from functools import wraps
+
+from django.conf import settings
+from django.contrib import messages
+from django.contrib.auth import login
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.views.decorators.http import require_http_methods
+
+from tournament.classroom.sso import services
+from tournament.classroom.sso.claims import Claims
+from tournament.domain.accounts.models import User
+from tournament.domain.permissions import Resource
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.messages import told
+
+log = logging.getLogger(__name__)
+
+PENDING, PATIENCE = "university", 900  # a key of the session, and seconds for which it holds
+AWAY = "Your university's sign-in service is not responding. Please try again later."
+FAILED = (
+    "The sign-in was cancelled, or your university's response could not be verified. Please try "
+    "again."
+)
+HAS_ACCOUNT = (
+    "An account with your email address already exists. Sign in with your password once to link "
+    "that account to your university account. If you have forgotten your password, you can "
+    "reset it."
+)
+NO_EMAIL = (
+    "Your university did not send a verified email address, so this site cannot send you email."
+)
+NOT_MATCHED = (
+    "Your university did not send a verified email address, so you could not be matched to a"
+    " course roster. Open the link in your invitation email, or ask your instructor for it."
+)
+NOT_ON_ROSTER = (
+    "No course roster lists {email}. If you are taking a course, open the link in your invitation"
+    " email, or ask your instructor for it."
+)
+View = Callable[..., HttpResponse]
+
+
+def arrived(request: HttpRequest, claims: Claims, target: str | None) -> HttpResponse:
+    """Raises Refusal."""
+    target = target or settings.LOGIN_REDIRECT_URL
+    if claims.email_problem:
+        log.warning(
+            "Single sign-on did not provide a usable email address: %s", claims.email_problem
+        )
+    connects = request.user.is_authenticated and services.owner_of(claims) != request.user
+    user = None if connects else services.sign_in(claims)
+    if user is None:
+        request.session[PENDING] = [asdict(claims), target, time.time() + PATIENCE]
+        return redirect("accounts:connect")
+    if user.last_login is None:
+        messages.success(
+            request,
+            f"Other people see you as {user}. You can set a display name on your account page.",
+        )
+    if warning := _roster_warning(claims, user):
+        messages.warning(request, warning)
+    login(request, user)
+    return redirect(target)
+
+
+def _roster_warning(claims: Claims, user: User) -> str:
+    """Explain to the user why signing in did not find their course or email address."""
+    is_new = user.last_login is None
+    if services.is_missing_from_rosters(user):
+        if not claims.emails:
+            return NOT_MATCHED
+        return NOT_ON_ROSTER.format(email=claims.emails[0]) if is_new else ""
+    return NO_EMAIL if is_new and not user.address else ""
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.ACCOUNT, HAS_ACCOUNT)
+def connect(request: SignedInRequest) -> HttpResponse:
+    """Asks first: the browser may be signed in at the university as somebody else."""
+    said, target, until = request.session.get(PENDING, ({}, "", 0))
+    if until < time.time():
+        messages.warning(
+            request,
+            "The request to link your university account has expired. Please try again from "
+            "this page.",
+        )
+        return redirect("accounts:account")
+    if request.method != "POST":
+        return render(request, "sso/connect.html", {"claims": said})
+    del request.session[PENDING]
+    with told(request, "Your university account is now linked. You can use it to sign in."):
+        services.connect(Claims(**said), request.user)
+    return redirect(target)
+
+
+def failed(request: HttpRequest, sentence: str, status: int = 401) -> HttpResponse:
+    return render(request, "sso/failed.html", {"sentence": sentence}, status=status)
+
+
+def broke(request: HttpRequest, error: Exception | str | None) -> HttpResponse:
+    log.warning("Single sign-on failed: %r", error)
+    return failed(request, AWAY, 503) if isinstance(error, OSError) else failed(request, FAILED)
+
+
+def guarded(view: View) -> View:
+    """A provider that is away, or sends nonsense, makes three libraries raise what they like."""
+
+    @wraps(view)
+    def guard(request: HttpRequest, **names: str) -> HttpResponse:
+        try:
+            return view(request, **names)
+        except Http404:
+            raise
+        except Exception as error:
+            return broke(request, error)
+
+    return guard

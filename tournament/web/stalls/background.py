@@ -1,0 +1,157 @@
+"""Stalls of the background worker's queues: checks, GIFs, emails and so on."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from django.db.models import Count, Max, Min
+from django.urls import reverse
+from django.utils import timezone
+
+from tournament.core.background import work
+from tournament.core.background.mail import Mail
+from tournament.core.background.stalled import Backlog, unfinished
+from tournament.core.background.work import WorkState
+from tournament.core.plurals import counted
+from tournament.domain.tournaments.models import QueueSweep
+
+from .stall import FOR_INSTRUCTORS, Stall, age, elapsed, latest
+
+TAKE_TIMEOUT = timedelta(minutes=1)
+"""How long due work may wait while no worker does anything at all."""
+FINISH_TIMEOUT = timedelta(minutes=15)
+"""How long a queue may go without a finished task while workers are busy."""
+
+
+@dataclass(frozen=True)
+class _Queue:
+    """The tasks of one kind that a worker should take, and since when there have been any."""
+
+    kind: work.Kind
+    size: int
+    since: datetime
+
+    def __str__(self) -> str:
+        return f"{self.kind.words}: {self.size}"
+
+
+def record_sweep() -> None:
+    """Record that a worker is running, and which queues have no due work.
+
+    A task can become due long after it was created, for example an email after its backoff. The
+    record shows that it has not been waiting for a worker all that time.
+    """
+    now = timezone.now()
+    empty = [kind.name for kind in work.kinds() if _queue(kind) is None]
+    known = set(QueueSweep.objects.values_list("kind", flat=True))
+    new = [QueueSweep(kind=kind.name) for kind in work.kinds() if kind.name not in known]
+    QueueSweep.objects.bulk_create(new, ignore_conflicts=True)
+    QueueSweep.objects.update(swept_at=now)
+    QueueSweep.objects.filter(kind__in=empty).update(empty_at=now)
+
+
+def stalls() -> list[Stall]:
+    """Return the stalls of all queues of the site. One query if they are all empty."""
+    backlogs = unfinished()
+    if not backlogs:
+        return []
+    blocked = {backlog.kind: _blocked(backlog) for backlog in backlogs if backlog.reason}
+    sweeps = QueueSweep.objects.in_bulk()
+    empty_at = {kind: sweep.empty_at for kind, sweep in sweeps.items()}
+    names = {backlog.kind for backlog in backlogs}
+    queues = [_queue(kind, empty_at.get(kind.name)) for kind in work.kinds() if kind.name in names]
+    overdue = [queue for queue in queues if queue and age(queue.since) > TAKE_TIMEOUT]
+    if not overdue:
+        return [*blocked.values()]
+    since = latest(min(queue.since for queue in overdue), *map(_last_activity, work.kinds()))
+    if age(since) > TAKE_TIMEOUT:
+        is_running = any(age(sweep.swept_at) < TAKE_TIMEOUT for sweep in sweeps.values())
+        return [_not_taken(overdue, since, worker_is_running=is_running), *blocked.values()]
+    slow = (_not_finished(queue) for queue in overdue if queue.kind.name not in blocked)
+    return [*filter(None, slow), *blocked.values()]
+
+
+def failures() -> list[Stall]:
+    """Return the kinds of work with tasks that failed and wait for an instructor to retry them."""
+    return [
+        Stall(
+            f"{counted(backlog.failed, 'background task')} failed ({backlog.words}).",
+            reverse("agents:instructor"),
+            hint=FOR_INSTRUCTORS,
+            is_error=False,
+        )
+        for backlog in unfinished()
+        if backlog.failed and not backlog.is_email
+    ]
+
+
+def _queue(kind: work.Kind, empty_at: datetime | None = None) -> _Queue | None:
+    """Return the due and the abandoned tasks of a kind; None if there are none."""
+    due = kind.due(kind.model._default_manager.filter(state=WorkState.QUEUED))
+    found = due.aggregate(size=Count("pk"), oldest=Min("created_at"))
+    lost = work.expired(kind.model)
+    created = [*filter(None, [found["oldest"]]), *(row.created_at for row in lost)]
+    if not created:
+        return None
+    return _Queue(kind, found["size"] + len(lost), latest(min(created), empty_at))
+
+
+def _last_activity(kind: work.Kind) -> datetime | None:
+    """Return when a worker last started or finished a task of this kind; now if one is running.
+
+    A task that has run for longer than a lease occupies no worker process, so it does not count.
+    """
+    rows = kind.model._default_manager
+    recent = rows.filter(state=WorkState.RUNNING, started_at__gt=timezone.now() - work.LEASE)
+    running = recent.only("state", "owner", "lease_until")
+    if not all(map(work.is_lost, running)):
+        return timezone.now()
+    times = rows.aggregate(started=Max("started_at"), finished=Max("finished_at"))
+    return max(filter(None, times.values()), default=None)
+
+
+def _not_taken(queues: list[_Queue], since: datetime, *, worker_is_running: bool) -> Stall:
+    waiting = ", ".join(map(str, queues))
+    sentence = f"Background work has made no progress for {elapsed(since)} ({waiting})."
+    if worker_is_running:
+        return Stall(
+            f"{sentence} The background worker is running but is not picking up tasks.",
+            advice="Ask the site's operator to check the message broker and restart the worker.",
+            hint="Check that the broker is running and that the worker's log shows no errors, "
+            "then restart the worker: manage.py worker",
+        )
+    return Stall(
+        f"{sentence} The background worker is not running.",
+        advice="Ask the site's operator to start the background worker. The work will then resume "
+        "automatically.",
+        hint="Start the background worker, or restart it if it is stuck: manage.py worker",
+    )
+
+
+def _not_finished(queue: _Queue) -> Stall | None:
+    if age(queue.since) <= FINISH_TIMEOUT:
+        return None
+    rows = queue.kind.model._default_manager
+    # An email that the server defers never finishes, but it has had its turn.
+    progress = "started_at" if issubclass(queue.kind.model, Mail) else "finished_at"
+    since = latest(queue.since, rows.aggregate(last=Max(progress))["last"])
+    if age(since) <= FINISH_TIMEOUT:
+        return None
+    return Stall(
+        f"The background worker is busy, but one queue has made no progress for {elapsed(since)} "
+        f"({queue}).",
+        advice="Ask the site's operator to check the background worker and restart it.",
+        hint="Look for errors in the background worker's log, and check whether this report shows"
+        " a problem with numpy. Then restart the worker: manage.py worker",
+    )
+
+
+def _blocked(backlog: Backlog) -> Stall:
+    tasks = counted(backlog.waiting, "background task")
+    return Stall(
+        f"{tasks} delayed ({backlog.words}): {backlog.reason}",
+        advice="The site retries automatically. If the delay continues, tell the site's operator.",
+        hint="The background worker keeps retrying. Its log has the full error.",
+        is_error=False,
+    )

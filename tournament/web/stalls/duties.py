@@ -1,0 +1,83 @@
+"""The master's work besides tournaments: practice, disputes and scheduled actions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from django.db.models import Max
+from django.utils import timezone
+
+from tournament.classroom.disputes.models import Contest
+from tournament.classroom.practice.models import Practice, PracticeState
+from tournament.classroom.practice.selectors import running_tournaments
+from tournament.core.background.work import WorkState
+from tournament.core.plurals import counted
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.models import AuditEvent
+from tournament.domain.tournaments.selectors import HELD
+from tournament.pipeline.planning import extensions
+from tournament.pipeline.planning.start import PATIENCE as CHECK_TIMEOUT
+
+from .stall import latest
+from .tournaments import PROGRESS_TIMEOUT, SLOW_FACTOR, START_TIMEOUT, longest_match, queue_progress
+
+_STOPPING_ACTIONS = ("finish", "pause", "cancel", HELD)
+
+
+@dataclass(frozen=True)
+class Duty:
+    """Work that is due, when it last made progress, and how long it may go without any."""
+
+    name: str
+    since: datetime
+    timeout: timedelta
+
+
+def duties(course: Course) -> list[Duty]:
+    """Return the work that the master should be doing for a course."""
+    return [*_practice(course), *_disputes(course), *_scheduled(course)]
+
+
+def _practice(course: Course) -> Iterator[Duty]:
+    """Practice of all courses shares one queue, which waits while any tournament is running."""
+    queue = Practice.objects.filter(state=PracticeState.WAITING, team__course=course)
+    waiting = list(queue.values_list("created_at", "conditions"))
+    if not waiting or running_tournaments().exists():
+        return
+    stops = AuditEvent.objects.filter(action__in=_STOPPING_ACTIONS).order_by("-pk")
+    since = latest(
+        min(created for created, _ in waiting),
+        Practice.objects.aggregate(last=Max("progressed_at"))["last"],
+        stops.values_list("at", flat=True).first(),
+    )
+    longest = max(longest_match(one["length"], one["limits"]) for _, one in waiting)
+    yield Duty(counted(len(waiting), "practice request"), since, PROGRESS_TIMEOUT + longest)
+
+
+def _disputes(course: Course) -> Iterator[Duty]:
+    """Disputes of all courses are re-run one at a time, behind the jobs that were claimed first."""
+    queue = Contest.objects.filter(state__in=(WorkState.QUEUED, WorkState.RUNNING))
+    rows = list(queue.values_list("job__tournament__course", "created_at", "job__seconds"))
+    created = [at for owner, at, _ in rows if owner == course.pk]
+    if not created:
+        return
+    since = latest(min(created), Contest.objects.aggregate(last=Max("finished_at"))["last"])
+    started = queue.aggregate(last=Max("started_at"))["last"]
+    if started is not None:
+        _, since = queue_progress(started, since)
+    longest = timedelta(seconds=max(seconds or 0.0 for *_, seconds in rows))
+    yield Duty(counted(len(created), "dispute"), since, PROGRESS_TIMEOUT + SLOW_FACTOR * longest)
+
+
+def _scheduled(course: Course) -> Iterator[Duty]:
+    now = timezone.now()
+    hidden = course.tournaments.filter(public_at__lte=now)
+    for name, at in hidden.values_list("name", "public_at"):
+        yield Duty(f"publishing the results of {name}", at or now, START_TIMEOUT)
+    for name, at in course.series.filter(next_at__lte=now).values_list("name", "next_at"):
+        yield Duty(f"scheduling the next run of {name}", at or now, START_TIMEOUT)
+    ended = extensions.ended().filter(tournament__course=course)
+    for team, until, started in ended.values_list("team__name", "until", "tournament__started_at"):
+        yield Duty(f"entering {team} after its extension", latest(until, started), CHECK_TIMEOUT)

@@ -1,0 +1,82 @@
+"""Tournaments that none of the available hosts may play."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from django.conf import settings
+from django.urls import reverse
+from django.utils import timezone
+
+from tournament.domain.tournaments.labels import duration
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.web.volunteers.queries.availability import shortage_of
+from tournament.web.volunteers.wait_reasons import Shortage
+
+from .stall import Stall
+
+WARN_AHEAD = timedelta(days=1)
+"""How long before an automatic start it matters that no host is online."""
+
+_EXPLANATIONS = {
+    Shortage.NO_APP: (
+        "no published version of the volunteer app can run its jobs",
+        "Ask the site's operator to publish the volunteer app",
+    ),
+    Shortage.NO_HOST: (
+        "no approved volunteer has a host online",
+        "Ask a volunteer to connect a computer",
+    ),
+    Shortage.NO_TRUSTED_HOST: (
+        "only trusted hosts are allowed, and no trusted host is online",
+        "Mark a host as trusted, allow all volunteers",
+    ),
+    Shortage.CONFLICT_OF_INTEREST: (
+        "every online host belongs to someone whose team is in the remaining pairings",
+        "Approve another volunteer",
+    ),
+    Shortage.NO_SECOND_OWNER: (
+        "each result needs confirmation by another volunteer's host, and none is online",
+        "Approve another volunteer",
+    ),
+}
+
+
+def no_host(tournament: Tournament, *, only_urgent: bool = False) -> Stall | None:
+    """Return the stall of a draft or running tournament that no available host may play.
+
+    With `only_urgent`, a draft is not reported for hosts that can still come online in time.
+    """
+    shortage = shortage_of(tournament)
+    if shortage is None:
+        return None
+    is_running = tournament.state == TournamentState.RUNNING
+    if only_urgent and shortage != Shortage.NO_TRUSTED_HOST and not _is_imminent(tournament):
+        return None
+    reason, remedy = _EXPLANATIONS[shortage]
+    advice = f"{remedy}, or play the tournament on this server."
+    takes_over = ""
+    if shortage == Shortage.NO_APP and not is_running:
+        if only_urgent:
+            return None
+        advice, takes_over = f"{remedy}.", " Until then, this server will play every pairing."
+    elif settings.PYMW_INTERFACE == "fallback":
+        wait = duration(settings.VOLUNTEER_PATIENCE)
+        takes_over = f" Otherwise this server will take over after {wait}."
+    page = "tournaments:settings" if is_running else "tournaments:detail"
+    return Stall(
+        f"No host can play this tournament, because {reason}.",
+        f"{reverse(page, args=[tournament.slug])}#hosts",
+        advice=advice + takes_over,
+        link="Change where matches may run",
+        hint=f"An instructor can fix this on the tournament's page. {advice}{takes_over}",
+        is_error=is_running and not takes_over,
+    )
+
+
+def _is_imminent(tournament: Tournament) -> bool:
+    if tournament.state != TournamentState.DRAFT:
+        return True
+    closes = tournament.submissions_close_at
+    return tournament.starts_itself and closes is not None and closes < timezone.now() + WARN_AHEAD

@@ -1,0 +1,127 @@
+"""All stalls that concern one tournament, one course or the whole site."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+from datetime import datetime, timedelta
+
+from django.utils import timezone
+
+from tournament.domain.courses.models import Course
+from tournament.domain.tournaments.deadlines import GRACE, end_of
+from tournament.domain.tournaments.master_lease import current_master
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.selectors import attention
+from tournament.domain.tournaments.states import COMING_STATES, TournamentState
+
+from . import background, hosts, tournaments
+from .duties import Duty, duties
+from .stall import ASK_TO_RESTART_MASTER, FOR_INSTRUCTORS, RESTART_MASTER, Stall, age, elapsed
+
+MASTER_TIMEOUT = timedelta(seconds=30)
+"""How long work may wait without a master, which may be restarting."""
+
+
+def of_site() -> list[Stall]:
+    """Return every stall for the operator, including work that only an instructor can restart."""
+    found = [*background.stalls(), *background.failures()]
+    courses = list(Course.objects.filter(archived_at=None))
+    for course in courses:
+        held = [
+            Stall(one.sentence, hint=FOR_INSTRUCTORS, is_error=False) for one in attention(course)
+        ]
+        prefix = f"{course.name}: " if len(courses) > 1 else ""
+        found += [
+            replace(one, sentence=prefix + one.sentence) for one in (*of_master(course), *held)
+        ]
+    return found
+
+
+def of_course(course: Course) -> list[Stall]:
+    """Return the stalls of a course, and those of the background queues that all courses share."""
+    return [*background.stalls(), *of_master(course)]
+
+
+def of_master(course: Course) -> list[Stall]:
+    """Return the stalls of the work that the master does for a course."""
+    if course.archived_at:
+        return []
+    active = course.tournaments.filter(state__in=(*COMING_STATES, TournamentState.RUNNING))
+    due = {tournament: _due_since(tournament) for tournament in active}
+    others = duties(course)
+    waiting = [name for one, since in due.items() for name in _overdue(one.name, since)]
+    waiting += [name for duty in others for name in _overdue(duty.name, duty.since)]
+    has_master = not waiting or current_master() is not None
+    found = _duty_stalls(others) if has_master else [_no_master(waiting)]
+    for tournament, since in due.items():
+        stall = hosts.no_host(tournament, only_urgent=True)
+        for one in _tournament_stalls(tournament, since if has_master else None, stall):
+            found.append(replace(one, sentence=f"{tournament.name}: {one.sentence}"))
+    return found
+
+
+def of_tournament(tournament: Tournament) -> list[Stall]:
+    """Return the stalls for a tournament's own pages."""
+    since = _due_since(tournament)
+    if tournament.state == TournamentState.STARTING and since is None:
+        return [stall for stall in background.stalls() if stall.is_error]
+    if _overdue(tournament.name, since) and current_master() is None:
+        return [_no_master([tournament.name])]
+    is_running = tournament.state == TournamentState.RUNNING
+    return _tournament_stalls(tournament, since, hosts.no_host(tournament) if is_running else None)
+
+
+def _due_since(tournament: Tournament) -> datetime | None:
+    """Return since when the master has owed the tournament its next step; None if it owes none."""
+    if tournament.state == TournamentState.RUNNING:
+        return tournaments.last_result(tournament)
+    if tournament.state == TournamentState.STARTING:
+        return tournaments.ready_since(tournament)
+    closes = tournament.submissions_close_at
+    is_scheduled = tournament.state == TournamentState.DRAFT and tournament.starts_itself
+    if not is_scheduled or closes is None:
+        return None
+    starts = end_of(closes) + GRACE
+    return starts if starts < timezone.now() else None
+
+
+def _overdue(name: str, since: datetime | None) -> list[str]:
+    return [name] if since is not None and age(since) > MASTER_TIMEOUT else []
+
+
+def _tournament_stalls(
+    tournament: Tournament, since: datetime | None, no_host: Stall | None
+) -> list[Stall]:
+    """A lack of hosts already explains the lack of progress, unless the server should take over."""
+    found = [no_host] if no_host else []
+    if since is None or (no_host and no_host.is_error):
+        return found
+    if tournament.state == TournamentState.RUNNING:
+        stall = tournaments.not_progressing(tournament, since)
+    else:
+        stall = tournaments.not_started(tournament, since)
+    return [*found, stall] if stall else found
+
+
+def _duty_stalls(due: Iterable[Duty]) -> list[Stall]:
+    return [
+        Stall(
+            f"The master process is running, but has made no progress on {duty.name} for "
+            f"{elapsed(duty.since)}.",
+            advice=ASK_TO_RESTART_MASTER,
+            hint=RESTART_MASTER,
+        )
+        for duty in due
+        if age(duty.since) > duty.timeout
+    ]
+
+
+def _no_master(waiting: list[str]) -> Stall:
+    return Stall(
+        "The master process, which runs tournaments, is not running. This is holding up:"
+        f" {', '.join(waiting)}.",
+        advice="Ask the site's operator to start the master process. Work will then resume"
+        " automatically.",
+        hint="Start the master process, or restart it if it is stuck: manage.py master",
+    )

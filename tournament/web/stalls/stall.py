@@ -1,0 +1,44 @@
+"""The description of a stall, and the advice that several kinds of stall share."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+
+from django.utils import timezone
+
+from tournament.domain.tournaments.labels import duration
+from tournament.domain.tournaments.selectors import Need
+
+ASK_TO_RESTART_MASTER = (
+    "Ask the site's operator to check the master process, which runs tournaments, and restart it."
+)
+RESTART_MASTER = (
+    "Look for errors in the log of the master process, then restart the process: manage.py master"
+)
+FOR_INSTRUCTORS = "An instructor can resolve this from the course's overview page."
+
+
+@dataclass(frozen=True)
+class Stall(Need):
+    """Work that makes no progress. `advice` is for instructors and `hint` is for the operator.
+
+    `is_error` is False if the work resumes by itself or is not due yet.
+    """
+
+    hint: str = ""
+    is_error: bool = True
+
+
+def age(moment: datetime) -> timedelta:
+    return timezone.now() - moment
+
+
+def elapsed(moment: datetime) -> str:
+    """Return the time since `moment` as text, such as "6 min"."""
+    days = age(moment).days
+    return f"{days} days" if days > 1 else duration(age(moment).total_seconds())
+
+
+def latest(moment: datetime, *others: datetime | None) -> datetime:
+    return max([moment, *filter(None, others)])

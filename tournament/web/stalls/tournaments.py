@@ -1,0 +1,142 @@
+"""Stalls of a tournament that is running or should have started, while a master is running."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from typing import Any
+
+from django.conf import settings
+from django.db.models import Max, Q
+from django.urls import reverse
+
+from pacman_engine.teams.limits import TimeLimits
+from tournament.core.lab import LAB
+from tournament.core.plurals import counted
+from tournament.domain.agents.models import Check
+from tournament.domain.tournaments.entrants import awaited
+from tournament.domain.tournaments.estimate import MATCHES_PER_JOB
+from tournament.domain.tournaments.labels import REASSIGNED, volunteers_help, who_computes
+from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
+from tournament.domain.tournaments.states import OPEN_JOB_STATES, JobState
+from tournament.web.volunteers.queries.availability import hosts_holding
+
+from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, Stall, age, elapsed, latest
+
+PROGRESS_TIMEOUT = timedelta(minutes=10)
+"""How long the master may go without any progress on work that is due."""
+START_TIMEOUT = timedelta(minutes=5)
+SLOW_FACTOR = 3
+"""Work may take this many times its expected duration before it counts as stalled."""
+_QUEUEING_ACTIONS = ("resume", "requeue", "reinstate", "enter", REASSIGNED)
+
+
+def longest_match(length: int, limits: dict[str, Any]) -> timedelta:
+    """Return the duration of a match in which every move just avoids a time warning."""
+    return timedelta(seconds=length * TimeLimits.parse(limits).warning)
+
+
+def last_result(tournament: Tournament) -> datetime:
+    """Return when a job of a running tournament last finished, or when it was given new jobs."""
+    queued = tournament.events.filter(action__in=_QUEUEING_ACTIONS).values_list("at", flat=True)
+    return latest(
+        tournament.started_at or tournament.created_at,
+        queued.first(),
+        tournament.jobs.aggregate(last=Max("finished_at"))["last"],
+    )
+
+
+def queue_progress(claimed: datetime | None, since: datetime) -> tuple[datetime, datetime]:
+    """Return when a job last finished, and when one last advanced; neither is before `since`.
+
+    Only jobs that the master had claimed by `claimed` count: the others are behind in the queue.
+    """
+    ahead = Job.objects.filter(started_at__lte=claimed) if claimed else Job.objects.all()
+    done = ahead.filter(state=JobState.DONE, finished_at__gt=since)
+    finished = latest(since, done.aggregate(last=Max("finished_at"))["last"])
+    running = ahead.filter(state=JobState.RUNNING)
+    return finished, latest(finished, running.aggregate(last=Max("progressed_at"))["last"])
+
+
+def not_progressing(tournament: Tournament, since: datetime) -> Stall | None:
+    """Return the stall of a running tournament whose last result came at `since`, if it has one.
+
+    Progress of the jobs that are ahead of it in the queue counts as its own.
+    """
+    if age(since) <= PROGRESS_TIMEOUT:
+        return None
+    own = tournament.jobs.aggregate(
+        longest=Max("seconds"), claimed=Max("started_at", filter=Q(state=JobState.RUNNING))
+    )
+    finished, moved = queue_progress(own["claimed"], since)
+    timeout = _timeout(tournament, own["longest"] or 0.0)
+    if age(moved) > timeout:
+        return _explained(tournament, moved)
+    # Jobs that are restarted over and over report progress, but never finish.
+    longest_job = MATCHES_PER_JOB * longest_match(tournament.length, tournament.limits)
+    if age(finished) > timeout + SLOW_FACTOR * longest_job:
+        return _explained(tournament, finished)
+    return None
+
+
+def _timeout(tournament: Tournament, longest_job: float) -> timedelta:
+    """Allow for interfaces that report no progress within a job, and for the wait for hosts."""
+    timeout = max(PROGRESS_TIMEOUT, timedelta(seconds=SLOW_FACTOR * longest_job))
+    is_remote = settings.PYMW_INTERFACE == LAB or who_computes(tournament) != ComputedBy.SERVER
+    if is_remote and settings.PYMW_INTERFACE != "boinc":
+        timeout += timedelta(seconds=settings.VOLUNTEER_PATIENCE)
+    return timeout
+
+
+def _explained(tournament: Tournament, since: datetime) -> Stall:
+    sentence = f"No progress for {elapsed(since)}."
+    if volunteers_help() and who_computes(tournament) != ComputedBy.SERVER:
+        holding = hosts_holding(tournament)
+        cause = (
+            f"Waiting for results from {counted(holding, 'host')}."
+            if holding
+            else "No host is working on this tournament."
+        )
+        return Stall(
+            f"{sentence} {cause}",
+            f"{reverse('tournaments:settings', args=[tournament.slug])}#hosts",
+            advice="Reissue the jobs under Volunteers > Queue, or play the remaining pairings"
+            " on this server.",
+            link="Change where matches may run",
+            hint="An instructor can reissue the jobs under Volunteers > Queue, or move them to"
+            " this server in the tournament's settings. Also look for errors in the output"
+            " of manage.py master.",
+        )
+    failed = tournament.jobs.filter(state__in=OPEN_JOB_STATES).exclude(reason="")
+    reason = failed.values_list("reason", flat=True).first()
+    return Stall(
+        f"{sentence} Last error: {reason}" if reason else sentence,
+        reverse("tournaments:jobs", args=[tournament.slug]),
+        advice=ASK_TO_RESTART_MASTER,
+        link="View pairings",
+        hint=RESTART_MASTER,
+    )
+
+
+def ready_since(tournament: Tournament) -> datetime | None:
+    """Return since when a starting tournament has had no checks to wait for; None if it has."""
+    asked_at = tournament.start_asked_at
+    if asked_at is None or awaited(tournament):
+        return None
+    checks = Check.objects.filter(
+        agent__team__course=tournament.course_id, created_at__lte=asked_at
+    )
+    return latest(asked_at, checks.aggregate(last=Max("finished_at"))["last"])
+
+
+def not_started(tournament: Tournament, since: datetime) -> Stall | None:
+    """Return the stall of a tournament that was due to start at `since`, if it has one."""
+    if age(since) <= START_TIMEOUT:
+        return None
+    return Stall(
+        f"The tournament should have started {elapsed(since)} ago.",
+        tournament.get_absolute_url(),
+        advice="Open the tournament and start it manually. If that fails, ask the site's operator"
+        " to check the master process, which runs tournaments.",
+        link="Open tournament",
+        hint=RESTART_MASTER,
+    )

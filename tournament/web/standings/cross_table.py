@@ -1,0 +1,190 @@
+"""The cross-table: every team against every other, in blocks so that a page stays small.
+
+Cells of the cross-table as the template shows them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from tournament.domain.tournaments.models import Job, Tournament
+from tournament.domain.tournaments.states import JobState
+from tournament.domain.tournaments.visibility import shown_of
+from tournament.results.replays.models import Gif
+from tournament.results.standings.aggregates import played_of
+from tournament.results.standings.points import Tally, tally_of
+from tournament.results.standings.selectors import Line
+
+BLOCK = 16
+
+
+@dataclass
+class Cell:
+    """What the row's team did against the column's; several rounds share one cell."""
+
+    jobs: list[Job] = field(default_factory=list)
+    tally: Tally = field(default_factory=Tally)
+    film: bool = False
+
+    @property
+    def result(self) -> str:
+        """win, draw, loss or void over the done rounds; empty before the first."""
+        tally = self.tally
+        if not tally.jobs:
+            return ""
+        if tally.jobs == tally.void:
+            return "void"
+        if tally.won == tally.lost:
+            return "draw"
+        return "win" if tally.won > tally.lost else "loss"
+
+    @property
+    def state(self) -> str:
+        """The state that deserves attention first, for a cell without a result."""
+        states = {JobState.CANCELLED if job.annulled else job.state for job in self.jobs}
+        order = (JobState.UNDECIDED, JobState.RUNNING, JobState.WAITING, JobState.CANCELLED)
+        return next((str(state) for state in order if state in states), "")
+
+    @property
+    def job(self) -> Job | None:
+        """The job to look at: the latest one that is done and counts, else the first."""
+        done = [job for job in self.jobs if job.state == JobState.DONE and not job.annulled]
+        return done[-1] if done else next(iter(self.jobs), None)
+
+
+@dataclass(frozen=True)
+class Row:
+    line: Line
+    cells: list[Cell | None]
+
+
+@dataclass(frozen=True)
+class CrossTable:
+    """`rows` against `columns`; a cell is None on the diagonal."""
+
+    columns: list[Line]
+    rows: list[Row]
+
+
+def cross_table(
+    tournament: Tournament, lines: Sequence[Line], *, row_block: int = 0, column_block: int = 0
+) -> CrossTable:
+    """One block of the table of the given standings lines. Two queries."""
+    rows = list(lines[row_block * BLOCK : (row_block + 1) * BLOCK])
+    columns = list(lines[column_block * BLOCK : (column_block + 1) * BLOCK])
+    jobs = _jobs(tournament, [*rows, *columns])
+    drawn = Gif.objects.filter(match__job__in=[job.pk for job in jobs], sha256__gt="")
+    films = set(drawn.values_list("match__job", flat=True))
+    cells: dict[tuple[int, int], Cell] = {}
+    for job in jobs:
+        _add(cells, job, film=job.pk in films, first=True)
+        _add(cells, job, film=job.pk in films, first=False)
+    return CrossTable(columns, [Row(line, _row(line, columns, cells)) for line in rows])
+
+
+def _row(line: Line, columns: list[Line], cells: dict[tuple[int, int], Cell]) -> list[Cell | None]:
+    own = line.entry.pk
+    return [
+        None if column.entry.pk == own else cells.get((own, column.entry.pk), Cell())
+        for column in columns
+    ]
+
+
+def _jobs(tournament: Tournament, lines: list[Line]) -> list[Job]:
+    entries = {line.entry.pk for line in lines}
+    wanted = Job.objects.filter(shown_of(tournament), first__in=entries, second__in=entries)
+    return list(
+        wanted.only(
+            "pk",
+            "state",
+            "outcome",
+            "score",
+            "first_wins",
+            "second_wins",
+            "first_id",
+            "second_id",
+            "annulled",
+            "round",
+            "one_sided",
+        ).order_by("round", "pk")
+    )
+
+
+def _add(cells: dict[tuple[int, int], Cell], job: Job, *, film: bool, first: bool) -> None:
+    pair = (job.first_id, job.second_id) if first else (job.second_id, job.first_id)
+    cell = cells.setdefault(pair, Cell())
+    cell.jobs.append(job)
+    if job.state == JobState.DONE and not job.annulled:
+        cell.tally += tally_of(played_of(job), first=first)
+        cell.film = film
+
+
+def blocks(teams: int) -> list[tuple[int, int, int]]:
+    """(block, first place, last place) of every block; places count from 1."""
+    return [
+        (start // BLOCK, start + 1, min(start + BLOCK, teams)) for start in range(0, teams, BLOCK)
+    ]
+
+
+RESULTS = {"win": "won", "draw": "drew", "loss": "lost", "void": "void"}
+STATES = {
+    "waiting": "waiting to be played",
+    "running": "in progress",
+    "undecided": "needs a decision",
+    "cancelled": "not counted",
+}
+
+
+@dataclass(frozen=True)
+class CellWords:
+    """What templates/components/crosstab_cells.html takes."""
+
+    outcome: str
+    score: str = ""
+    decided: int = 0
+    url: str = ""
+    film: bool = False
+    label: str = ""
+
+
+@dataclass(frozen=True)
+class RowWords:
+    line: Line
+    cells: list[CellWords]
+
+
+def rows_in_words(table: CrossTable) -> list[RowWords]:
+    return [RowWords(row.line, _row_text(row, table.columns)) for row in table.rows]
+
+
+def _row_text(row: Row, columns: list[Line]) -> list[CellWords]:
+    return [
+        _cell(cell, row.line.entry.team.name, column.entry.team.name)
+        for cell, column in zip(row.cells, columns, strict=True)
+    ]
+
+
+def _cell(cell: Cell | None, own: str, other: str) -> CellWords:
+    if cell is None:
+        return CellWords("self")
+    pair = f"{own} vs {other}"
+    if cell.job is None:
+        return CellWords("", label=f"{pair}: no pairing to show")
+    url = cell.job.get_absolute_url()
+    if not cell.result:
+        return CellWords(cell.state, url=url, label=f"{pair}: {STATES[cell.state]}")
+    tally = cell.tally
+    score = f"{tally.matches_won}\N{EN DASH}{tally.matches_lost}"
+    label = f"{pair}: {RESULTS[cell.result]}, matches {score}, score difference {tally.score:+}"
+    decided = _deciding_score(cell)
+    if decided:
+        label += ", which broke the tie"
+    return CellWords(cell.result, score, decided, url, cell.film, label)
+
+
+def _deciding_score(cell: Cell) -> int:
+    """The score difference, where equal numbers of matches left the decision of a job to it."""
+    tally = cell.tally
+    on_score = tally.jobs == 1 and tally.matches_won == tally.matches_lost
+    return tally.score if on_score and cell.result in ("win", "loss") else 0

@@ -1,0 +1,447 @@
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime, timedelta
+from typing import Any
+
+from django import forms
+from django.conf import settings
+from django.core.exceptions import ValidationError
+from django.db.models import Count, Exists, OuterRef, Q
+from django.utils import timezone
+from django.utils.functional import cached_property
+
+from pacman_engine.layout import Layout
+from pacman_engine.teams.limits import TimeLimits
+from tournament.core.sandbox_backends import Standing, offered
+from tournament.domain.accounts.names import clean_title, same_name_key
+from tournament.domain.agents.models import PLAYS, Agent, Team
+from tournament.domain.agents.selectors import ready_agents
+from tournament.domain.agents.states import AgentState
+from tournament.domain.courses.models import FIRST, AnyCourse
+from tournament.domain.layouts.selectors import offered_layouts
+from tournament.domain.tournaments.formats import MAX_TEAMS, Schedule, System, most_teams
+from tournament.domain.tournaments.labels import choices_here
+from tournament.domain.tournaments.models import (
+    MAX_LENGTH,
+    MAX_NAME,
+    MAX_ROUNDS,
+    MIN_LENGTH,
+    Backend,
+    ComputedBy,
+    RulesName,
+    Tournament,
+)
+from tournament.pipeline.errors import TOO_FEW, not_here, wrong_size
+from tournament.pipeline.planning.worst_case import WorstCase
+from tournament.web.common import number_fields
+from tournament.web.common.fields import MomentField, PlainCheckboxes, ReasonField
+from tournament.web.tournaments.visibility_form import ResultsForm, results_of
+
+MAX_MAZES = 20
+MAX_SEED = 10**9
+# An automatic start with a deadline older than this is taken for a typing error.
+LONG_AGO = timedelta(days=30)
+ALL, CHOSEN, WITH_BASELINES = "all", "chosen", "baselines"
+SCHEDULE = ("system", "rounds", "group_size", "finalists")
+SOME_FORMS_LACK = ("submissions_close_at", "starts_itself", "computed_by")
+DEFAULTS = TimeLimits()
+LIMITS = ("startup", "move", "warning", "warnings", "total")
+BACKENDS = {
+    Backend.WASM: "Sandbox: fully isolated, and gives the same result on every computer",
+    Backend.NATIVE: "Native: only for agents that need packages such as torch (numpy also works"
+    " in the sandbox). A re-run may give a different result",
+    Backend.PROCESS: "Light isolation: ordinary processes with resource limits. Use only for code"
+    " that you trust",
+}
+
+
+def _seconds(name: str, label: str, help_text: str, most: int) -> number_fields.FloatField:
+    return number_fields.FloatField(
+        label=label,
+        help_text=help_text,
+        min_value=0.01,
+        max_value=most,
+        initial=f"{getattr(DEFAULTS, name):g}",
+    )
+
+
+class TournamentForm(ResultsForm):
+    """Everything that an instructor decides about a tournament before it starts."""
+
+    name = forms.CharField(max_length=MAX_NAME)
+    field = forms.ChoiceField(
+        label="Participants",
+        choices={
+            ALL: "All teams with an active submission, and all baselines",
+            WITH_BASELINES: "All teams with an active submission, and selected baselines",
+            CHOSEN: "Selected teams only",
+        },
+        initial=ALL,
+        widget=forms.RadioSelect,
+    )
+    teams = forms.ModelMultipleChoiceField(
+        label="Selected teams",
+        queryset=Team.objects.none(),
+        required=False,
+        widget=PlainCheckboxes,
+    )
+    baselines = forms.TypedMultipleChoiceField(
+        label="Selected baselines", coerce=int, required=False, widget=PlainCheckboxes
+    )
+    submissions_close_at = MomentField(
+        "Submission deadline",
+        "Leave blank to accept submissions until you start the tournament.",
+    )
+    starts_itself = forms.BooleanField(label="Start automatically at the deadline", required=False)
+    system = forms.ChoiceField(
+        label="Format",
+        choices={
+            System.ROUND_ROBIN: "Round robin: every team plays every other team (up to"
+            f" {most_teams()} teams)",
+            System.SWISS: f"Swiss: each round pairs teams with similar points (up to {MAX_TEAMS}"
+            " teams)",
+            System.GROUPS: f"Groups: the best teams of each group play a final (up to {MAX_TEAMS}"
+            " teams)",
+        },
+        initial=System.ROUND_ROBIN,
+        required=False,
+        widget=forms.RadioSelect,
+    )
+    group_size = number_fields.IntegerField(
+        label="Teams per group",
+        min_value=3,
+        max_value=100,
+        initial=Schedule.group_size,
+        required=False,
+    )
+    finalists = number_fields.IntegerField(
+        label="Finalists per group",
+        min_value=1,
+        max_value=10,
+        initial=Schedule.finalists,
+        required=False,
+    )
+    rules = forms.ChoiceField(
+        choices=[
+            (RulesName.MODERN, "Modern: the current Berkeley contest rules"),
+            (RulesName.CLASSIC, "Classic: the rules of earlier Berkeley contests"),
+        ],
+        initial=RulesName.MODERN,
+        widget=forms.RadioSelect,
+    )
+    layouts = forms.MultipleChoiceField(
+        label="Layouts",
+        help_text="Each pairing uses two of these layouts, picked at random.",
+        required=False,
+        widget=PlainCheckboxes,
+    )
+    mazes = forms.CharField(
+        label="Random mazes",
+        help_text="Each seed generates one extra layout. Separate seeds with commas: 7, 42",
+        required=False,
+        max_length=300,
+    )
+    length = number_fields.IntegerField(
+        label="Moves per match",
+        help_text="The total number of moves, counting all four agents.",
+        min_value=MIN_LENGTH,
+        max_value=MAX_LENGTH,
+        initial=1200,
+    )
+    rounds = number_fields.IntegerField(
+        help_text="How many times each pair of teams meets. In the Swiss format, this is the"
+        " number of opponents that each team plays.",
+        min_value=1,
+        max_value=MAX_ROUNDS,
+        initial=1,
+    )
+    backend = forms.ChoiceField(
+        label="Where agents run",
+        choices=[],
+        widget=forms.RadioSelect,
+        error_messages={"invalid_choice": "This option is not available on this server."},
+    )
+    computed_by = forms.ChoiceField(
+        label="Where matches may run",
+        help_text="Applies only to tournaments that use the sandbox. Other tournaments always"
+        " run on this server.",
+        choices=[],
+        initial=ComputedBy.DEADLINE,
+        widget=forms.RadioSelect,
+    )
+    startup = _seconds(
+        "startup",
+        "Start-up limit (seconds)",
+        "The time allowed for loading and initialising an agent.",
+        120,
+    )
+    move = _seconds(
+        "move",
+        "Move limit (seconds)",
+        "An agent that takes longer for one move forfeits the match.",
+        60,
+    )
+    warning = _seconds(
+        "warning",
+        "Warning threshold (seconds)",
+        "An agent that takes longer for one move gets a warning.",
+        60,
+    )
+    warnings = number_fields.IntegerField(
+        label="Warning limit",
+        min_value=1,
+        max_value=100,
+        initial=DEFAULTS.warnings,
+        help_text="An agent with this many warnings forfeits the match.",
+    )
+    total = _seconds(
+        "total",
+        "Total limit (seconds)",
+        "The time allowed for all of an agent's moves in a match.",
+        3600,
+    )
+    counts = forms.BooleanField(
+        label="Count towards the leaderboard",
+        help_text="Untick this for an unrated tournament.",
+        required=False,
+        initial=True,
+    )
+
+    def __init__(
+        self,
+        *args: Any,
+        tournament: Tournament | None = None,
+        course: AnyCourse = FIRST,
+        **kwargs: Any,
+    ) -> None:
+        self.course = tournament.course_id if tournament else course
+        self.tournament = tournament
+        kwargs["initial"] = kwargs.get("initial") or initial_of(tournament)
+        super().__init__(*args, **kwargs)
+        self.standings = offered()
+        self._offer_who_computes()
+        self.fields["backend"].choices = [  # type: ignore[attr-defined]
+            (one.name, BACKENDS[one.name]) for one in self.standings if _can_be_chosen(one)
+        ]
+        # A first version that is still being checked may be ready when the tournament begins.
+        handed_in = Q(agents__state__in=[AgentState.READY, AgentState.CHECKING])
+        handed_in |= Q(pk__in=self.initial.get("teams", ()))
+        teams = Team.objects.filter(handed_in, course=self.course).distinct().order_by("name")
+        self.fields["teams"].queryset = teams  # type: ignore[attr-defined]
+        rows = list(teams.values_list("pk", "name", "is_baseline"))
+        self.fields["teams"].widget.choices = [row[:2] for row in rows]
+        self.fields["baselines"].choices = [row[:2] for row in rows if row[2]]
+        layouts = offered_layouts(keep=self.initial.get("layouts", ()), course=self.course)
+        self.fields["layouts"].choices = [  # type: ignore[attr-defined]
+            (layout.name, _layout_label(layout)) for layout in layouts
+        ]
+        if tournament is None:
+            self.initial.setdefault("layouts", [layout.name for layout in layouts])
+
+    def _offer_who_computes(self) -> None:
+        offered = choices_here()
+        if not offered:
+            del self.fields["computed_by"]
+            return
+        field = self.fields["computed_by"]
+        field.choices = list(offered.items())  # type: ignore[attr-defined]
+        if self.get_initial_for_field(field, "computed_by") not in offered:
+            self.initial["computed_by"] = next(iter(offered))
+
+    @property
+    def notes(self) -> list[str]:
+        """What the backends lack here, as sentences."""
+        return [not_here(one) for one in self.standings if one.missing]
+
+    @property
+    def offers_native(self) -> bool:
+        return any(one.name == Backend.NATIVE and one.complete for one in self.standings)
+
+    @property
+    def limits_are_wrong(self) -> bool:
+        return any(self[name].errors for name in LIMITS)
+
+    @property
+    def worst_case(self) -> WorstCase:
+        """Of what stands in the form; of the defaults where that is no number."""
+        limits = {name: self._number(name) for name in LIMITS}
+        jobs, length = self._schedule().jobs(*self._teams()), int(self._number("length"))
+        return WorstCase.of(jobs=jobs, length=length, limits=limits)
+
+    @cached_property
+    def ready_teams(self) -> tuple[int, int]:
+        """How many teams and baselines would take part if every team with a ready agent did."""
+        ready = Agent.objects.filter(state=AgentState.READY, native_only=False)
+        has_one = Exists(ready.filter(team=OuterRef("pk")))
+        teams = Team.objects.filter(PLAYS, has_one, course=self.course).order_by()
+        counts = dict(teams.values_list("is_baseline").annotate(Count("pk", distinct=True)))
+        return counts.get(False, 0), counts.get(True, 0)
+
+    @cached_property
+    def native_teams(self) -> int:
+        """How many teams' version that plays can do so only in a native tournament."""
+        if not Agent.objects.filter(native_only=True).exists():
+            return 0
+        return ready_agents(self.course).filter(native_only=True).count()
+
+    def _value(self, name: str) -> Any:
+        given = self.cleaned_data.get(name) if self.is_bound else None
+        return given or self.get_initial_for_field(self.fields[name], name)
+
+    def _number(self, name: str) -> float:
+        return float(self._value(name))
+
+    def _schedule(self) -> Schedule:
+        return Schedule(*map(self._value, SCHEDULE))
+
+    def _teams(self) -> tuple[int, int]:
+        """How many teams, and how many baselines."""
+        if self["field"].value() == CHOSEN:
+            chosen = set(map(str, self["teams"].value() or ()))
+            baselines = chosen & {str(key) for key, _ in self.fields["baselines"].choices}
+            return len(chosen - baselines), len(baselines)
+        if self["field"].value() == WITH_BASELINES:
+            return self.ready_teams[0], len(self["baselines"].value() or ())
+        return self.ready_teams
+
+    def _check_start(self, data: dict[str, Any]) -> None:
+        """What starts by itself has nobody to read its plan."""
+        if data.get("starts_itself") and data.get("submissions_close_at", True) is None:
+            self.add_error("submissions_close_at", "An automatic start needs a deadline.")
+        closes: datetime | None = data.get("submissions_close_at")
+        if data.get("starts_itself") and closes and closes < timezone.now() - LONG_AGO:
+            self.add_error(
+                "submissions_close_at",
+                f"{closes:%-d %B %Y} has passed, so the tournament would start at once. Check the"
+                " date, or turn off the automatic start.",
+            )
+        problem = wrong_size(self._schedule(), *self._teams())
+        if data.get("starts_itself", True) and problem not in ("", TOO_FEW):
+            self.add_error("system", problem)
+
+    def _check_extensions(self, teams: Iterable[Team]) -> None:
+        """Reject a selection without a team that would still enter through its extension."""
+        if self.tournament is None:
+            return
+        left_out = self.tournament.extensions.filter(outcome="").exclude(team__in=teams)
+        if names := ", ".join(left_out.values_list("team__name", flat=True)):
+            self.add_error(
+                "teams",
+                f"A team with an extension plays even if it is not selected. Select {names}, or"
+                " first revoke the extension on the Extensions tab.",
+            )
+
+    def clean_name(self) -> str:
+        name = clean_title(self.cleaned_data["name"], longest=MAX_NAME)
+        same = Tournament.objects.filter(course=self.course, name_key=same_name_key(name))
+        if self.tournament is not None:
+            same = same.exclude(pk=self.tournament.pk)
+        if same.exists():
+            raise ValidationError("A tournament with this name already exists.")
+        return name
+
+    def clean_mazes(self) -> list[str]:
+        words = [word for word in self.cleaned_data["mazes"].replace(",", " ").split() if word]
+        if len(words) > MAX_MAZES:
+            raise ValidationError(f"Enter at most {MAX_MAZES} seeds.")
+        for word in words:
+            if not (word.isascii() and word.isdigit() and int(word) < MAX_SEED):
+                raise ValidationError("Enter whole numbers below 1,000,000,000, such as 7, 42.")
+        return [f"RANDOM{int(word)}" for word in dict.fromkeys(words)]
+
+    def clean(self) -> dict[str, Any]:
+        data = super().clean() or {}
+        if data.get("field") == CHOSEN and len(data.get("teams") or ()) < 2:
+            self.add_error("teams", "Select at least two teams.")
+        elif data.get("field") == CHOSEN:
+            self._check_extensions(data["teams"])
+        layouts = [*data.get("layouts", ()), *data.get("mazes", ())]
+        if len(layouts) < 2 and "layouts" in data and "mazes" in data:
+            self.add_error("layouts", "Select at least two layouts or random mazes.")
+        if data.get("warning", 0) > data.get("move", 0):
+            self.add_error("warning", "The warning threshold cannot be higher than the move limit.")
+        schedule = self._schedule()
+        if schedule.system == System.GROUPS and schedule.finalists >= schedule.group_size:
+            self.add_error("finalists", "A group must have more teams than finalists.")
+        self._check_start(data)
+        return data
+
+    def values(self) -> dict[str, Any]:
+        """What the services take, from a form that is valid."""
+        data = self.cleaned_data
+        limits = {name: data[name] for name in LIMITS}
+        return {
+            "name": data["name"],
+            "teams": list(data["teams"]) if data["field"] == CHOSEN else [],
+            "baselines": data["baselines"] if data["field"] == WITH_BASELINES else None,
+            "rules": data["rules"],
+            "backend": data["backend"],
+            "layouts": [*data["layouts"], *data["mazes"]],
+            "length": data["length"],
+            **vars(self._schedule()),
+            **data["shown"],
+            "limits": {**DEFAULTS.document(), **limits},
+            "counts": data["counts"],
+            **{name: data[name] for name in SOME_FORMS_LACK if name in data},
+        }
+
+
+def initial_of(tournament: Tournament | None) -> dict[str, Any]:
+    if tournament is None:
+        return {"backend": settings.SANDBOX}
+    mazes = [name for name in tournament.layouts if name.startswith("RANDOM")]
+    everybody = ALL if tournament.baselines is None else WITH_BASELINES
+    return {
+        "name": tournament.name,
+        "field": everybody if tournament.all_ready else CHOSEN,
+        "teams": list(tournament.teams.values_list("pk", flat=True)) if tournament.pk else [],
+        "baselines": tournament.baselines,
+        "starts_itself": tournament.starts_itself,
+        "submissions_close_at": tournament.submissions_close_at,
+        "rules": tournament.rules,
+        "backend": tournament.backend,
+        "computed_by": tournament.computed_by,
+        "layouts": [name for name in tournament.layouts if name not in mazes],
+        "mazes": ", ".join(name.removeprefix("RANDOM") for name in mazes),
+        "length": tournament.length,
+        **vars(tournament.schedule),
+        **results_of(tournament),
+        "counts": tournament.counts,
+        **tournament.limits,
+    }
+
+
+def _can_be_chosen(standing: Standing) -> bool:
+    # The sandbox can be chosen before its image is built; the start asks for it.
+    return standing.complete or standing.name == Backend.WASM
+
+
+def _layout_label(layout: Layout) -> str:
+    return f"{layout.name} ({layout.width}\N{MULTIPLICATION SIGN}{layout.height})"
+
+
+class TakeOutForm(forms.Form):
+    """Taking a team out of a tournament."""
+
+    state = forms.ChoiceField(
+        choices=[("withdrawn", "Withdraw"), ("disqualified", "Disqualify")],
+        widget=forms.HiddenInput,
+    )
+    reason = forms.CharField(max_length=200, required=False)
+
+
+class ExtensionForm(forms.Form):
+    until = MomentField(
+        "New deadline",
+        "Leave blank to add the team to the tournament now, with its active submission.",
+    )
+    reason = ReasonField(help_text="Visible to the team and the staff.")
+
+    def __init__(self, *args: Any, tournament: Tournament) -> None:
+        super().__init__(*args)
+        teams = Team.objects.filter(course=tournament.course_id).only("name")
+        self.fields["team"] = forms.ModelChoiceField(teams, empty_label="Select a team")
+        if tournament.extensions.filter(outcome="").exists():
+            self.fields["team"].help_text = "A new extension replaces the team's current one."
+        self.order_fields(["team"])

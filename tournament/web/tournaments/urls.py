@@ -1,0 +1,51 @@
+from __future__ import annotations
+
+from django.urls import path, re_path
+
+from tournament.web.tournaments.views import extensions
+from tournament.web.tournaments.views import job as job_views
+from tournament.web.tournaments.views import manage as manage_views
+from tournament.web.tournaments.views import pages as views
+
+app_name = "tournaments"
+
+_SLUG = "tournaments/<slug:slug>/"
+_JOB = "tournaments/_job.html"  # the part of its page that changes
+
+urlpatterns = [
+    path("tournaments/", views.index, name="list"),
+    path("tournaments/new/", manage_views.create, name="create"),
+    path(_SLUG, views.detail, name="detail"),
+    path(f"{_SLUG}live/", views.live_head, name="live"),
+    path(f"{_SLUG}live/standings/", views.live_standings, name="live_standings"),
+    path(f"{_SLUG}live/waits/", views.live_waits, name="live_waits"),
+    path(f"{_SLUG}live/cross-table/", views.live_cross_table, name="live_crosstable"),
+    path(f"{_SLUG}cross-table/", views.cross_table, name="crosstable"),
+    path(f"{_SLUG}jobs/", views.jobs, name="jobs"),
+    path(f"{_SLUG}statistics/", views.numbers, name="numbers"),
+    path(f"{_SLUG}audit/", views.audit, name="audit"),
+    path(f"{_SLUG}settings/", manage_views.settings, name="settings"),
+    path(f"{_SLUG}results/", manage_views.results, name="results"),
+    path(f"{_SLUG}extensions/", extensions.index, name="extensions"),
+    path(f"{_SLUG}extensions/<int:number>/withdraw/", extensions.withdraw, name="withdraw"),
+    path(f"{_SLUG}edit/", manage_views.edit, name="edit"),
+    re_path(
+        r"^tournaments/(?P<slug>[-\w]+)/(?P<action>start|start-now|recall|pause|resume|cancel|publish|unpublish"
+        r"|play-on-server|allow-volunteers)/$",
+        manage_views.control,
+        name="control",
+    ),
+    re_path(
+        r"^tournaments/(?P<slug>[-\w]+)/(?P<table>standings|jobs|matches|people)\.(?P<form>csv|json|xlsx)$",
+        views.export,
+        name="export",
+    ),
+    path(f"{_SLUG}entries/<int:number>/out/", manage_views.take_out, name="take_out"),
+    path(f"{_SLUG}entries/<int:number>/in/", manage_views.reinstate, name="reinstate"),
+    path("jobs/<int:pk>/", job_views.job, name="job"),
+    path("jobs/<int:pk>/live/", job_views.job, {"template": _JOB}, name="live_job"),
+    path("jobs/<int:pk>/film/", job_views.film, name="film"),
+    path("jobs/<int:pk>/requeue/", manage_views.requeue, name="requeue"),
+    path("jobs/<int:pk>/drop/", manage_views.drop, name="drop"),
+    path("jobs/<int:pk>/count/", manage_views.count_again, name="count_again"),
+]

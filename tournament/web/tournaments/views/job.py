@@ -1,0 +1,202 @@
+"""The page of one job: three matches, the picture, the faults, and the private logs."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import render
+from django.urls import reverse
+from django.views.decorators.http import require_safe
+
+from pacman_engine.match_log import opened_log
+from tournament.core.files import store
+from tournament.core.sanitize import plain_document
+from tournament.domain.permissions import Resource, allowed
+from tournament.domain.tournaments.labels import duration, end_words, fault_words
+from tournament.domain.tournaments.models import Entry, Job, Match
+from tournament.domain.tournaments.states import JobWinner
+from tournament.results.replays.models import Gif
+from tournament.results.replays.services import draw_now, picture_of
+from tournament.web.common.access import may, requires
+from tournament.web.common.lookups import job_for
+from tournament.web.common.time_plot import TimePlot, TimeUse, time_plot
+from tournament.web.volunteers.queries.of_job import Player, Visitor, players, whereabouts
+
+
+@dataclass(frozen=True)
+class MatchCard:
+    match: Match
+    red: Entry
+    blue: Entry
+    end: str
+    faults: list[str]
+    is_representative: bool
+
+
+@dataclass(frozen=True)
+class TeamLogs:
+    """What one team's agent left behind in the three matches; for its own people."""
+
+    entry: Entry
+    side: str
+    matches: list[dict[str, Any]]
+    missing: bool = False
+
+    @property
+    def has_plots(self) -> bool:
+        return any(match["plot"] for match in self.matches)
+
+
+@dataclass(frozen=True)
+class Before:
+    """What a job had come to before it was played again, and whose hosts had said so."""
+
+    verdict: str
+    players: list[Player]
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def job(request: HttpRequest, pk: int, template: str = "tournaments/job.html") -> HttpResponse:
+    return render(request, template, _context(request, job_for(request, pk)))
+
+
+@require_safe
+@requires(Resource.GIF)
+def film(request: HttpRequest, pk: int) -> HttpResponse:
+    """The film of a job's representative match alone, as the cross-table shows it."""
+    found = job_for(request, pk)
+    gif = Gif.objects.filter(match__job=found).exclude(sha256="").first()
+    if gif is None:
+        raise Http404("This pairing has no GIF.")
+    context = {**_film(found, gif), "caption": "", "eager": True}
+    return render(request, "components/film.html", context)
+
+
+def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
+    filmed = next((m for m in job.matches.all() if m.number == job.representative), None)
+    gif = picture_of(match=filmed) if filmed else None
+    if gif is not None:
+        draw_now(gif=gif)
+    first, second = job.first.team.name, job.second.team.name
+    may_manage = may(request, Resource.MANAGE)
+    visitor = Visitor(request.user.pk, may_manage)
+    return {
+        "job": job,
+        "tournament": job.tournament,
+        "title": f"{first} vs {second}",
+        "verdict": verdict_of(job),
+        "matches_won": f"{job.first_wins}\N{EN DASH}{job.second_wins}",
+        "score_words": f"total score for {first}",
+        "played_in": duration(job.seconds or 0.0),
+        "cards": [_card(job, match) for match in job.matches.all()],
+        "gif": gif,
+        "film": _film(job, gif) if gif is not None and store.has(gif.sha256) else None,
+        "filmed": filmed,
+        "replay_is_here": filmed is not None and store.has(filmed.replay_sha256),
+        "requeue_url": reverse("tournaments:requeue", args=[job.pk]),
+        "drop_url": reverse("tournaments:drop", args=[job.pk]),
+        "count_url": reverse("tournaments:count_again", args=[job.pk]),
+        "is_live": not job.is_final or (gif is not None and not gif.is_over),
+        "logs": _logs(request, job),
+        "where": whereabouts(job, visitor),
+        "before": _before(job, visitor) if may_manage else None,
+        "may_manage": may_manage,
+    }
+
+
+def _before(job: Job, viewer: Visitor) -> Before | None:
+    if job.former is None:
+        return None
+    was = job.former
+    verdict = _verdict(job, was["outcome"], was["wins"], was["score"])
+    return Before(verdict, players(was["hosts"], viewer) if was["hosts"] else [])
+
+
+def _film(job: Job, gif: Gif) -> dict[str, str]:
+    number = job.representative
+    pair = f"{job.first.team.name} vs {job.second.team.name}"
+    return {
+        "gif_url": reverse("replays:gif", args=[gif.sha256]),
+        "still_url": reverse("replays:still", args=[gif.still_sha256]),
+        "alt": f"Animation of match {number}, {pair}",
+        "caption": f"Match {number} is shown because it best reflects the overall result.",
+    }
+
+
+def _card(job: Job, match: Match) -> MatchCard:
+    match.job = job
+    faults = [_fault(match, fault.side, fault.move, fault.kind) for fault in match.faults.all()]
+    shown = match.number == job.representative
+    return MatchCard(match, match.red, match.blue, end_words(match.end), faults, shown)
+
+
+def _fault(match: Match, side: str, move: int, kind: str) -> str:
+    guilty = match.red if side == "red" else match.blue
+    when = f" at move {move}" if move else " before the first move"
+    return f"{guilty.team.name} {fault_words(kind)}{when}"
+
+
+def verdict_of(job: Job) -> str:
+    return _verdict(job, job.outcome, (job.first_wins, job.second_wins), job.score)
+
+
+def _verdict(job: Job, outcome: str, wins: Sequence[int], score: int) -> str:
+    """An outcome of the job in one sentence, seen from its first team; empty if there is none."""
+    first, second = job.first.team.name, job.second.team.name
+    if outcome == JobWinner.DRAW:
+        return f"{first} and {second} drew {wins[0]}\N{EN DASH}{wins[1]}."
+    if outcome == JobWinner.VOID:
+        return "Neither team's code could be loaded, so the pairing is void and earns no points."
+    if not outcome:
+        return ""
+    if outcome == JobWinner.FIRST:
+        return f"{first} beat {second} {wins[0]}\N{EN DASH}{wins[1]} (total score {score:+})."
+    return f"{second} beat {first} {wins[1]}\N{EN DASH}{wins[0]} (total score {-score:+})."
+
+
+def _logs(request: HttpRequest, job: Job) -> list[TeamLogs]:
+    """The logs that this visitor may read, with the times of that team's agents."""
+    pairs = [(job.first, "first", job.first_logs), (job.second, "second", job.second_logs)]
+    mine = [
+        pair for pair in pairs if pair[2] and allowed(request.user, Resource.LOGS, pair[0].team)
+    ]
+    replays = [_replay(match) for match in job.matches.all()] if mine else []
+    shown = job.representative or 1
+    return [_read_logs(entry, side, sha256, replays, shown) for entry, side, sha256 in mine]
+
+
+def _read_logs(
+    entry: Entry, side: str, sha256: str, replays: list[tuple[Match, dict[str, Any]]], shown: int
+) -> TeamLogs:
+    """The logs of one team, of which the match that the page shows is unfolded."""
+    try:
+        logs = plain_document([opened_log(log) for log in json.loads(store.get(sha256))])
+    except store.Missing:
+        return TeamLogs(entry, side, [], missing=True)
+    plots = [_plot(match, replay, side) for match, replay in replays]
+    rows = zip(logs, plots, strict=False)
+    matches = [
+        {**log, "plot": plot, "label": str(n), "is_shown": n == shown}
+        for n, (log, plot) in enumerate(rows, 1)
+    ]
+    return TeamLogs(entry, side, matches)
+
+
+def _replay(match: Match) -> tuple[Match, dict[str, Any]]:
+    try:
+        return match, json.loads(store.get(match.replay_sha256))
+    except store.Missing:
+        return match, {}
+
+
+def _plot(match: Match, replay: dict[str, Any], side: str) -> TimePlot | None:
+    """The times of the first or the second team; None where none were counted."""
+    if "evidence" not in replay:
+        return None
+    colour = "red" if match.red_is_first == (side == "first") else "blue"
+    return time_plot(TimeUse.of_match(replay["evidence"], replay["starter"], colour))

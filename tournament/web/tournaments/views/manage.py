@@ -1,0 +1,265 @@
+"""What instructors do with a tournament: every action is a POST that ends in a message."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+from django.contrib import messages
+from django.core.paginator import Paginator
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
+
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.models import ComputedBy, Entry, Job, Tournament
+from tournament.domain.tournaments.selectors import entry_of
+from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
+from tournament.domain.tournaments.transitions import IllegalTransition
+from tournament.pipeline import controls
+from tournament.pipeline.errors import CannotStart, NotADraft
+from tournament.pipeline.planning.drafts import create_tournament, update_draft
+from tournament.pipeline.planning.start import recall, start_tournament
+from tournament.pipeline.reassign import CannotReassign, reassign
+from tournament.results.exports.people import enrolled, participants
+from tournament.web.common.access import requires
+from tournament.web.common.current_course import course_of
+from tournament.web.common.lookups import find
+from tournament.web.common.messages import cleaned, told
+from tournament.web.tournaments.forms import TakeOutForm, TournamentForm, initial_of
+from tournament.web.tournaments.views.pages import PER_PAGE, page
+from tournament.web.tournaments.visibility_form import ResultsForm, results_of
+
+REFUSED = (IllegalTransition, CannotStart, CannotReassign, NotADraft)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def create(request: HttpRequest) -> HttpResponse:
+    form = TournamentForm(request.POST or None, course=course_of(request), initial=copied(request))
+    if request.method == "POST" and form.is_valid():
+        tournament = create_tournament(
+            course=course_of(request), actor=_actor(request), **form.values()
+        )
+        messages.success(request, "Draft saved. Review it below before the tournament starts.")
+        return redirect(tournament)
+    status = 400 if form.errors else 200
+    return render(request, "tournaments/form.html", {"form": form}, status=status)
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@requires(Resource.MANAGE)
+def edit(request: HttpRequest, slug: str) -> HttpResponse:
+    tournament = find(request, slug)
+    if tournament.state == TournamentState.STARTING:
+        messages.error(
+            request, "This tournament is waiting to start. Revert it to a draft before editing."
+        )
+        return redirect(tournament)
+    if tournament.state != TournamentState.DRAFT:
+        messages.error(request, "This tournament is no longer a draft, so it cannot be edited.")
+        return redirect(tournament)
+    form = TournamentForm(request.POST or None, tournament=tournament)
+    if request.method == "POST" and form.is_valid():
+        values = form.values()
+        return _do(
+            request,
+            tournament,
+            lambda: update_draft(tournament=tournament, actor=_actor(request), **values),
+            "Draft saved.",
+        )
+    context = {"form": form, "tournament": tournament}
+    return render(request, "tournaments/form.html", context, status=400 if form.errors else 200)
+
+
+@require_safe
+@requires(Resource.MANAGE)
+def settings(request: HttpRequest, slug: str) -> HttpResponse:
+    tournament = find(request, slug)
+    entries = tournament.entries.select_related("team", "agent").order_by("number")
+    shown = Paginator(entries, PER_PAGE).get_page(request.GET.get("page"))
+    people = participants(tournament)
+    known = {user: one for user, one in enrolled(tournament).items() if one.on_roster}
+    published = list(
+        entries.filter(team__is_baseline=False).values_list("agent__published", flat=True)
+    )
+    context = {
+        "form": ResultsForm(initial=results_of(tournament)),
+        "page": shown,
+        "lines": [
+            (entry, [known.get(one.user_id, one.user) for one in people.get(entry.pk, [])])
+            for entry in shown
+        ],
+        "published": sum(published),
+        "all_published": all(published),
+        "pause_url": reverse("tournaments:control", args=[slug, "pause"]),
+        "resume_url": reverse("tournaments:control", args=[slug, "resume"]),
+        "cancel_url": reverse("tournaments:control", args=[slug, "cancel"]),
+    }
+    return page(request, tournament, "settings", "tournaments/settings.html", **context)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def control(request: HttpRequest, slug: str, action: str) -> HttpResponse:
+    """Start, wait no longer, pause, resume or cancel."""
+    tournament = find(request, slug)
+    act, done = ACTIONS[action]
+    return _do(request, tournament, lambda: act(tournament=tournament, actor=_actor(request)), done)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def results(request: HttpRequest, slug: str) -> HttpResponse:
+    """Hides, freezes or publishes them."""
+    tournament = find(request, slug)
+    form = ResultsForm(request.POST, initial=results_of(tournament))
+    form.fields["results"].required = True
+    with told(
+        request, "Visibility saved. The setting applies wherever this tournament's results appear."
+    ):
+        controls.show(tournament=tournament, actor=_actor(request), **cleaned(form)["shown"])
+    return redirect(tournament)
+
+
+def copied(request: HttpRequest) -> dict[str, Any]:
+    """With ?like=SLUG the choices of that tournament, without its name and times."""
+    slug = request.GET.get("like")
+    like = course_of(request).tournaments.filter(slug=slug).first() if slug else None
+    own = ("name", "submissions_close_at", "starts_itself", "frozen_at", "public_at")
+    return {name: value for name, value in initial_of(like).items() if name not in own}
+
+
+def _started(tournament: Tournament) -> str:
+    if tournament.state == TournamentState.STARTING:
+        return "The tournament will start automatically when the checks below have finished."
+    return "Tournament started. The first pairings have been queued."
+
+
+Words = str | Callable[[Any], str]
+"""What is said when it is done; a function gets what the action returned."""
+
+ACTIONS: dict[str, tuple[Callable[..., object], Words]] = {
+    "start": (start_tournament, _started),
+    "start-now": (partial(start_tournament, wait=False), _started),
+    "recall": (recall, "Tournament reverted to draft."),
+    "pause": (controls.pause, "Tournament paused. Pairings in progress will still finish."),
+    "resume": (controls.resume, "Tournament resumed."),
+    "cancel": (controls.cancel, "Tournament cancelled. Existing results are kept."),
+    "publish": (controls.publish, "Source code published."),
+    "unpublish": (partial(controls.publish, published=False), "The source code is private again."),
+    "play-on-server": (
+        partial(reassign, computed_by=ComputedBy.SERVER),
+        "This server will play all remaining pairings.",
+    ),
+    "allow-volunteers": (
+        partial(reassign, computed_by=ComputedBy.VOLUNTEERS),
+        "All approved volunteers may now compute this tournament's matches.",
+    ),
+}
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def take_out(request: HttpRequest, slug: str, number: int) -> HttpResponse:
+    tournament = find(request, slug)
+    entry = _entry(tournament, number)
+    form = TakeOutForm(request.POST)
+    if not form.is_valid():
+        messages.error(request, "Choose whether to withdraw or disqualify the team.")
+        return redirect("tournaments:settings", slug)
+    state = EntryState(form.cleaned_data["state"])
+    reason = form.cleaned_data["reason"]
+    return _do(
+        request,
+        tournament,
+        lambda: controls.take_out(entry=entry, state=state, reason=reason, actor=_actor(request)),
+        f"{entry.team.name} was removed from the tournament. The standings have been recalculated.",
+    )
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
+    tournament = find(request, slug)
+    entry = _entry(tournament, number)
+    return _do(
+        request,
+        tournament,
+        lambda: controls.reinstate(entry=entry, actor=_actor(request)),
+        f"{entry.team.name} was reinstated.",
+    )
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def requeue(request: HttpRequest, pk: int) -> HttpResponse:
+    job = _job(pk)
+    new = request.POST.get("seeds") == "new"
+    return _do(
+        request,
+        job,
+        lambda: controls.requeue(job=job, actor=_actor(request), new_seeds=new),
+        f"The pairing will be re-run{' with new seeds' if new else ''}.",
+    )
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def drop(request: HttpRequest, pk: int) -> HttpResponse:
+    job = _job(pk)
+    reason = request.POST.get("reason", "").strip()
+    if job.state == JobState.DONE and not reason:
+        messages.error(request, "Enter a reason for annulling the pairing. Both teams will see it.")
+        return redirect(job)
+    return _do(
+        request,
+        job,
+        lambda: controls.drop(job=job, actor=_actor(request), reason=reason),
+        "Pairing annulled.",
+    )
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def count_again(request: HttpRequest, pk: int) -> HttpResponse:
+    job = _job(pk)
+    return _do(
+        request,
+        job,
+        lambda: controls.count_again(job=job, actor=_actor(request)),
+        "Pairing restored.",
+    )
+
+
+def _do(
+    request: HttpRequest, target: Tournament | Job, act: Callable[[], object], done: Words
+) -> HttpResponse:
+    """Does it and says so, or says why not; then back to where it can be seen."""
+    try:
+        result = act()
+    except REFUSED as error:
+        messages.error(request, str(error))
+    else:
+        messages.success(request, done(result) if callable(done) else done)
+    return redirect(target)
+
+
+def _actor(request: HttpRequest) -> controls.Actor:
+    return request.user  # type: ignore[return-value]
+
+
+def _entry(tournament: Tournament, number: int) -> Entry:
+    entry = entry_of(tournament, number)
+    if entry is None:
+        raise Http404("This team is not in the tournament.")
+    return entry
+
+
+def _job(pk: int) -> Job:
+    job = Job.objects.select_related("tournament").filter(pk=pk).first()
+    if job is None:
+        raise Http404("There is no such pairing.")
+    return job

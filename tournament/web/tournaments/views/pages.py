@@ -1,0 +1,299 @@
+"""The pages of tournaments that everybody may read, and their live parts."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from django.core.paginator import Paginator
+from django.http import HttpRequest, HttpResponse
+from django.http.response import HttpResponseBase
+from django.shortcuts import render
+from django.urls import reverse
+from django.utils.cache import patch_cache_control
+from django.views.decorators.http import require_safe
+
+from tournament.classroom.series.dates import rule_words
+from tournament.classroom.series.feed import address_of
+from tournament.core.files.downloads import download
+from tournament.core.plurals import counted
+from tournament.domain.permissions import Resource, require
+from tournament.domain.tournaments import deadlines, selectors
+from tournament.domain.tournaments.entrants import agents_of, places_of
+from tournament.domain.tournaments.formats import System
+from tournament.domain.tournaments.labels import (
+    LEADS,
+    alternatives,
+    choices_here,
+    duration,
+    volunteers_help,
+    who_computes,
+)
+from tournament.domain.tournaments.models import ComputedBy, Participant, Tournament
+from tournament.domain.tournaments.progress import progress
+from tournament.domain.tournaments.states import EntryState, JobState, TournamentState
+from tournament.domain.tournaments.team_deadlines import open_cups
+from tournament.pipeline.planning.plan import plan_of
+from tournament.results.exports import tables
+from tournament.web.common.access import may, requires
+from tournament.web.common.current_course import course_of, part_of
+from tournament.web.common.lookups import find, with_results
+from tournament.web.stalls import hosts, report
+from tournament.web.standings.cross_table import blocks
+from tournament.web.standings.statistics_text import figures
+from tournament.web.tournaments.views.tables import crosstable, standings_table
+
+PER_PAGE = 50
+OF_A_PLAN = 25
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def index(request: HttpRequest) -> HttpResponse:
+    course, drafts = course_of(request), may(request, Resource.MANAGE)
+    pages = Paginator(selectors.visible_tournaments(drafts=drafts, course=course), PER_PAGE)
+    page = pages.get_page(request.GET.get("page"))
+    team = part_of(request).team
+    context = {"page": page, "may_manage": drafts, "coming": open_cups(course, team)}
+    context["series"] = [(one, rule_words(one)) for one in course.series.all()] if drafts else []
+    context["calendar"] = address_of(course, team)
+    return render(request, "tournaments/list.html", context)
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def detail(request: HttpRequest, slug: str) -> HttpResponse:
+    """The standings; of a draft, what starting it would mean."""
+    tournament = find(request, slug)
+    if tournament.state in (TournamentState.DRAFT, TournamentState.STARTING):
+        return page(
+            request, tournament, "draft", "tournaments/draft.html", **_plan(request, tournament)
+        )
+    table = standings_table(tournament).part(own_team(request, tournament))
+    return page(request, tournament, "standings", "tournaments/standings.html", table=table)
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def live_head(request: HttpRequest, slug: str) -> HttpResponse:
+    """The live part at the top of every tab."""
+    tournament = find(request, slug)
+    return render(request, "tournaments/_progress.html", head_of(request, tournament))
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def live_standings(request: HttpRequest, slug: str) -> HttpResponse:
+    tournament = with_results(request, slug)
+    return standings_table(tournament).answer(request, own_team(request, tournament))
+
+
+@require_safe
+@requires(Resource.MANAGE)
+def live_waits(request: HttpRequest, slug: str) -> HttpResponse:
+    """The checks that a start waits for; once it waits no more, word that the page is another."""
+    tournament = find(request, slug)
+    awaited = [place for place in places_of(tournament) if place.is_awaited]
+    context = {"tournament": tournament, "awaited": awaited}
+    return render(request, "tournaments/_waits.html", context)
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
+    """One block of the cross-table, and the others to choose from."""
+    tournament = find(request, slug)
+    places, rows, columns = _blocks(request, tournament)
+    context = {
+        "blocks": places,
+        "row_block": rows,
+        "column_block": columns,
+        "table": crosstable(tournament, rows, columns).part(own_team(request, tournament)),
+    }
+    return page(request, tournament, "crosstable", "tournaments/crosstable.html", **context)
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def live_cross_table(request: HttpRequest, slug: str) -> HttpResponse:
+    tournament = with_results(request, slug)
+    _, rows, columns = _blocks(request, tournament)
+    return crosstable(tournament, rows, columns).answer(request, own_team(request, tournament))
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def jobs(request: HttpRequest, slug: str) -> HttpResponse:
+    tournament = find(request, slug)
+    state = request.GET.get("state", "")
+    state = state if state in JobState.values else ""
+    team = request.GET.get("team", "")
+    found = Paginator(selectors.jobs_of(tournament, state=state, team=team), PER_PAGE)
+    query = "&".join(f"{k}={v}" for k, v in (("state", state), ("team", team)) if v)
+    context = {
+        "page": found.get_page(request.GET.get("page")),
+        "query": query,
+        "state": state,
+        "states": JobState.choices,
+        "own_team": own_team(request, tournament),
+    }
+    return page(request, tournament, "jobs", "tournaments/jobs.html", **context)
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def numbers(request: HttpRequest, slug: str) -> HttpResponse:
+    tournament = find(request, slug)
+    context = figures(tournament, page=request.GET.get("page"))
+    return page(request, tournament, "numbers", "tournaments/numbers.html", **context)
+
+
+@require_safe
+@requires(Resource.STAFF)
+def audit(request: HttpRequest, slug: str) -> HttpResponse:
+    tournament = find(request, slug)
+    found = Paginator(selectors.events_of(tournament), PER_PAGE)
+    context = {"page": found.get_page(request.GET.get("page"))}
+    return page(request, tournament, "audit", "tournaments/audit.html", **context)
+
+
+@require_safe
+@requires(Resource.STANDINGS)
+def export(request: HttpRequest, slug: str, table: str, form: str) -> HttpResponseBase:
+    if table in tables.FOR_STAFF:
+        require(request.user, Resource.STAFF, course_of(request))
+    tournament = with_results(request, slug)
+    response = download(
+        request,
+        lambda: tables.write(tournament, table, form),
+        name=f"{tournament.slug}-{table}.{form}",
+        kind=tables.KINDS[form],
+    )
+    patch_cache_control(response, no_store=True)
+    return response
+
+
+def own_team(request: HttpRequest, tournament: Tournament) -> int | None:
+    """The key of the visitor's team, to mark its rows: the one in which they took part, else that
+    of today."""
+    if not request.user.is_authenticated:
+        return None
+    took_part = Participant.objects.filter(user=request.user, entry__tournament=tournament)
+    team: int | None = took_part.values_list("entry__team", flat=True).first()
+    return team or part_of(request).team
+
+
+def page(
+    request: HttpRequest, tournament: Tournament, tab: str, template: str, **context: Any
+) -> HttpResponse:
+    """One tab of a tournament's pages, with the head they share."""
+    shared = {**head_of(request, tournament), "tabs": _tabs(request, tournament, tab)}
+    if tournament.is_hidden and not tournament.shows_all:
+        return render(request, "tournaments/hidden.html", shared)
+    return render(request, template, {**shared, **context})
+
+
+def head_of(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
+    found = progress(tournament)
+    manage = may(request, Resource.MANAGE)
+    teams = tournament.entries.count()
+    needs: list[selectors.Need] = []
+    if manage:
+        needs = [*report.of_tournament(tournament), *selectors.needs_of(tournament, found)]
+    return {
+        "tournament": tournament,
+        "began": _since(tournament),
+        "lead": _lead(tournament, teams),
+        "played_by": who_computes(tournament).label if choices_here() else "",
+        "offered": who_computes(tournament) != ComputedBy.SERVER,
+        "progress": found,
+        "may_manage": manage,
+        "needs": needs,
+        "alternatives": alternatives(tournament),
+        "has_volunteers": volunteers_help(),
+    }
+
+
+def _since(tournament: Tournament) -> datetime | None:
+    """Since when it is in its state, as far as the row tells."""
+    if tournament.state == TournamentState.PAUSED:
+        return None
+    return tournament.finished_at or tournament.started_at
+
+
+def _lead(tournament: Tournament, teams: int) -> str:
+    """What it is, in one line."""
+    parts = [
+        counted(teams, "team") if teams else "",
+        "" if tournament.system == System.ROUND_ROBIN else tournament.get_system_display(),
+        counted(tournament.rounds, "round"),
+        f"{tournament.rules} rules",
+        f"{tournament.length} moves per match",
+        LEADS[who_computes(tournament)] if choices_here() else "",
+    ]
+    return " · ".join(part for part in parts if part)
+
+
+def _plan(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
+    plan = plan_of(tournament)
+    entering = Paginator(plan.entering, OF_A_PLAN).get_page(request.GET.get("page"))
+    close = tournament.submissions_close_at
+    words = f"{counted(len(plan.entering), 'team')} will play {counted(plan.jobs, 'pairing')}"
+    return {
+        "plan": plan,
+        "no_host": hosts.no_host(tournament),
+        "entering": entering,
+        "versions": list(zip(entering, agents_of(entering), strict=True)),
+        "left_out": Paginator(plan.left_out, OF_A_PLAN).get_page(request.GET.get("out")),
+        "awaited": plan.awaited,
+        "takes": duration(plan.estimate.seconds) if plan.jobs else "",
+        "takes_words": _takes_words(tournament, duration(plan.estimate.spread)),
+        "start_words": f"{words} of three matches. Starting locks in the teams' submissions and"
+        " all match settings. After that, you can pause or cancel the tournament but not edit it.",
+        "urls": {
+            action.replace("-", "_"): reverse("tournaments:control", args=[tournament.slug, action])
+            for action in ("start", "start-now", "recall")
+        },
+        "open_until": close if close is not None and deadlines.is_open(close) else None,
+    }
+
+
+def _takes_words(tournament: Tournament, spread: str) -> str:
+    """What the estimate is of: how many hosts will help, and when, nobody knows."""
+    here = who_computes(tournament) == ComputedBy.SERVER
+    return f"estimated time{'' if here else ' on this server alone'} (± {spread})"
+
+
+def _tabs(request: HttpRequest, tournament: Tournament, current: str) -> list[dict[str, Any]]:
+    base = tournament.get_absolute_url()
+    tabs = [
+        ("standings", "Standings", ""),
+        ("crosstable", "Cross-table", "cross-table/"),
+        ("jobs", "Pairings", "jobs/"),
+        ("numbers", "Statistics", "statistics/"),
+    ]
+    if tournament.started_at is None:
+        tabs = [("draft", "Preview", "")]
+    elif may(request, Resource.STAFF):
+        tabs.append(("similar", "Code similarity", "similar/"))
+    if may(request, Resource.STAFF):
+        tabs.append(("audit", "Activity log", "audit/"))
+    if may(request, Resource.MANAGE):
+        tabs.append(("extensions", "Extensions", "extensions/"))
+        tabs.append(("settings", "Settings", "settings/"))
+    return [
+        {"url": base + path, "word": word, "current": name == current} for name, word, path in tabs
+    ]
+
+
+def _blocks(
+    request: HttpRequest, tournament: Tournament
+) -> tuple[list[tuple[int, int, int]], int, int]:
+    """All blocks of the cross-table, and which of them the visitor wants as rows and columns."""
+    places = blocks(tournament.entries.filter(state=EntryState.ACTIVE).count())
+    last = max(0, len(places) - 1)
+    wanted = (request.GET.get(name, "0") for name in ("rows", "columns"))
+    rows, columns = (
+        min(int(w), last) if w.isascii() and w.isdigit() and len(w) < 4 else 0 for w in wanted
+    )
+    return places, rows, columns

@@ -1,0 +1,105 @@
+"""Standings and cross-table as parts of pages that a whole course may have open at once.
+
+Of a live tournament each process makes a table once for all who look at it, and a browser that has
+it already is told so. What differs from visitor to visitor, the own team, is marked afterwards.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from django.http import HttpRequest, HttpResponse
+from django.template.loader import render_to_string
+from django.utils.cache import get_conditional_response, patch_cache_control
+from django.utils.http import quote_etag
+from django.utils.safestring import SafeString, mark_safe
+
+from tournament.core.cache import remembered
+from tournament.domain.tournaments.models import Tournament
+from tournament.domain.tournaments.progress import version_of
+from tournament.results.exports.people import participants
+from tournament.results.ratings.selectors import within_luck
+from tournament.results.standings.selectors import standings, tables
+from tournament.web.standings.cross_table import cross_table, rows_in_words
+
+
+@dataclass(frozen=True)
+class Table:
+    """A table of a tournament; `name` tells it from the tournament's others."""
+
+    tournament: Tournament
+    name: str
+    make: Callable[[], str]
+
+    def part(self, team: int | None) -> SafeString:
+        """For the page around it."""
+        return _mark(self._html(self._version()), team)
+
+    def answer(self, request: HttpRequest, team: int | None) -> HttpResponse:
+        """The live part alone, or word that the browser has it already."""
+        version = self._version()
+        etag = quote_etag(f"{version}.{team}")
+        response = get_conditional_response(request, etag=etag)
+        if response is None:
+            response = HttpResponse(_mark(self._html(version), team))
+        response["ETag"] = etag
+        patch_cache_control(response, private=True, no_cache=True)
+        return response
+
+    def _version(self) -> str:
+        return f"{self.tournament.state}.{version_of(self.tournament)}{self._view}"
+
+    @property
+    def _view(self) -> str:
+        return "-frozen" if self.tournament.cutoff else ""
+
+    def _html(self, version: str) -> str:
+        if not self.tournament.is_live:  # its pictures may still come
+            return self.make()
+        return remembered(f"{self.name}-{self.tournament.pk}{self._view}", version, self.make)
+
+
+def standings_table(tournament: Tournament) -> Table:
+    def make() -> str:
+        people = participants(tournament) if tournament.has_ended else {}
+        found = tables(tournament)
+        luck = within_luck(tournament, (line for lines in found.values() for line in lines))
+        context = {
+            "tournament": tournament,
+            "has_luck": bool(luck),
+            "tables": [
+                (title, [(one, people.get(one.entry.pk), luck.get(one.entry.pk)) for one in lines])
+                for title, lines in found.items()
+            ],
+            "late": {
+                one.entry: None for part in found.values() for one in part if one.entry.secret
+            },
+        }
+        return render_to_string("tournaments/_standings.html", context)
+
+    return Table(tournament, "standings", make)
+
+
+def crosstable(tournament: Tournament, row_block: int, column_block: int) -> Table:
+    """One block of it."""
+
+    def make() -> str:
+        lines = [line for line in standings(tournament) if line.rank is not None]
+        table = cross_table(tournament, lines, row_block=row_block, column_block=column_block)
+        context = {
+            "tournament": tournament,
+            "columns": table.columns,
+            "rows": rows_in_words(table),
+            "row_block": row_block,
+            "column_block": column_block,
+        }
+        return render_to_string("tournaments/_crosstable.html", context)
+
+    return Table(tournament, f"crosstable-{row_block}-{column_block}", make)
+
+
+def _mark(table: str, team: int | None) -> SafeString:
+    """Marks the rows and columns of the visitor's team."""
+    own = f'data-team="{team}"'
+    return mark_safe(table.replace(own, f'{own} class="is-own"'))  # noqa: S308 - from a template

@@ -1,0 +1,80 @@
+"""Whether the hosts that are online may play a tournament."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from django.conf import settings
+from django.utils import timezone
+
+from pacman_engine import ENGINE_VERSION
+from tournament.domain.tournaments.labels import STILL_PRIVATE, volunteers_help, who_computes
+from tournament.domain.tournaments.models import ComputedBy, Tournament
+from tournament.domain.tournaments.states import TournamentState
+from tournament.volunteers.models import Result, Workunit
+from tournament.volunteers.project import APPS, playable_apps
+from tournament.volunteers.states import Reach, ServerState
+from tournament.web.volunteers.wait_reasons import Shortage, Waiting, shortage
+
+from .staff import open_workunits, present_hosts, waiting_states
+
+SAMPLE = 200
+"""How many of a tournament's waiting workunits are examined, the oldest first."""
+
+
+def shortage_of(tournament: Tournament) -> Shortage | None:
+    """Return why no available host may play the tournament; None if one may, or none is needed."""
+    if not volunteers_help() or who_computes(tournament) == ComputedBy.SERVER:
+        return None
+    if tournament.state != TournamentState.RUNNING:
+        return _expected(tournament)
+    if Workunit.objects.filter(batch=tournament.slug).exists():
+        return _observed(tournament)
+    expected = _expected(tournament)
+    return None if expected == Shortage.NO_APP else expected  # without an app the server plays
+
+
+def hosts_holding(tournament: Tournament) -> int:
+    """Return how many volunteers' hosts have an unfinished result of the tournament."""
+    held = Result.objects.filter(
+        server_state=ServerState.IN_PROGRESS, workunit__batch=tournament.slug, user__isnull=False
+    )
+    return held.order_by().values("host").distinct().count()
+
+
+def _expected(tournament: Tournament) -> Shortage | None:
+    """Predict the shortage for workunits that do not exist yet."""
+    app = APPS.get(tournament.engine_version or ENGINE_VERSION)
+    workunit = Waiting(_reach(tournament), has_program=app in playable_apps())
+    present = present_hosts(tournament.course_id)
+    found = shortage(workunit, present)
+    if found or any(host.trusted for host in present):
+        return found
+    owners = {host.owner for host in present}
+    return Shortage.NO_SECOND_OWNER if len(owners) < settings.VOLUNTEER_QUORUM else None
+
+
+def _reach(tournament: Tournament) -> Reach:
+    """Return who may play the jobs if the tournament starts now, or at its scheduled time."""
+    if tournament.computed_by != ComputedBy.DEADLINE:
+        return Reach.TRUSTED if tournament.computed_by == ComputedBy.TRUSTED else Reach.VOLUNTEERS
+    closes = tournament.submissions_close_at
+    is_scheduled = tournament.state == TournamentState.DRAFT and tournament.starts_itself
+    if closes is None or (closes > timezone.now() and not is_scheduled):
+        return Reach.TRUSTED
+    is_private = Tournament.objects.filter(STILL_PRIVATE, pk=tournament.pk).exists()
+    return Reach.TRUSTED if is_private else Reach.VOLUNTEERS
+
+
+def _observed(tournament: Tournament) -> Shortage | None:
+    """Return the most common shortage, if every waiting workunit has one."""
+    results = Result.objects.filter(workunit__batch=tournament.slug)
+    if results.filter(server_state=ServerState.IN_PROGRESS).exists():
+        return None
+    workunits = open_workunits(tournament.course_id).filter(batch=tournament.slug)[:SAMPLE]
+    present = present_hosts(tournament.course_id)
+    found = Counter(
+        shortage(state, present) if state.needs_a_host else None
+        for state in waiting_states(list(workunits))
+    )
+    return None if None in found else max(found, key=found.__getitem__, default=None)

@@ -1,0 +1,115 @@
+"""Where a tournament's job is, and which hosts computed it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+
+from django.urls import reverse
+
+from tournament.domain.accounts.models import User
+from tournament.domain.tournaments.models import Job
+from tournament.domain.tournaments.states import JobState
+from tournament.volunteers.models import Host, Result, Workunit
+from tournament.volunteers.states import Outcome
+from tournament.web.volunteers.result_phases import Phase
+
+from .result_rows import ResultLine, line_of
+
+HERE = {
+    JobState.RUNNING: "This server is playing the matches because no volunteer finished in time.",
+    JobState.DONE: "This server played the matches because no volunteer finished in time.",
+}
+
+
+@dataclass(frozen=True)
+class Visitor:
+    """Who looks: the key of their account, and whether they manage the job's course."""
+
+    user: int | None
+    manages: bool
+
+
+@dataclass(frozen=True)
+class Player:
+    """Whose host plays or played a job, as far as a visitor may know; `url` is that of its page,
+    "" if that is not for them."""
+
+    words: str
+    url: str = ""
+
+
+@dataclass(frozen=True)
+class Whereabouts:
+    """The attempts at a job in its present generation.
+
+    `counts` is the one that decided it; `waits_for` says what a provisional result waits for, ""
+    if there is none; `here` says that the server took the job back and plays it or did, else "".
+    `remembered` are the hosts that agreed on its result when the attempts are kept no more.
+    """
+
+    lines: list[tuple[ResultLine, Player]] = field(default_factory=list)
+    waits_for: str = ""
+    counts: int = 0
+    here: str = ""
+    remembered: list[Player] = field(default_factory=list)
+
+
+def whereabouts(job: Job, viewer: Visitor | None) -> Whereabouts | None:
+    """None if no host was ever meant to get the job. At most two queries."""
+    workunit = Workunit.objects.filter(key=job.task_key).order_by("-pk").first()
+    if workunit is None:
+        return _remembered(job, viewer)
+    rows = workunit.results.select_related("host", "user__volunteer").defer("stderr")
+    shown = [row for row in rows.order_by("pk") if row.outcome != Outcome.DIDNT_NEED]
+    lines = [(line_of(row), player_of(row, viewer)) for row in shown]
+    waits_for = "" if workunit.canonical else _waits_for([line for line, _ in lines])
+    taken_back = workunit.error_mask and not workunit.canonical
+    here = HERE.get(JobState(job.state), "") if taken_back else ""
+    return Whereabouts(lines, "" if here else waits_for, workunit.canonical, here)
+
+
+def _remembered(job: Job, viewer: Visitor | None) -> Whereabouts | None:
+    if job.state != JobState.DONE or not job.hosts:
+        return None
+    return Whereabouts(remembered=players(job.hosts, viewer))
+
+
+def players(hosts: Sequence[int], viewer: Visitor | None) -> list[Player]:
+    """Whose these hosts are (their numbers, as in `Job.hosts`). One query."""
+    found = Host.objects.filter(pk__in=hosts).select_related("user__volunteer")
+    return [_player(host, host.user, viewer) for host in found.order_by("pk")]
+
+
+def _waits_for(lines: list[ResultLine]) -> str:
+    if all(line.phase != Phase.PROVISIONAL for line in lines):
+        return ""
+    open_ones = [line for line in lines if line.phase in (Phase.UNSENT, Phase.COMPUTING)]
+    if open_ones and all(line.result.for_trusted for line in open_ones):
+        return "this server or a trusted computer"
+    return "a second computer"
+
+
+def player_of(result: Result, viewer: Visitor | None) -> Player:
+    """Whose host has the result; no query if it was read with its host, user and volunteer."""
+    if result.host is None:
+        return Player("a trusted computer" if result.for_trusted else "a computer")
+    return _player(result.host, result.user, viewer)
+
+
+def _player(host: Host, owner: User | None, viewer: Visitor | None) -> Player:
+    if host.is_server:
+        return Player("this server")
+    if viewer is not None:
+        page = reverse("volunteers:host", args=[host.pk])
+        if owner and owner.pk == viewer.user:
+            return Player(f"your computer {host}", page)
+        if viewer.manages:
+            return Player(f"computer {host} (owner: {owner})", page)
+    return Player(f"a computer owned by {_public_name(owner)}")
+
+
+def _public_name(user: User | None) -> str:
+    """The name of somebody who agreed to be named, else "a volunteer"."""
+    volunteer = getattr(user, "volunteer", None)
+    return str(user) if volunteer is not None and volunteer.shows_name else "a volunteer"

@@ -1,0 +1,219 @@
+"""What instructors see: people who want to help, hosts, the queue, results, who did what."""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from django.db.models import Case, Count, Exists, Max, OuterRef, Q, QuerySet, When
+from django.urls import reverse
+
+from tournament.domain.courses.models import FIRST, TEACHING, AnyCourse, Enrolment
+from tournament.domain.tournaments.labels import volunteers_help
+from tournament.domain.tournaments.master_lease import current_master
+from tournament.domain.tournaments.models import Job
+from tournament.domain.tournaments.selectors import Need
+from tournament.volunteers.models import Device, Host, ProjectEvent, Result, Volunteer, Workunit
+from tournament.volunteers.project import playable_apps
+from tournament.volunteers.selectors import admitted_to, foreign_batches, here, known_to
+from tournament.volunteers.states import AssimilateState, Reach, ServerState
+from tournament.web.common.templatetags.components import moment
+from tournament.web.volunteers.result_phases import Phase, in_phase, phase_of
+from tournament.web.volunteers.wait_reasons import Attempt, Present, Waiting, why_it_waits
+
+from .mine import HostLine, host_line
+from .public import able_hosts
+from .result_rows import ResultLine, job_key, jobs_by_key, line_of
+
+# --- People ------------------------------------------------------------------------------------
+
+
+def people(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Volunteer]:
+    """Everybody who has begun to volunteer, those who wait first, with hosts and last contact.
+
+    `show` is waiting, admitted or "" for all.
+    """
+    found = Volunteer.objects.select_related("user", "admitted_by").annotate(
+        host_count=Count("user__hosts", filter=Q(user__hosts__merged_into=0)),
+        last_rpc=Max("user__hosts__last_rpc"),
+        is_in=Case(When(admitted_to(course), then=True), default=False),
+        teaches=Exists(
+            Enrolment.objects.filter(course=course, user=OuterRef("user"), role__in=TEACHING)
+        ),
+    )
+    found = found.filter(known_to(course))
+    if show == "waiting":
+        found = found.filter(user__is_active=True, is_in=False)
+    elif show == "admitted":
+        found = found.filter(is_in=True)
+    return found.order_by("is_in", "-created_at", "-pk")
+
+
+def waiting_people(course: AnyCourse = FIRST) -> int:
+    """How many people have a device and are not admitted. One query."""
+    has_device = Exists(Device.objects.filter(user=OuterRef("user"), revoked_at=None))
+    return people(show="waiting", course=course).filter(has_device).count()
+
+
+def needs(course: AnyCourse = FIRST) -> list[Need]:
+    """What volunteers need from an instructor. One query at most."""
+    waiting = waiting_people(course) if volunteers_help() else 0
+    if not waiting:
+        return []
+    words = "1 volunteer is" if waiting == 1 else f"{waiting} volunteers are"
+    return [Need(f"{words} waiting for approval", reverse("volunteers:people"))]
+
+
+# --- Hosts -------------------------------------------------------------------------------------
+
+HOST_FILTERS = {
+    "here": "Online",
+    "trusted": "Trusted",
+    "distrusted": "Blocked",
+}
+
+
+def all_hosts(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Host]:
+    """Hosts of volunteers, the one seen last first; `show` is a key of HOST_FILTERS or ""."""
+    found = Host.objects.filter(known_to(course), merged_into=0, user__isnull=False)
+    if show == "here":
+        found = found.filter(here())
+    elif show == "trusted":
+        found = found.filter(trusted=True)
+    elif show == "distrusted":
+        found = found.exclude(distrusted="")
+    is_in = Case(When(admitted_to(course), then=True), default=False)
+    return found.annotate(is_in=is_in).select_related("user").order_by("-last_rpc", "-pk")
+
+
+def host_rows(hosts: list[Any]) -> list[HostLine]:
+    """Those of `all_hosts` as lines of the table; no query."""
+    return [host_line(host, [], admitted=host.is_in) for host in hosts]
+
+
+# --- The queue ---------------------------------------------------------------------------------
+
+
+@dataclass(frozen=True)
+class QueueLine:
+    """A workunit that is not over; `why` it waits, "" while a host computes it."""
+
+    workunit: Workunit
+    results: list[ResultLine]
+    why: str
+    job: Job | None = None
+
+    @property
+    def since(self) -> datetime | None:
+        return moment(self.workunit.created)
+
+
+def workunits_of(course: AnyCourse) -> QuerySet[Workunit]:
+    return Workunit.objects.exclude(batch__in=foreign_batches(course))
+
+
+def _results_of(course: AnyCourse) -> QuerySet[Result]:
+    return Result.objects.exclude(workunit__batch__in=foreign_batches(course))
+
+
+def open_workunits(course: AnyCourse = FIRST) -> QuerySet[Workunit]:
+    """Workunits whose outcome was not yet handed over, the oldest first."""
+    under_way = (AssimilateState.INIT, AssimilateState.READY)
+    return workunits_of(course).filter(assimilate_state__in=under_way).order_by("pk")
+
+
+def workunit_counts(course: AnyCourse = FIRST) -> dict[str, int]:
+    """How many workunits are under way, ended, and without a result. One query."""
+    rows = workunits_of(course).aggregate(
+        open=Count("pk", filter=~Q(assimilate_state=AssimilateState.DONE)),
+        done=Count("pk", filter=Q(canonical__gt=0)),
+        failed=Count("pk", filter=~Q(error_mask=0)),
+    )
+    return dict(rows)
+
+
+def result_counts(course: AnyCourse = FIRST) -> dict[Phase, int]:
+    """Results by phase. One query."""
+    states = ("server_state", "outcome", "validate_state")
+    rows = _results_of(course).order_by().values_list(*states).annotate(n=Count("pk"))
+    found: Counter[Phase] = Counter()
+    for *numbers, n in rows:
+        found[phase_of(*numbers)] += n
+    return dict(found)
+
+
+def queue_lines(workunits: list[Workunit], course: AnyCourse = FIRST) -> list[QueueLine]:
+    """The workunits with their results, jobs, and why they wait. Five queries."""
+    results = _result_lines(workunits)
+    jobs = jobs_by_key(workunit.key for workunit in workunits)
+    present, master = present_hosts(course), current_master() is not None
+    apps = playable_apps()
+    lines = []
+    for workunit in workunits:
+        attempts = results[workunit.pk]
+        why = why_it_waits(_waiting(workunit, attempts, apps), present, master=master)
+        lines.append(QueueLine(workunit, attempts, why, jobs.get(job_key(workunit.key))))
+    return lines
+
+
+def waiting_states(workunits: list[Workunit]) -> list[Waiting]:
+    """Return what decides which hosts may take each workunit. Two queries."""
+    results, apps = _result_lines(workunits), playable_apps()
+    return [_waiting(workunit, results[workunit.pk], apps) for workunit in workunits]
+
+
+def _result_lines(workunits: list[Workunit]) -> dict[int, list[ResultLine]]:
+    lines: dict[int, list[ResultLine]] = {workunit.pk: [] for workunit in workunits}
+    rows = Result.objects.filter(workunit__in=workunits).select_related("host", "user")
+    for row in rows.defer("stderr").order_by("pk"):
+        lines[row.workunit_id].append(line_of(row))
+    return lines
+
+
+def _waiting(workunit: Workunit, lines: list[ResultLine], apps: set[str]) -> Waiting:
+    return Waiting(
+        reach=Reach(workunit.reach),
+        attempts=[
+            Attempt(line.phase, line.result.user_id or 0, line.result.for_trusted) for line in lines
+        ],
+        excluded=frozenset(workunit.excluded),
+        being_checked=workunit.need_validate,
+        has_result=bool(workunit.canonical),
+        has_failed=bool(workunit.error_mask),
+        has_program=workunit.app_name in apps,
+    )
+
+
+def present_hosts(course: AnyCourse = FIRST) -> list[Present]:
+    """The hosts that are here and may get work; busy = a job for every core. One query."""
+    under_way = Count("results", filter=Q(results__server_state=ServerState.IN_PROGRESS))
+    return [
+        Present(host.user_id or 0, host.trusted, host.under_way >= host.ncpus)
+        for host in able_hosts().filter(admitted_to(course)).annotate(under_way=under_way)
+    ]
+
+
+def results_in(phase: Phase | None, course: AnyCourse = FIRST) -> QuerySet[Result]:
+    """All results or those of one phase, the latest first."""
+    found = _results_of(course).filter(in_phase(phase) if phase else Q())
+    return found.select_related("workunit", "host", "user").defer("stderr").order_by("-pk")
+
+
+# --- Who did what ------------------------------------------------------------------------------
+
+
+def events(course: AnyCourse = FIRST) -> QuerySet[ProjectEvent]:
+    strangers = Volunteer.objects.exclude(known_to(course)).values("user")
+    foreign = Q(user__in=strangers) | Q(host__user__in=strangers)
+    found = ProjectEvent.objects.exclude(foreign | Q(workunit__batch__in=foreign_batches(course)))
+    return found.select_related("actor", "user", "host__user", "workunit")
+
+
+def oldest_wait(course: AnyCourse = FIRST) -> float | None:
+    """For how many seconds the oldest unsent result has waited; None if none waits. One query."""
+    unsent = _results_of(course).filter(server_state=ServerState.UNSENT).order_by("created")
+    created = unsent.values_list("created", flat=True).first()
+    return None if created is None else max(0.0, time.time() - created)

@@ -1,0 +1,91 @@
+"""Sentences about hosts and results, for people who never heard of quorums."""
+
+from __future__ import annotations
+
+from django.conf import settings
+from django.template.defaultfilters import pluralize
+
+from pymw_bridge.boinc.rows import EXIT_OUT_OF_MEMORY
+from tournament.volunteers.models import Host, Result
+from tournament.volunteers.states import ClientState, Outcome
+
+from .result_phases import Phase
+
+# What a client answers with when somebody ended the task by hand.
+EXIT_ABORTED = frozenset({-197, 197, 202, 203})
+EXIT_UNSTARTED_LATE = 200
+UNDER_WAY = {
+    ClientState.NEW: "not started yet",
+    ClientState.FILES_DOWNLOADING: "downloading files",
+    ClientState.FILES_DOWNLOADED: "running",
+    ClientState.COMPUTE_ERROR: "failed, not yet reported",
+    ClientState.FILES_UPLOADING: "uploading the result",
+    ClientState.FILES_UPLOADED: "uploaded, not yet reported",
+    ClientState.ABORTED: "aborted, not yet reported",
+    ClientState.UPLOAD_FAILED: "upload failed",
+}
+ENDED = {
+    Phase.UNSENT: "",
+    Phase.CHECKING: "The server is checking that every move is legal.",
+    Phase.PROVISIONAL: "Waiting for a second computer to confirm this result.",
+    Phase.VALID: "",
+    Phase.MISSED: "No result arrived before the deadline, so the job went to another computer.",
+    Phase.LEFT: "The computer left the project before finishing, or the job was reassigned.",
+    Phase.LATE: "The job had already ended when this result arrived. This is not an error.",
+    Phase.UNNEEDED: "The job ended without needing this result.",
+}
+
+
+def result_words(result: Result, phase: Phase) -> str:
+    """What a result does, or why it did not count; "" where the phase says it all."""
+    if phase == Phase.COMPUTING:
+        return UNDER_WAY.get(ClientState(result.client_state), "")
+    if phase == Phase.REFUSED:
+        return result.problem or "This result differs from other computers' results for the job."
+    if phase == Phase.BROKEN:
+        return result.problem or _broken(result)
+    return ENDED[phase]
+
+
+def _broken(result: Result) -> str:
+    if result.exit_status == EXIT_UNSTARTED_LATE:
+        return (
+            "The job had not started by its deadline. Check that the computer's clock is correct."
+        )
+    if result.exit_status == EXIT_OUT_OF_MEMORY:
+        return "The job needed more swap space than BOINC is allowed to use on this computer."
+    if result.client_state == ClientState.ABORTED or result.exit_status in EXIT_ABORTED:
+        return "The job was aborted on the computer that was running it."
+    if result.client_state == ClientState.UPLOAD_FAILED:
+        return "The result could not be uploaded."
+    if result.outcome == Outcome.CLIENT_ERROR and result.exit_status:
+        return f"The volunteer app exited with status {result.exit_status}."
+    return "The volunteer app stopped with an error."
+
+
+def trust_words(host: Host, *, admitted: bool) -> str:
+    """What becomes of what this host returns, and why; needs no query."""
+    if host.is_server:
+        return "Results computed by this server are accepted without confirmation."
+    if host.distrusted:
+        return (
+            "This computer is blocked, so it receives no work and its results no longer count. "
+            f"Reason: {host.distrusted}"
+        )
+    if not admitted:
+        return "This computer will receive work once an instructor has approved its owner."
+    if not host.trusted:
+        return "This computer's results count once another volunteer's computer has confirmed them."
+    right = host.consecutive_valid
+    enough = settings.VOLUNTEER_RELIABLE_AFTER
+    if right < enough:
+        return (
+            "An instructor has marked this computer as trusted. Its results still need"
+            f" confirmation until it has returned {enough} valid results in a row ({right} so"
+            " far)."
+        )
+    return (
+        f"This computer is trusted and has a streak of {right} valid result{pluralize(right)}, so"
+        " most of its results are accepted immediately. The rest are checked by another computer."
+        " Only the checked results count as confirmed jobs."
+    )

@@ -1,0 +1,124 @@
+"""My hosts, and the page of one host for its owner and the instructors."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.conf import settings
+from django.core.exceptions import PermissionDenied
+from django.core.paginator import Paginator
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import render
+from django.views.decorators.http import require_safe
+
+from tournament.core.plurals import counted
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.labels import duration
+from tournament.volunteers.models import Host
+from tournament.volunteers.selectors import known_to
+from tournament.web.common.access import SignedInRequest, may, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.volunteers.queries import mine
+from tournament.web.volunteers.queries.result_rows import lines_of
+
+from .volunteer import IN_YOUR_NAME, tabs
+
+HOSTS_PER_PAGE = 20
+RESULTS_PER_PAGE = 25
+
+
+@require_safe
+@requires(Resource.ACCOUNT, IN_YOUR_NAME)
+def hosts(request: SignedInRequest) -> HttpResponse:
+    context = {**_hosts(request), "tabs": tabs(request, "hosts"), "lead": _lead_of_all()}
+    return render(request, "volunteers/hosts.html", context)
+
+
+@require_safe
+@requires(Resource.ACCOUNT)
+def live_hosts(request: SignedInRequest) -> HttpResponse:
+    return render(request, "volunteers/_hosts.html", _hosts(request))
+
+
+@require_safe
+@requires(Resource.ACCOUNT, IN_YOUR_NAME)
+def host(request: HttpRequest, pk: int) -> HttpResponse:
+    return render(request, "volunteers/host.html", _host(request, pk))
+
+
+@require_safe
+@requires(Resource.ACCOUNT)
+def live_host(request: HttpRequest, pk: int) -> HttpResponse:
+    return render(request, "volunteers/_host.html", _host(request, pk))
+
+
+def _lead_of_all() -> str:
+    """How fresh the page is: a client tells how far it is, but not that somebody paused it."""
+    poll = duration(settings.VOLUNTEER_POLL)
+    return (
+        f"Each of your computers reports its progress about every {poll}. Jobs that you have "
+        "paused in BOINC are still shown as running."
+    )
+
+
+def _hosts(request: SignedInRequest) -> dict[str, Any]:
+    page = Paginator(mine.hosts_of(request.user), HOSTS_PER_PAGE).get_page(request.GET.get("page"))
+    is_admitted = mine.is_admitted(
+        request.user, mine.volunteer_of(request.user), course_of(request)
+    )
+    found = mine.host_lines(list(page), admitted=is_admitted)
+    devices = [] if found else mine.devices_of(request.user)
+    return {
+        "page": page,
+        "lines": found,
+        "is_live": any(line.state == "here" for line in found),
+        "given": mine.contribution_of(request.user),
+        "admitted": is_admitted,
+        "devices": devices,
+        "has_devices": bool(devices),
+    }
+
+
+def _host(request: HttpRequest, pk: int) -> dict[str, Any]:
+    found = Host.objects.select_related("user", "device").filter(pk=pk, merged_into=0).first()
+    if found is None:
+        raise Http404("This computer was not found.")
+    known = Host.objects.filter(known_to(course_of(request)), pk=pk)
+    manage = may(request, Resource.MANAGE) and known.exists()
+    if found.user_id != request.user.pk and not manage:
+        raise PermissionDenied("This computer belongs to someone else.")
+    page = Paginator(mine.last_results(found), RESULTS_PER_PAGE).get_page(request.GET.get("page"))
+    results = lines_of(page)
+    running = mine.running_on([found])
+    owner = found.user
+    admitted = owner is None or mine.is_admitted(
+        owner, mine.volunteer_of(owner), course_of(request)
+    )
+    return {
+        "host": found,
+        "line": mine.host_line(found, running, admitted=admitted),
+        "page": page,
+        "results": results,
+        "lead": _lead(found),
+        "usual": duration(found.elapsed) if found.elapsed else "",
+        "failures": found.errors + found.missed,
+        "nothing": _nothing(found),
+        "is_own": found.user_id == request.user.pk,
+        "may_manage": manage,
+    }
+
+
+def _nothing(host: Host) -> str:
+    """Why there may be no results to show."""
+    if host.valid or host.invalid or host.errors or host.missed:
+        return "No recent results. Records of older results have expired."
+    return "This computer has not finished any jobs yet."
+
+
+def _lead(host: Host) -> str:
+    if host.is_server:
+        return (
+            "This is the site's own server. When volunteers' computers cannot confirm a result,"
+            " the server plays the matches itself."
+        )
+    return f"{host.os_name or 'A computer'} with {counted(host.ncpus, 'core')}"

@@ -1,0 +1,253 @@
+"""The instructors' pages about volunteers: people, hosts, queue, results, log."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from typing import Any
+
+from django.conf import settings
+from django.contrib import messages
+from django.core.paginator import Page, Paginator
+from django.db.models import QuerySet
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import get_object_or_404, redirect, render
+from django.template.defaultfilters import pluralize
+from django.urls import reverse
+from django.views.decorators.http import require_POST, require_safe
+
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.labels import duration
+from tournament.domain.tournaments.master_lease import current_master
+from tournament.volunteers.models import Host, Volunteer
+from tournament.volunteers.selectors import known_to
+from tournament.volunteers.services import hosts as trusting
+from tournament.volunteers.services import people as admitting
+from tournament.volunteers.services import workunits
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.volunteers.forms import ReasonForm
+from tournament.web.volunteers.queries import staff
+from tournament.web.volunteers.queries.public import platforms, platforms_in_words
+from tournament.web.volunteers.queries.result_rows import lines_of
+from tournament.web.volunteers.result_phases import Phase
+
+PER_PAGE = 50
+PARTS = {
+    "people": "People",
+    "all_hosts": "Hosts",
+    "queue": "Queue",
+    "results": "Results",
+    "log": "Activity log",
+}
+NEXT_CALL = "Their hosts can receive work within a few minutes."
+PEOPLE_FILTERS = {"": "All", "waiting": "Waiting", "admitted": "Approved"}
+HOST_FILTERS = {"": "All", **staff.HOST_FILTERS}
+
+
+@require_safe
+@requires(Resource.MANAGE)
+def people(request: HttpRequest) -> HttpResponse:
+    show = _choice(request, PEOPLE_FILTERS)
+    page = _pages(request, staff.people(show=show, course=course_of(request)))
+    waiting = [str(one.pk) for one in page if not one.is_in]
+    context = {"page": page, "show": show, "waiting": ",".join(waiting), "count": len(waiting)}
+    return _part(request, "people", filters=_filters(PEOPLE_FILTERS, show), **context)
+
+
+@require_safe
+@requires(Resource.MANAGE)
+def hosts(request: HttpRequest) -> HttpResponse:
+    show = _choice(request, HOST_FILTERS)
+    page = _pages(request, staff.all_hosts(show=show, course=course_of(request)))
+    lines = staff.host_rows(list(page))
+    context = {"page": page, "lines": lines, "show": show, "platforms": platforms_in_words()}
+    return _part(request, "all_hosts", filters=_filters(HOST_FILTERS, show), **context)
+
+
+@require_safe
+@requires(Resource.MANAGE)
+def queue(request: HttpRequest) -> HttpResponse:
+    page = _pages(request, staff.open_workunits(course_of(request)))
+    wait = staff.oldest_wait(course_of(request))
+    context = {
+        "page": page,
+        "lines": staff.queue_lines(list(page), course_of(request)),
+        "counts": staff.workunit_counts(course_of(request)),
+        "oldest": "" if wait is None else duration(wait),
+        "master": current_master() is not None,
+        "platforms": platforms(),
+        "poll": duration(settings.VOLUNTEER_POLL),
+        "patience": _patience(),
+        "keep_days": settings.VOLUNTEER_KEEP_DAYS,
+    }
+    return _part(request, "queue", **context)
+
+
+@require_safe
+@requires(Resource.MANAGE)
+def results(request: HttpRequest) -> HttpResponse:
+    words = {"": "All", **dict(Phase.choices)}
+    show = _choice(request, words)
+    page = _pages(request, staff.results_in(Phase(show) if show else None, course_of(request)))
+    counts = {str(phase): n for phase, n in staff.result_counts(course_of(request)).items()}
+    counts[""] = sum(counts.values())
+    shown = {value: word for value, word in words.items() if counts.get(value) or value == show}
+    keep_days = settings.VOLUNTEER_KEEP_DAYS
+    context = {"page": page, "lines": lines_of(page), "show": show, "keep_days": keep_days}
+    return _part(request, "results", filters=_filters(shown, show, counts), **context)
+
+
+@require_safe
+@requires(Resource.MANAGE)
+def log(request: HttpRequest) -> HttpResponse:
+    return _part(request, "log", page=_pages(request, staff.events(course_of(request))))
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def admit(request: SignedInRequest, pk: int) -> HttpResponse:
+    volunteer = _volunteer(request, pk)
+    admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
+    messages.success(
+        request,
+        f"Approved {volunteer}. {NEXT_CALL}",
+    )
+    return redirect("volunteers:people")
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def admit_all(request: SignedInRequest) -> HttpResponse:
+    """Admits the people whom the page showed as waiting; who came since then goes on waiting."""
+    words = request.POST.get("people", "").split(",")[:PER_PAGE]
+    shown = [int(pk) for pk in words if re.fullmatch(r"\d{1,9}", pk, re.ASCII)]
+    waiting = staff.people(show="waiting", course=course_of(request)).filter(pk__in=shown)
+    for volunteer in waiting:
+        admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
+    count = len(waiting)
+    messages.success(request, f"Approved {count} volunteer{pluralize(count)}. {NEXT_CALL}")
+    return redirect("volunteers:people")
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def dismiss(request: SignedInRequest, pk: int) -> HttpResponse:
+    volunteer = _volunteer(request, pk)
+    admitting.unadmit(user=volunteer.user, actor=request.user, course=course_of(request))
+    messages.success(request, f"Revoked approval for {volunteer}.")
+    return redirect("volunteers:people")
+
+
+JUDGEMENTS: dict[str, tuple[Callable[..., object], str]] = {
+    "trust": (trusting.trust, "is now trusted."),
+    "untrust": (trusting.untrust, "is no longer trusted."),
+    "restore": (trusting.restore, "has been restored and can receive work again."),
+}
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def judge(request: HttpRequest, pk: int, action: str) -> HttpResponse:
+    """Trust, untrust or restore a host."""
+    host = _host(request, pk)
+    act, done = JUDGEMENTS[action]
+    try:
+        act(host=host, actor=request.user)
+    except trusting.CannotTrust as error:
+        messages.error(request, str(error))
+    else:
+        messages.success(request, f"{host} {done}")
+    return redirect("volunteers:host", pk)
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def distrust(request: SignedInRequest, pk: int) -> HttpResponse:
+    """Believes a host no more; its owner reads why."""
+    host = _host(request, pk)
+    form = ReasonForm(request.POST)
+    if not form.is_valid():
+        messages.error(
+            request, "Enter a reason for blocking this host. The host's owner will see the reason."
+        )
+        return redirect("volunteers:host", pk)
+    again = trusting.distrust(host=host, reason=form.cleaned_data["reason"], actor=request.user)
+    jobs = trusting.describe_reruns(again)
+    messages.success(request, f"{host} is now blocked, and its results no longer count. {jobs}")
+    return redirect("volunteers:host", pk)
+
+
+WORKUNIT_ACTIONS: dict[str, tuple[Callable[..., object], str]] = {
+    "abort": (workunits.abort, "Job aborted. Hosts that are working on it will be told to stop."),
+    "reissue": (workunits.reissue, "Job reissued. Other hosts can now take it."),
+}
+
+
+@require_POST
+@requires(Resource.MANAGE)
+def workunit(request: HttpRequest, pk: int, action: str) -> HttpResponse:
+    """Abort or issue again what is under way."""
+    found = get_object_or_404(staff.workunits_of(course_of(request)), pk=pk)
+    act, done = WORKUNIT_ACTIONS[action]
+    try:
+        act(workunit=found, actor=request.user)
+    except workunits.NotUnderWay as error:
+        messages.error(request, str(error))
+    else:
+        messages.success(request, done)
+    return redirect("volunteers:queue")
+
+
+def _part(request: HttpRequest, current: str, **context: Any) -> HttpResponse:
+    """One of the pages with the head that they share."""
+    waiting = staff.waiting_people(course_of(request))
+    context["parts"] = [
+        {
+            "url": reverse(f"volunteers:{name}"),
+            "word": word,
+            "current": name == current,
+            "count": waiting if name == "people" else 0,
+        }
+        for name, word in PARTS.items()
+    ]
+    return render(request, f"volunteers/staff/{current}.html", context)
+
+
+def _patience() -> str:
+    """How long a job waits for hosts before this server plays it; "" if it never does."""
+    fallback = settings.PYMW_INTERFACE == "fallback"
+    return duration(settings.VOLUNTEER_PATIENCE) if fallback else ""
+
+
+def _pages(request: HttpRequest, rows: QuerySet[Any]) -> Page[Any]:
+    return Paginator(rows, PER_PAGE).get_page(request.GET.get("page"))
+
+
+def _choice(request: HttpRequest, words: dict[str, str]) -> str:
+    show = request.GET.get("show", "")
+    return show if show in words else ""
+
+
+def _filters(
+    words: dict[str, str], current: str, counts: dict[str, int] | None = None
+) -> list[dict[str, Any]]:
+    return [
+        {
+            "url": f"?show={value}" if value else "?",
+            "word": word,
+            "current": value == current,
+            "count": counts.get(value, 0) if counts is not None else None,
+        }
+        for value, word in words.items()
+    ]
+
+
+def _volunteer(request: HttpRequest, pk: int) -> Volunteer:
+    return get_object_or_404(
+        Volunteer.objects.select_related("user"), known_to(course_of(request)), pk=pk
+    )
+
+
+def _host(request: HttpRequest, pk: int) -> Host:
+    return get_object_or_404(staff.all_hosts(course=course_of(request)), pk=pk)

@@ -1,0 +1,169 @@
+"""The page "Volunteer": is it safe, what do I type; keys, the BOINC password, the name."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.contrib import messages
+from django.core.paginator import Paginator
+from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.cache import never_cache
+from django.views.decorators.http import require_POST, require_safe
+
+from pymw_bridge.interpreter.constants import MEMORY
+from tournament.core.http.csp import with_sandbox
+from tournament.domain.permissions import Resource
+from tournament.domain.tournaments.labels import volunteers_help
+from tournament.volunteers.account_keys import device_key, email_password
+from tournament.volunteers.models import TAB, Device
+from tournament.volunteers.project import master_url
+from tournament.volunteers.services import devices, people, releases
+from tournament.web.common.access import SignedInRequest, requires
+from tournament.web.common.current_course import course_of
+from tournament.web.volunteers import instructions
+from tournament.web.volunteers.forms import DeviceForm
+from tournament.web.volunteers.queries import mine, public
+
+PER_PAGE = 50
+IN_YOUR_NAME = "You need an account to attach your computers and see your contribution."
+SANDBOX_MEGABYTES = MEMORY // 2**20
+
+
+@with_sandbox
+@never_cache
+@require_safe
+@requires(Resource.VOLUNTEERS, IN_YOUR_NAME)
+def start(request: SignedInRequest) -> HttpResponse:
+    return _page(request, DeviceForm())
+
+
+@with_sandbox
+@require_POST
+@requires(Resource.ACCOUNT)
+def add_device(request: SignedInRequest) -> HttpResponse:
+    """Makes a key and shows how to attach with it."""
+    form = DeviceForm(request.POST)
+    if not form.is_valid():
+        return _page(request, form, status=422)
+    try:
+        device = devices.create_device(user=request.user, name=form.cleaned_data["name"])
+    except devices.TooManyDevices as error:
+        form.add_error("name", str(error))
+        return _page(request, form, status=422)
+    return redirect(f"{reverse('volunteers:start')}?device={device.pk}#attach")
+
+
+@require_POST
+@requires(Resource.ACCOUNT)
+def attach_tab(request: SignedInRequest) -> HttpResponse:
+    """What the script of this page needs to call the scheduler, as any client does."""
+    try:
+        device = devices.device_for_tabs(user=request.user)
+    except devices.TooManyDevices as error:
+        return JsonResponse({"error": str(error)}, status=422)
+    releases.offer_to_tabs()
+    account = {"key": device_key(device), "person": request.user.pk}
+    return JsonResponse({**account, "platform": TAB, "scheduler": reverse("boinc:scheduler")})
+
+
+@require_POST
+@requires(Resource.ACCOUNT)
+def revoke_device(request: SignedInRequest, pk: int) -> HttpResponse:
+    device = Device.objects.filter(pk=pk, user=request.user).first()
+    if device is None:
+        raise Http404("This account key was not found.")
+    devices.revoke_device(device=device)
+    messages.success(request, f"Revoked the account key “{device.label}”.")
+    return redirect("volunteers:start")
+
+
+@require_POST
+@requires(Resource.ACCOUNT)
+def new_password(request: SignedInRequest) -> HttpResponse:
+    people.reset_password(user=request.user)
+    messages.success(request, "Your new BOINC password is shown below.")
+    return redirect(f"{reverse('volunteers:start')}?password=shown#by-mail")
+
+
+@require_POST
+@requires(Resource.ACCOUNT)
+def show_name(request: SignedInRequest) -> HttpResponse:
+    shows = bool(request.POST.get("shows_name"))
+    people.show_name(user=request.user, shows_name=shows)
+    words = "shown in" if shows else "hidden from"
+    messages.success(request, f"Your name is now {words} the list of volunteers.")
+    return redirect("volunteers:start")
+
+
+@require_safe
+@requires(Resource.VOLUNTEERS)
+def everybody(request: HttpRequest) -> HttpResponse:
+    """The table of those who gave something, with the names they allow."""
+    page = Paginator(public.givers(), PER_PAGE).get_page(request.GET.get("page"))
+    for place, one in enumerate(page, page.start_index()):
+        one.place = place
+    context = {
+        "page": page,
+        "now": public.volunteers_now(),
+        "totals": public.totals(),
+        "tabs": tabs(request, "everybody"),
+    }
+    return render(request, "volunteers/everybody.html", context)
+
+
+def tabs(request: HttpRequest, current: str) -> list[dict[str, Any]]:
+    """The tabs of the volunteer's pages for this visitor."""
+    words = {"start": "How it works", "hosts": "My computers", "everybody": "All volunteers"}
+    if not request.user.is_authenticated:
+        del words["hosts"]
+    return [
+        {"url": reverse(f"volunteers:{name}"), "word": word, "current": name == current}
+        for name, word in words.items()
+    ]
+
+
+def _page(request: SignedInRequest, form: DeviceForm, status: int = 200) -> HttpResponse:
+    url = master_url()
+    own = _own(request, form) if request.user.is_authenticated else {"key": ""}
+    platforms = public.platforms_in_words()
+    context = {
+        "tabs": tabs(request, "start"),
+        "sandbox_megabytes": SANDBOX_MEGABYTES,
+        "master_url": url,
+        "systems": instructions.systems(url=url, key=own["key"], platforms=platforms),
+        "platforms": platforms,
+        "commands": instructions.commands(url),
+        "plays_elsewhere": volunteers_help(),
+        **own,
+    }
+    return render(request, "volunteers/start.html", context, status=status)
+
+
+def _own(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
+    """What the page has for somebody who is signed in."""
+    volunteer = mine.volunteer_of(request.user)
+    keys = mine.devices_of(request.user)
+    device = _chosen(request, keys)
+    return {
+        "volunteer": volunteer,
+        "admitted": mine.is_admitted(request.user, volunteer, course_of(request)),
+        "devices": keys,
+        "device": device,
+        "key": device_key(device) if device else "",
+        "form": form,
+        "password": email_password(volunteer) if volunteer else "",
+        "password_url": reverse("volunteers:new_password"),
+        "show_password": request.GET.get("password") == "shown",
+        "given": mine.contribution_of(request.user),
+        "place": public.place_of(volunteer) if volunteer else None,
+    }
+
+
+def _chosen(request: HttpRequest, found: list[Device]) -> Device | None:
+    """The device that the address names, else the last one if nothing has used it yet."""
+    wanted = request.GET.get("device", "")
+    named = [device for device in found if str(device.pk) == wanted]
+    unused = [one for one in found[-1:] if one.last_seen is None and not one.is_by_email]
+    return next(iter([*named, *unused]), None)
