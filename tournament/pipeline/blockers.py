@@ -1,4 +1,4 @@
-"""Reasons why this server cannot play a tournament's jobs, and pausing the tournament for them."""
+"""Detection of problems that keep this server from playing a tournament, and automatic pausing."""
 
 from __future__ import annotations
 
@@ -22,22 +22,25 @@ from tournament.domain.tournaments.transitions import move
 
 
 def obstacle(spec: Mapping[str, Any]) -> str:
-    """Why no job with such a spec can be played here, as a sentence; "" if nothing is known."""
+    """Return a message that explains why this server cannot play jobs with this spec.
+
+    Return an empty string if no problem is known.
+    """
     return _other_version(spec) or not_allowed(spec["backend"]) or _no_runtime(spec)
 
 
 def _other_version(spec: Mapping[str, Any]) -> str:
-    for what, ours in (
-        ("format", SPEC_FORMAT),  # first: older ones may lack the rest
+    for key, current in (
+        ("format", SPEC_FORMAT),  # first, as older formats may lack the other keys
         ("rules_version", RULES_VERSION),
         ("engine_version", ENGINE_VERSION),
     ):
-        known = what == "engine_version" and is_played(spec[what], spec["backend"])
-        if spec.get(what) != ours and not known:
-            name = what.replace("_", " ")
+        is_supported = key == "engine_version" and is_played(spec[key], spec["backend"])
+        if spec.get(key) != current and not is_supported:
+            name = key.replace("_", " ")
             return (
                 "This server cannot play the tournament's matches. The tournament started with"
-                f" {name} {spec.get(what)}, but this server has {ours}."
+                f" {name} {spec.get(key)}, but this server has {current}."
             )
     return ""
 
@@ -57,6 +60,7 @@ def _no_runtime(spec: Mapping[str, Any]) -> str:
 
 @transaction.atomic
 def pause(tournament: int, reason: str) -> None:
+    """Pause a running tournament automatically and record the reason in its activity log."""
     row = Tournament.objects.select_for_update().get(pk=tournament)
     if row.state == TournamentState.RUNNING:
         move(row, TournamentState.PAUSED)

@@ -1,6 +1,6 @@
-"""What an instructor can do to a tournament that has started.
+"""Instructor actions on a started tournament, such as pausing it or requeuing its jobs.
 
-Every function locks the tournament first and its jobs after it, as `database.locks` says.
+Every function locks the tournament before its jobs, as required by `core.database.locks`.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ from tournament.results.totals import keep_totals
 
 Actor = User | None
 
-# The fields of a job that waits to be played for the first time (again).
+# Field values that reset a job to its unplayed state.
 FRESH: dict[str, Any] = {
     "owner": "",
     "lease_until": None,
@@ -72,14 +72,14 @@ STOPPED = {"owner": "", "lease_until": None, "progress": 0.0}
 
 
 class ExtensionActive(Refusal, IllegalTransition):
-    """Sources cannot be published, because a team could still copy them."""
+    """Source code cannot be published, because a team with an extension could still copy it."""
 
     def __init__(self, sentence: str) -> None:
         Exception.__init__(self, sentence)
 
 
 def pause(*, tournament: Tournament, actor: Actor) -> None:
-    """No new job starts; those that are being played are finished and count."""
+    """Pause the tournament so that no new job starts. Running jobs still finish and count."""
     with changing(tournament) as row:
         move(row, TournamentState.PAUSED)
         record(tournament=row, actor=actor, action="pause", sentence="Paused the tournament.")
@@ -94,13 +94,16 @@ def resume(*, tournament: Tournament, actor: Actor) -> None:
 
 
 def cancel(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
-    """Ends it for ever: open jobs are dropped, done ones stay to be looked at."""
+    """Cancel the tournament permanently.
+
+    Unfinished jobs are cancelled. The results of finished jobs remain available.
+    """
     with changing(tournament) as row:
         move(row, TournamentState.CANCELLED, finished_at=timezone.now())
         dropped = _drop(row.jobs.all(), OPEN_JOB_STATES)
         detail = why or f"This left {counted(dropped, 'pairing')} unplayed."
-        sentence = f"Cancelled the tournament. {detail}"
-        record(tournament=row, actor=actor, action="cancel", sentence=sentence)
+        message = f"Cancelled the tournament. {detail}"
+        record(tournament=row, actor=actor, action="cancel", sentence=message)
 
 
 def show(
@@ -110,21 +113,28 @@ def show(
     shown_until: datetime | None = None,
     public_at: datetime | None = None,
 ) -> None:
-    """Freezes the results from a moment on, or makes them HIDDEN; without one they are public."""
+    """Make the tournament's results public, frozen or hidden.
+
+    Results are frozen from the time `shown_until`. Pass `HIDDEN` to hide all results, or None to
+    make them public. Frozen or hidden results become public at `public_at`, if given.
+    """
     with changing(tournament) as row:
         row.shown_until, row.public_at = shown_until, shown_until and public_at
         row.save(update_fields=["shown_until", "public_at"])
         clock = partial(format_moment, zone=row.course.zone)
-        words = f"frozen from {clock(shown_until)}" if shown_until else "public"
-        words = "hidden" if shown_until == HIDDEN else words
+        visibility = f"frozen from {clock(shown_until)}" if shown_until else "public"
+        visibility = "hidden" if shown_until == HIDDEN else visibility
         until = f" until {clock(row.public_at)}" if row.public_at else ""
         record(
-            tournament=row, actor=actor, action="show", sentence=f"Results are now {words}{until}."
+            tournament=row,
+            actor=actor,
+            action="show",
+            sentence=f"Results are now {visibility}{until}.",
         )
 
 
 def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> None:
-    """Gives everybody the sources of a finished tournament, or takes that back."""
+    """Publish the source code of a finished tournament's submissions, or make it private again."""
     with transaction.atomic():
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         if published and row.state != TournamentState.FINISHED:
@@ -133,8 +143,8 @@ def publish(*, tournament: Tournament, actor: Actor, published: bool = True) -> 
             refuse_during_extension(Tournament.objects.filter(pk=row.pk))
         agents = list(row.entries.filter(team__is_baseline=False).values_list("agent", flat=True))
         publishing.publish(agents=agents, published=published)
-        sentence = "Published the source code." if published else "Made the source code private."
-        record(tournament=row, actor=actor, action="publish", sentence=sentence)
+        message = "Published the source code." if published else "Made the source code private."
+        record(tournament=row, actor=actor, action="publish", sentence=message)
 
 
 def refuse_during_extension(tournaments: QuerySet[Tournament]) -> None:
@@ -152,10 +162,11 @@ def refuse_during_extension(tournaments: QuerySet[Tournament]) -> None:
 
 
 def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -> None:
-    """Plays a job again from its spec: what it had is forgotten, a finished tournament reopens.
+    """Discard a job's result and queue the job again, reopening its tournament if necessary.
 
-    In the sandbox that gives the same result, unless with `new_seeds`; then it also counts again if
-    it was annulled. `why` is a sentence for the list of events.
+    In the sandbox the job produces the same result again, unless `new_seeds` is true. With
+    `new_seeds`, an annulled job also counts again. `why` is appended to the message in the activity
+    log.
     """
     with changing(job.tournament) as row:
         if row.state == TournamentState.CANCELLED:
@@ -174,12 +185,15 @@ def requeue(*, job: Job, actor: Actor, why: str = "", new_seeds: bool = False) -
         move(locked, JobState.WAITING, **FRESH, **changes)
         reopen(row)
         seeds = " with new seeds" if new_seeds else ""
-        sentence = f"Requeued pairing {locked.key}{seeds} (previous status: {was}). {why}".rstrip()
-        record(tournament=row, actor=actor, action="requeue", sentence=sentence, job=locked)
+        message = f"Requeued pairing {locked.key}{seeds} (previous status: {was}). {why}".rstrip()
+        record(tournament=row, actor=actor, action="requeue", sentence=message, job=locked)
 
 
 def requeue_all(entry: Entry, spec_of: Callable[[Job], dict[str, Any]]) -> None:
-    """Gives all jobs of a team other specs, and forgets what they came to. Inside `changing`."""
+    """Requeue all of a team's jobs with new specs from `spec_of`, and discard their results.
+
+    Call this inside `locked_tournament`.
+    """
     locked = list(_jobs_of(entry).select_for_update())
     for job in locked:
         job.spec = spec_of(job)
@@ -194,7 +208,10 @@ def requeue_all(entry: Entry, spec_of: Callable[[Job], dict[str, Any]]) -> None:
 
 
 def unpair(entry: Entry) -> None:
-    """Removes the jobs of a team of Swiss rounds; its opponents get byes. Inside `changing`."""
+    """Delete a team's jobs in a Swiss tournament and give its opponents byes instead.
+
+    Call this inside `locked_tournament`.
+    """
     locked = list(_jobs_of(entry).select_for_update())
     for job in locked:
         other = job.second if job.first_id == entry.pk else job.first
@@ -202,7 +219,7 @@ def unpair(entry: Entry) -> None:
             other.add_bye(job.round)
             other.save(update_fields=["byes"])
     entry.byes = []
-    # One after the other, for the order of locks.
+    # Change the tables one at a time, to keep the lock order.
     Failure.objects.filter(job__in=locked).delete()
     AuditEvent.objects.filter(job__in=locked).update(job=None)
     Fault.objects.filter(match__job__in=locked).delete()
@@ -211,9 +228,10 @@ def unpair(entry: Entry) -> None:
 
 
 def play_afresh(*, job: Job, actor: Actor, why: str) -> None:
-    """Like `requeue`, for a job that may be waiting: nothing computed for it so far is its result.
+    """Requeue a job so that nothing computed for it so far can become its result.
 
-    A workunit of a master that is gone would otherwise be met again by the next one.
+    Unlike `requeue`, this also accepts a waiting job, which gets a new generation. Otherwise the
+    next master process would reattach to a BOINC workunit left by a previous master.
     """
     with changing(job.tournament) as row:
         locked = Job.objects.select_for_update().get(pk=job.pk)
@@ -221,14 +239,14 @@ def play_afresh(*, job: Job, actor: Actor, why: str) -> None:
             return requeue(job=locked, actor=actor, why=why)
         locked.generation += 1
         locked.save(update_fields=["generation"])
-        sentence = f"Restarted pairing {locked.key}. {why}"
-        record(tournament=row, actor=actor, action="requeue", sentence=sentence, job=locked)
+        message = f"Restarted pairing {locked.key}. {why}"
+        record(tournament=row, actor=actor, action="requeue", sentence=message, job=locked)
 
 
 def drop(*, job: Job, actor: Actor, reason: str = "") -> None:
-    """Decides that a job counts for nobody, whether it was played or no machine could do that.
+    """Annul a played or undecided job, so that it counts for neither team.
 
-    `reason` is for both teams.
+    Both teams are notified of the `reason`.
     """
     reason = reason.strip()[:MAX_REASON] or NO_REASON
     with changing(job.tournament) as row:
@@ -241,13 +259,13 @@ def drop(*, job: Job, actor: Actor, reason: str = "") -> None:
             refuse_after_cancel(row)
             locked.annulled = reason
             locked.save(update_fields=["annulled"])
-        sentence = f"Annulled pairing {locked.key}: {reason}"
-        record(tournament=row, actor=actor, action="drop", sentence=sentence, job=locked)
+        message = f"Annulled pairing {locked.key}: {reason}"
+        record(tournament=row, actor=actor, action="drop", sentence=message, job=locked)
         tell_of_job(locked, f"The pairing was annulled and does not count: {reason}")
 
 
 def count_again(*, job: Job, actor: Actor) -> None:
-    """Takes it back that a played job counts for nobody."""
+    """Undo the annulment of a played job, so that its result counts again."""
     with changing(job.tournament) as row:
         refuse_after_cancel(row)
         locked = Job.objects.select_for_update().get(pk=job.pk)
@@ -255,25 +273,28 @@ def count_again(*, job: Job, actor: Actor) -> None:
             raise IllegalTransition(what=str(locked), old=locked.state, new="restored")
         locked.annulled = ""
         locked.save(update_fields=["annulled"])
-        sentence = f"Restored pairing {locked.key}."
-        record(tournament=row, actor=actor, action="count", sentence=sentence, job=locked)
+        message = f"Restored pairing {locked.key}."
+        record(tournament=row, actor=actor, action="count", sentence=message, job=locked)
         tell_of_job(locked, "The pairing was restored and counts again.")
 
 
 def take_out(*, entry: Entry, state: EntryState, reason: str, actor: Actor) -> None:
-    """Withdraws or disqualifies a team: none of its jobs count any more, open ones are dropped."""
+    """Withdraw or disqualify a team.
+
+    The team's results stop counting and its unfinished jobs are cancelled.
+    """
     with changing(entry.tournament) as row:
         refuse_after_cancel(row)
         locked = Entry.objects.select_related("team").get(pk=entry.pk)
         _drop(_jobs_of(locked), (*OPEN_JOB_STATES, JobState.UNDECIDED))
         move(locked, state, reason=reason[:MAX_REASON])
         word = EntryState(state).label.lower()
-        sentence = f"{locked.team.name} was {word}" + (f": {reason}" if reason else ".")
-        record(tournament=row, actor=actor, action=state, sentence=sentence)
+        message = f"{locked.team.name} was {word}" + (f": {reason}" if reason else ".")
+        record(tournament=row, actor=actor, action=state, sentence=message)
 
 
 def reinstate(*, entry: Entry, actor: Actor) -> None:
-    """Takes a team back in: its done jobs count again, dropped ones are queued."""
+    """Reinstate a removed team. Its results count again and its cancelled jobs are requeued."""
     with changing(entry.tournament) as row:
         refuse_after_cancel(row)
         locked = Entry.objects.select_related("team").get(pk=entry.pk)
@@ -282,26 +303,29 @@ def reinstate(*, entry: Entry, actor: Actor) -> None:
         missed_rounds = row.system == System.SWISS
         if queued or missed_rounds:
             reopen(row, pair=missed_rounds)
-        sentence = f"{locked.team.name} was reinstated, with {counted(queued, 'pairing')} to play."
-        record(tournament=row, actor=actor, action="reinstate", sentence=sentence)
+        message = f"{locked.team.name} was reinstated, with {counted(queued, 'pairing')} to play."
+        record(tournament=row, actor=actor, action="reinstate", sentence=message)
 
 
 def finish_if_complete(*, tournament: Tournament) -> bool:
-    """Finishes a started tournament that has no open jobs; calling it again changes nothing."""
+    """Finish a started tournament if no job is left to pair or play.
+
+    Return True if this call finished the tournament. Repeated calls change nothing.
+    """
     with changing(tournament) as row:
         if not row.is_live or row.unpaired or row.jobs.filter(state__in=OPEN_JOB_STATES).exists():
             return False
         move(row, TournamentState.FINISHED, finished_at=timezone.now())
         left = row.jobs.filter(state=JobState.UNDECIDED).count()
         undecided = f", with {counted(left, 'pairing')} awaiting a decision" if left else ""
-        sentence = f"The tournament finished{undecided}."
-        record(tournament=row, action="finish", sentence=sentence)
+        message = f"The tournament finished{undecided}."
+        record(tournament=row, action="finish", sentence=message)
         draw_all(tournament=row)
     return True
 
 
 def _queue_again(entry: Entry) -> int:
-    """Queues the dropped jobs of a team that comes back, against teams that are still in."""
+    """Requeue a reinstated team's cancelled jobs against active teams, and return their number."""
     still_in = entry.tournament.entries.filter(state=EntryState.ACTIVE)
     against = Q(first=entry, second__in=still_in) | Q(second=entry, first__in=still_in)
     jobs = Job.objects.filter(against, annulled="")
@@ -311,7 +335,12 @@ def _queue_again(entry: Entry) -> int:
 
 @contextmanager
 def changing(tournament: Tournament) -> Iterator[Tournament]:
-    """A transaction with the tournament locked; at its end, what it comes to is kept and told."""
+    """Lock the tournament in a transaction, yield its row, and update derived data on exit.
+
+    When the block exits without an exception, the same transaction updates the tournament's stored
+    totals, queues any rating update that is due, and notifies students of their final ranks once
+    those are public.
+    """
     with transaction.atomic():
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         yield row
@@ -333,7 +362,11 @@ def _drop(jobs: QuerySet[Job], states: tuple[JobState, ...]) -> int:
 
 
 def reopen(tournament: Tournament, *, pair: bool = False) -> None:
-    """A finished one runs again; with `pair` it looks for jobs that it lacks. Inside `changing`."""
+    """Set a finished tournament back to running.
+
+    With `pair`, also mark the tournament as having missing jobs to create. Call this inside
+    `locked_tournament`.
+    """
     if pair:
         tournament.unpaired += 1
         tournament.save(update_fields=["unpaired"])

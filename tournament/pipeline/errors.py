@@ -1,4 +1,7 @@
-"""Why a tournament is not changed or started; each `str()` is a sentence that says what to do."""
+"""Exceptions and messages that explain why a tournament cannot be edited or started.
+
+Each exception's `str()` is a message for the user.
+"""
 
 from __future__ import annotations
 
@@ -17,25 +20,28 @@ from tournament.domain.tournaments.models import Backend
 
 
 class NotADraft(Exception):
-    """The tournament has started, or was cancelled: what it plays cannot be changed any more."""
+    """The tournament cannot be edited because it has started or was cancelled."""
 
 
 class CannotStart(Refusal):
-    """The tournament cannot start as it is."""
+    """The tournament cannot start with its current settings or teams."""
 
 
 TOO_FEW = "A tournament needs at least two teams with an active submission."
 
 
 class ChangedMeanwhile(CannotStart):
-    """Somebody else was quicker; nothing is wrong with the tournament."""
+    """A concurrent request changed the tournament first. The start can simply be retried."""
 
     def __init__(self) -> None:
         super().__init__("The tournament has just been changed. Review it and try again.")
 
 
 def not_here(backend: Standing) -> str:
-    """For instructors, who can only pass on what the machine lacks."""
+    """Return the message for an instructor who chose a backend that this server lacks.
+
+    Instructors cannot fix the server, so the message asks them to contact the operator.
+    """
     return (
         f"The “{Backend(backend.name).label}” option is not available on this site yet. Send this"
         f" message to the site's operator: {backend.missing}"
@@ -43,22 +49,23 @@ def not_here(backend: Standing) -> str:
 
 
 def wrong_size(schedule: Schedule, teams: int, baselines: int) -> str:
-    """Why these cannot play by this schedule, and what can be done; or an empty string."""
+    """Return an error message if the number of teams does not suit the schedule, or else ""."""
     if schedule.system == System.ROUND_ROBIN:
         return TOO_FEW if teams + baselines < 2 else too_many(teams + baselines, schedule.rounds)
     if teams < 2:
         return TOO_FEW
-    most = schedule.most_teams(baselines)
-    if teams <= most:
+    maximum = schedule.most_teams(baselines)
+    if teams <= maximum:
         return ""
-    way = "fewer teams" if teams > MAX_TEAMS else "fewer rounds, baselines or finalists"
+    remedy = "fewer teams" if teams > MAX_TEAMS else "fewer rounds, baselines or finalists"
     return (
-        f"This tournament has {teams} teams, but these settings allow at most {most}. Choose {way}."
+        f"This tournament has {teams} teams, but these settings allow at most {maximum}."
+        f" Choose {remedy}."
     )
 
 
 def too_many(teams: int, rounds: int) -> str:
-    """Why so many teams cannot play so many rounds, and what can be done; or an empty string."""
+    """Return an error message if a round robin of this size needs too many jobs, or else ""."""
     if job_count(teams, rounds) <= MAX_JOBS:
         return ""
     if teams > most_teams():
@@ -66,6 +73,6 @@ def too_many(teams: int, rounds: int) -> str:
             f"This tournament has {teams} teams, but a round robin allows at most {most_teams()}."
             f" Choose Swiss or groups, which allow up to {MAX_TEAMS} teams."
         )
-    most = MAX_JOBS // job_count(teams, 1)
-    rounds_words = counted(most, "round")
-    return f"{teams} teams can play at most {rounds_words}, not {rounds}. Choose fewer rounds."
+    maximum = MAX_JOBS // job_count(teams, 1)
+    rounds_text = counted(maximum, "round")
+    return f"{teams} teams can play at most {rounds_text}, not {rounds}. Choose fewer rounds."

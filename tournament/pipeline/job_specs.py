@@ -1,4 +1,4 @@
-"""The specs of a tournament's jobs: boards, sides, starters and seeds are fixed here."""
+"""Construction of job specs, the JSON documents that fix each match's layout, sides and seed."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tournament.pipeline.errors import CannotStart
 
 
 def layouts_of(tournament: Tournament) -> list[Layout]:
-    """The boards; raises CannotStart if one is gone."""
+    """Return the tournament's layouts. Raise CannotStart if a layout cannot be loaded."""
     try:
         return layouts_named(tournament.layouts, tournament.course_id)
     except LayoutError as error:
@@ -26,7 +26,11 @@ def layouts_of(tournament: Tournament) -> list[Layout]:
 def spec_of(
     tournament: Tournament, key: str, first: Entry, second: Entry, layouts: list[Layout]
 ) -> dict[str, Any]:
-    """With what the tournament pinned, also if the site was upgraded since."""
+    """Build the spec of the job between two tournament entries.
+
+    The spec uses the runtime and versions pinned at the tournament's start, even if the site has
+    been upgraded since.
+    """
     spec = job_spec(
         tournament=tournament.slug,
         job=key,
@@ -46,11 +50,14 @@ def spec_of(
 
 
 def with_new_seeds(spec: dict[str, Any], tournament: Tournament, name: str) -> dict[str, Any]:
-    """The same job on the same boards and sides, with other seeds and starters: the lots of `name`,
-    which nobody may have used before."""
-    lots = Lots(tournament.secret, tournament.slug, name)
+    """Return a copy of the spec with new random seeds and starting teams.
+
+    The layouts and sides stay the same. The random values are derived from `name`, which must not
+    have been used before.
+    """
+    rng = Lots(tournament.secret, tournament.slug, name)
     matches = [
-        {**match, "seed": lots.seed(match["number"]), "starter": lots.starter(match["number"])}
+        {**match, "seed": rng.seed(match["number"]), "starter": rng.starter(match["number"])}
         for match in spec["matches"]
     ]
     return {**spec, "matches": matches}

@@ -1,4 +1,4 @@
-"""Changing who may play a tournament, before or after its start."""
+"""Changing which machines may compute a tournament's jobs, before or after its start."""
 
 from __future__ import annotations
 
@@ -20,10 +20,11 @@ class CannotReassign(Exception):
 
 @transaction.atomic
 def reassign(*, tournament: Tournament, actor: Actor, computed_by: ComputedBy) -> None:
-    """Give all unfinished jobs to other machines. Raises CannotReassign.
+    """Change which machines may compute the tournament's unfinished jobs.
 
-    A workunit keeps the terms that it was created with, so the jobs get a new generation. The
-    master then cancels their workunits.
+    A BOINC workunit keeps the host restrictions that it was created with, so the jobs get a new
+    generation. The master then cancels their old workunits. Raise CannotReassign if `computed_by`
+    is already selected or is not available.
     """
     row = Tournament.objects.select_for_update().get(pk=tournament.pk)
     if computed_by not in alternatives(row):
@@ -36,5 +37,5 @@ def reassign(*, tournament: Tournament, actor: Actor, computed_by: ComputedBy) -
     hold(jobs)
     move_all(jobs, [JobState.RUNNING], JobState.WAITING, **STOPPED)
     jobs.update(generation=F("generation") + 1)
-    sentence = f"Changed where matches may run to “{computed_by.label}”."
-    record(tournament=row, actor=actor, action=REASSIGNED, sentence=sentence)
+    message = f"Changed where matches may run to “{computed_by.label}”."
+    record(tournament=row, actor=actor, action=REASSIGNED, sentence=message)

@@ -1,7 +1,8 @@
-"""Account keys of devices and passwords for attaching by e-mail: nothing secret is stored.
+"""BOINC account keys for devices, and passwords for attaching a client by email address.
 
-Both follow from a nonce in the database and the site's secret, so they can be shown again, and a
-copy of the database opens nothing. A new nonce makes a new password; revoking a device ends a key.
+Neither is stored. Both are derived from a nonce in the database and the site's secret key, so they
+can be displayed again, and a copy of the database alone grants no access. Replacing the nonce
+changes the password. Revoking a device invalidates its key.
 """
 
 from __future__ import annotations
@@ -16,12 +17,15 @@ from django.conf import settings
 from .models import NONCE, Device, Volunteer
 
 _KEY = re.compile(r"([0-9a-f]{8})([0-9a-f]{32})")
-_ALPHABET = "abcdefghjkmnpqrstuvwxyz23456789"  # nothing that looks like something else
+_ALPHABET = "abcdefghjkmnpqrstuvwxyz23456789"  # omits easily confused characters
 _GROUPS, _GROUP = 4, 5
 
 
 def project_secret() -> bytes:
-    """The key of tokens, lots and account keys; follows from SECRET_KEY and is not it."""
+    """Return the secret for BOINC tokens, random choices and account keys.
+
+    The secret is derived from `SECRET_KEY` but differs from it.
+    """
     return _hmac(settings.SECRET_KEY.encode(), "tournament.volunteers").digest()
 
 
@@ -30,26 +34,29 @@ def new_nonce() -> str:
 
 
 def device_key(device: Device) -> str:
-    """The account key by which a BOINC client attaches: 40 hex digits."""
+    """Return the account key (40 hex digits) that a BOINC client uses to attach as this device."""
     return _key(device.pk, device.nonce)
 
 
 def device_of_key(key: str) -> int | None:
-    """The number of the device that `key` claims to belong to; None if it is no key of ours.
+    """Return the device ID encoded in an account key, or None if the key is malformed.
 
-    `is_key_of` says whether the claim holds.
+    The key is not verified. Use `verify_key` for that.
     """
     found = _KEY.fullmatch(key)
     return int(found[1], 16) if found else None
 
 
 def is_key_of(key: str, *, number: int, nonce: str) -> bool:
-    """Whether `key` is the key of the device with this number and nonce; in constant time."""
+    """Check in constant time that `key` belongs to the device with this ID and nonce."""
     return hmac.compare_digest(key.encode(), _key(number, nonce).encode())
 
 
 def email_password(volunteer: Volunteer) -> str:
-    """The password for attaching by e-mail address; it opens nothing else of the site."""
+    """Return the password for attaching a BOINC client by email address.
+
+    The password grants no access to the rest of the site.
+    """
     digest = _hmac(project_secret(), f"password|{volunteer.user_id}|{volunteer.nonce}").digest()
     letters = [_ALPHABET[byte % len(_ALPHABET)] for byte in digest[: _GROUPS * _GROUP]]
     groups = ("".join(letters[at * _GROUP : (at + 1) * _GROUP]) for at in range(_GROUPS))

@@ -1,4 +1,4 @@
-"""System checks of the BOINC project: what would keep volunteers from computing."""
+"""Django system checks for configuration problems that affect volunteer computing."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ BOINC_INTERFACES = ("boinc", "fallback")
 
 @register(Tags.security)
 def check_project(**kwargs: Any) -> list[CheckMessage]:
-    """Only where matches are given to volunteers: others need neither address nor key."""
+    """Check the project's URL and public key, if this site sends jobs to volunteers."""
     if settings.PYMW_INTERFACE not in BOINC_INTERFACES:
         return []
     return [*_address(), *_public_key()]
@@ -31,7 +31,7 @@ def check_project(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security)
 def check_official(**kwargs: Any) -> list[CheckMessage]:
-    """Whether the project of somebody else that is to play matches has been named."""
+    """Check that the external BOINC project's URL and account key are set, if the site uses one."""
     if not to_project() or (settings.PYMW_OFFICIAL_PROJECT and settings.PYMW_OFFICIAL_KEY):
         return []
     return [
@@ -45,7 +45,10 @@ def check_official(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.database)
 def check_program(**kwargs: Any) -> list[CheckMessage]:
-    """Clients get work only with a program for their system; silent about a database in trouble."""
+    """Warn if no current volunteer app is published, because BOINC clients then receive no work.
+
+    The check is skipped if the database cannot be queried.
+    """
     if settings.PYMW_INTERFACE not in BOINC_INTERFACES:
         return []
     try:
@@ -70,7 +73,10 @@ def check_program(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security)
 def check_private_key(**kwargs: Any) -> list[CheckMessage]:
-    """Whoever has the key can run programs on all volunteers' machines."""
+    """Warn about private signing keys on the web server.
+
+    Anyone who has the private key can run programs on all volunteers' machines.
+    """
     folder = settings.VAR / "boinc"
     found = [path for path in folder.glob("*") if path.is_file() and _is_private_key(path)]
     return [

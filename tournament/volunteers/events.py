@@ -1,4 +1,4 @@
-"""Writing down who did what to volunteers, hosts and workunits; inside the transaction of it."""
+"""The activity log of actions on volunteers, hosts and workunits."""
 
 from __future__ import annotations
 
@@ -10,7 +10,10 @@ from .models import MAX_PROBLEM, ProjectEvent
 
 
 def record(*, action: str, sentence: str, actor: User | None = None, **about: Any) -> ProjectEvent:
-    """Adds one event `about` a user, host or workunit. `actor` None: the site did it by itself."""
+    """Log an event. Call this in the transaction that makes the change.
+
+    `about` names the affected `user`, `host` or `workunit`. `actor` is None for automatic actions.
+    """
     return ProjectEvent.objects.create(
         action=action, sentence=sentence[:MAX_PROBLEM], actor=actor, **about
     )

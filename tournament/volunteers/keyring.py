@@ -1,6 +1,7 @@
-"""The public keys of the project: what app versions are signed with, now and formerly.
+"""The current and previous public keys that verify the signature of the volunteer app.
 
-One file, which `manage.py boinc_release` writes. The private key is no business of the web server.
+The keys are stored in one file, which `manage.py boinc_release` writes. The private key does not
+belong on the web server.
 """
 
 from __future__ import annotations
@@ -19,26 +20,29 @@ FORMAT = "boinc-keyring/1"
 
 
 class UnusableKeyring(Exception):
-    """The file is none of ours; `str()` names it."""
+    """The public key file is unreadable or invalid. `str()` includes its path."""
 
 
 @dataclass(frozen=True)
 class Keyring:
-    """`public_key` is the key in use, "" before there is one; `introductions` has, by the text of
-    each former key, the signature by which its holder introduces the key in use."""
+    """The project's current public key, and the signatures that link previous keys to it.
+
+    `public_key` is empty until a key has been set. `introductions` maps the text of each previous
+    public key to a signature of the current key, made with that previous key.
+    """
 
     public_key: str = ""
     introductions: Mapping[str, str] = field(default_factory=dict)
 
 
 def keyring() -> Keyring:
-    """The keys as they are on disk now. Raises UnusableKeyring."""
+    """Return the keys currently on disk. Raise UnusableKeyring if the file is invalid."""
     path = keyring_path()
     try:
-        about = path.stat()
+        stat = path.stat()
     except FileNotFoundError:
         return Keyring()
-    return _read(path, about.st_mtime_ns, about.st_ino)
+    return _read(path, stat.st_mtime_ns, stat.st_ino)
 
 
 def keyring_path() -> Path:
@@ -46,7 +50,7 @@ def keyring_path() -> Path:
 
 
 def save_keyring(keys: Keyring) -> None:
-    """Replaces the file in one go; running processes notice."""
+    """Replace the key file atomically. Running processes pick up the change automatically."""
     path = keyring_path()
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     content = {

@@ -1,4 +1,4 @@
-"""This site as a BOINC project: its settings, and where its files lie."""
+"""The settings, app names and file locations of this site's BOINC project."""
 
 from __future__ import annotations
 
@@ -25,16 +25,19 @@ from .selectors import admitted, here
 PREFIX = "/boinc/"
 APP_NAME, FRIENDLY_NAME = "pacman", "Pacman matches"
 APPS = {version: APP_NAME if version == "1" else f"{APP_NAME}_{version}" for version in VERSIONS}
-"""By engine version, the app of its jobs: a host gets none that its program cannot play."""
+"""The BOINC app name for each engine version, so that hosts get only jobs that they can play."""
 FORMER_APPS = (APPS["1"], APPS["2"])
-"""Those of the worker of former releases, a single program that holds the engine too."""
+"""The BOINC apps of older releases, whose single-file volunteer app includes the engine."""
 _WITHOUT_PROGRAM = frozenset({"1"})
-"""Engine versions whose images hold the teams' side only."""
+"""Engine versions whose runtime images can run only the teams' code, not a whole job."""
 DAY = 86_400.0
 
 
 def project_settings() -> ProjectSettings:
-    """What `pymw_bridge.boinc` needs to know of this site. Raises UnusableKeyring."""
+    """Return this site's settings for `pymw_bridge.boinc`.
+
+    Raise UnusableKeyring if the public key file is invalid.
+    """
     keys = keyring()
     return ProjectSettings(
         name=settings.VOLUNTEER_PROJECT_NAME,
@@ -55,12 +58,15 @@ def project_settings() -> ProjectSettings:
 
 
 def native_app(wasmtime: str = WASMTIME) -> str:
-    """The app of workers that hold only this wasmtime: a job's image brings the game."""
+    """Return the BOINC app name of the volunteer app that embeds this wasmtime version.
+
+    That app contains no game code, because each job's runtime image provides the game.
+    """
     return f"{APP_NAME}_wasmtime_{wasmtime.replace('.', '_')}"
 
 
 def programs() -> dict[str, tuple[str, ...]]:
-    """By the app of a job, whose programs play it, the one that hosts are to get before others."""
+    """Map each job's BOINC app name to the apps whose programs can play it, preferred app first."""
     native = native_app()
     return {
         app: (app,) if version in _WITHOUT_PROGRAM else (native, app)
@@ -69,7 +75,10 @@ def programs() -> dict[str, tuple[str, ...]]:
 
 
 def playable_apps() -> set[str]:
-    """The apps of jobs that some published program plays, or a tab that is here. One query."""
+    """Return the app names of jobs that a published program or an online browser tab can play.
+
+    Takes one query.
+    """
     tabs = Host.objects.filter(here(), admitted("user"), platform=TAB, distrusted="")
     usable = AppVersion.objects.filter(~Q(platform=TAB) | Exists(tabs), deprecated=False).order_by()
     published = set(usable.values_list("app_name", flat=True))
@@ -77,27 +86,30 @@ def playable_apps() -> set[str]:
 
 
 def master_url() -> str:
-    """The address that people attach to: the one that they know. /boinc/ works as well."""
+    """Return the URL that volunteers attach their BOINC clients to.
+
+    This is the site's home page, which they already know. `/boinc/` works as well.
+    """
     return f"{settings.SITE_URL}/"
 
 
 def uploads_folder() -> Path:
-    """Where outputs of results arrive."""
+    """Return the folder that receives the output files uploaded by hosts."""
     return Path(settings.VAR) / "boinc" / "uploads"
 
 
 def uploads() -> Uploads:
-    """The upload handler of this project."""
+    """Return the handler for output files that hosts upload."""
     return Uploads(uploads_folder(), DjangoStore(), project_settings())
 
 
 def downloads() -> Downloads:
-    """The files of this project."""
+    """Return the handler for files that hosts download."""
     return Downloads(DjangoStore(), project_settings(), locate)
 
 
 def locate(file: InputFile | AppFile) -> Path:
-    """Where a file that clients download lies; FileNotFoundError if it is gone."""
+    """Return the path of a file that clients download. Raise FileNotFoundError if it is missing."""
     try:
         return store.path(file.sha256)
     except store.Missing as error:
@@ -108,14 +120,14 @@ def locate(file: InputFile | AppFile) -> Path:
 
 
 def stage(file: InputFile, content: bytes | Path) -> None:
-    """Keeps a file where `locate` finds it; what lies there already is not copied again.
+    """Store an input file where `locate` can find it, unless the file already exists.
 
-    What stays with hosts is fetched by all of them, so it is compressed too.
+    Sticky files, which hosts cache, are also compressed, because every host downloads them.
     """
     try:
-        place = locate(file)
+        path = locate(file)
     except FileNotFoundError:
         store.put(content if isinstance(content, bytes) else content.read_bytes())
-        place = locate(file)
+        path = locate(file)
     if file.sticky:
-        compress(place)
+        compress(path)

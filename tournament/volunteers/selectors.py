@@ -1,6 +1,6 @@
-"""Whose hosts get work.
+"""Queries for the volunteers who may receive work and for the hosts that are online.
 
-Which hosts are here: clients with or without work call every VOLUNTEER_POLL seconds.
+A client contacts the server every `VOLUNTEER_POLL` seconds, whether or not it has work.
 """
 
 from __future__ import annotations
@@ -20,50 +20,58 @@ from .models import Volunteer
 
 
 def admitted(user: str = "") -> Q:
-    """A condition: the person at `user` (a path of lookups) may compute for some course."""
-    at = f"{user}__" if user else ""
-    invited = Q(**{f"{at}role": Role.INSTRUCTOR}) | Q(**{f"{at}volunteer__admitted": True})
-    return invited & Q(**{f"{at}is_active": True})
+    """Return a filter for users who may compute for at least one course.
+
+    `user` is the lookup path from the queried model to the user. Leave it empty when querying
+    users.
+    """
+    prefix = f"{user}__" if user else ""
+    invited = Q(**{f"{prefix}role": Role.INSTRUCTOR}) | Q(**{f"{prefix}volunteer__admitted": True})
+    return invited & Q(**{f"{prefix}is_active": True})
 
 
 def admitted_to(course: AnyCourse) -> Q:
-    """A condition on rows with a `user`: they may compute for this course."""
+    """Return a filter for rows whose `user` may compute for this course."""
     teaching = Enrolment.objects.filter(course=course, role__in=TEACHING).values("user")
-    let_in = Volunteer.objects.filter(courses=course, admitted=True).values("user")
-    return (Q(user__in=teaching) | Q(user__in=let_in)) & Q(user__is_active=True)
+    approved = Volunteer.objects.filter(courses=course, admitted=True).values("user")
+    return (Q(user__in=teaching) | Q(user__in=approved)) & Q(user__is_active=True)
 
 
 def known_to(course: AnyCourse) -> Q:
-    """The same for whom its instructors see: all but the people of other running courses."""
+    """Return a filter for rows whose `user` is visible to this course's instructors.
+
+    The filter excludes users who are enrolled only in other active courses, unless they may compute
+    for this course.
+    """
     enrolled = Enrolment.objects.filter(has_left=False, course__archived_at=None)
     own = enrolled.filter(course=course).values("user")
     return admitted_to(course) | Q(user__in=own) | ~Q(user__in=enrolled.values("user"))
 
 
 def batches_for(user: int) -> frozenset[str]:
-    """The slugs of the live tournaments that somebody's hosts may play. One query."""
+    """Return the slugs of live tournaments that the user's hosts may compute, in one query."""
     teaches = Enrolment.objects.filter(user=user, role__in=TEACHING).values("course")
-    let_in = Volunteer.objects.filter(user=user).values("courses")
-    theirs = Tournament.objects.filter(Q(course__in=teaches) | Q(course__in=let_in))
-    return frozenset(theirs.filter(state__in=LIVE_STATES).values_list("slug", flat=True))
+    approved = Volunteer.objects.filter(user=user).values("courses")
+    tournaments = Tournament.objects.filter(Q(course__in=teaches) | Q(course__in=approved))
+    return frozenset(tournaments.filter(state__in=LIVE_STATES).values_list("slug", flat=True))
 
 
 def foreign_batches(course: AnyCourse) -> QuerySet[Tournament, Any]:
-    """The slugs of the other courses' tournaments, as a subquery."""
+    """Return a subquery for the slugs of other courses' tournaments."""
     return Tournament.objects.exclude(course=course).values("slug")
 
 
 SHORTEST = 300.0
-"""A host is away after so many seconds without a call, or after four calls that did not come."""
+"""A host is offline after this many seconds without a request, or four poll intervals if longer."""
 
 
 def is_here(last_rpc: float) -> bool:
-    """Whether a host that called last at that time (seconds since the epoch) is here."""
+    """Return True if a host whose last request was at `last_rpc` (a Unix timestamp) is online."""
     return last_rpc > _limit()
 
 
 def here() -> Q:
-    """Condition on hosts that are here."""
+    """Return a filter for hosts that are online."""
     return Q(last_rpc__gt=_limit())
 
 

@@ -1,6 +1,6 @@
-"""The states of workunits and results as choices: BOINC's numbers, with words for people.
+"""Django choices for the states of workunits and results, pairing BOINC's numbers with labels.
 
-`pymw_bridge.boinc.states` has the numbers and says what they mean.
+`pymw_bridge.boinc.states` defines the numbers and documents their meaning.
 """
 
 from __future__ import annotations

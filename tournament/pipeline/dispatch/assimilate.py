@@ -1,8 +1,8 @@
-"""Writing a checked result down, exactly once.
+"""Storing the validated result or the failure of a job, exactly once.
 
-A result belongs to one attempt of one owner. Whoever comes late (the job was cancelled, queued
-again, taken over, or is done) finds another state, attempt or owner under the lock and changes
-nothing.
+A result belongs to one attempt by one master process. It arrives too late if the job has since been
+cancelled, requeued, taken over or finished. The locked job then has a different state, attempt or
+owner, and the database is left unchanged.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ Result = dict[str, Any]
 
 @dataclass(frozen=True)
 class Claim:
-    """One attempt at a job by one master: who may write its result."""
+    """One master process's attempt at a job. Only the current claim may store a result."""
 
     tournament_id: int
     job_id: int
@@ -45,18 +45,18 @@ class Claim:
 
     @property
     def host(self) -> str:
-        """The machine of the master that holds the claim."""
+        """The hostname of the master process that owns the claim."""
         return self.owner.partition("/")[0]
 
     @classmethod
     def of(cls, job: Job) -> Claim:
-        """The claim on a job that has just been claimed."""
+        """Build the claim for a job row that has just been claimed."""
         return cls(job.tournament_id, job.pk, job.attempt, job.owner, job.task_key)
 
 
 @dataclass(frozen=True)
 class _Stored:
-    """The names in the store of what is too large for rows."""
+    """The SHA-256 digests of a result's replays and logs, which are kept in the file store."""
 
     replays: list[str]
     first_logs: str
@@ -64,12 +64,14 @@ class _Stored:
 
 
 def assimilate(*, claim: Claim, result: Result, seconds: float, hosts: Sequence[int] = ()) -> bool:
-    """Makes the job done with its three matches; False if the result comes too late.
+    """Store a job's three matches and mark the job as done.
 
-    `result` must have passed `pacman_engine.job.check_result` against the job's own spec. `hosts`
-    are the numbers of the hosts that agree on it (see `Job.hosts`).
+    Return False if the claim is no longer valid. `result` must have passed
+    `pacman_engine.job.check_result` against the job's own spec. `hosts` contains the IDs of the
+    volunteer hosts that agree on the result (see `Job.hosts`).
     """
-    # Files first: a name means its content, so files of a result that comes too late do no harm.
+    # Store the files first. They are named by their content, so they do no harm if the result is
+    # then rejected as too late.
     stored = _store(result)
     with transaction.atomic():
         job = _claimed(claim)
@@ -84,17 +86,18 @@ def assimilate(*, claim: Claim, result: Result, seconds: float, hosts: Sequence[
         if job.tournament.night is None:
             request_gif(match=next(m for m in matches if m.number == job.representative))
         tell_errors(job, faults)
-        sentence = compared(job)
-        if sentence:
-            record(tournament=job.tournament, action="replayed", sentence=sentence, job=job)
+        message = compared(job)
+        if message:
+            record(tournament=job.tournament, action="replayed", sentence=message, job=job)
     return True
 
 
 def give_back(*, claim: Claim, reason: str, for_good: bool = False, host: str = "") -> bool:
-    """After a fault of the host or the engine: queued again, or, the third time, undecided.
+    """Record a host or engine failure and requeue the job.
 
-    The attempt is noted with the `host` that lost it, by default the master's own. `for_good`
-    skips the further attempts, when they cannot help. False if it comes too late.
+    After `MAX_FAILURES` failures the job becomes undecided instead. Pass `for_good` to make it
+    undecided at once, when retrying cannot help. The failure is attributed to `host`, by default
+    the master's own machine. Return False if the claim is no longer valid.
     """
     reason = reason[:MAX_REASON]
     with transaction.atomic():
@@ -106,17 +109,22 @@ def give_back(*, claim: Claim, reason: str, for_good: bool = False, host: str = 
             job=job, attempt=claim.attempt, host=(host or claim.host)[:MAX_HOST], message=reason
         )
         if not for_good and failures < MAX_FAILURES:
-            again = job.generation + 1
+            generation = job.generation + 1
             move(
-                job, JobState.WAITING, failures=failures, reason=reason, generation=again, **UNOWNED
+                job,
+                JobState.WAITING,
+                failures=failures,
+                reason=reason,
+                generation=generation,
+                **UNOWNED,
             )
             return True
         ended = timezone.now()
         move(
             job, JobState.UNDECIDED, failures=failures, reason=reason, finished_at=ended, **UNOWNED
         )
-        sentence = f"Pairing {job.key} needs a decision. {reason}"
-        record(tournament=job.tournament, action="undecided", sentence=sentence, job=job)
+        message = f"Pairing {job.key} needs a decision. {reason}"
+        record(tournament=job.tournament, action="undecided", sentence=message, job=job)
     return True
 
 
@@ -124,8 +132,9 @@ UNOWNED = {"owner": "", "lease_until": None, "progress": 0.0}
 
 
 def _claimed(claim: Claim) -> Job | None:
-    """The job, locked, if the claim still holds."""
-    # Its tournament first (see `locks`): an event about the job refers to both.
+    """Lock and return the claimed job, or return None if the claim is no longer valid."""
+    # Lock the tournament first (see `locks`), because a log entry about the job refers to both
+    # rows.
     tournament = Tournament.objects.select_for_update().filter(pk=claim.tournament_id).first()
     job = Job.objects.select_for_update().filter(pk=claim.job_id).first()
     if tournament is None or job is None or job.state != JobState.RUNNING:
@@ -184,7 +193,7 @@ def _write_match(job: Job, match: dict[str, Any], stored: _Stored) -> tuple[Matc
 
 
 def _fuel(record: dict[str, Any] | None) -> dict[str, Any] | None:
-    """What the row keeps of a fuel record; the fuel of every move is in the stored replay."""
+    """Return the per-side fuel figures for the match row. Per-move fuel stays in the replay."""
     return None if record is None else {side: record[side] for side in ("red", "blue")}
 
 

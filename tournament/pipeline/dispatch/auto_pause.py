@@ -1,7 +1,8 @@
-"""Tournaments that this server may not or cannot go on with: held, with the reason, not failed.
+"""Automatic pausing of tournaments that this server cannot or may not play.
 
-Their jobs would all fail in the same way. So nothing of them is tried: the tournament is paused,
-says why, and goes on where it was as soon as somebody has put it right and resumes it.
+All jobs of such a tournament would fail in the same way, so none is attempted. The tournament is
+paused with a message, and continues where it stopped once somebody fixes the problem and resumes
+it.
 """
 
 from __future__ import annotations
@@ -14,17 +15,21 @@ from tournament.pipeline.dispatch.assimilate import Claim
 
 
 def hold(*, claim: Claim, reason: str) -> None:
-    """Pauses the tournament of a claimed job, unless it is, and puts the job back into the queue.
+    """Pause the tournament of a claimed job, if it is still running, and requeue the job.
 
-    No failure is noted: it was not this job that went wrong.
+    No failure is recorded, because the problem is not specific to this job.
     """
     pause(claim.tournament_id, reason)
     claims.release(job=claim.job_id, owner=claim.owner)
 
 
 def others_go_on(*, claim: Claim) -> bool:
-    """True if there are jobs that agents of another runtime than this job's wait to play."""
-    held = Tournament.objects.get(pk=claim.tournament_id)
+    """Return True if the master should keep running although this job's backend is unavailable.
+
+    That is the case if another running tournament uses a different backend or runtime image, or if
+    the job's own tournament has already stopped running.
+    """
+    tournament = Tournament.objects.get(pk=claim.tournament_id)
     running = Tournament.objects.filter(state=TournamentState.RUNNING)
-    alike = {name: getattr(held, name) for name in ("backend", "image")}
-    return held.state != TournamentState.RUNNING or running.exclude(**alike).exists()
+    same_runtime = {name: getattr(tournament, name) for name in ("backend", "image")}
+    return tournament.state != TournamentState.RUNNING or running.exclude(**same_runtime).exists()

@@ -1,4 +1,4 @@
-"""Which jobs the master holds: claiming, keeping, giving up, and taking from the dead."""
+"""Job leases of the master process: claiming, renewing, releasing and recovering jobs."""
 
 from __future__ import annotations
 
@@ -18,14 +18,14 @@ LEASE = timedelta(seconds=60)
 
 
 def claim_jobs(*, owner: str, limit: int) -> list[Job]:
-    """Up to `limit` waiting jobs of running tournaments, the oldest first, now run by `owner`."""
+    """Lease up to `limit` waiting jobs of running tournaments to `owner`, oldest first."""
     running = list(
         Tournament.objects.filter(state=TournamentState.RUNNING).values_list("pk", flat=True)
     )
     if not running or limit < 1:
         return []
-    # The tournaments are read, not joined: a lock on them here and one on their jobs in
-    # `controls` would be taken in opposite orders.
+    # The tournaments are read in a separate query. A join would lock jobs and tournaments in the
+    # opposite order to `controls`.
     with transaction.atomic():
         queue = Job.objects.select_for_update().filter(
             state=JobState.WAITING, tournament__in=running
@@ -47,51 +47,55 @@ def claim_jobs(*, owner: str, limit: int) -> list[Job]:
 
 
 def anything_waits() -> bool:
-    """True if a master would find a job to play."""
+    """Return True if a running tournament has jobs that are waiting or not yet created."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING)
     waiting = Job.objects.filter(state=JobState.WAITING, tournament__in=running)
     return running.exclude(unpaired=0).exists() or waiting.exists()
 
 
 def held(*, owner: str) -> set[int]:
-    """The keys of the jobs that `owner` runs."""
-    mine = Job.objects.filter(state=JobState.RUNNING, owner=owner)
-    return set(mine.values_list("pk", flat=True))
+    """Return the primary keys of the jobs that `owner` is running."""
+    owned = Job.objects.filter(state=JobState.RUNNING, owner=owner)
+    return set(owned.values_list("pk", flat=True))
 
 
 def keep(*, owner: str, jobs: Iterable[int]) -> None:
-    """Renews the leases of these jobs of `owner`."""
-    mine = Job.objects.filter(pk__in=list(jobs), state=JobState.RUNNING, owner=owner)
-    mine.update(lease_until=timezone.now() + LEASE)
+    """Renew `owner`'s leases on the jobs with these primary keys."""
+    owned = Job.objects.filter(pk__in=list(jobs), state=JobState.RUNNING, owner=owner)
+    owned.update(lease_until=timezone.now() + LEASE)
 
 
 def show_progress(*, owner: str, progress: Mapping[int, float]) -> None:
-    """Writes how far jobs of `owner` are, for the pages."""
-    for pk, share in progress.items():
-        mine = Job.objects.filter(pk=pk, state=JobState.RUNNING, owner=owner)
-        mine.update(progress=share, progressed_at=timezone.now())
+    """Store the progress of `owner`'s jobs for display on the site.
+
+    `progress` maps each job's primary key to the fraction completed.
+    """
+    for pk, fraction in progress.items():
+        owned = Job.objects.filter(pk=pk, state=JobState.RUNNING, owner=owner)
+        owned.update(progress=fraction, progressed_at=timezone.now())
 
 
 def give_up(*, owner: str) -> int:
-    """Puts everything that `owner` runs back into the queue; no failure of anybody."""
-    mine = Job.objects.filter(owner=owner)
-    return move_all(mine, [JobState.RUNNING], JobState.WAITING, **UNOWNED)
+    """Requeue all of `owner`'s running jobs without recording a failure. Return their number."""
+    owned = Job.objects.filter(owner=owner)
+    return move_all(owned, [JobState.RUNNING], JobState.WAITING, **UNOWNED)
 
 
 def release(*, job: int, owner: str, reason: str = "") -> None:
-    """Puts one job that `owner` runs back into the queue; no failure of anybody.
+    """Requeue one of `owner`'s running jobs without recording a failure.
 
-    `reason` is a sentence for the page of the job.
+    `reason` is a message that is shown on the job's page.
     """
-    mine = Job.objects.filter(pk=job, owner=owner)
-    move_all(mine, [JobState.RUNNING], JobState.WAITING, **UNOWNED, reason=reason)
+    owned = Job.objects.filter(pk=job, owner=owner)
+    move_all(owned, [JobState.RUNNING], JobState.WAITING, **UNOWNED, reason=reason)
 
 
 def recover(*, owner: str) -> int:
-    """Queues the jobs again that nobody runs any more; returns how many.
+    """Requeue jobs that have another owner or an expired lease, and return their number.
 
-    Only whoever sits in the master's seat may call this: a running job of another owner is then
-    a job of a master that is gone. Its result, should it still come, is refused by its owner.
+    Only the holder of the master lease may call this, because any other owner must then be a master
+    that has gone. If that master still delivers a result, the result is rejected because the owner
+    no longer matches.
     """
     lost = Job.objects.filter(~Q(owner=owner) | Q(lease_until__lte=timezone.now()))
     return move_all(lost, [JobState.RUNNING], JobState.WAITING, **UNOWNED)

@@ -1,7 +1,7 @@
-"""The master's loop: feed PyMW a bounded window of jobs, check what comes back, write it down.
+"""The master's main loop, which submits jobs to PyMW, then validates and stores their results.
 
-The Job rows are the journal: whatever this process forgets by dying stands there as a running job
-of a dead owner, and the next master plays it again.
+Only a bounded number of jobs is in flight at a time. The `Job` rows serve as the journal. If this
+process dies, its jobs remain marked as running, and the next master process requeues them.
 """
 
 from __future__ import annotations
@@ -41,18 +41,18 @@ log = logging.getLogger(__name__)
 
 PLAY = "pacman_engine.job:play_job"
 JOBS_PER_WORKER = 4
-# Hosts ask at most every few seconds: what they may ask for must be waiting for them.
+# Volunteer hosts poll at most every few seconds, so enough jobs must be queued in advance.
 JOBS_FOR_HOSTS = 2_000
 POLL = 1.0
 HOUSEKEEPING = 5.0
-# No job is begun for so long after one failed because of a full disk or the like.
+# Seconds during which no job is started after a transient error such as a full disk.
 PAUSE = 30.0
-# The judge of what hosts bring has its checks made by the same processes.
+# The validator of volunteers' outputs shares the same processes, so limit this loop's share.
 MOST_CHECKS = 16
 STARTS_PER_MATCH = 4
 MATCHES = 3
 SPARE_SECONDS = 60.0
-# A reference second of the sandbox may take so many of the wall before a machine is at fault.
+# Wall-clock seconds allowed per reference second of sandbox fuel before the machine is blamed.
 WALL_PER_SECOND = {"wasm": float(WALL_FACTOR)}
 
 AGENT_MISSING = (
@@ -63,11 +63,11 @@ AGENT_MISSING = (
 
 
 class Stopped(Exception):
-    """The master cannot go on; `str()` says why and what to do."""
+    """The master process cannot continue. `str()` explains why and what to do."""
 
 
 class Played(Protocol):
-    """What the dispatcher needs of a PyMW task."""
+    """The part of a PyMW task's interface that the dispatcher uses."""
 
     progress: float
     times: Any
@@ -79,27 +79,27 @@ class Played(Protocol):
 
 
 class Pymw(Protocol):
-    """What the dispatcher needs of `pymw_bridge.Master`."""
+    """The part of the `pymw_bridge.Master` interface that the dispatcher uses."""
 
     def submit_task(self, executable: Any, *arguments: Any, **options: Any) -> Any: ...
 
 
 class Checker(Protocol):
-    """What the dispatcher needs of `validate.Validator`."""
+    """The part of the `Validator` interface that the dispatcher uses."""
 
     def submit(self, spec: dict[str, Any], result: Any) -> Future[list[str]]: ...
 
 
 class Duty(Protocol):
-    """Something else that the master sees to in each of its rounds."""
+    """Additional work that the dispatcher advances in every iteration of its loop."""
 
     def step(self) -> bool:
-        """Returns soon; True while something is under way."""
+        """Advance the work without blocking for long. Return True while work is in progress."""
 
 
 @dataclass
 class Flight:
-    """A job on its way: being played until `task` is done, then being checked."""
+    """A claimed job that is being played or, once `task` is done, validated."""
 
     claim: Claim
     spec: dict[str, Any]
@@ -110,10 +110,11 @@ class Flight:
 
 
 class Dispatcher:
-    """Plays the waiting jobs of running tournaments; `step` once, or `run` until told to stop.
+    """The loop that plays the waiting jobs of running tournaments and stores their results.
 
-    `owner` is the token of the master's seat. `computed_by` tells, by a task's key, which hosts
-    of volunteers computed it, where there are any. One thread drives it.
+    Call `step` for a single iteration or `run` to loop, always from the same thread. `owner` is the
+    token of the master lease. On a site with volunteers, `computed_by` maps a task key to the IDs
+    of the hosts that computed the task.
     """
 
     def __init__(
@@ -139,9 +140,10 @@ class Dispatcher:
         self._rests_until = 0.0
 
     def run(self, stop: threading.Event, *, until_idle: bool = False) -> None:
-        """Steps until `stop` is set, then gives back what is under way. Raises Stopped.
+        """Run the loop until `stop` is set, then requeue the jobs that are still in flight.
 
-        With `until_idle` it ends as soon as nothing is under way and nothing waits.
+        With `until_idle`, also return as soon as no work is running or waiting. Raise MasterStopped
+        if the master cannot continue.
         """
         claims.recover(owner=self._owner)
         try:
@@ -156,20 +158,25 @@ class Dispatcher:
     def _is_idle(self) -> bool:
         if self._flights or will_begin() or claims.anything_waits() or completed_tournaments():
             return False
-        # Duties come last: practice yields to a tournament, which may have only just finished.
-        return not any(duty.step() for duty in self._duties)
+        # Check the loop tasks last. Practice matches yield to a tournament, which may have only
+        # just finished.
+        return not any(loop_task.step() for loop_task in self._duties)
 
     def rest(self, seconds: float) -> None:
-        """Waits until something came back, or so long."""
+        """Block until `wake` is called or `seconds` have passed. Finished tasks call `wake`."""
         self._wake.wait(seconds)
         self._wake.clear()
 
     def wake(self) -> None:
-        """Makes the loop look again at once; from any thread."""
+        """Make the loop run its next iteration immediately. Safe to call from any thread."""
         self._wake.set()
 
     def step(self) -> None:
-        """One round: give up what is not ours any more, collect, fill the window, begin, finish."""
+        """Run one iteration of the loop.
+
+        An iteration drops jobs whose lease was lost, collects results, submits new jobs, and starts
+        or finishes tournaments.
+        """
         self._forget_lost()
         self._advance_all()
         self._fill()
@@ -177,8 +184,8 @@ class Dispatcher:
             self._next_housekeeping = time.monotonic() + HOUSEKEEPING
             self._keep_house()
         self._show_progress()
-        for duty in self._duties:
-            duty.step()
+        for loop_task in self._duties:
+            loop_task.step()
         self._beginner.look()
         for tournament in completed_tournaments():
             finish_if_complete(tournament=tournament)
@@ -188,7 +195,10 @@ class Dispatcher:
         return len(self._flights)
 
     def abandon(self) -> None:
-        """Puts all jobs into the queue again; what becomes of their tasks, PyMW's owner decides."""
+        """Requeue all jobs in flight.
+
+        The owner of the PyMW master decides what happens to their tasks.
+        """
         self._beginner.end()
         self._flights.clear()
         try:
@@ -204,30 +214,33 @@ class Dispatcher:
         try:
             self.step()
         except OperationalError:
-            # The database was busy or away. Everything is still in flight: try again.
+            # The database was busy or unavailable. All jobs are still in flight, so retry.
             log.warning("The database did not respond; retrying", exc_info=True)
             connection.close()
         except OSError:
             log.warning("A disk operation failed (is the disk full?); retrying", exc_info=True)
 
     def _forget_lost(self) -> None:
-        """Jobs that were cancelled, or queued again by a person, are not played to the end."""
+        """Cancel the tasks of jobs that were cancelled or requeued while they were being played."""
         if not self._flights:
             return
-        held = claims.held(owner=self._owner)
-        for pk in self._flights.keys() - held:
+        owned = claims.held(owner=self._owner)
+        for pk in self._flights.keys() - owned:
             self._flights.pop(pk).task.cancel()
 
     def _advance_all(self) -> None:
-        """First what is being checked, then as many more as may be: any number may come at once."""
-        for flight in list(self._flights.values()):
-            if flight.check is not None:
-                self._take_check(flight, flight.check)
-        checks = sum(flight.check is not None for flight in self._flights.values())
-        for flight in list(self._flights.values()):
-            if checks < MOST_CHECKS and flight.check is None and flight.task.done():
-                self._take_result(flight)
-                checks += flight.check is not None
+        """Collect finished validations, then start validating newly played jobs.
+
+        Any number of jobs may finish at once, so at most `MAX_VALIDATIONS` are validated at a time.
+        """
+        for job in list(self._flights.values()):
+            if job.check is not None:
+                self._take_check(job, job.check)
+        checks = sum(job.check is not None for job in self._flights.values())
+        for job in list(self._flights.values()):
+            if checks < MOST_CHECKS and job.check is None and job.task.done():
+                self._take_result(job)
+                checks += job.check is not None
 
     def _take_result(self, flight: Flight) -> None:
         try:
@@ -246,22 +259,29 @@ class Dispatcher:
         if str(kind).endswith("BackendUnavailable"):
             self._hold(flight, message)
             return
-        surroundings = trouble_elsewhere(message)
-        if surroundings:
-            self._rest(flight, surroundings)
+        cause = trouble_elsewhere(message)
+        if cause:
+            self._rest(flight, cause)
             return
         log.warning("Job %s failed: %s: %s", flight.spec["job"], kind, message)
         self._return(flight, f"The worker failed with {kind}: {message}")
 
     def _hold(self, flight: Flight, message: str) -> None:
-        """Every job like it would fail in the same way: use up the attempts of none."""
+        """Pause the job's tournament because its backend is unavailable.
+
+        All similar jobs would fail in the same way, so no failure is counted. Raise MasterStopped
+        if no running tournament uses a different runtime.
+        """
         if not auto_pause.others_go_on(claim=flight.claim):
             raise Stopped(message)
         auto_pause.hold(claim=flight.claim, reason=message)
         del self._flights[flight.claim.job_id]
 
     def _rest(self, flight: Flight, reason: str) -> None:
-        """Every job would fail now: this one keeps its attempts, and none begins for a while."""
+        """Back off after an error that would hit every job.
+
+        Requeue this job without counting a failure, and start no jobs for `BACKOFF_SECONDS`.
+        """
         log.warning("Job %s was postponed: %s", flight.spec["job"], reason)
         self._rests_until = time.monotonic() + PAUSE
         claims.release(job=flight.claim.job_id, owner=flight.claim.owner, reason=reason)
@@ -288,7 +308,7 @@ class Dispatcher:
                 claim=flight.claim, result=flight.result, seconds=_seconds(flight), hosts=hosts
             )
         except (IntegrityError, DataError) as error:
-            # One result that the database does not take must not end the master, again and again.
+            # A result that the database rejects must not crash the master on every restart.
             log.exception("Could not store the result of job %s", flight.spec["job"])
             self._return(flight, f"The result could not be stored: {error}")
         else:
@@ -306,9 +326,9 @@ class Dispatcher:
             self._submit(job)
 
     def _submit(self, job: Job) -> None:
-        former = self._flights.pop(job.pk, None)
-        if former is not None:  # it was put back, and claimed again, within this step
-            former.task.cancel()
+        previous = self._flights.pop(job.pk, None)
+        if previous is not None:  # the job was requeued and claimed again within this step
+            previous.task.cancel()
         claim = Claim.of(job)
         reason = obstacle(job.spec)
         if reason:
@@ -337,17 +357,17 @@ class Dispatcher:
 
     def _show_progress(self) -> None:
         changed = {
-            pk: flight.task.progress
-            for pk, flight in self._flights.items()
-            if flight.task.progress != flight.shown
+            pk: job.task.progress
+            for pk, job in self._flights.items()
+            if job.task.progress != job.shown
         }
         claims.show_progress(owner=self._owner, progress=changed)
-        for pk, share in changed.items():
-            self._flights[pk].shown = share
+        for pk, fraction in changed.items():
+            self._flights[pk].shown = fraction
 
 
 def submit(pymw: Pymw, spec: dict[str, Any], key: str) -> Played:
-    """Has a spec played; raises store.Missing."""
+    """Submit a job spec to PyMW. Raise `store.Missing` if a team's archive is not in the store."""
     task: Played = pymw.submit_task(
         PLAY, input_data=(spec,), data_files=_files(spec), timeout=deadline_of(spec), key=key
     )
@@ -355,13 +375,16 @@ def submit(pymw: Pymw, spec: dict[str, Any], key: str) -> Played:
 
 
 def _files(spec: dict[str, Any]) -> list[tuple[str, str]]:
-    """The archives of both teams, under the names by which the spec calls them."""
+    """Return the teams' archives as (path in the file store, file name in the spec) pairs."""
     wanted = {team["file"]: team["sha256"] for team in spec["teams"]}
     return [(str(store.path(sha256)), name) for name, sha256 in wanted.items()]
 
 
 def deadline_of(spec: dict[str, Any], matches: int = MATCHES) -> float:
-    """Seconds after which a job can only be stuck: all that its agents may use, and some more."""
+    """Return the number of seconds after which a job must be stuck.
+
+    The timeout is the total time that the job's agents may use, plus a margin.
+    """
     limits = spec["limits"]
     agents: float = STARTS_PER_MATCH * (limits["startup"] + limits["total"] + limits["final"])
     return matches * agents * WALL_PER_SECOND.get(spec["backend"], 1.0) + SPARE_SECONDS

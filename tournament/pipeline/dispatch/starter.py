@@ -1,4 +1,7 @@
-"""Begins tournaments and their later rounds beside the dispatcher: pairing takes a while."""
+"""A background thread that starts tournaments and pairs their later rounds.
+
+Pairing is slow, so it runs outside the dispatcher's loop.
+"""
 
 from __future__ import annotations
 
@@ -10,17 +13,22 @@ from tournament.pipeline.planning.jobs import add_due_jobs, out_of_jobs
 from tournament.pipeline.planning.start import begin_decided, decided
 
 PATIENCE = 10.0
-"""Seconds for a beginning to come to its end when the master stops; what is cut short is undone."""
+"""Seconds that a stopping master waits for the thread. An interrupted transaction is
+rolled back.
+"""
 
 
 class Beginner:
-    """`look()` in every round; a thread of its own lives only while something begins."""
+    """Starts tournaments and pairs rounds in a thread that exists only while there is work.
+
+    Call `poll()` in every iteration of the dispatcher's loop.
+    """
 
     def __init__(self) -> None:
         self._thread: Thread | None = None
 
     def look(self) -> None:
-        """Begins what waited for checks and need not any more; returns at once."""
+        """Start the thread if a tournament is ready to start or needs more jobs. Does not block."""
         if self._thread is not None and self._thread.is_alive():
             return
         self._thread = None

@@ -1,10 +1,11 @@
-"""Checking results against their jobs, in processes of its own: the moves are played again.
+"""Validation of job results in separate processes, by re-simulating their moves.
 
-Every result comes by here just before it is written down, also one from volunteers' hosts, of whose
-outputs `volunteers.matches.judge` has made the same check in the same processes. There it decides
-which hosts are believed; here it is what stands between the database and whatever brought the
-result: the file of an output was read once more since, and what this server plays itself no judge
-has seen. It costs some 20 ms of a core for three matches of full length.
+Every result is validated just before it is stored. Results from volunteers have already passed the
+same check, in the same process pool, in `volunteers.jobs.validator`. That check decides which hosts
+to trust, whereas this check protects the database. Both are needed, because the output file is read
+again in between and because results computed on this server skip the first check.
+
+Validating three full-length matches takes about 20 ms of CPU time.
 """
 
 from __future__ import annotations
@@ -25,9 +26,9 @@ T = TypeVar("T")
 
 
 def problems_of(spec: dict[str, Any], result: Any) -> list[str]:
-    """What is wrong with a result of `spec`, as sentences; empty when it may be trusted.
+    """Validate a result against its spec and return error messages. An empty list means valid.
 
-    A result that the check cannot even read is wrong: nothing it holds can raise out of here.
+    A malformed result produces an error message, never an exception.
     """
     try:
         return check_result(spec, result)
@@ -36,33 +37,46 @@ def problems_of(spec: dict[str, Any], result: Any) -> list[str]:
 
 
 class Validator:
-    """Checking processes for all threads of the master. One that dies or is stuck ends no check but
-    its own, and is replaced."""
+    """A pool of validation processes, shared by all threads of the master.
+
+    A process that dies or hangs fails only its own validation and is then replaced.
+    """
 
     def __init__(self, processes: int = 1, *, seconds: float = SECONDS) -> None:
         self.seconds = seconds
         self._closed = False
         self._processes = [_Process() for _ in range(processes)]
-        self._idle: queue.LifoQueue[_Process] = queue.LifoQueue()  # few processes do what few can
+        # LIFO starts the fewest processes
+        self._idle: queue.LifoQueue[_Process] = queue.LifoQueue()
         for process in self._processes:
             self._idle.put(process)
         self._threads = ThreadPoolExecutor(processes, thread_name_prefix="validator")
 
     def start(self) -> None:
-        """Starts a process now: it keeps the current directory, which inline tasks change."""
+        """Start one process immediately.
+
+        A process keeps the working directory that it started in, and inline tasks change the
+        master's working directory.
+        """
         self._processes[-1].begin()
 
     def submit(self, spec: dict[str, Any], result: Any) -> Future[list[str]]:
-        """Starts a check; its future has the problems, or raises as that of `run`."""
+        """Start validating a result, and return a future for the list of error messages.
+
+        The future can raise the exceptions described in `run`.
+        """
         return self.run(problems_of, spec, result)
 
     def run(self, check: Callable[..., T], *arguments: Any) -> Future[T]:
-        """Starts a function of a module; its future raises TimeoutError if it takes longer than
-        `seconds`, and BrokenProcessPool if it ended its process, twice."""
+        """Run a module-level function in a validation process, and return a future for its result.
+
+        The future raises TimeoutError if the call takes longer than `self.seconds`. It raises
+        BrokenProcessPool if the process dies both on the first attempt and on one retry.
+        """
         return self._threads.submit(self._run, check, arguments)
 
     def close(self) -> None:
-        """Ends the processes; checks that were under way end as cancelled or broken."""
+        """Kill the processes. Unfinished validations raise CancelledError or BrokenProcessPool."""
         self._closed = True
         self._threads.shutdown(wait=False, cancel_futures=True)
         for process in self._processes:
@@ -76,13 +90,13 @@ class Validator:
         except BrokenProcessPool:
             if self._closed:
                 raise
-            return process.run(check, arguments, self.seconds)  # it may have been killed
+            return process.run(check, arguments, self.seconds)  # retry in case it was killed
         finally:
             self._idle.put(process)
 
 
 class _Process:
-    """A checking process, which begins with the first check."""
+    """A single validation process, which is started on first use."""
 
     def __init__(self) -> None:
         self._pool = _pool_of_one()
@@ -99,14 +113,14 @@ class _Process:
             raise
 
     def end(self) -> None:
-        """Whoever ends it wants no more results, and must not wait for a check that is stuck."""
+        """Kill the process without waiting for its current validation, which may be stuck."""
         for process in list((self._pool._processes or {}).values()):
             process.kill()
         self._pool.shutdown(wait=True, cancel_futures=True)
 
 
 def _pool_of_one() -> ProcessPoolExecutor:
-    # Spawned, not forked: the child gets no connection of the master's.
+    # Spawn rather than fork, so that the child inherits none of the master's connections.
     spawning = multiprocessing.get_context("spawn")
     return ProcessPoolExecutor(1, mp_context=spawning, initializer=_begin)
 

@@ -1,4 +1,4 @@
-"""Making a tournament, and changing it until it starts."""
+"""Creating and editing draft tournaments, which have not started yet."""
 
 from __future__ import annotations
 
@@ -26,10 +26,11 @@ def create_tournament(
     teams: Iterable[Team] = (),
     **fields: Any,
 ) -> Tournament:
-    """Writes a draft. Without `teams` every team that has a ready agent at the start takes part.
+    """Create a draft tournament.
 
-    Without a `backend` it is the one of this site's upload checks; without a `secret` nobody knows
-    the lots before the end.
+    Without `teams`, every team that has a ready submission at the start takes part. `backend`
+    defaults to the backend of this site's upload checks. `secret` defaults to a random value, so
+    nobody can predict the seeds before the tournament ends.
     """
     teams = list(teams)
     fields.setdefault("backend", settings.SANDBOX)
@@ -60,7 +61,7 @@ def update_draft(
     teams: Iterable[Team] = (),
     **fields: Any,
 ) -> Tournament:
-    """Changes a draft; raises NotADraft once it has started."""
+    """Update a draft tournament. Raise NotADraft if it has started or was cancelled."""
     teams = list(teams)
     with transaction.atomic():
         draft = Tournament.objects.select_for_update().get(pk=tournament.pk)

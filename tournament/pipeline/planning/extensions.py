@@ -1,7 +1,8 @@
-"""One team's extension, and its version entering a tournament that has begun.
+"""Deadline extensions for single teams, and entering late submissions into a started tournament.
 
-Nobody waits for an extension. The tournament begins on time with what the team has; if another
-version plays for it at the end, its jobs alone are played with that.
+An extension never delays a tournament, which starts on time with the team's current submission. If
+the team has a different active submission when the extension ends, only that team's jobs are played
+with the new submission.
 """
 
 from __future__ import annotations
@@ -47,7 +48,11 @@ class Outcome:
 def extend(
     *, tournament: Tournament, team: Team, until: datetime | None, reason: str, actor: Actor
 ) -> Outcome:
-    """Lets the team hand in until then, or until now; returns what follows. Raises Refusal."""
+    """Extend a team's submission deadline to `until`, or to the current time if `until` is None.
+
+    If that time has already passed and the tournament has started, try to enter the team's
+    submission immediately. Raise Refusal if the extension is not allowed.
+    """
     now = timezone.now()
     until = until or now
     with transaction.atomic():
@@ -59,16 +64,16 @@ def extend(
         ends = deadlines.format_moment(until, row.course.zone)
         if longer:
             ends += f" instead of {deadlines.format_moment(longer.until, row.course.zone)}"
-        # `privacy.deletion` finds these entries by their first words.
-        sentence = f"{team} has an extension until {ends}. Reason: {reason}"
-        _announce(extension, "extend", sentence, actor)
-    return (settle(extension) if row.started_at and until <= now else None) or Outcome(sentence)
+        # `privacy.deletion` finds these log entries by their first words.
+        message = f"{team} has an extension until {ends}. Reason: {reason}"
+        _announce(extension, "extend", message, actor)
+    return (settle(extension) if row.started_at and until <= now else None) or Outcome(message)
 
 
 @transaction.atomic
 def withdraw(*, extension: Extension, actor: Actor) -> None:
-    """Raises Refusal once something has come of it."""
-    # The team's deadline is the common one again, so a reminder may be due.
+    """Revoke an extension. Raise Refusal if it has already been settled."""
+    # The common deadline applies to the team again, so a reminder may be due.
     Tournament.objects.filter(pk=extension.tournament_id).update(reminded_of=None)
     if not Extension.objects.filter(pk=extension.pk, outcome="").delete()[0]:
         raise Refusal("This extension has already ended, so it cannot be revoked.")
@@ -76,7 +81,7 @@ def withdraw(*, extension: Extension, actor: Actor) -> None:
 
 
 def ended() -> QuerySet[Extension]:
-    """Those that are to be settled."""
+    """Return the extensions in started tournaments that have ended but are not yet settled."""
     over = deadlines.earliest_open() - deadlines.GRACE
     waiting = Extension.objects.filter(outcome="", until__lt=over)
     return waiting.filter(
@@ -85,16 +90,19 @@ def ended() -> QuerySet[Extension]:
 
 
 def settle(extension: Extension) -> Outcome | None:
-    """Enter the team's active submission. Return None if the extension cannot be settled yet."""
+    """Enter the team's active submission into the tournament after its extension has ended.
+
+    Return None if the extension cannot be settled yet.
+    """
     stored = (extension.tournament.course_id, deadlines.end_of(extension.until))
     seen = in_flight.stored_count(*stored, team=extension.team_id)
-    place = place_after(extension)
-    agent = next(iter(agents_of([place])), None)
+    entrant = place_after(extension)
+    agent = next(iter(agents_of([entrant])), None)
     lacks_numpy = agent is not None and _lacks_numpy(extension.tournament, agent)
     if lacks_numpy and missing_numpy():
         await_numpy()
         return None
-    if place.is_awaited:
+    if entrant.is_awaited:
         return None
     with controls.changing(extension.tournament) as row:
         same = row.extensions.filter(pk=extension.pk, until=extension.until, outcome="")
@@ -105,11 +113,11 @@ def settle(extension: Extension) -> Outcome | None:
         refused = False
         try:
             if agent is None:
-                raise Refusal(f"{place.why}.")
+                raise Refusal(f"{entrant.why}.")
             image = pins_for(row.backend, [agent]).image if lacks_numpy else ""
             outcome = _enter(row, agent, image, on_time=extension.reason == in_flight.REASON)
         except Refusal as refusal:
-            outcome = f"{place.team} could not enter: {refusal}"[:MAX_SENTENCE]
+            outcome = f"{entrant.team} could not enter: {refusal}"[:MAX_SENTENCE]
             refused = True
         same.update(outcome=outcome)
         key = _announce(extension, "enter", outcome, None)
@@ -140,13 +148,13 @@ def _announce(extension: Extension, action: str, sentence: str, actor: Actor) ->
     """Log the event and notify the team. Return the key of the notification."""
     tournament = extension.tournament
     event = record(tournament=tournament, actor=actor, action=action, sentence=sentence)
-    news = News(f"event-{event.pk}", tournament.name, sentence, "my-team/", "My team")
-    tell_teams(tournament.course_id, {extension.team_id: news})
-    return news.key
+    notification = News(f"event-{event.pk}", tournament.name, sentence, "my-team/", "My team")
+    tell_teams(tournament.course_id, {extension.team_id: notification})
+    return notification.key
 
 
 def _lacks_numpy(tournament: Tournament, agent: Agent) -> bool:
-    """True if the version has a use for numpy, and none of those that began had."""
+    """Return True if the submission needs numpy but no original entry of the tournament did."""
     users = Agent.objects.filter(**{f"check_row__report__{HAD_NUMPY}": True})
     if tournament.backend != Backend.WASM or not users.filter(pk=agent.pk).exists():
         return False
@@ -154,38 +162,39 @@ def _lacks_numpy(tournament: Tournament, agent: Agent) -> bool:
 
 
 def _enter(tournament: Tournament, agent: Agent, image: str, *, on_time: bool) -> str:
-    """Enter the submission. Raises Refusal before it changes anything.
+    """Enter a late submission into the tournament and return a message about the effect.
 
-    A submission that was `on_time` keeps the team's Swiss opponents, so nobody gets a free win.
+    Any Refusal is raised before anything is changed. A submission that was `on_time` keeps the
+    team's Swiss opponents, so nobody gets a free win.
     """
-    entries = {one.pk: one for one in tournament.entries.select_related("team", "agent")}
-    known = next((one for one in entries.values() if one.team_id == agent.team_id), None)
-    if known and known.agent == agent:
+    entries = {other.pk: other for other in tournament.entries.select_related("team", "agent")}
+    existing = next((other for other in entries.values() if other.team_id == agent.team_id), None)
+    if existing and existing.agent == agent:
         return (
             f"{agent.team} keeps v{agent.version} in this tournament, so its results are unchanged."
         )
-    if known and not known.is_active:
+    if existing and not existing.is_active:
         raise Refusal("the team was removed from the tournament.")
-    entry = known or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
+    entry = existing or Entry(tournament=tournament, team=agent.team, number=len(entries) + 1)
     entry.agent, entry.secret, entry.image = agent, secrets.token_hex(32), image
     layouts = layouts_of(tournament)
     if why := obstacle(spec_of(tournament, tournament.slug, entry, entry, layouts)):
         raise Refusal(why)
     controls.reopen(tournament, pair=True)
-    if known and tournament.system == System.SWISS and not (agent.team.is_baseline or on_time):
-        controls.unpair(entry)  # its opponents were those of the earlier version's strength
-    elif known:
+    if existing and tournament.system == System.SWISS and not (agent.team.is_baseline or on_time):
+        controls.unpair(entry)  # its opponents were chosen for the old submission's strength
+    elif existing:
         controls.requeue_all(
             entry,
             lambda job: spec_of(
                 tournament, job.key, entries[job.first_id], entries[job.second_id], layouts
             ),
         )
-    if known:
+    if existing:
         entry.save(update_fields=["agent", "secret", "image", "byes"])
         return f"{agent.team} entered v{agent.version}. The team's pairings will be played again."
     if not agent.team.is_baseline:
-        sizes = Counter(one.group for one in entries.values() if one.group)
+        sizes = Counter(other.group for other in entries.values() if other.group)
         entry.group = min(sizes, key=sizes.__getitem__, default=0)
     entry.save()
     note_participants([entry])

@@ -1,4 +1,4 @@
-"""Writing the jobs that a tournament lacks, in transactions so short that no upload waits."""
+"""Creation of a tournament's missing jobs, in short transactions that do not delay uploads."""
 
 from __future__ import annotations
 
@@ -21,14 +21,17 @@ AT_ONCE = 200
 
 
 def out_of_jobs() -> QuerySet[Tournament]:
-    """The running tournaments that have played all that was paired, and are not over."""
+    """Return the running tournaments that have played all their jobs but have more to be paired."""
     open_jobs = Job.objects.filter(tournament=OuterRef("pk"), state__in=OPEN_JOB_STATES)
     running = Tournament.objects.filter(state=TournamentState.RUNNING)
     return running.filter(~Exists(open_jobs), unpaired__gt=0).order_by("pk")
 
 
 def add_due_jobs() -> None:
-    """Pairs them. One that cannot be paired is paused, and says why."""
+    """Create the next jobs of every tournament that has run out of jobs.
+
+    If pairing fails, the tournament is paused with an error message.
+    """
     for tournament in out_of_jobs():
         try:
             add_jobs(tournament)
@@ -40,18 +43,19 @@ def add_due_jobs() -> None:
 
 
 def add_jobs(tournament: Tournament) -> None:
-    """Writes what can be paired now. Safe at any time, and in several processes at once.
+    """Create the jobs that can be paired with the results so far.
 
-    If somebody changes the tournament meanwhile, the rest is left to the master.
+    Safe to call at any time, even from several processes at once. If the tournament is changed
+    concurrently, the remaining jobs are left for the master process to create.
     """
     events = tournament.events.count()
     pairer, layouts = Pairer(tournament), layouts_of(tournament)
     step, written = pairer.next_step(), len(pairer.jobs)
     teams = len(pairer.teams)
     planned = tournament.schedule.jobs(teams, len(pairer.entries) - teams)
-    parts = _parts(step)
-    for part in parts:
-        jobs = [_job(tournament, meeting, layouts) for meeting in part]
+    batches = _parts(step)
+    for batch in batches:
+        jobs = [_job(tournament, pairing, layouts) for pairing in batch]
         with transaction.atomic():
             row = Tournament.objects.select_for_update().get(pk=tournament.pk)
             if not row.is_live or (row.events.count(), row.jobs.count()) != (events, written):
@@ -59,7 +63,7 @@ def add_jobs(tournament: Tournament) -> None:
             Job.objects.bulk_create(jobs, batch_size=AT_ONCE)
             Entry.objects.bulk_update(step.changed, ["byes", "in_final_since"])
             written += len(jobs)
-            row.unpaired = 0 if step.is_last and part is parts[-1] else max(1, planned - written)
+            row.unpaired = 0 if step.is_last and batch is batches[-1] else max(1, planned - written)
             row.save(update_fields=["unpaired"])
 
 
@@ -69,16 +73,20 @@ def _parts(step: Step) -> list[list[Meeting]]:
     return [step.meetings[at : at + AT_ONCE] for at in range(0, len(step.meetings), AT_ONCE)]
 
 
-def _job(tournament: Tournament, meeting: Meeting, layouts: list[Layout]) -> Job:
-    """Against a team that is out it is dropped at once, to be played if that comes back."""
-    first, second = meeting.first, meeting.second
-    key = f"{tournament.slug}.{meeting.round}.{first.number}-{second.number}"
-    if late := first.secret + second.secret:  # an earlier version may have had this name
+def _job(tournament: Tournament, pairing: Meeting, layouts: list[Layout]) -> Job:
+    """Build an unsaved job for a pairing.
+
+    A job against a removed team is created as cancelled, so that it can be played if the team is
+    reinstated.
+    """
+    first, second = pairing.first, pairing.second
+    key = f"{tournament.slug}.{pairing.round}.{first.number}-{second.number}"
+    if late := first.secret + second.secret:  # the plain key may have been used before
         key += f".{hashlib.sha256(late.encode()).hexdigest()[:6]}"
     return Job(
         tournament=tournament,
         key=key,
         spec=spec_of(tournament, key, first, second, layouts),
         state=JobState.WAITING if first.is_active and second.is_active else JobState.CANCELLED,
-        **meeting._asdict(),
+        **pairing._asdict(),
     )

@@ -1,7 +1,7 @@
-"""Who meets whom next: what a tournament's system asks for, less the jobs that it has.
+"""Choosing a tournament's next pairings for the round-robin, group and Swiss formats.
 
-So one question serves its start, each later round, a team that comes late and a start that was cut
-short.
+The next pairings are those that the format requires but that have no job yet. The same calculation
+therefore covers the start, later rounds, late entries and an interrupted start.
 """
 
 from __future__ import annotations
@@ -33,16 +33,23 @@ class Meeting(NamedTuple):
 
 @dataclass(frozen=True)
 class Step:
-    """What can be paired now. `changed` entries got a bye or came into the final."""
+    """The pairings that can be created next.
+
+    `changed` lists the entries that received a bye or qualified for the final.
+    """
 
     meetings: list[Meeting] = field(default_factory=list)
     changed: list[Entry] = field(default_factory=list)
-    is_round: bool = False  # then all of it is written at once, or nothing
+    is_round: bool = False  # a round must be stored in a single transaction
     is_last: bool = False
 
 
 def groups_of(tournament: Tournament, teams: Sequence[Team]) -> dict[int, int]:
-    """The group of each team: dealt out back and forth by the leaderboard, then by lot."""
+    """Assign teams to groups, and return a dict from team ID to group number.
+
+    Teams are distributed in snake order by leaderboard rank, with ties broken at random. The dict
+    is empty unless the tournament uses the group format.
+    """
     if tournament.system != System.GROUPS:
         return {}
     ranks = {line.team.pk: line.rank for line in leaderboard(course=tournament.course_id)}
@@ -61,7 +68,7 @@ def _lot(tournament: Tournament, entry: int) -> int:
 
 
 class Pairer:
-    """A tournament as it stands, with its hidden results."""
+    """Computes the next pairings from a snapshot of a tournament, including its hidden results."""
 
     def __init__(self, tournament: Tournament) -> None:
         self.tournament = tournament.in_full()
@@ -71,21 +78,21 @@ class Pairer:
         self.is_playing = tournament.jobs.filter(state__in=OPEN_JOB_STATES).exists()
 
     def next_step(self) -> Step:
-        have = {(number, frozenset(two)) for number, *two, _ in self.jobs}
+        existing = {(number, frozenset(ids)) for number, *ids, _ in self.jobs}
         missing = [
             one
             for one in self._certain()
-            if (one.round, frozenset((one.first.pk, one.second.pk))) not in have
+            if (one.round, frozenset((one.first.pk, one.second.pk))) not in existing
         ]
         is_swiss = self.tournament.system == System.SWISS
         has_groups = len({entry.group for entry in self.teams}) > 1
-        final_comes = has_groups and not any(entry.in_final_since for entry in self.teams)
-        if missing or self.is_playing or not (is_swiss or final_comes):
-            return Step(missing, is_last=not (is_swiss or final_comes))
+        final_pending = has_groups and not any(entry.in_final_since for entry in self.teams)
+        if missing or self.is_playing or not (is_swiss or final_pending):
+            return Step(missing, is_last=not (is_swiss or final_pending))
         return self._swiss() if is_swiss else self._finalists()
 
     def _certain(self) -> Iterator[Meeting]:
-        """The meetings that wait for no result."""
+        """Yield the pairings that do not depend on any future result."""
         rounds = self.tournament.rounds
         if self.tournament.system == System.ROUND_ROBIN:
             yield from self._all_against_all(self.entries)
@@ -102,7 +109,7 @@ class Pairer:
                 yield Meeting(after + number, entries[first], entries[second])
 
     def _finalists(self) -> Step:
-        """The best of each group; between teams that share a place the lot decides."""
+        """Promote the best teams of each group to the final, breaking ties at random."""
         by_key = {entry.pk: entry for entry in self.teams}
         best: list[Entry] = []
         played = aggregates.played(self.tournament)
@@ -114,57 +121,63 @@ class Pairer:
         return Step(changed=best, is_last=not best)
 
     def _swiss(self) -> Step:
-        """The next round; but first whoever has missed one makes up for it."""
+        """Pair the next Swiss round, or first the make-up pairings of teams that missed a round."""
         teams = {entry.pk for entry in self.teams}
         jobs = [job for job in self.jobs if job[2] in teams]
         byes = [(number, one.pk, swiss.BYE, False) for one in self.teams for number, _ in one.byes]
-        met = {frozenset(two) for _, *two, _ in jobs + byes}
-        had = {(number, first) for number, first, *_ in jobs + byes}
-        had |= {(number, second) for number, _, second, one_sided in jobs if not one_sided}
-        last = max((number for number, _ in had), default=0)
+        met = {frozenset(ids) for _, *ids, _ in jobs + byes}
+        paired = {(number, first) for number, first, *_ in jobs + byes}
+        paired |= {(number, second) for number, _, second, one_sided in jobs if not one_sided}
+        last = max((number for number, _ in paired), default=0)
         active = {entry.pk: entry for entry in self.teams if entry.is_active}
         for number in range(1, last + 1):
-            behind = [key for key in active if (number, key) not in had]
-            if behind and (meetings := list(self._make_up(number, behind, active, met))):
-                return Step(meetings, is_round=True)
+            behind = [key for key in active if (number, key) not in paired]
+            if behind and (pairings := list(self._make_up(number, behind, active, met))):
+                return Step(pairings, is_round=True)
         on_time = sum(number == 1 and not one_sided for number, *_, one_sided in jobs + byes)
         rounds = self.tournament.schedule.swiss_rounds(2 * on_time or len(active))
         if last >= rounds or len(active) < 2:
             return Step(is_last=True)
         points = self._points(last + 1, active)
         pairs = swiss.pair(list(points), points, met, rounds)
-        free = [active[one] for one, other in pairs if other == swiss.BYE]
-        for entry in free:
+        with_bye = [active[one] for one, other in pairs if other == swiss.BYE]
+        for entry in with_bye:
             entry.add_bye(last + 1)
-        meetings = [Meeting(last + 1, active[a], active[b]) for a, b in pairs if b != swiss.BYE]
-        return Step(meetings, free, is_round=True, is_last=not pairs)
+        pairings = [Meeting(last + 1, active[a], active[b]) for a, b in pairs if b != swiss.BYE]
+        return Step(pairings, with_bye, is_round=True, is_last=not pairs)
 
     def _make_up(
         self, number: int, behind: list[int], active: dict[int, Entry], met: set[frozenset[int]]
     ) -> Iterator[Meeting]:
-        """Each against a team that stood next to it before that round."""
+        """Yield make-up pairings for the teams in `behind`, which missed round `number`.
+
+        Each team is paired with the nearest new opponent in the standings before that round.
+        """
         points = self._points(number, active)
         for own, key in ((place, key) for place, key in enumerate(points) if key in behind):
-            nearness = [
+            distances = [
                 (abs(points[other] - points[key]), abs(place - own), other)
                 for place, other in enumerate(points)
                 if other != key and frozenset((key, other)) not in met
             ]
-            if nearness:
-                *_, other = min(nearness)
+            if distances:
+                *_, other = min(distances)
                 met.add(frozenset((key, other)))
                 yield Meeting(number, active[key], active[other], one_sided=other not in behind)
                 behind[:] = [one for one in behind if one not in (key, other)]
 
     def _points(self, before: int, active: dict[int, Entry]) -> dict[int, int]:
-        """Before that round, the best first: by points, then by rating, then by lot."""
+        """Return a dict from entry ID to points before round `before`, best entry first.
+
+        Ties are broken by rating and then at random.
+        """
         played = aggregates.played(self.tournament)
         jobs = [job for job in played if job.round < before or job.second not in active]
         table = systems.swiss_tallies(self.tournament, self.entries, jobs, before)
         strengths = Fit(sums_of_jobs(jobs)).strengths
 
-        def worth(key: int) -> tuple[int, float, int]:
+        def sort_key(key: int) -> tuple[int, float, int]:
             strength = round(strengths.get(key, UNKNOWN).mean, 2)
             return table[key].points, strength, _lot(self.tournament, active[key].number)
 
-        return {key: table[key].points for key in sorted(active, key=worth, reverse=True)}
+        return {key: table[key].points for key in sorted(active, key=sort_key, reverse=True)}

@@ -1,4 +1,4 @@
-"""What a tournament pins at its start besides its own settings; no upgrade changes it."""
+"""The runtime image and versions that a tournament pins at its start, unaffected by upgrades."""
 
 from __future__ import annotations
 
@@ -14,7 +14,10 @@ from tournament.pipeline.submissions.checks import WITHOUT_NUMPY
 
 @dataclass(frozen=True)
 class Pins:
-    """Fields of a tournament; `image` and `wasmtime` are empty outside the sandbox."""
+    """The pinned versions, named like the `Tournament` fields that store them.
+
+    `image` and `wasmtime` are empty unless the tournament uses the `wasm` backend.
+    """
 
     image: str = ""
     wasmtime: str = ""
@@ -23,10 +26,11 @@ class Pins:
 
 
 def pins_for(backend: str, agents: Sequence[Agent] = ()) -> Pins:
-    """What a tournament of these agents plays with if it starts now.
+    """Return the runtime image and versions for a tournament of these submissions that starts now.
 
-    Without numpy if none of them has a use for it: matches are the same, and a new volunteer's
-    computer has half as much to fetch and to compile. Never builds an image: that takes too long.
+    If no submission uses numpy, choose the image without numpy. The matches are the same, and a new
+    volunteer host has half as much to download and compile. This function never builds an image,
+    because that takes too long.
     """
     if backend != Backend.WASM:
         return Pins()

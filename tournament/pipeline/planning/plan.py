@@ -1,4 +1,4 @@
-"""What starting a tournament would mean: who takes part, how many jobs, how long."""
+"""A preview of a tournament's start, with its entrants, number of jobs and estimated duration."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from tournament.pipeline.submissions.checks import HAD_NUMPY
 
 @dataclass(frozen=True)
 class Plan:
-    """What starting a tournament now would mean, if it waited for no check."""
+    """The entrants, size and cost of a tournament if it started now, without waiting for checks."""
 
     places: list[Place]
     schedule: Schedule
@@ -29,28 +29,28 @@ class Plan:
 
     @cached_property
     def agents(self) -> list[Agent]:
-        """The versions that play, by team name. One query."""
+        """The submissions that would play, ordered by team name. Takes one query."""
         return agents_of(self.places)
 
     @cached_property
     def entering(self) -> list[Place]:
         """The teams that would take part."""
-        return [place for place in self.places if place.agent]
+        return [entrant for entrant in self.places if entrant.agent]
 
     @cached_property
     def awaited(self) -> list[Place]:
-        """The teams whose newest version has no verdict yet."""
-        return [place for place in self.places if place.is_awaited]
+        """The teams whose newest submission is still being checked."""
+        return [entrant for entrant in self.places if entrant.is_awaited]
 
     @cached_property
     def left_out(self) -> list[Place]:
         """The teams that would not take part."""
-        return [place for place in self.places if place.agent is None]
+        return [entrant for entrant in self.places if entrant.agent is None]
 
     @property
     def native_only(self) -> int:
-        """How many teams' newest version is passed over because it plays only natively."""
-        return sum(place.reason == Reason.NATIVE for place in self.places)
+        """The number of teams whose newest submission is skipped as it only runs natively."""
+        return sum(entrant.reason == Reason.NATIVE for entrant in self.places)
 
     @property
     def jobs(self) -> int:
@@ -62,13 +62,13 @@ class Plan:
 
     @property
     def problem(self) -> str:
-        """Why it cannot start, whatever the checks will say; or an empty string."""
-        newcomers = [place for place in self.awaited if place.agent is None]
+        """The reason why the tournament cannot start even if all pending checks pass, or ""."""
+        newcomers = [entrant for entrant in self.awaited if entrant.agent is None]
         return self._problem_with(self.entering + newcomers)
 
     @property
     def problem_now(self) -> str:
-        """Why it cannot start without waiting, or an empty string."""
+        """The reason why the tournament cannot start without waiting for pending checks, or ""."""
         return self._problem_with(self.entering)
 
     def _problem_with(self, places: list[Place]) -> str:
@@ -76,15 +76,15 @@ class Plan:
 
 
 def _sizes(places: list[Place]) -> tuple[int, int]:
-    """How many are teams, and how many baselines."""
-    baselines = len([place for place in places if place.team.is_baseline])
+    """Return the number of student teams and the number of baseline teams."""
+    baselines = len([entrant for entrant in places if entrant.team.is_baseline])
     return len(places) - baselines, baselines
 
 
 def plan_of(tournament: Tournament) -> Plan:
-    """The teams, the number of jobs and the time it would take. A fixed number of queries."""
+    """Build the plan for starting the tournament now, using a fixed number of queries."""
     places = places_of(tournament)
-    jobs = tournament.schedule.jobs(*_sizes([place for place in places if place.agent]))
+    jobs = tournament.schedule.jobs(*_sizes([entrant for entrant in places if entrant.agent]))
     return Plan(
         places=places,
         schedule=tournament.schedule,
@@ -104,10 +104,13 @@ def _lacks_backend(tournament: Tournament) -> str:
 
 
 def _lacks_numpy(tournament: Tournament, places: list[Place]) -> str:
-    """Why the tournament would lack the numpy that one of its agents was checked with."""
+    """Return an error message if a submission needs numpy and numpy is unavailable, or else "".
+
+    In the error case, also request a build of the numpy image.
+    """
     if tournament.backend != Backend.WASM or not missing_numpy():
         return ""
-    playing = [place.agent.pk for place in places if place.agent]
+    playing = [entrant.agent.pk for entrant in places if entrant.agent]
     used = Agent.objects.filter(pk__in=playing, **{f"check_row__report__{HAD_NUMPY}": True})
     team = used.order_by().values_list("team__name", flat=True).first()
     if not team:

@@ -1,7 +1,7 @@
-"""Starting a tournament: everything that decides results is fixed here.
+"""Starting a tournament, which fixes everything that determines its results.
 
-A start waits for the checks of what was handed in on time. Whoever plays the jobs looks from time
-to time whether they are decided (`begin_decided`), so a wait outlives every process.
+A start waits for the checks of submissions that arrived on time. The master process periodically
+calls `start_ready_tournaments` to see if those checks have finished, so the wait survives restarts.
 """
 
 from __future__ import annotations
@@ -41,23 +41,26 @@ log = logging.getLogger(__name__)
 
 Actor = User | None
 BATCH = 200
-# What a start reads of the draft; it must still be so when the start is written down.
+# The fields that a start plan depends on. They must be unchanged when the start is committed.
 DECISIVE = ("state", "all_ready", "rules", "limits", "backend", "layouts", "length", "rounds",
             "submissions_close_at", "start_asked_at", "secret", "system", "group_size",
             "finalists", "baselines")  # fmt: skip
 MAX_ATTEMPTS = 5
-"""How often a start is planned if submissions keep being stored meanwhile."""
+"""Maximum number of times that a start is planned while new submissions keep being stored."""
 SUPERSEDED = "This extension had no effect, because the tournament's deadline was later."
 PATIENCE = timedelta(hours=1)
-"""What starts by itself waits so long for checks, or for a sandbox that is being built."""
+"""Maximum time that an automatic start waits for checks, or for a runtime image to be built."""
 
 
 def start_tournament(*, tournament: Tournament, actor: Actor, wait: bool = True) -> Tournament:
-    """Pins one version per team and writes the jobs; what is cut short, the master goes on with.
+    """Start a tournament by fixing one submission per team and creating the jobs.
 
-    While a version that was handed in on time is being checked, the tournament waits instead and
-    begins by itself (with `wait` False it begins without it). Raises CannotStart, or
-    IllegalTransition when it has started or was cancelled.
+    If an on-time submission is still being checked, the tournament waits and starts automatically
+    afterwards. With `wait=False` it starts without that submission. If job creation is interrupted,
+    the master process completes it.
+
+    Raise CannotStart if the tournament cannot start, or IllegalTransition if it has already started
+    or was cancelled.
     """
     return _start(tournament, actor, lambda unchecked: wait and bool(unchecked))
 
@@ -83,7 +86,7 @@ def _try_to_start(
     count = partial(stored_count, tournament.course_id, until)
     seen = count()
     plan = plan_of(tournament)
-    waits = must_wait([place.other for place in plan.awaited if place.other])
+    waits = must_wait([entrant.other for entrant in plan.awaited if entrant.other])
     problem = plan.problem if waits else plan.problem_now
     if problem:
         raise CannotStart(problem)
@@ -91,42 +94,52 @@ def _try_to_start(
     layouts_of(tournament)
     if waits:
         return _wait(tournament, plan, actor)
-    begun = _begin(tournament, plan, pins, actor, is_current=lambda: count() == seen)
-    add_jobs(begun)
-    begun.refresh_from_db()
-    return begun
+    started = _begin(tournament, plan, pins, actor, is_current=lambda: count() == seen)
+    add_jobs(started)
+    started.refresh_from_db()
+    return started
 
 
 def due() -> QuerySet[Tournament]:
-    """The drafts whose time has come."""
+    """Return the drafts that are set to start automatically and whose deadline has passed."""
     drafts = Tournament.objects.filter(state=TournamentState.DRAFT, starts_itself=True)
     return drafts.filter(submissions_close_at__lt=deadlines.earliest_open() - deadlines.GRACE)
 
 
 @transaction.atomic
 def start_due(tournament: Tournament) -> None:
-    """Tells one of them to start; `begin_decided` does the rest."""
+    """Mark a draft as starting if its automatic start is due.
+
+    `start_ready_tournaments` completes the start later.
+    """
     for draft in due().select_for_update().filter(pk=tournament.pk):
         move(draft, TournamentState.STARTING, start_asked_at=timezone.now())
         record(tournament=draft, action="wait", sentence="The submission deadline passed.")
 
 
 def recall(*, tournament: Tournament, actor: Actor, why: str = "") -> None:
-    """Makes a tournament that waits for checks a draft again; `why` the site gave the start up."""
+    """Turn a tournament that is waiting to start back into a draft.
+
+    Pass `why` if the site itself abandoned the start. The reason is recorded in the activity log.
+    """
     with transaction.atomic():
         row = Tournament.objects.select_for_update().get(pk=tournament.pk)
         if row.state != TournamentState.STARTING:
             raise IllegalTransition(what=str(row), old=row.state, new=TournamentState.DRAFT)
         move(row, TournamentState.DRAFT, start_asked_at=None, starts_itself=False)
-        sentence = f"The tournament could not start. {why}" if why else "Reverted to draft."
+        message = f"The tournament could not start. {why}" if why else "Reverted to draft."
         action = GIVEN_UP if why else "recall"
-        record(tournament=row, actor=actor, action=action, sentence=sentence)
+        record(tournament=row, actor=actor, action=action, sentence=message)
 
 
 def decided() -> list[Tournament]:
-    """The tournaments that waited for checks and need not any more. The oldest first."""
+    """Return the starting tournaments that have finished waiting for checks, oldest first."""
     waiting = Tournament.objects.filter(state=TournamentState.STARTING)
-    return [one for one in waiting.order_by("pk") if not _waits(one, awaited(one))]
+    return [
+        tournament
+        for tournament in waiting.order_by("pk")
+        if not _waits(tournament, awaited(tournament))
+    ]
 
 
 def _waits(tournament: Tournament, agents: list[Agent]) -> bool:
@@ -141,10 +154,11 @@ def _is_patient(tournament: Tournament) -> bool:
 
 
 def begin_decided() -> None:
-    """Begins them.
+    """Start every tournament that has finished waiting for checks.
 
-    Safe to be called at any time, by several processes too. One that cannot start becomes a draft
-    again and says why.
+    Safe to call at any time, even from several processes at once. A tournament that cannot start
+    reverts to a draft, and the reason is logged. A scheduled tournament with too few teams is
+    cancelled instead.
     """
     for tournament in decided():
         try:
@@ -168,7 +182,7 @@ def begin_decided() -> None:
 
 
 def _give_up(tournament: Tournament, why: str) -> None:
-    with suppress(IllegalTransition):  # somebody else has decided about it
+    with suppress(IllegalTransition):  # somebody else has already changed its state
         if tournament.night and why == TOO_FEW:
             controls.cancel(tournament=tournament, actor=None, why=why)
         else:
@@ -176,9 +190,12 @@ def _give_up(tournament: Tournament, why: str) -> None:
 
 
 def will_begin() -> bool:
-    """True if a tournament waits for checks and will begin without anybody's doing."""
+    """Return True if a tournament is waiting for checks and will start without manual action."""
     waiting = Tournament.objects.filter(state=TournamentState.STARTING)
-    return any(one.starts_itself or not any(map(is_broken, awaited(one))) for one in waiting)
+    return any(
+        tournament.starts_itself or not any(map(is_broken, awaited(tournament)))
+        for tournament in waiting
+    )
 
 
 def _pins(tournament: Tournament, plan: Plan) -> Pins:
@@ -194,9 +211,9 @@ def _wait(tournament: Tournament, plan: Plan, actor: Actor) -> Tournament:
     with transaction.atomic():
         draft = _unchanged(tournament)
         move(draft, TournamentState.STARTING, start_asked_at=arrived())
-        names = ", ".join(str(place.other) for place in plan.awaited)
-        sentence = f"Asked to start the tournament. Waiting for the checks of {names}."
-        record(tournament=draft, actor=actor, action="wait", sentence=sentence)
+        names = ", ".join(str(entrant.other) for entrant in plan.awaited)
+        message = f"Asked to start the tournament. Waiting for the checks of {names}."
+        record(tournament=draft, actor=actor, action="wait", sentence=message)
     return draft
 
 
@@ -212,36 +229,36 @@ def _begin(
         move(draft, TournamentState.RUNNING, **fields)
         _close_superseded_extensions(draft)
         entries = _enter(draft, plan.agents, groups)
-        for place in plan.places:
-            if place.other is not None:
-                record(tournament=draft, action="field", sentence=_passed_over(place))
-        sentence = f"Started with {len(plan.agents)} teams and {counted(plan.jobs, 'pairing')}."
-        record(tournament=draft, actor=actor, action="start", sentence=sentence)
+        for entrant in plan.places:
+            if entrant.other is not None:
+                record(tournament=draft, action="field", sentence=_passed_over(entrant))
+        message = f"Started with {len(plan.agents)} teams and {counted(plan.jobs, 'pairing')}."
+        record(tournament=draft, actor=actor, action="start", sentence=message)
         note_participants(entries)
     return draft
 
 
 def _close_superseded_extensions(tournament: Tournament) -> None:
-    """Keep an extension that ends before the common deadline from entering an older submission."""
+    """Close extensions that end before the common deadline and would enter older submissions."""
     earlier = tournament.extensions.filter(until__lt=deadlines.common_deadline(tournament))
     earlier.update(outcome=SUPERSEDED)
 
 
 def _unchanged(tournament: Tournament) -> Tournament:
-    """The row, locked; raises ChangedMeanwhile unless it is what the plan was made of."""
+    """Lock and return the tournament's row. Raise ConcurrentChange if it changed since planning."""
     row = Tournament.objects.select_for_update().get(pk=tournament.pk)
     if any(getattr(row, name) != getattr(tournament, name) for name in DECISIVE):
         raise ChangedMeanwhile
     return row
 
 
-def _passed_over(place: Place) -> str:
-    plays = f"entered with v{place.agent.version}" if place.agent else "was left out"
-    return f"{place.team} {plays}: {place.why}."
+def _passed_over(entrant: Place) -> str:
+    plays = f"entered with v{entrant.agent.version}" if entrant.agent else "was left out"
+    return f"{entrant.team} {plays}: {entrant.why}."
 
 
 def _enter(tournament: Tournament, agents: list[Agent], groups: dict[int, int]) -> list[Entry]:
-    """The entries by their place in the field, one per agent."""
+    """Create one entry per submission, and return the entries ordered by entry number."""
     Entry.objects.bulk_create(
         Entry(
             tournament=tournament,
@@ -252,14 +269,15 @@ def _enter(tournament: Tournament, agents: list[Agent], groups: dict[int, int]) 
         )
         for number, agent in enumerate(agents, 1)
     )
-    # Read back: not every database tells the keys of rows that it made in bulk.
+    # Read the rows back, because not every database returns primary keys from a bulk insert.
     return list(tournament.entries.order_by("number"))
 
 
 def note_participants(entries: Iterable[Entry]) -> None:
-    """Writes down who is in the teams now: their part in the tournament stays theirs.
+    """Record the teams' current members as participants, unaffected by later membership changes.
 
-    Nobody takes part twice, by changing to a team that enters late.
+    A user who is already a participant is skipped, so nobody can take part twice by moving to a
+    team that enters late.
     """
     by_team = {entry.team_id: entry for entry in entries}
     tournaments = {entry.tournament_id for entry in by_team.values()}

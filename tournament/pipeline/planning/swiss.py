@@ -1,4 +1,7 @@
-"""Pairing a Swiss round: near neighbours, and nobody twice. No database."""
+"""The Swiss pairing algorithm, which pairs teams of similar rank and avoids rematches.
+
+This module does not use the database.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +10,7 @@ from collections.abc import Container, Mapping, Sequence
 from tournament.domain.tournaments.formats import Pairing, legs
 
 BYE = 0
-"""The opponent of whoever has none. It is met once at most, like any other."""
+"""The dummy opponent of a team that has a bye. Like any opponent, it is met at most once."""
 NEIGHBOURS = 12
 _MOST = 10**9
 
@@ -15,38 +18,43 @@ Met = Container[frozenset[int]]
 
 
 def pair(order: Sequence[int], points: Mapping[int, int], met: Met, rounds: int) -> list[Pairing]:
-    """The next of so many `rounds` for these teams, the best first; so is each pairing.
+    """Return the pairings for the next round of a Swiss tournament with `rounds` rounds.
 
-    All are paired, unless teams came or went on the way and those that are left have met.
+    `order` lists the teams best first. The pairings, and the two teams in each, are also ordered
+    best first. `met` contains the pairs that have already played. Every team is paired, unless
+    teams joined or left during the tournament and the remaining teams have already met.
     """
-    seats = [*order, *[BYE] * (len(order) % 2)]
-    place = {team: number for number, team in enumerate(seats)}
-    worth = {**points, BYE: min(points.values(), default=0)}
+    teams = [*order, *[BYE] * (len(order) % 2)]
+    position = {team: number for number, team in enumerate(teams)}
+    scores = {**points, BYE: min(points.values(), default=0)}
 
     def cost(one: int, other: int) -> int:
-        return 100 * (worth[one] - worth[other]) ** 2 + abs(place[one] - place[other])
+        return 100 * (scores[one] - scores[other]) ** 2 + abs(position[one] - position[other])
 
-    # After half of all possible rounds, free choices may have left no way to pair everybody.
-    safe = _open_legs(sorted(seats), met) if 2 * rounds > len(seats) else []
-    found = min(safe, key=lambda leg: sum(cost(*two) for two in leg), default=[])
-    reach = 0
-    while 2 * len(found) < len(seats) and reach < len(seats):
-        reach = 2 * reach or NEIGHBOURS
-        near = ((one, other) for one in seats for other in seats[place[one] + 1 :][:reach])
-        found = _cheapest({two: cost(*two) for two in near if frozenset(two) not in met})
-    tables = sorted(sorted(map(place.__getitem__, two)) for two in found)
-    return [(seats[one], seats[other]) for one, other in tables]
+    # Beyond half of all possible rounds, unconstrained choices could make a complete pairing
+    # impossible, so use the legs of a fixed round robin.
+    safe = _open_legs(sorted(teams), met) if 2 * rounds > len(teams) else []
+    found = min(safe, key=lambda leg: sum(cost(*pairing) for pairing in leg), default=[])
+    window = 0
+    while 2 * len(found) < len(teams) and window < len(teams):
+        window = 2 * window or NEIGHBOURS
+        near = ((one, other) for one in teams for other in teams[position[one] + 1 :][:window])
+        found = _cheapest(
+            {pairing: cost(*pairing) for pairing in near if frozenset(pairing) not in met}
+        )
+    position_pairs = sorted(sorted(map(position.__getitem__, pairing)) for pairing in found)
+    return [(teams[one], teams[other]) for one, other in position_pairs]
 
 
-def _open_legs(seats: list[int], met: Met) -> list[list[Pairing]]:
-    """The legs of one round robin that were not played."""
-    named = ([(seats[one], seats[other]) for one, other in leg] for leg in legs(len(seats)))
-    return [leg for leg in named if not any(frozenset(two) in met for two in leg)]
+def _open_legs(teams: list[int], met: Met) -> list[list[Pairing]]:
+    """Return the legs (rounds) of a fixed round robin in which no two opponents have met yet."""
+    named = ([(teams[one], teams[other]) for one, other in leg] for leg in legs(len(teams)))
+    return [leg for leg in named if not any(frozenset(pairing) in met for pairing in leg)]
 
 
 def _cheapest(costs: Mapping[Pairing, int]) -> list[Pairing]:
-    import networkx  # large, and most processes never pair
+    import networkx  # slow to import, and most processes never pair teams
 
     graph = networkx.Graph()
-    graph.add_weighted_edges_from((*two, _MOST - cost) for two, cost in costs.items())
+    graph.add_weighted_edges_from((*pairing, _MOST - cost) for pairing, cost in costs.items())
     return list(networkx.max_weight_matching(graph, maxcardinality=True))

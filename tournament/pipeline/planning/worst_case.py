@@ -1,4 +1,4 @@
-"""What a tournament may cost at most: if every agent used all the time that its limits allow."""
+"""The maximum CPU time of a tournament, reached if every agent uses all of its allowed time."""
 
 from __future__ import annotations
 
@@ -13,21 +13,24 @@ SECONDS_PER_HOUR = 3600
 
 @dataclass(frozen=True)
 class WorstCase:
-    """CPU hours, on machines that do a reference second in a second."""
+    """A tournament's maximum CPU hours, if one reference second takes one real second."""
 
     jobs: int
     hours: float
 
     @classmethod
     def of(cls, *, jobs: int, length: int, limits: Mapping[str, float]) -> WorstCase:
-        """An agent makes a quarter of a match's moves. worst-case.js computes the same."""
+        """Compute the worst case, in which each agent makes a quarter of a full match's moves.
+
+        `worst-case.js` implements the same formula.
+        """
         moves = min(limits["total"], length / AGENTS * limits["move"])
         seconds = jobs * MATCHES_PER_JOB * AGENTS * (limits["startup"] + moves)
         return cls(jobs, seconds / SECONDS_PER_HOUR)
 
     @property
     def words(self) -> str:
-        """The hours as people say them: 0.4, 12, 1 300."""
+        """The hours, rounded for display, such as "0.4", "12" or "1 300"."""
         if self.hours < 10:
             return f"{self.hours:.1f}"
         digits = 10 ** max(0, len(str(int(self.hours))) - 2)

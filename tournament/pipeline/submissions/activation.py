@@ -1,4 +1,4 @@
-"""A team chooses which of its versions plays."""
+"""Choosing a team's active submission, the one that plays in tournaments."""
 
 from __future__ import annotations
 
@@ -12,10 +12,11 @@ from tournament.results.ratings import queue
 
 
 def choose(*, agent: Agent, user: User) -> None:
-    """Lets `agent` play from now on; choosing the newest ready version ends all choice.
+    """Make `agent` the team's active submission.
 
-    Tournaments that have begun, or whose submissions are closed, keep their versions. Raises
-    Refusal.
+    Choosing the newest ready submission restores the default of always using the newest.
+    Tournaments that have started, or whose deadline has passed, keep their submissions. Raise
+    Refusal if `agent` has not passed its check.
     """
     if agent.state != AgentState.READY:
         raise Refusal(

@@ -1,4 +1,4 @@
-"""The check of an upload as background work: queued, run in a worker, decided once."""
+"""The background task that checks an uploaded submission and then accepts or rejects it."""
 
 from __future__ import annotations
 
@@ -35,26 +35,26 @@ from . import trials
 
 KIND = "checks"
 HAD_NUMPY = "had_numpy"
-"""Key of a report: whether the agent imports numpy and found it."""
+"""Report key that is true if the submission imports numpy and numpy was available."""
 WITHOUT_NUMPY = "without_numpy"
-"""Key of a report: true if the agent has no use for numpy, whether it is there or not."""
+"""Report key that is true if the submission does not use numpy, even where numpy is available."""
 WAITS_FOR_NUMPY = "waits_for_numpy"
-"""Key of a report: the step at which the server is that makes numpy ready for it."""
+"""Report key for the current step of the numpy image build that the check is waiting for."""
 VERDICTS = {"ready": AgentState.READY, "rejected": AgentState.REJECTED}
 
 log = logging.getLogger(__name__)
 
 
 def queue(check: Check) -> None:
-    """Wakes a worker for a waiting check when the transaction is committed."""
+    """Wake a background worker for a queued check once the current transaction commits."""
     transaction.on_commit(lambda: work.wake(KIND, check.pk))
 
 
 def run_check(check: Check) -> None:
-    """The runner: plays the check match by match and shows each step as it happens.
+    """Run a submission's check in a background worker, saving the report after each step.
 
-    The student's code runs in children of this process only. Raises work.LeaseLost if another
-    worker took the row over; errors of ours go up and the row is tried again.
+    The student's code runs only in child processes. Raise `work.LeaseLost` if another worker has
+    taken over the check. Server errors propagate, and the check is then retried.
     """
     agent = check.agent
     archive = read_archive(store.path(agent.sha256))
@@ -78,8 +78,8 @@ def run_check(check: Check) -> None:
             trials.queue(agent=agent)
 
 
-def _checked(archive: TeamArchive, agent: Agent, show: Callable[[Report], None]) -> Report:
-    """The report of the engine, made in the lab if a machine is free there."""
+def _checked(archive: TeamArchive, agent: Agent, on_step: Callable[[Report], None]) -> Report:
+    """Run the engine's check and return its report, using a remote lab machine if one is free."""
     image = image_for_team(archive) if settings.SANDBOX == "wasm" else None
     layouts = layouts_ahead(agent.team.course_id)
     if image is not None and not offers_native():
@@ -90,10 +90,10 @@ def _checked(archive: TeamArchive, agent: Agent, show: Callable[[Report], None])
                 image.sha256,
                 [[layout.name, layout.text] for layout in layouts],
                 files=[(str(store.path(agent.sha256)), agent.sha256)],
-                watch=lambda share: show(report_at(share)),
+                watch=lambda share: on_step(report_at(share)),
             )
             return report
-    # Only workers need the game in memory, every process imports this module.
+    # Imported late, because every process loads this module but only workers need the game engine.
     from pacman_engine.check import check_agent
 
     return check_agent(
@@ -102,12 +102,12 @@ def _checked(archive: TeamArchive, agent: Agent, show: Callable[[Report], None])
         image=image,
         native=offers_native(),
         layouts=layouts,
-        on_step=show,
+        on_step=on_step,
     )
 
 
 def decide(*, agent: Agent, verdict: str, native_only: bool = False) -> None:
-    """Sets the agent's state to the verdict of its check ("ready" or "rejected")."""
+    """Set the submission's state from the verdict of its check ("ready" or "rejected")."""
     state = VERDICTS[verdict]
     if state not in AGENT_TRANSITIONS[agent.state]:
         raise ValueError(f"an agent cannot go from {agent.state} to {state}")
@@ -119,7 +119,7 @@ def decide(*, agent: Agent, verdict: str, native_only: bool = False) -> None:
 
 
 def check_again(*, agent: Agent) -> None:
-    """Queues a check that failed through a fault of ours once more; raises Refusal."""
+    """Requeue a check that failed because of a server error. Raise Refusal for any other check."""
     with transaction.atomic():
         check = Check.objects.select_for_update().get(agent=agent)
         if not work.retry(check):
@@ -131,28 +131,31 @@ def check_again(*, agent: Agent) -> None:
 
 
 def film_again(check: Check) -> None:
-    """Plays a check again for its film alone, which was lost; verdict and report stay."""
+    """Re-run a check to regenerate its lost GIF, leaving the verdict and the report unchanged."""
     archive = read_archive(store.path(check.agent.sha256))
     replay = _checked(archive, check.agent, lambda report: None).get("replay")
     Check.objects.filter(pk=check.pk).update(gif_sha256=_film(replay, check))
 
 
 def _show(check: Check, report: dict[str, Any]) -> None:
-    """Saves the report so far, if this worker still holds the row, and holds it for longer."""
+    """Save the partial report and renew the lease, if this worker still owns the check."""
     work.keep(check, report=report)
 
 
 def _kept(report: dict[str, Any], notes: dict[str, Any]) -> dict[str, Any]:
-    """What the row keeps of a report: everything but the replay, as text any database takes.
+    """Return the report for storage, without the replay and with database-safe text.
 
-    `notes` are what was known before; their warnings stand first.
+    `notes` contains the report fields known before the check ran. Their warnings are listed first.
     """
-    kept = plain_document({key: report[key] for key in report if key != "replay"})
-    return {**notes, **kept, "warnings": [*notes["warnings"], *kept.get("warnings", [])]}
+    cleaned = plain_document({key: report[key] for key in report if key != "replay"})
+    return {**notes, **cleaned, "warnings": [*notes["warnings"], *cleaned.get("warnings", [])]}
 
 
 def _film(replay: dict[str, Any] | None, check: Check) -> str:
-    """The GIF of the match against the baseline in the store; "" if there is none to show."""
+    """Store a GIF of the match against the baseline team, and return its SHA-256 digest.
+
+    Return an empty string if there is no replay or it cannot be rendered.
+    """
     from pacman_engine.render import render_gif
 
     if not replay:
@@ -161,7 +164,7 @@ def _film(replay: dict[str, Any] | None, check: Check) -> str:
         return store.put(render_gif(replay))
     except Exception as error:
         if trouble(error):
-            raise  # the check is made again as soon as there is room for its film
-        # A film that cannot be drawn is a fault of ours and changes no verdict.
+            raise  # the check is retried as soon as there is space for its GIF
+        # A rendering failure is a server error and must not change the verdict.
         log.exception("could not render the GIF for check %s", check.pk)
         return ""

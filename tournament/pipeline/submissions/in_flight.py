@@ -41,7 +41,11 @@ def stored_count(course: int, until: datetime, *, team: int | None = None) -> in
 
 @contextmanager
 def submitting(team: Team) -> Iterator[datetime]:
-    """Open the transaction that stores a team's upload or choice, and yield its arrival time."""
+    """Open the transaction that stores a team's upload or choice of active submission.
+
+    Yield the request's arrival time. On exit, handle any tournament start that the submission
+    missed.
+    """
     arrival = arrived()
     first_byte = min(began(), arrival)
     with transaction.atomic():
@@ -54,13 +58,13 @@ def submitting(team: Team) -> Iterator[datetime]:
 def notify_instructors(tournament: Tournament, key: str, sentence: str) -> None:
     """Send a notification that links to the tournament's extensions."""
     path = f"tournaments/{tournament.slug}/extensions/"
-    news = News(f"{key}-staff", tournament.name, sentence, path, "Extensions")
+    notification = News(f"{key}-staff", tournament.name, sentence, path, "Extensions")
     staff = Enrolment.objects.filter(course=tournament.course_id, role__in=TEACHING, has_left=False)
-    tell(tournament.course_id, dict.fromkeys(staff.values_list("user", flat=True), news))
+    tell(tournament.course_id, dict.fromkeys(staff.values_list("user", flat=True), notification))
 
 
 def _lock_affected(team: Team, since: datetime) -> list[Tournament]:
-    """Lock the tournaments that are yet to start, or were open to the team at `since`."""
+    """Lock the tournaments that have not started, or that the team could submit to at `since`."""
     minute = deadlines.minute_of(since)
     extended = Extension.objects.filter(team=team, until__gte=minute).values("tournament")
     affected = (
@@ -86,18 +90,18 @@ def _catch_up(tournament: Tournament, team: Team, first_byte: datetime, arrival:
         return
     if tournament.state == TournamentState.CANCELLED:
         if tournament.start_asked_at and not tournament.started_at:
-            sentence = (
+            message = (
                 f"{team} submitted on time, but the tournament was cancelled while the server"
                 " was still receiving the submission."
             )
-            _announce(tournament, team, sentence)
+            _announce(tournament, team, message)
     elif arrival > cutoff:
-        sentence = (
+        message = (
             f"{team} began an upload on time, but it took more than"
             f" {LONGEST // deadlines.MINUTE} minutes and counts as late. An instructor can grant"
             " an extension."
         )
-        _announce(tournament, team, sentence)
+        _announce(tournament, team, message)
     elif tournament.started_at and (extension is None or extension.outcome):
         _admit(tournament, team, extension)
 
@@ -106,15 +110,15 @@ def _admit(tournament: Tournament, team: Team, settled: Extension | None) -> Non
     until = deadlines.team_deadline(tournament, settled.until if settled else None)
     fields = {"until": until, "reason": settled.reason if settled else REASON, "outcome": ""}
     tournament.extensions.update_or_create(team=team, defaults=fields)
-    sentence = (
+    message = (
         f"{team} submitted on time, but the tournament had already started. The submission"
         " will be entered automatically if it passes its check."
     )
-    _announce(tournament, team, sentence)
+    _announce(tournament, team, message)
 
 
 def _announce(tournament: Tournament, team: Team, sentence: str) -> None:
     key = f"event-{record(tournament=tournament, action='extend', sentence=sentence).pk}"
-    news = News(key, tournament.name, sentence, "my-team/", "My team")
-    tell_teams(tournament.course_id, {team.pk: news})
+    notification = News(key, tournament.name, sentence, "my-team/", "My team")
+    tell_teams(tournament.course_id, {team.pk: notification})
     notify_instructors(tournament, key, sentence)

@@ -1,8 +1,8 @@
-"""The whole matches of a new version as background work that gives way to everything else.
+"""Full-length trial matches for a new submission, run as the lowest-priority background work.
 
-A worker plays one match at a time and then asks again whether anything goes first; what has been
-played stays in the row. Only one trial of the site runs at a time, so that a check never waits for
-two of them.
+A worker plays one match at a time, stores the result in the `Trial` row, and then checks again for
+higher-priority work. Only one trial runs at a time across the site, so an upload check never waits
+for two trials.
 """
 
 from __future__ import annotations
@@ -34,11 +34,14 @@ NICE = 10
 
 
 class GivesWay(Exception):
-    """Something else goes first; a match that had begun is played again later."""
+    """A trial match was interrupted by higher-priority work and will be restarted later."""
 
 
 def queue(*, agent: Agent) -> None:
-    """Has the whole matches of a version played; call it in the transaction that makes it ready."""
+    """Queue the trial matches of a submission.
+
+    Call this in the transaction that marks the submission as ready.
+    """
     from pacman_engine.trial import new_trial
 
     trial = Trial.objects.create(agent=agent, report=new_trial(layouts_ahead(agent.team.course_id)))
@@ -46,12 +49,12 @@ def queue(*, agent: Agent) -> None:
 
 
 def due(waiting: QuerySet[Trial]) -> QuerySet[Trial]:
-    """The trials that may begin now."""
+    """Return the waiting trials, or none while another trial or higher-priority work is active."""
     return waiting.none() if goes_first() or _running() else waiting
 
 
 def goes_first() -> str:
-    """What whole matches wait for now, in words; "" if for nothing."""
+    """Return a label for any current work with priority over trials, or an empty string."""
     if name := tournament_now():
         return f"the tournament {name}"
     others = (kind for kind in work.kinds() if kind.name != KIND)
@@ -59,43 +62,43 @@ def goes_first() -> str:
 
 
 def tournament_now() -> str:
-    """The name of a tournament that is being played; "" if there is none."""
+    """Return the name of a running tournament, or "" if none is running."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING).order_by("pk")
     return running.values_list("name", flat=True).first() or ""
 
 
 def replaced(agent: Agent) -> bool:
-    """True if a newer version of the team can play: nobody waits for matches of this one."""
+    """Return True if the team has a newer ready submission, so this trial is not needed."""
     newer = Agent.objects.filter(team=agent.team_id, version__gt=agent.version)
     return newer.filter(state=AgentState.READY).exists()
 
 
 def run_trial(trial: Trial) -> None:
-    """The runner: plays the next match and puts the row back, or ends it after the last one."""
-    # Only workers need the game in memory, every process imports this module.
+    """Play the trial's next match, then requeue the trial or, after the last match, finish it."""
+    # Imported late, because every process loads this module but only workers need the game engine.
     from pacman_engine.trial import waiting
 
-    left = waiting(trial.report)
-    if not left or replaced(trial.agent) or not_allowed(_backend(trial)):
+    remaining = waiting(trial.report)
+    if not remaining or replaced(trial.agent) or not_allowed(_backend(trial)):
         work.finish(trial)
         return
     if goes_first() or any(work.goes_before(other, trial) for other in _running()):
         work.postpone(trial)
         return
     try:
-        report = _with_match(trial, left[0])
+        report = _with_match(trial, remaining[0])
     except GivesWay:
         work.postpone(trial)
         return
-    if left[1:]:
+    if remaining[1:]:
         work.postpone(trial, report=report)
         work.wake(KIND, trial.pk)
     else:
         work.finish(trial, report=report)
 
 
-def _with_match(trial: Trial, place: int) -> dict[str, object]:
-    """The report with one more match played. Raises GivesWay."""
+def _with_match(trial: Trial, index: int) -> dict[str, object]:
+    """Play one match of the trial and return the updated report. Raise Preempted if interrupted."""
     from pacman_engine.trial import play
 
     def watch(share: float) -> None:
@@ -105,7 +108,7 @@ def _with_match(trial: Trial, place: int) -> dict[str, object]:
     matches, backend = list(trial.report["matches"]), _backend(trial)
     archive = read_archive(store.path(trial.agent.sha256))
     played = play(
-        matches[place],
+        matches[index],
         archive,
         backend=backend,
         image=image_for_team(archive) if backend == "wasm" else None,
@@ -113,22 +116,22 @@ def _with_match(trial: Trial, place: int) -> dict[str, object]:
         watch=watch,
         keep=_keep,
     )
-    matches[place] = plain_document(played)
+    matches[index] = plain_document(played)
     return {**trial.report, "matches": matches}
 
 
 def _keep(replay: Replay, logs: Mapping[Side, LogDoc]) -> dict[str, Any]:
-    """Puts what the viewer shows of a match into the store; returns under which names."""
-    kept = {str(side): store.put(json.dumps([log]).encode()) for side, log in logs.items()}
-    return {"replay": store.put(json.dumps(replay).encode()), "logs": kept}
+    """Store a match's replay and logs for the viewer, and return their SHA-256 digests."""
+    digests = {str(side): store.put(json.dumps([log]).encode()) for side, log in logs.items()}
+    return {"replay": store.put(json.dumps(replay).encode()), "logs": digests}
 
 
 def _backend(trial: Trial) -> str:
-    """Where the check of the version found that it can play."""
+    """Return the backend on which the submission's check found that it can run."""
     return str((trial.agent.check_row.report.get("plays_in") or [settings.SANDBOX])[0])
 
 
 def _running() -> list[Trial]:
-    """The trials that a living worker plays."""
+    """Return the trials that a live worker is currently playing."""
     running = Trial.objects.filter(state=work.WorkState.RUNNING).defer("report")
     return [trial for trial in running if not work.is_lost(trial)]

@@ -1,4 +1,4 @@
-"""An upload becomes a version of the team's agent, and its check is queued."""
+"""Storing an upload as a team's next submission and queuing its check."""
 
 from __future__ import annotations
 
@@ -32,10 +32,11 @@ WAIT_FOR_CHECK = (
 
 
 def upload(*, team: Team, user: User, filename: str, data: bytes, main: str = "") -> Agent:
-    """Keeps the upload as the team's next version and queues its check.
+    """Store an upload as the team's next submission and queue its check.
 
-    `user` has given the consent that the form asks for, and may say by `main` which file plays.
-    Raises Refusal (quota, running check) or ArchiveError (content); both say what to change.
+    `user` must have given the consent that the upload form asks for. `main` optionally names the
+    file that defines the team. Raise Refusal if the team has reached its quota or has an unfinished
+    check, and ArchiveError if the content is invalid. Both messages explain what to change.
     """
     check_quota(team)
     archive = read_upload(data, filename, Limits(upload_bytes=settings.UPLOAD_MAX_BYTES), main)
@@ -43,7 +44,10 @@ def upload(*, team: Team, user: User, filename: str, data: bytes, main: str = ""
 
 
 def add_version(*, team: Team, user: User | None, filename: str, archive: TeamArchive) -> Agent:
-    """The same for what was read already; the versions of baselines are nobody's."""
+    """Store an already parsed archive as the team's next submission and queue its check.
+
+    `user` is None for the submissions of baseline teams.
+    """
     content = archive.to_zip()
     sha256 = store.put(content)
     with transaction.atomic(), submitting(team) if user else nullcontext(arrived()) as arrival:
@@ -64,7 +68,7 @@ def add_version(*, team: Team, user: User | None, filename: str, archive: TeamAr
 
 
 def check_quota(team: Team) -> None:
-    """Raises Refusal if the team must wait before its next upload."""
+    """Raise Refusal if the team must wait before its next upload."""
     if open_checks(team):
         raise Refusal(WAIT_FOR_CHECK)
     hour = timezone.now() - timedelta(hours=1)
@@ -80,7 +84,7 @@ def check_quota(team: Team) -> None:
 
 
 def open_checks(team: Team) -> bool:
-    """True while a check of this team waits or runs."""
+    """Return True if the team has a check that is queued or running."""
     unfinished = (WorkState.QUEUED, WorkState.RUNNING)
     return Check.objects.filter(
         agent__team=team, agent__state=AgentState.CHECKING, state__in=unfinished
@@ -88,7 +92,7 @@ def open_checks(team: Team) -> bool:
 
 
 def shown_filename(filename: str) -> str:
-    """The file's own name, without folders and without what cannot be printed."""
+    """Return the file's base name for display, with unprintable characters replaced."""
     name = re.split(r"[/\\]", filename)[-1]
     return "".join(c if c.isprintable() else "_" for c in name)[-100:] or "upload"
 

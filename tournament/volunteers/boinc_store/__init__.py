@@ -1,4 +1,7 @@
-"""The store of the BOINC project in the site's database (see `pymw_bridge.boinc.store`)."""
+"""The implementation of `pymw_bridge.boinc.store` on the site's database.
+
+Start reading at `DjangoStore` in `store`. `database` adapts its SQL to Django's connection.
+"""
 
 from __future__ import annotations
 

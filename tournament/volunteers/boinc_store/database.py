@@ -1,4 +1,4 @@
-"""The site's database as the store of the BOINC project wants it: SQLite, MariaDB or MySQL."""
+"""An adapter that runs the BOINC store's SQL on the site's SQLite, MariaDB or MySQL database."""
 
 from __future__ import annotations
 
@@ -51,18 +51,21 @@ _IN_MYSQL = {
     "INDEXED BY result_trusted_queue": "FORCE INDEX (result_trusted_queue)",
 }
 ADMITTED = f"(role = '{Role.INSTRUCTOR.value}' OR admitted = 1)"
-"""Whether a user who has not left, beside what is known of them as a volunteer, may compute."""
-_MOST = 1e300  # databases know no infinity
+"""SQL condition for an active user who may compute. Needs the user and volunteer tables joined."""
+_MOST = 1e300  # databases cannot store infinity
 
 
 class _Away(StoreUnavailable, OperationalError):
-    """To callers of the store it is away; to Django it is the error that it was, which tells
-    `transactions` whether a lock ended the transaction."""
+    """A database error that is both the store's StoreUnavailable and Django's OperationalError.
+
+    The original arguments are kept, so that `transactions` can detect whether a lock conflict ended
+    the transaction.
+    """
 
 
 @contextmanager
 def answering() -> Iterator[None]:
-    """Raises StoreUnavailable where Django raises its own errors."""
+    """Convert Django's operational and interface errors into StoreUnavailable."""
     try:
         yield
     except (OperationalError, InterfaceError) as error:
@@ -72,13 +75,13 @@ def answering() -> Iterator[None]:
 
 
 class SiteDatabase(Database):
-    """Django's connection of each thread."""
+    """The BOINC store's database interface, implemented on Django's per-thread connection."""
 
     taken = IntegrityError
 
     @cached_property
     def words(self) -> Mapping[str, str]:
-        """What the models call tables and columns, and how MySQL says things."""
+        """Text substitutions that adapt the store's SQL to Django's schema and to MySQL."""
         quoted = connection.ops.quote_name
         tables = {kind.__name__: model for kind, model in _MODELS.items()} | _OTHERS
         names = {name: name for kind in _MODELS for name in columns(kind)} | _COLUMNS
@@ -98,22 +101,22 @@ class SiteDatabase(Database):
 
     @property
     def in_transaction(self) -> bool:
-        """Whether this thread is inside a transaction."""
+        """True if this thread is inside a transaction."""
         return connection.in_atomic_block
 
     def atomically(self, work: Callable[[], T]) -> T:
-        """See `Database`."""
+        """Run `work` in a transaction, as described in `Database`."""
         with answering():
             return transactions.atomically(work)
 
     @contextmanager
     def cursor(self) -> Iterator[Any]:
-        """A cursor for one statement."""
+        """Yield a cursor for one statement."""
         with answering(), connection.cursor() as cursor:
             yield cursor
 
     def for_update(self, *, skip: bool = False) -> str:
-        """What makes a query lock the rows that it finds, on databases that lock rows."""
+        """Return the SQL clause that locks the selected rows, if the database has row locks."""
         super().for_update()
         if not connection.features.has_select_for_update:
             return ""
@@ -121,10 +124,13 @@ class SiteDatabase(Database):
         return f" {connection.ops.for_update_sql(skip_locked=skip)}"
 
     def place(self, number: int) -> None:
-        """Files are in the order of their numbers, which the database gives."""
+        """Return None, because a workunit's files are ordered by their database IDs."""
 
     def fitting(self, kind: type, name: str) -> Convert:
-        """What clients say must not make the database refuse a row."""
+        """Return a function that coerces any value into one that the column can store.
+
+        Values sent by clients must never make the database reject a row.
+        """
         found = {field.attname: field for field in _MODELS[kind]._meta.concrete_fields}
         field = found[_COLUMNS.get(name, name)]
         if isinstance(field, fields.ForeignKey):
@@ -137,8 +143,8 @@ class SiteDatabase(Database):
             return _finite
         if isinstance(field, fields.BooleanField):
             return bool
-        least, most = BaseDatabaseOperations.integer_field_ranges[field.get_internal_type()]
-        return lambda value: min(max(int(value), least), most)
+        minimum, maximum = BaseDatabaseOperations.integer_field_ranges[field.get_internal_type()]
+        return lambda value: min(max(int(value), minimum), maximum)
 
 
 def _plain(value: str) -> str:

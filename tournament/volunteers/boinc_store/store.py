@@ -1,4 +1,4 @@
-"""The store with the site's people and programs."""
+"""The BOINC store, connected to the site's users, devices and app versions."""
 
 from __future__ import annotations
 
@@ -25,7 +25,10 @@ _DEVICE = f"""
 
 
 class DjangoStore(Store):
-    """A `Store` in the site's database; any number of processes and threads may have one each."""
+    """A BOINC `Store` in the site's database.
+
+    Any number of processes and threads may each have one.
+    """
 
     _REMOVAL = (
         *Store._REMOVAL[:-1],
@@ -38,7 +41,7 @@ class DjangoStore(Store):
 
     @answering()
     def device(self, key: str) -> Device | None:
-        """The device of an account key; None if there is none or it was revoked."""
+        """Return the device for an account key, or None if the key is unknown or revoked."""
         number = account_keys.device_of_key(key)
         if number is None:
             return None
@@ -46,21 +49,21 @@ class DjangoStore(Store):
         for nonce, seen, created, owner, name, email, admitted, credit, courses in found:
             if account_keys.is_key_of(key, number=number, nonce=nonce):
                 _note_seen(number, _seconds(seen))
-                about = (owner, name, email, bool(admitted))
+                fields = (owner, name, email, bool(admitted))
                 batches = batches_for(owner) if courses > 1 else None
-                return Device(number, *about, _seconds(created), credit or 0.0, batches)
+                return Device(number, *fields, _seconds(created), credit or 0.0, batches)
         return None
 
     def _make_server_host(self) -> Host:
-        about = {"domain_name": "this server", "trusted": True}
-        row, _ = models.Host.objects.get_or_create(server=True, defaults=about)
+        fields = {"domain_name": "this server", "trusted": True}
+        row, _ = models.Host.objects.get_or_create(server=True, defaults=fields)
         return self.hosts([row.pk])[row.pk]
 
     def _publish(self, version: AppVersion) -> int:
-        about = asdict(version)
-        del about["id"]
-        files = about.pop("files")
-        row = models.AppVersion.objects.create(**about)
+        fields = asdict(version)
+        del fields["id"]
+        files = fields.pop("files")
+        row = models.AppVersion.objects.create(**fields)
         models.AppFile.objects.bulk_create(
             models.AppFile(app_version=row, **file) for file in files
         )
@@ -68,7 +71,7 @@ class DjangoStore(Store):
 
 
 def _seconds(date: Any) -> float:
-    """A date as the database gives it, in seconds since the epoch; 0 = never."""
+    """Convert a raw database datetime to seconds since the epoch, or to 0 if it is NULL."""
     operations: Any = connection.ops
     found = operations.convert_datetimefield_value(date, None, connection)
     return found.timestamp() if found else 0.0

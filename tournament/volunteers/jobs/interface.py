@@ -1,6 +1,6 @@
-"""The PyMW interface that brings jobs to hosts, and to this server what is not for hosts.
+"""The PyMW interface that sends jobs to volunteer hosts and plays the rest on this server.
 
-Which hosts computed what counts.
+This module also looks up which hosts computed a job's accepted result.
 """
 
 from __future__ import annotations
@@ -38,26 +38,27 @@ VOLUNTEER_INTERFACES = ("boinc", "fallback")
 
 
 def volunteer_interface(name: str, *, workers: int, checker: Validator) -> BoincInterface:
-    """The interface of a site with volunteers: `workers` processes compute on this server.
+    """Create the PyMW interface for a site with volunteers and `workers` local processes.
 
-    What may be computed here only, or what no published program plays, goes straight to them. With
-    "fallback" they also take jobs that no host takes for VOLUNTEER_PATIENCE seconds; with "boinc"
-    only those that hosts have failed, or missed, too often.
+    The local processes immediately take jobs that must stay on this server or that no published
+    program can play. If `name` is "fallback", they also take jobs that no host accepts within
+    `VOLUNTEER_PATIENCE` seconds. If `name` is "boinc", the only other jobs they take are those that
+    hosts have failed or missed too often.
     """
     cancel_unwanted()
-    patience = float(settings.VOLUNTEER_PATIENCE) if name == "fallback" else math.inf
-    here = resources(MatchJudge(checker))
-    return BoincInterface(workers, project=here, terms=_terms, patience=patience)
+    timeout = float(settings.VOLUNTEER_PATIENCE) if name == "fallback" else math.inf
+    site_resources = resources(MatchJudge(checker))
+    return BoincInterface(workers, project=site_resources, terms=_terms, patience=timeout)
 
 
 def _terms(tasks: Sequence[Task]) -> list[Terms | None]:
-    """Those of the jobs; what no published program plays is for this server only."""
+    """Return each task's workunit terms, or None if only this server may or can play the task."""
     playable = project.playable_apps()
-    return [one if one and one.app_name in playable else None for one in terms_of(tasks)]
+    return [terms if terms and terms.app_name in playable else None for terms in terms_of(tasks)]
 
 
 def resources(judge: MatchJudge) -> Resources:
-    """This site as a project whose validator is `judge`."""
+    """Return the site's BOINC storage, settings and callbacks, with `judge` as the validator."""
     return Resources(
         store=DjangoStore(),
         settings=project.project_settings(),
@@ -84,14 +85,19 @@ def _admitted(owners: Collection[int]) -> set[int]:
 
 
 def _delete(file: rows.InputFile | Path) -> None:
-    """Outputs have been assimilated; input files are the site's own, kept by their content."""
+    """Delete an output file whose result has been stored.
+
+    Input files are kept, because they belong to the site's content-addressed file store.
+    """
     if isinstance(file, Path):
         discard(file)
 
 
 def computed_by(task_key: str) -> list[int]:
-    """The numbers of the hosts that agree on the canonical result of a task; empty if no host
-    computed it but the server's own master."""
+    """Return the IDs of the hosts that agree on a task's canonical (accepted) result.
+
+    The list is empty if the master computed the task itself, without any host.
+    """
     workunit = Workunit.objects.filter(key=task_key).exclude(canonical=0).order_by("-pk").first()
     if workunit is None:
         return []

@@ -1,4 +1,4 @@
-"""The PyMW interface that brings jobs to an official BOINC project, and home what is not for it."""
+"""The PyMW interface that sends jobs to an external project on an official BOINC server."""
 
 from __future__ import annotations
 
@@ -20,11 +20,13 @@ from .validator import outcome
 
 
 def official_interface(*, workers: int, nice: int, checker: Validator) -> FallbackInterface:
-    """Hosts of a project that is not ours, and `workers` processes here for what is not for them.
+    """Create the interface to the external BOINC project, with `workers` local fallback processes.
 
-    They are believed as strangers are: VOLUNTEER_QUORUM of them must agree, and whatever charges a
-    team with a fault is played here. So is what nobody takes for VOLUNTEER_PATIENCE seconds. Raises
-    InterfaceException if the project takes no jobs from us.
+    The project's hosts are untrusted, so `VOLUNTEER_QUORUM` of them must agree, and a job whose
+    result blames a team for a fault is re-run on this server. This server also plays jobs that may
+    not leave it, and jobs that no host accepts within `VOLUNTEER_PATIENCE` seconds.
+
+    Raise InterfaceException if the project does not accept jobs from this site.
     """
     hosts = OfficialInterface(
         project=settings.PYMW_OFFICIAL_PROJECT,

@@ -1,4 +1,7 @@
-"""What an output file of a job is evidence of. Runs in a checking process: the file is hostile."""
+"""Validation of the output file that a volunteer host returns for a job.
+
+The file is untrusted, so this code runs in a separate validation process.
+"""
 
 from __future__ import annotations
 
@@ -13,25 +16,30 @@ from pymw_bridge.boinc.documents import read_output
 from pymw_bridge.boinc.validation.output_check import Finding
 from pymw_bridge.errors import CodecError
 
-# Three matches as long as they may be, in which both teams print and draw as much as is kept, come
-# to some 14 MB. Reading and comparing them takes some 80 MB of memory.
+# Three maximum-length matches, in which both teams print and draw as much as is stored, take about
+# 14 MB. Reading and comparing them needs about 80 MB of memory.
 MOST_BYTES = 16_000_000
 _VERSIONS = ("engine_version", "rules_version", "backend", "runtime")
 _MATCH_EVIDENCE = ("evidence_digest", "digest", "score", "winner", "end", "faults", "fuel")
 
 
 def finding_of(spec: Mapping[str, Any], path: Path) -> Finding:
-    """Holds the output file of a job against the job's own spec; see `finding_in`. OSError is this
-    machine's, and no host's fault."""
+    """Read a job's output file and validate it with `validate_output`.
+
+    An OSError propagates, because it is a problem of this server and not of the host.
+    """
     return finding_in(spec, path.read_bytes())
 
 
 def finding_in(spec: Mapping[str, Any], output: bytes) -> Finding:
-    """Holds the output of a job against the job's own spec. Never raises for what is in there;
-    MemoryError is this machine's, and no host's fault.
+    """Validate a host's output against the job's spec.
 
-    A result that was played by other versions, or not at all, is refused. One that says what
-    cannot be is forged: a host that plays matches has no way to come to it.
+    A result that reports an error, or was played with the wrong versions, is rejected. An
+    impossible result is also marked as forged, because a host that really plays the matches cannot
+    produce it.
+
+    Invalid content never raises an exception. A MemoryError propagates, because it is a problem of
+    this server and not of the host.
     """
     try:
         document = read_output(output, MOST_BYTES)
@@ -65,10 +73,10 @@ def _finding(spec: Mapping[str, Any], result: Any) -> Finding:
 
 
 def job_result_digest(result: Mapping[str, Any]) -> str:
-    """SHA-256 (hex) of all that hosts must agree on: everything but wall times.
+    """Return the SHA-256 hex digest of the parts of a result that hosts must agree on.
 
-    What agents print is in it too: authors get to read it, so nobody may make it up. `result` must
-    have passed `check_result`.
+    Wall-clock times are excluded. The agents' printed output is included, because their authors
+    read it and a host must not be able to forge it. `result` must have passed `check_result`.
     """
     content = [_of_match(match) for match in result["matches"]]
     return hashlib.sha256(canonical_json(content)).hexdigest()
@@ -80,15 +88,16 @@ def _of_match(match: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _as_played(log: Mapping[str, Any]) -> dict[str, Any]:
-    """Without the hint to a fault: programs of several releases word it differently.
+    """Return the log with its fault hint blanked, because releases word hints differently.
 
-    Nobody can make one up: what blames a team counts as this server or a trusted host tells it.
+    A host still cannot forge a hint, because a result that blames a team is accepted only from this
+    server or a trusted host.
     """
     fault = log["fault"]
     return {**log, "fault": fault and {**fault, "hint": ""}}
 
 
 def _of_log(log: Mapping[str, Any]) -> dict[str, Any]:
-    told = {name: value for name, value in log.items() if name != "seconds"}
+    fields = {name: value for name, value in log.items() if name != "seconds"}
     warnings = [{"agent": each["agent"], "move": each["move"]} for each in log["warnings"]]
-    return {**told, "warnings": warnings}
+    return {**fields, "warnings": warnings}

@@ -1,4 +1,4 @@
-"""On which terms jobs go to hosts: who may compute them, and what that takes."""
+"""The terms of a job's BOINC workunit: which hosts may compute it, and its resource limits."""
 
 from __future__ import annotations
 
@@ -23,15 +23,18 @@ from tournament.domain.tournaments.models import ComputedBy, Job, Tournament
 from tournament.domain.tournaments.states import JobState
 from tournament.volunteers.project import APPS
 
-MEMORY = 1.0e9  # two guests, the image's code, the worker itself
+MEMORY = 1.0e9  # bytes for two sandboxed guests, the image's code and the volunteer app
 DISK = 1.0e9
 MOST_OUTPUT = 16_000_000
 SHORTEST, LONGEST = 5.0, 3600.0
-DEADLINE_FACTOR = 20.0  # hosts pause, and have other projects
+DEADLINE_FACTOR = 20.0  # hosts may pause or work for other projects
 
 
 def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
-    """The terms of these jobs, in their order; None: this server only. Four queries."""
+    """Return the workunit terms for each task, in the same order. Takes four queries.
+
+    An item is None if only this server may compute the task.
+    """
     jobs = _jobs([task.call.args[0]["job"] for task in tasks])
     members = _members(jobs.values())
     seconds = _seconds({job.tournament for job in jobs.values()})
@@ -43,11 +46,12 @@ def terms_of(tasks: Sequence[Task]) -> list[Terms | None]:
 
 
 def reach_of(tournament: Tournament, now: datetime) -> Reach | None:
-    """Which hosts may compute a tournament's jobs that go out now; None: no host at all."""
+    """Return the kind of hosts that may compute the tournament's jobs, or None for no hosts."""
     if tournament.backend != METERED_BACKEND or tournament.computed_by == ComputedBy.SERVER:
         return None
     if (tournament.computed_by == ComputedBy.PROJECT) is not to_project():
-        return None  # who chose the one has not read what the other means
+        # choosing the site's volunteers is not consent to an external project, or vice versa
+        return None
     if tournament.computed_by == ComputedBy.DEADLINE:
         closes = tournament.submissions_close_at
         return Reach.VOLUNTEERS if closes is not None and end_of(closes) < now else Reach.TRUSTED
@@ -68,10 +72,10 @@ def _terms(
         reach = Reach.TRUSTED
     estimate = seconds.get(job.tournament_id) or _guess(spec)
     estimate = min(LONGEST, max(SHORTEST, estimate))
-    own = _parties(job, members)
+    excluded = _parties(job, members)
     return Terms(
         reach=reach,
-        excluded=tuple(sorted(own)),
+        excluded=tuple(sorted(excluded)),
         delay_bound=max(settings.VOLUNTEER_DEADLINE, DEADLINE_FACTOR * estimate),
         seconds_estimate=estimate,
         memory_bound=MEMORY,
@@ -87,7 +91,10 @@ def _terms(
 
 
 def _parties(job: Job, members: dict[int, set[int]]) -> set[int]:
-    """Whose hosts must not play it: who is in one of the teams, and who uploaded their agents."""
+    """Return the IDs of the users whose hosts must not compute the job.
+
+    These are the members of both teams and the uploaders of both submissions.
+    """
     entries = (job.first, job.second)
     uploaders = (entry.agent.uploaded_by_id for entry in entries)
     authors = {uploader for uploader in uploaders if uploader is not None}
@@ -103,7 +110,7 @@ def _jobs(keys: Sequence[str]) -> dict[str, Job]:
 
 
 def _members(jobs: Collection[Job]) -> dict[int, set[int]]:
-    """By team, the people in it."""
+    """Return a dict from team ID to the user IDs of its members, for all teams in these jobs."""
     teams = {team for job in jobs for team in (job.first.team_id, job.second.team_id)}
     members: dict[int, set[int]] = {}
     rows = Membership.objects.filter(team__in=teams).values_list("team", "user")
@@ -113,7 +120,7 @@ def _members(jobs: Collection[Job]) -> dict[int, set[int]]:
 
 
 def _seconds(tournaments: Collection[Tournament]) -> dict[int, float]:
-    """By tournament, how long its jobs took so far, in seconds of one core."""
+    """Return a dict from tournament ID to the mean duration of its jobs so far, in core-seconds."""
     done = Job.objects.filter(tournament__in=tournaments, state=JobState.DONE)
     means = done.order_by().values("tournament").annotate(mean=Avg("seconds"))
     return {row["tournament"]: row["mean"] for row in means if row["mean"]}

@@ -1,4 +1,4 @@
-"""The validator's eyes: outputs are held against their jobs, in the checking processes."""
+"""The BOINC project's output validator, which checks hosts' outputs in separate processes."""
 
 from __future__ import annotations
 
@@ -17,20 +17,20 @@ from .output_check import finding_of
 
 _GONE = Finding(problem="The job no longer exists.")
 _TOO_SLOW = Finding(problem="Validating the result took too long.")
-# Whoever stops that process, its host is not to be called a liar for it.
+# Not marked as forged, because the host may not be the cause of the crash.
 _DEADLY = Finding(problem="The validation process crashed while checking this result.")
 
 Examined = tuple[Workunit, Result, Path]
 
 
 class MatchJudge:
-    """Has outputs of `play_job` held against the specs of the jobs whose keys they have."""
+    """The validator that checks each `play_job` output against the spec of its workunit's job."""
 
     def __init__(self, checker: Validator) -> None:
         self._checker = checker
 
     def examine(self, jobs: Sequence[Examined]) -> list[Finding]:
-        """See `pymw_bridge.boinc.validation.output_check.Judge`."""
+        """Validate each output. Implements `pymw_bridge.boinc.validation.output_check.Judge`."""
         specs = _specs({workunit.key for workunit, _, _ in jobs})
         checks = [
             self._checker.run(finding_of, specs[workunit.key], path)
@@ -42,7 +42,7 @@ class MatchJudge:
 
 
 def outcome(check: Future[Finding]) -> Finding:
-    """What a checking process finds, or what became of it."""
+    """Wait for a validation and return its finding. A timeout or crash also becomes a finding."""
     try:
         return check.result()
     except TimeoutError:
@@ -52,9 +52,10 @@ def outcome(check: Future[Finding]) -> Finding:
 
 
 def _specs(keys: Collection[str]) -> dict[str, Any]:
-    """The specs of the jobs that these tasks are for, by the keys of the tasks.
+    """Return a dict from task key to job spec, omitting tasks whose job no longer exists.
 
-    A job keeps its spec when it is played again: what hosts computed for it before is no worse.
+    The generation in a task key is ignored. A requeued job keeps its spec, so outputs computed
+    earlier are still valid.
     """
     job_of = {key: key.rpartition("#")[0] for key in keys}
     jobs = Job.objects.filter(key__in=set(job_of.values()))

@@ -1,4 +1,4 @@
-"""Whoever was admitted is admitted to the first course."""
+"""Admit every previously admitted volunteer to the first course."""
 
 from typing import Any
 

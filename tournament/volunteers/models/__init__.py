@@ -1,7 +1,8 @@
-"""What the BOINC project remembers; `boinc_store` is the only code that changes results.
+"""The BOINC project's models. Start reading at `workunits`.
 
-Fields have the names and units of `pymw_bridge.boinc.rows`: times that BOINC deals in are seconds
-since the epoch, 0 = never. What only the site knows has dates, as everywhere on the site.
+Only `boinc_store` changes results. Fields have the names and units of `pymw_bridge.boinc.rows`, so
+BOINC's times are seconds since the epoch, with 0 meaning never. Times that only the site uses are
+ordinary datetimes.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Who did what to volunteers, hosts and workunits."""
+"""The model for the BOINC project's activity log."""
 
 from __future__ import annotations
 
@@ -12,9 +12,10 @@ from .workunits import Workunit
 
 
 class ProjectEvent(models.Model):
-    """Who did what to volunteers, hosts and workunits; rows are only ever added.
+    """An entry in the append-only log of actions on volunteers, hosts and workunits.
 
-    No actor = the site itself. Events of one tournament are in its own list (AuditEvent).
+    `actor` is None for automatic actions. Events that concern a single tournament are stored as
+    `AuditEvent` rows instead.
     """
 
     at = models.DateTimeField(default=timezone.now, editable=False)

@@ -1,4 +1,4 @@
-"""Lengths and fields that several tables of the project have."""
+"""Length limits and field factories shared by the BOINC project's models."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ MAX_PROBLEM = 500
 
 
 def text(longest: int = MAX_TEXT) -> models.CharField[str, str]:
-    """A text that may be empty."""
+    """Return a `CharField` that may be blank and defaults to the empty string."""
     return models.CharField(max_length=longest, blank=True, default="")
 
 
 def state(choices: type[models.IntegerChoices], default: int) -> models.PositiveSmallIntegerField:
-    """One of BOINC's states, by its number."""
+    """Return a field that stores a BOINC state as its number."""
     return models.PositiveSmallIntegerField(choices=choices.choices, default=default)

@@ -1,4 +1,4 @@
-"""Computers that compute for the project."""
+"""The model for hosts, the computers that run jobs for the BOINC project."""
 
 from __future__ import annotations
 
@@ -12,7 +12,10 @@ from .releases import TAB
 
 
 class Host(models.Model):
-    """A computer, as its client describes it and as it has behaved; without user: this server."""
+    """A computer that runs jobs, with the hardware that its client reports and its track record.
+
+    The host without a user represents this server.
+    """
 
     user = models.ForeignKey(
         settings.AUTH_USER_MODEL, on_delete=models.PROTECT, null=True, related_name="hosts"
@@ -72,5 +75,5 @@ class Host(models.Model):
 
     @property
     def is_tab(self) -> bool:
-        """Whether it is a browser, which has no version of BOINC and does not know its memory."""
+        """True if the host is a browser tab, which reports no BOINC version or memory size."""
         return self.platform == TAB

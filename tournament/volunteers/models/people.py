@@ -1,4 +1,4 @@
-"""People who give computing time, and the keys by which their computers attach."""
+"""Models for volunteers and for the account keys that their computers attach with."""
 
 from __future__ import annotations
 
@@ -9,22 +9,23 @@ from django.utils import timezone
 MAX_DEVICE_NAME = 40
 FOR_TABS = "Browser tabs"
 BY_EMAIL = "Attached by e-mail"
-"""The name of the key that clients get for an e-mail address and the BOINC password."""
+"""The name of the device that is used for clients that attach by email address and password."""
 NONCE = 32
 
 
 class Volunteer(models.Model):
-    """A person in the part of somebody who gives computing time; made when first needed.
+    """The volunteer profile of a user who donates computing time, created on first use.
 
-    `admitted`: by any of the `courses`. Instructors need no admission to their own.
-    `nonce` makes the password for attaching by e-mail (see `keys`).
+    `admitted` is true if at least one of `courses` has admitted the user. Instructors need no
+    admission to their own courses. The password for attaching by email is derived from `nonce` (see
+    `account_keys`).
     """
 
     user = models.OneToOneField(
         settings.AUTH_USER_MODEL, on_delete=models.CASCADE, related_name="volunteer"
     )
     admitted = models.BooleanField(default=False)
-    # Without a constraint, so that a new row locks no course.
+    # There is no foreign key constraint, so that inserting a row does not lock the course.
     courses = models.ManyToManyField("courses.Course", related_name="+", db_constraint=False)
     admitted_by = models.ForeignKey(
         settings.AUTH_USER_MODEL, on_delete=models.PROTECT, null=True, related_name="+"
@@ -44,14 +45,14 @@ class Volunteer(models.Model):
 
     @property
     def is_admitted(self) -> bool:
-        """Whether this person's hosts get work; needs `user`."""
+        """True if this volunteer's hosts may receive work. Accesses the related `user`."""
         return self.admitted or self.user.is_instructor
 
 
 class Device(models.Model):
-    """A revocable account key, by which one or more computers of a person attach.
+    """A revocable account key that one or more of a user's computers attach with.
 
-    The key is made from the number, the nonce and the site's secret (see `keys`).
+    The key is derived from the primary key, the nonce and the site's secret (see `account_keys`).
     """
 
     user = models.ForeignKey(
@@ -71,10 +72,13 @@ class Device(models.Model):
 
     @property
     def is_by_email(self) -> bool:
-        """Whether it stands for all computers that attached by e-mail address."""
+        """True if this device is shared by the user's computers that attached by email."""
         return self.name == BY_EMAIL
 
     @property
     def label(self) -> str:
-        """Return the name to display. BY_EMAIL is stored in existing rows, so it cannot change."""
+        """The name to display.
+
+        `BY_EMAIL` is stored in existing rows, so that constant cannot change.
+        """
         return "Attached by email" if self.is_by_email else self.name

@@ -1,4 +1,4 @@
-"""The programs that hosts run: versions of apps, and their signed files."""
+"""Models for the published versions of the volunteer app and their signed files."""
 
 from __future__ import annotations
 
@@ -10,17 +10,20 @@ from pymw_bridge.boinc.rows import number_text
 from .fields import MAX_TEXT, text
 
 TAB = "wasm32-browser"
-"""The platform of a browser's tab. Its program is the site's own script: a version has no files."""
+"""The BOINC platform of browser tabs.
+
+Tabs run the site's JavaScript, so their app version has no files.
+"""
 
 
 class Versions(models.QuerySet["AppVersion"]):
     def workers(self) -> Versions:
-        """Those that were published for BOINC's own clients, and are still sent."""
+        """Return the non-deprecated versions for BOINC clients, excluding browser tabs."""
         return self.filter(deprecated=False).exclude(platform=TAB)
 
 
 class AppVersion(models.Model):
-    """A signed program for one platform; `number` 102 means 1.02."""
+    """A signed version of the volunteer app for one platform. `number` 102 means version 1.02."""
 
     app_name = models.CharField(max_length=80)
     friendly_name = models.CharField(max_length=120)
@@ -45,7 +48,7 @@ class AppVersion(models.Model):
 
 
 class AppFile(models.Model):
-    """A file of an app version, with its signature by the project's private key."""
+    """A file of an app version, with a signature made with the project's private key."""
 
     app_version = models.ForeignKey(AppVersion, on_delete=models.CASCADE, related_name="files")
     name = models.CharField(max_length=MAX_TEXT)

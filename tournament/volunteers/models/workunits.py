@@ -1,4 +1,4 @@
-"""What is to be computed, what that needs, and the attempts at it."""
+"""Models for BOINC workunits, their input files and their results."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from .releases import AppVersion
 
 
 class Workunit(models.Model):
-    """One task on its way through hosts; `canonical` is the id of the result that counts."""
+    """A BOINC workunit, one task for hosts to compute. `canonical` is the accepted result's ID."""
 
     name = models.CharField(max_length=120, unique=True)
     key = models.CharField(max_length=MAX_KEY, db_index=True)
@@ -81,7 +81,7 @@ class Workunit(models.Model):
 
 
 class WorkunitFile(models.Model):
-    """A file that a workunit needs; `name` means this content for ever."""
+    """An input file of a workunit. A given `name` always refers to the same content."""
 
     workunit = models.ForeignKey(Workunit, on_delete=models.CASCADE, related_name="files")
     name = models.CharField(max_length=MAX_TEXT, db_index=True)
@@ -100,7 +100,7 @@ class WorkunitFile(models.Model):
 
 
 class Result(models.Model):
-    """One attempt of one host at a workunit; `user` is the host's owner, None = this server."""
+    """One host's attempt at a workunit. `user` is the host's owner, or None for this server."""
 
     name = models.CharField(max_length=140, unique=True)
     workunit = models.ForeignKey(Workunit, on_delete=models.CASCADE, related_name="results")
@@ -144,7 +144,7 @@ class Result(models.Model):
     class Meta:
         ordering = ["pk"]
         indexes = [
-            # The queue of trusted hosts, that of all others, and what only trusted hosts may take.
+            # The queues for trusted hosts, for all other hosts, and for trusted-only results.
             models.Index(
                 fields=["server_state", "-priority", "created", "id"], name="result_queue"
             ),

@@ -1,1 +1,4 @@
-"""What changes volunteers, their devices and hosts, and what people decide about workunits."""
+"""Operations that change volunteers, devices, hosts, workunits and app releases.
+
+Each module covers one subject. Start reading at `people` for admission, or at `hosts` for trust.
+"""

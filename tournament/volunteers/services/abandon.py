@@ -1,4 +1,4 @@
-"""Results that nobody waits for any longer."""
+"""Abandoning results that hosts are still computing, so that other hosts get the work."""
 
 from __future__ import annotations
 
@@ -14,26 +14,30 @@ from tournament.volunteers.states import Outcome, ServerState
 
 
 def hold_hosts(**which: Any) -> None:
-    """Until the end of the transaction these hosts get nothing: what they are getting at this
-    moment is found after this, and they hear only afterwards what has changed. Call it first."""
+    """Lock the matching hosts, so that they receive no work until the transaction ends.
+
+    Call this first in the transaction. Work that is being assigned concurrently is then visible to
+    later queries, and the hosts learn of any change only after the commit.
+    """
     hold(Host.objects.filter(**which))
 
 
 def give_up_results(*conditions: Q, **which: Any) -> int:
-    """Takes results in progress from their hosts, so that others get their workunits.
+    """Abandon the matching results in progress, and return their number.
 
-    Returns how many. No host is blamed for it; a report that still comes is read like every late
-    one. Locks workunits before their results, as everybody does.
+    Their workunits go to other hosts, and no host is penalised. A report that still arrives is
+    treated like any other late report. Workunits are locked before their results, following the
+    usual lock order.
     """
     now = time.time()
-    going_on = Result.objects.filter(server_state=ServerState.IN_PROGRESS, deadline__gt=now)
-    mine = going_on.filter(*conditions, **which)
-    numbers = dict(mine.order_by("pk").values_list("pk", "workunit"))
-    DjangoStore().wake(set(numbers.values()), now=now)
-    Result.objects.filter(pk__in=numbers, server_state=ServerState.IN_PROGRESS).update(
+    in_progress = Result.objects.filter(server_state=ServerState.IN_PROGRESS, deadline__gt=now)
+    matching = in_progress.filter(*conditions, **which)
+    workunit_ids = dict(matching.order_by("pk").values_list("pk", "workunit"))
+    DjangoStore().wake(set(workunit_ids.values()), now=now)
+    Result.objects.filter(pk__in=workunit_ids, server_state=ServerState.IN_PROGRESS).update(
         server_state=ServerState.OVER,
         outcome=Outcome.CLIENT_DETACHED,
         deadline=now,
         received=now,
     )
-    return len(numbers)
+    return len(workunit_ids)

@@ -1,4 +1,4 @@
-"""People who become a party to jobs that are out already."""
+"""Excluding a user's hosts from existing workunits, for example after the user joins a team."""
 
 from __future__ import annotations
 
@@ -16,22 +16,29 @@ from .abandon import give_up_results
 
 @transaction.atomic
 def keep_from_own_jobs(*, user: User, team: Team) -> int:
-    """Hosts of a new member of a team get none of its jobs any more, and what they have of them
-    counts for nothing; returns how many workunits that are."""
+    """Exclude a new team member's hosts from the team's unfinished jobs.
+
+    Results that those hosts already have for these jobs do not count. Return the number of
+    workunits affected.
+    """
     plays = Q(first__team=team) | Q(second__team=team)
     jobs = Job.objects.filter(plays, state__in=OPEN_JOB_STATES)
     return keep_from(user, Workunit.objects.filter(label__in=jobs.values("key")))
 
 
 def keep_from(user: User, workunits: QuerySet[Workunit]) -> int:
-    """The same for those of these workunits that are not decided."""
-    open_ones = workunits.filter(canonical=0, error_mask=0)
-    # Found first, and locked by their numbers: a locking search locks whatever it looks at.
-    numbers = list(open_ones.values_list("pk", flat=True))
-    locked = Workunit.objects.select_for_update().filter(pk__in=numbers).order_by("pk")
-    own = [unit for unit in locked if user.pk not in unit.excluded]
-    for unit in own:
+    """Exclude the user's hosts from those of the given workunits that are still undecided.
+
+    The hosts' results in progress are abandoned. Return the number of workunits affected.
+    """
+    undecided = workunits.filter(canonical=0, error_mask=0)
+    # Find the rows first and lock them by ID, because a locking query locks every row that it
+    # scans.
+    ids = list(undecided.values_list("pk", flat=True))
+    locked = Workunit.objects.select_for_update().filter(pk__in=ids).order_by("pk")
+    affected = [unit for unit in locked if user.pk not in unit.excluded]
+    for unit in affected:
         unit.excluded = sorted({*unit.excluded, user.pk})
-    Workunit.objects.bulk_update(own, ["excluded"], batch_size=500)
-    give_up_results(user=user, workunit__in=[unit.pk for unit in own])
-    return len(own)
+    Workunit.objects.bulk_update(affected, ["excluded"], batch_size=500)
+    give_up_results(user=user, workunit__in=[unit.pk for unit in affected])
+    return len(affected)

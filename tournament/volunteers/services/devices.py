@@ -1,4 +1,4 @@
-"""Account keys: one for each device, each can be revoked."""
+"""Creating and revoking devices, each of which has its own BOINC account key."""
 
 from __future__ import annotations
 
@@ -18,11 +18,15 @@ MAX_DEVICES = 20
 
 
 class TooManyDevices(Exception):
-    """A person has as many valid keys as can be; `str()` says what to do."""
+    """The user already has the maximum number of active keys. `str()` is a message for the user."""
 
 
 def create_device(*, user: User, name: str) -> Device:
-    """A new account key. Raises ValidationError for a bad name, TooManyDevices."""
+    """Create a device with a new account key.
+
+    Raise ValidationError if the name is invalid, or TooManyDevices if the user has reached the
+    limit.
+    """
     name = clean_title(name, longest=MAX_DEVICE_NAME)
     with transaction.atomic():
         User.objects.select_for_update().get(pk=user.pk)
@@ -35,7 +39,7 @@ def create_device(*, user: User, name: str) -> Device:
 
 
 def revoke_device(*, device: Device) -> None:
-    """The key opens nothing any more; what its computers were given goes to others at once."""
+    """Revoke the device's account key and immediately reassign its hosts' work."""
 
     def revoke() -> None:
         hold_hosts(device=device.pk)
@@ -48,12 +52,12 @@ def revoke_device(*, device: Device) -> None:
 
 
 def device_for_email(*, user: User) -> Device:
-    """The device whose key somebody gets who attaches by e-mail address; made when needed."""
+    """Get or create the device for the user's clients that attach by email address."""
     return _named(user, BY_EMAIL)
 
 
 def device_for_tabs(*, user: User) -> Device:
-    """The device whose key all of somebody's browsers compute with; made when needed."""
+    """Get or create the device that all of the user's browser tabs share."""
     return _named(user, FOR_TABS)
 
 

@@ -1,4 +1,4 @@
-"""Trust in hosts: an instructor's word, and what follows when a host is believed no more."""
+"""Trusting, blocking and restoring hosts, including re-running the jobs of a blocked host."""
 
 from __future__ import annotations
 
@@ -27,11 +27,14 @@ ON_THE_WAY = (*OPEN_JOB_STATES, JobState.DONE)
 
 
 class CannotTrust(Exception):
-    """This host cannot be trusted as it is; `str()` says what to do first."""
+    """The host's trust cannot be changed as requested. `str()` is a message for the user."""
 
 
 def trust(*, host: Host, actor: Actor) -> None:
-    """From now on one result of this host can be enough. Raises CannotTrust."""
+    """Mark a host as trusted, so that its results can be accepted without a second result.
+
+    Raise CannotTrust if the host is blocked.
+    """
 
     def change() -> None:
         row = _locked(host)
@@ -45,24 +48,29 @@ def trust(*, host: Host, actor: Actor) -> None:
 
 
 def untrust(*, host: Host, actor: Actor) -> None:
-    """From now on results of this host need others that agree; what it gave stays."""
+    """Revoke a host's trust, so that its future results need confirmation by other hosts.
+
+    Results that have already been accepted remain valid.
+    """
 
     def change() -> None:
         row = _locked(host)
         if row.trusted and not row.is_server:
             _save(row, trusted=False)
-            # It may not have the former any more, and its word would not settle the latter.
+            # The host may no longer compute work restricted to trusted hosts, and it can no longer
+            # provide a trusted confirmation.
             give_up_results(Q(reach=Reach.TRUSTED) | Q(for_trusted=True), host=row.pk)
-            sentence = f"Revoked trust in {row}."
-            record(action="untrust", sentence=sentence, actor=actor, host=row)
+            message = f"Revoked trust in {row}."
+            record(action="untrust", sentence=message, actor=actor, host=row)
 
     atomically(change)
 
 
 def distrust(*, host: Host, reason: str, actor: Actor) -> int:
-    """Nothing of this host counts any more; returns how many jobs are played again.
+    """Block a host, and requeue its jobs that too few other hosts have confirmed.
 
-    These are the jobs that too few others confirm. Raises CannotTrust for this server.
+    None of the host's results count afterwards. Return the number of requeued jobs. Raise
+    CannotTrust if the host is this server.
     """
     store = DjangoStore()
 
@@ -82,14 +90,16 @@ def distrust(*, host: Host, reason: str, actor: Actor) -> int:
 def after_distrust(
     *, host: Host, reason: str, unconfirmed: Iterable[Workunit], actor: Actor = None
 ) -> int:
-    """Gives up what a distrusted host is computing, plays the jobs of these workunits again and
-    writes it down; returns how many."""
+    """Abandon a blocked host's work, requeue the jobs of `unconfirmed`, and log the event.
+
+    Return the number of requeued jobs.
+    """
     give_up_results(host=host.pk)
     jobs = _jobs({workunit.key for workunit in unconfirmed})
-    again = [job for job in jobs if _play_again(job, host, actor)]
-    sentence = f"Blocked {host}: {reason.rstrip('.')}. {describe_reruns(len(again))}"
-    record(action="distrust", sentence=sentence, actor=actor, host=host)
-    return len(again)
+    requeued = [job for job in jobs if _play_again(job, host, actor)]
+    message = f"Blocked {host}: {reason.rstrip('.')}. {describe_reruns(len(requeued))}"
+    record(action="distrust", sentence=message, actor=actor, host=host)
+    return len(requeued)
 
 
 def describe_reruns(jobs: int) -> str:
@@ -97,7 +107,7 @@ def describe_reruns(jobs: int) -> str:
 
 
 def restore(*, host: Host, actor: Actor) -> None:
-    """Forgives a distrusted host: its results count again, if others agree with them."""
+    """Unblock a host, so that its results count again if other hosts confirm them."""
 
     def change() -> None:
         row = _locked(host)
@@ -109,14 +119,15 @@ def restore(*, host: Host, actor: Actor) -> None:
 
 
 def _jobs(task_keys: set[str]) -> list[Job]:
-    """The jobs that these tasks were for, with their tournaments locked.
+    """Return the jobs that these task keys belong to, and lock their tournaments.
 
-    Also those that are not done yet: what these workunits came to may be on its way to them.
+    Unfinished jobs are included, because a workunit's result may be just about to be stored.
     """
     keys = {key.rpartition("#")[0] for key in task_keys}
     jobs = Job.objects.filter(key__in=keys, state__in=ON_THE_WAY).select_related("tournament")
     found = [job for job in jobs.order_by("tournament", "pk") if job.task_key in task_keys]
-    # All of them now: what the first comes to is kept before the second is changed.
+    # Lock all the tournaments up front. Otherwise the first tournament's totals would be stored
+    # before the second tournament is locked.
     concerned = Tournament.objects.filter(pk__in={job.tournament_id for job in found})
     hold(concerned)
     return found
@@ -127,7 +138,7 @@ def _play_again(job: Job, host: Host, actor: Actor) -> bool:
     why = f"{host} had computed this pairing and is now blocked."
     try:
         play_afresh(job=job, actor=actor, why=why)
-    except IllegalTransition:  # its tournament was cancelled: nothing is played any more
+    except IllegalTransition:  # the tournament was cancelled, so its jobs are not played again
         return False
     return True
 

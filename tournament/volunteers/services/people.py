@@ -1,4 +1,4 @@
-"""Who gives computing time: admission, names in the public table, passwords for BOINC."""
+"""Admitting volunteers, and managing their public name and BOINC password."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ from .conflicts import keep_from
 
 
 def volunteer_of(*, user: User) -> Volunteer:
-    """This person as a volunteer; admitted from the start who signed up with an invitation code."""
+    """Get or create the user's volunteer profile.
+
+    A user who signed up with an invitation code is admitted automatically.
+    """
     volunteer, is_new = Volunteer.objects.get_or_create(
         user=user, defaults={"nonce": new_nonce(), **_welcome(user)}
     )
@@ -32,7 +35,7 @@ def volunteer_of(*, user: User) -> Volunteer:
 
 
 def admit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
-    """Lets the hosts of this person get work of the course; once is enough."""
+    """Allow the user's hosts to receive the course's work. Repeated calls change nothing."""
     with transaction.atomic():
         volunteer = _locked(user)
         if not (volunteer.admitted and volunteer.courses.filter(pk=key_of(course)).exists()):
@@ -42,8 +45,11 @@ def admit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
 
 
 def unadmit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
-    """The hosts of this person get no work of the course any more, nothing of them counts there
-    from now on, and what they are computing goes to others."""
+    """Revoke the user's admission to compute for the course.
+
+    The user's hosts receive no more of the course's work, their further results for it do not
+    count, and their work in progress is reassigned.
+    """
 
     def change() -> None:
         hold_hosts(user=user)
@@ -57,19 +63,19 @@ def unadmit(*, user: User, actor: User, course: AnyCourse = FIRST) -> None:
             elif not Volunteer.objects.filter(admitted_to(course), user=user).exists():
                 had = Workunit.objects.filter(results__user=user)
                 keep_from(user, had.exclude(batch__in=foreign_batches(course)))
-            sentence = f"Revoked approval for {user}."
-            record(action="unadmit", sentence=sentence, actor=actor, user=user)
+            message = f"Revoked approval for {user}."
+            record(action="unadmit", sentence=message, actor=actor, user=user)
 
     atomically(change)
 
 
 def show_name(*, user: User, shows_name: bool) -> None:
-    """Whether the public table of volunteers has this person's user name."""
+    """Set whether the user's username appears in the public table of volunteers."""
     _save(volunteer_of(user=user), shows_name=shows_name)
 
 
 def reset_password(*, user: User) -> None:
-    """Makes a new password for attaching by e-mail; computers that are attached stay so."""
+    """Generate a new password for attaching by email. Computers already attached are unaffected."""
     _save(volunteer_of(user=user), nonce=new_nonce())
 
 

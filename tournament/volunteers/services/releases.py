@@ -1,4 +1,7 @@
-"""Programs for volunteers' machines: published here, signed wherever the private key is."""
+"""Publishing and deprecating versions of the volunteer app, and changing its public key.
+
+The app is signed separately, on the machine that has the private key.
+"""
 
 from __future__ import annotations
 
@@ -19,15 +22,15 @@ from tournament.volunteers.project import APP_NAME, FORMER_APPS, FRIENDLY_NAME, 
 
 
 class CannotRelease(Exception):
-    """Something does not fit; `str()` says what to do."""
+    """A release step cannot be carried out. `str()` tells the operator what to do."""
 
 
 def publish(*, worker: WorkerFolder, number: int | None = None) -> list[rows.AppVersion]:
-    """Publishes a signed worker for all its platforms at once, under one number.
+    """Publish a signed volunteer app for all its platforms at once, under one version number.
 
-    Without `number` it is the next one for these. A single program is of a former release, and
-    plays what that did. Raises CannotRelease if a file is not signed by the key in use, or there is
-    this version.
+    `number` defaults to the next version number for those platforms. A single-file app comes from
+    an older release and is published only for that release's jobs. Raise CannotRelease if a file is
+    not signed with the current key, or if the version already exists.
     """
     latest = AppVersion.objects.filter(platform__in=worker.files).values_list("number", flat=True)
     number = number or next_number(latest)
@@ -39,9 +42,9 @@ def publish(*, worker: WorkerFolder, number: int | None = None) -> list[rows.App
         )
     ]
     _check_signatures(worker, versions)
-    for some in worker.files.values():
-        for one in some:
-            compress(store.path(store.put((worker.folder / one.path).read_bytes())))
+    for platform_files in worker.files.values():
+        for app_file in platform_files:
+            compress(store.path(store.put((worker.folder / app_file.path).read_bytes())))
     try:
         with transaction.atomic():
             return [DjangoStore().add_app_version(version) for version in versions]
@@ -50,13 +53,13 @@ def publish(*, worker: WorkerFolder, number: int | None = None) -> list[rows.App
 
 
 def offer_to_tabs() -> None:
-    """Lets the scheduler know the program of browsers' tabs, which play what the worker plays."""
-    about = {"friendly_name": FRIENDLY_NAME, "api_version": API_VERSION}
-    AppVersion.objects.get_or_create(about, app_name=native_app(), number=1, platform=TAB)
+    """Register an app version for browser tabs, which play the same jobs as the volunteer app."""
+    defaults = {"friendly_name": FRIENDLY_NAME, "api_version": API_VERSION}
+    AppVersion.objects.get_or_create(defaults, app_name=native_app(), number=1, platform=TAB)
 
 
 def deprecate(*, number: int, platform: str = "") -> int:
-    """Sends a version to nobody any more, on one platform or on all; returns how many."""
+    """Deprecate a version on one platform or on all, and return the number of rows changed."""
     versions = AppVersion.objects.workers().filter(number=number)
     if platform:
         versions = versions.filter(platform=platform)
@@ -64,22 +67,23 @@ def deprecate(*, number: int, platform: str = "") -> int:
 
 
 def use_key(*, public_key: str, introductions: Iterable[str] = (), forget: bool = False) -> int:
-    """Makes this the key that programs are signed with; returns how many versions it ends.
+    """Switch to a new public key, and return the number of app versions that this deprecates.
 
-    Clients that trust a former key accept it with an introduction by that key. Raises
-    CannotRelease if the key in use introduces it not, unless `forget` says that clients which
-    trust that one are to be attached again.
+    A client that trusts a previous key accepts the new key only with an introduction, which is a
+    signature made with the previous key. Raise CannotRelease if there is no introduction by the
+    current key. Pass `forget` to switch anyway, in which case clients that trust the current key
+    must attach again.
     """
-    now = keyring()
-    if now.public_key.strip() == public_key.strip():
+    current = keyring()
+    if current.public_key.strip() == public_key.strip():
         return 0
-    formers = [key for key in (now.public_key, *now.introductions) if key]
+    previous_keys = [key for key in (current.public_key, *current.introductions) if key]
     try:
-        introduced = _introduced(formers, public_key, list(introductions))
+        introduced = _introduced(previous_keys, public_key, list(introductions))
         verify(public_key, "0" * 32, "")
     except UnusableKey as error:
         raise CannotRelease(f"This is not a valid BOINC public key: {error}") from error
-    if now.public_key and now.public_key not in introduced and not forget:
+    if current.public_key and current.public_key not in introduced and not forget:
         raise CannotRelease(
             "Clients accept a new key only if it is signed with the current one. On the machine "
             "with the current private key, run:\n"
@@ -89,16 +93,16 @@ def use_key(*, public_key: str, introductions: Iterable[str] = (), forget: bool 
         )
     with transaction.atomic():
         in_use = AppVersion.objects.workers()
-        ended = in_use.order_by().values("number", "platform").distinct().count()
+        deprecated = in_use.order_by().values("number", "platform").distinct().count()
         in_use.update(deprecated=True)
         save_keyring(Keyring(public_key, introduced))
-    return ended
+    return deprecated
 
 
-def _introduced(formers: list[str], public_key: str, signatures: list[str]) -> dict[str, str]:
+def _introduced(previous_keys: list[str], public_key: str, signatures: list[str]) -> dict[str, str]:
     return {
         former: signature
-        for former in formers
+        for former in previous_keys
         for signature in signatures
         if verify_introduction(former, public_key, signature)
     }
@@ -111,9 +115,11 @@ def _check_signatures(worker: WorkerFolder, versions: Iterable[rows.AppVersion])
             "The site has no public key yet. Run: manage.py boinc_release use KEY.pub"
         )
     for version in versions:
-        for one, file in zip(worker.files[version.platform], version.files, strict=True):
+        for app_file, file in zip(worker.files[version.platform], version.files, strict=True):
             if not file.signature:
                 sign = f"manage.py boinc_release sign {worker.folder.name} --key KEY"
-                raise CannotRelease(f"{one.path} is not signed. Run: {sign}")
+                raise CannotRelease(f"{app_file.path} is not signed. Run: {sign}")
             if not verify(public_key, file.md5, file.signature):
-                raise CannotRelease(f"{one.path} was not signed with the key that the site uses.")
+                raise CannotRelease(
+                    f"{app_file.path} was not signed with the key that the site uses."
+                )

@@ -1,4 +1,4 @@
-"""What instructors decide about workunits that are under way."""
+"""Aborting, reissuing and cancelling BOINC workunits that are in progress."""
 
 from __future__ import annotations
 
@@ -20,13 +20,14 @@ from .abandon import give_up_results
 
 
 class NotUnderWay(Exception):
-    """The workunit has ended; `str()` is a sentence."""
+    """The workunit has already ended. `str()` is a message for the user."""
 
 
 def abort(*, workunit: Workunit, actor: User) -> None:
-    """Cancels a workunit: hosts that compute it are told to stop. Raises NotUnderWay.
+    """Cancel a workunit, so that the hosts computing it are instructed to stop.
 
-    To the task it is a failure, as when hosts fail it too often.
+    The workunit's PyMW task fails, just as it does after too many host errors. Raise WorkunitEnded
+    if the workunit has already ended.
     """
     store = DjangoStore()
 
@@ -34,16 +35,16 @@ def abort(*, workunit: Workunit, actor: User) -> None:
         row = _under_way(store, workunit)
         mask = row.error_mask | ErrorMask.CANCELLED
         store.save_workunits([replace(row, error_mask=mask, transition_time=time.time())])
-        sentence = f"Aborted {row.name} ({row.key})."
-        record(action="abort", sentence=sentence, actor=actor, workunit=workunit)
+        message = f"Aborted {row.name} ({row.key})."
+        record(action="abort", sentence=message, actor=actor, workunit=workunit)
 
     store.atomically(cancel)
 
 
 def reissue(*, workunit: Workunit, actor: User) -> int:
-    """Gives up the results in progress, so that other hosts get them. Raises NotUnderWay.
+    """Abandon a workunit's results in progress, so that other hosts get the work.
 
-    Returns how many were given up.
+    Return the number of abandoned results. Raise WorkunitEnded if the workunit has already ended.
     """
     store = DjangoStore()
 
@@ -51,24 +52,24 @@ def reissue(*, workunit: Workunit, actor: User) -> int:
         row = _under_way(store, workunit)
         given_up = give_up_results(workunit=row.id)
         abandoned = f"{given_up} unfinished result{pluralize(given_up)}"
-        sentence = f"Reissued {row.name} ({row.key}) and abandoned {abandoned}."
-        record(action="reissue", sentence=sentence, actor=actor, workunit=workunit)
+        message = f"Reissued {row.name} ({row.key}) and abandoned {abandoned}."
+        record(action="reissue", sentence=message, actor=actor, workunit=workunit)
         return given_up
 
     return store.atomically(give_up)
 
 
 def cancel_unwanted() -> int:
-    """Cancels the workunits of jobs that were cancelled, or put back, while no master ran.
+    """Cancel the workunits of jobs that were cancelled or requeued while no master was running.
 
-    No task will ever stand for them. Returns how many they were.
+    No task will ever reattach to these workunits. Return the number cancelled.
     """
     jobs = Job.objects.filter(state__in=OPEN_JOB_STATES).only("key", "generation")
     wanted = {job.task_key for job in jobs.iterator()}
-    going_on = Workunit.objects.filter(canonical=0, error_mask=0)
-    found = going_on.order_by().values_list("pk", "key")
+    in_progress = Workunit.objects.filter(canonical=0, error_mask=0)
+    found = in_progress.order_by().values_list("pk", "key")
     unwanted = [number for number, key in found if key not in wanted]
-    return going_on.filter(pk__in=unwanted).update(
+    return in_progress.filter(pk__in=unwanted).update(
         error_mask=ErrorMask.CANCELLED, transition_time=time.time()
     )
 

@@ -1,4 +1,4 @@
-"""`manage.py boinc_release`: keys, signatures and versions of the program for volunteers."""
+"""`manage.py boinc_release`, which manages signing keys and publishes the volunteer app."""
 
 from __future__ import annotations
 
@@ -154,7 +154,7 @@ class Command(BaseCommand):
 
 
 def _offline(commands: Any) -> None:
-    """The commands for the machine where the private key is."""
+    """Add the subcommands that run on the machine that has the private key."""
     keygen = commands.add_parser("keygen", help="create a key pair for signing the volunteer app")
     keygen.add_argument(
         "to",
@@ -168,8 +168,8 @@ def _offline(commands: Any) -> None:
         "introduce", help="sign a new public key with a previous key, so that clients accept it"
     )
     introduce.add_argument("public", type=_text, metavar="NEW.pub", help="the new public key file")
-    for one in (sign, introduce):
-        one.add_argument("--key", type=_key, required=True, help="the private key file")
+    for subparser in (sign, introduce):
+        subparser.add_argument("--key", type=_key, required=True, help="the private key file")
     sign.add_argument(
         "--to", type=Path, metavar="FILE", help="where to save the signature of a single-file app"
     )
@@ -190,7 +190,7 @@ def _refuse(value: object, option: str, why: str) -> None:
 
 
 def _worker(value: str) -> Path:
-    """A folder with a worker, or a file with a program."""
+    """Parse the path of a volunteer app, which is a folder or a single program file."""
     return Path(value) if Path(value).is_dir() else _file(value)
 
 
