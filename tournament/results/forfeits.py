@@ -3,31 +3,28 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import Any
 
 from django.urls import reverse
 
-from pacman_engine.faults import FaultKind
 from pacman_engine.teams.diagnosis.fault_messages import readable_message
 from tournament.core.files import store
 from tournament.core.sanitize import plain_text
 from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Entry, Fault
-from tournament.domain.tournaments.models.matches import MAX_PLACE
 from tournament.domain.tournaments.visibility import shown
 from tournament.results.standings.aggregates import COUNTED_FAULTS
 from tournament.results.standings.selectors import Season
 
 from .agent_status import MATCHES_OF_A_JOB
+from .fault_groups import LoggedFault, cause_of_log, group_by_cause, source_location
 
 LOOKED_INTO = 100
 """So many of the latest matches are looked into: whatever goes wrong often shows in them."""
 SHOWN = 3
 LONGEST = 140  # characters of a message
-Document = Mapping[str, Any]
 
 
 @dataclass(frozen=True)
@@ -39,7 +36,7 @@ class Error:
     place: str
     matches: int
     url: str
-    frames: list[Document]
+    frames: list[LoggedFault]
 
 
 @dataclass(frozen=True)
@@ -88,7 +85,7 @@ def _moment(page: str, match: list[int], move: int) -> str:
     return f"{reverse(page, args=match)}#move={move}" if match else ""
 
 
-def _told(fault: Fault, entry: Entry) -> Document:
+def _told(fault: Fault, entry: Entry) -> LoggedFault:
     """What the logs of the team say of a fault; only its kind if they are lost."""
     job = fault.match.job
     logs = job.first_logs if job.first_id == entry.pk else job.second_logs
@@ -100,41 +97,25 @@ def _told(fault: Fault, entry: Entry) -> Document:
 
 
 @lru_cache(maxsize=4096)
-def _faults(logs: str) -> list[Document | None]:
+def _faults(logs: str) -> list[LoggedFault | None]:
     """The faults in the logs of a job. A name in the store means its content for ever."""
     return [log["fault"] for log in json.loads(store.get(logs))]
 
 
 def _losses(
-    agent: Agent, found: Iterable[tuple[Document, str]], matches: int, played: int
+    agent: Agent, found: Iterable[tuple[LoggedFault, str]], matches: int, played: int
 ) -> Losses | None:
     """The errors with the commonest first; `found` has those of the latest match first."""
-    alike: dict[tuple[str, ...], list[tuple[Document, str]]] = {}
-    for fault, url in found:
-        alike.setdefault(_likeness(fault), []).append((fault, url))
-    if not alike:
+    common = group_by_cause(found, lambda pair: cause_of_log(pair[0]))
+    if not common:
         return None
-    common = sorted(alike.values(), key=len, reverse=True)
     errors = [_error(same) for same in common[:SHOWN]]
     return Losses(matches, max(played, matches), len(common), errors, agent)
 
 
-def _likeness(fault: Document) -> tuple[str, ...]:
-    """The same for errors that are mended together: at one place, whatever the values were."""
-    place = place_of(fault)
-    is_unclear = fault["kind"] == FaultKind.CRASH and not place
-    return (fault["kind"], place, fault["message"].partition(":")[0] if is_unclear else "")
-
-
-def place_of(fault: Document | None) -> str:
-    """The last line of the team's own files that was reached."""
-    own = [frame for frame in fault["traceback"] if frame["own"]] if fault else []
-    return plain_text(f"{own[-1]['file']} line {own[-1]['line']}")[-MAX_PLACE:] if own else ""
-
-
-def _error(same: list[tuple[Document, str]]) -> Error:
+def _error(same: list[tuple[LoggedFault, str]]) -> Error:
     fault, url = same[0]
     message = plain_text(" ".join(readable_message(fault["message"]).split()))
     if len(message) > LONGEST:
         message = f"{message[: LONGEST - 1]}…"
-    return Error(fault["kind"], message, place_of(fault), len(same), url, fault["traceback"])
+    return Error(fault["kind"], message, source_location(fault), len(same), url, fault["traceback"])

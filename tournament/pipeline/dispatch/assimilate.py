@@ -23,7 +23,7 @@ from tournament.domain.tournaments.models import Failure, Fault, Job, Match, Tou
 from tournament.domain.tournaments.previous_result import compared
 from tournament.domain.tournaments.states import JobState, JobWinner
 from tournament.domain.tournaments.transitions import move
-from tournament.results.forfeits import place_of
+from tournament.results.fault_groups import source_location
 from tournament.results.notices.results import tell_errors
 from tournament.results.replays.services import request_gif
 
@@ -186,7 +186,7 @@ def _write_match(job: Job, match: dict[str, Any], stored: _Stored) -> tuple[Matc
             agent=fault["agent"],
             move=fault["move"],
             kind=fault["kind"],
-            place=place_of(match["logs"][fault["team"]]["fault"]),
+            place=source_location(match["logs"][fault["team"]]["fault"]),
         )
         for fault in match["replay"]["faults"]
     )

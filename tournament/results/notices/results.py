@@ -4,16 +4,18 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from typing import NamedTuple
 
-from django.db.models import Count, Max, QuerySet
+from django.db.models import QuerySet
 
 from pacman_engine.trial_text import ordinal
 from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.labels import fault_words
 from tournament.domain.tournaments.models import Fault, Job, Match, Participant, Tournament
 from tournament.domain.tournaments.states import TournamentState
+from tournament.results.fault_groups import cause_of_row, group_by_cause
 from tournament.results.standings.aggregates import COUNTED_FAULTS
 from tournament.results.standings.models import EntryTotals
 
@@ -42,10 +44,8 @@ class Error(NamedTuple):
 def tell_errors(job: Job, faults: list[Fault]) -> None:
     """After a job with these. A version's error is told once, in however many tournaments."""
     tournament = job.tournament
-    alike = defaultdict(list)
-    for fault in [] if tournament.withholds else faults:
-        alike[fault.entry_id, fault.kind, fault.place].append(fault)
-    for (entry, kind, place), new in alike.items():
+    for entry, new in _groups_by_entry([] if tournament.withholds else faults):
+        kind, place = new[0].kind, new[0].place
         matches = Fault.objects.filter(entry=entry, kind=kind, place=place).count()
         if matches - len(new) < OFTEN <= matches:
             error, agent = Error(matches, new[-1]), new[-1].entry.agent
@@ -115,12 +115,20 @@ def _why(errors: list[Error]) -> str:
 
 
 def _errors(faults: QuerySet[Fault]) -> defaultdict[int, list[Error]]:
-    """By entry, the commonest first. Two queries."""
-    alike = faults.filter(COUNTED_FAULTS).order_by().values("entry", "kind", "place")
-    counted = alike.annotate(latest=Max("pk"), matches=Count("match", distinct=True))
-    matches = {row["latest"]: row["matches"] for row in counted}
-    found = defaultdict(list)
-    latest = Fault.objects.filter(pk__in=matches).order_by("pk")
-    for fault in sorted(latest, key=lambda fault: -matches[fault.pk]):
-        found[fault.entry_id].append(Error(matches[fault.pk], fault))
+    """Return each entry's errors by the entry's primary key, the most frequent first. One query."""
+    found: defaultdict[int, list[Error]] = defaultdict(list)
+    for entry, group in _groups_by_entry(faults.filter(COUNTED_FAULTS).order_by("pk")):
+        found[entry].append(Error(len({fault.match_id for fault in group}), group[-1]))
+    for errors in found.values():
+        errors.sort(key=lambda error: (-error.matches, error.fault.pk))
     return found
+
+
+def _groups_by_entry(faults: Iterable[Fault]) -> Iterator[tuple[int, list[Fault]]]:
+    """Yield an entry's primary key together with each group of its faults that share a cause."""
+    by_entry = defaultdict(list)
+    for fault in faults:
+        by_entry[fault.entry_id].append(fault)
+    for entry, own in by_entry.items():
+        for group in group_by_cause(own, cause_of_row):
+            yield entry, group

@@ -2,11 +2,13 @@ from __future__ import annotations
 
 from django.urls import path
 
+from tournament.web.common import match_viewer
 from tournament.web.courses.views import people
 
 from .views import baselines, instructor, invitations, matches, placing, team, uploads
 
 _MATCH = "agents/<int:pk>/matches/<int:number>/"
+_FIND = {"find": matches.find}
 
 app_name = "agents"
 urlpatterns = [
@@ -36,9 +38,9 @@ urlpatterns = [
     path("agents/<int:pk>/again/", uploads.again, name="again"),
     path("agents/<int:pk>/publish/", uploads.publish, name="publish"),
     path(_MATCH, matches.match, name="match"),
-    path(f"{_MATCH}film.json", matches.film, name="match_film"),
-    path(f"{_MATCH}notes-<str:side>.json", matches.notes, name="match_notes"),
-    path(f"{_MATCH}proof.json", matches.proof, name="match_proof"),
+    path(f"{_MATCH}film.json", match_viewer.playback, _FIND, name="match_film"),
+    path(f"{_MATCH}notes-<str:side>.json", match_viewer.debug_log, _FIND, name="match_notes"),
+    path(f"{_MATCH}proof.json", match_viewer.verification, _FIND, name="match_proof"),
     path("instructor/", instructor.overview, name="instructor"),
     path("instructor/work/again/", instructor.work_again, name="work_again"),
     path("instructor/teams/", instructor.teams, name="teams"),

@@ -1,83 +1,155 @@
-"""What the viewer in the browser gets of a match: its film, and for a team the notes on it."""
+"""The three JSON views that the replay viewer loads: playback, debug log and verification plan.
+
+Tournament, trial and practice matches share these views. Each URL pattern passes a `find`
+function, which looks up its kind of match and checks that the visitor may watch the match.
+"""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from django.http import Http404, HttpRequest, HttpResponse, JsonResponse
 from django.http.response import HttpResponseBase
+from django.urls import reverse
 from django.utils.cache import get_conditional_response, patch_cache_control
+from django.views.decorators.gzip import gzip_page
+from django.views.decorators.http import require_safe
 
 from pacman_engine.faults import Side
 from pacman_engine.playback import FILM_FORMAT, NOTES_FORMAT, as_json, film_of, notes_of
 from pacman_engine.replay import Replay, ReplayError, parse_replay
 from tournament import __version__
 from tournament.core.files import store
-from tournament.domain.agents.models import Agent
+from tournament.domain.agents.models import Agent, Team
+from tournament.domain.permissions import Resource, allowed, is_member, require
 from tournament.web.common.match_verification import plan
 from tournament.web.guide.hint_links import place_of
 
 
 @dataclass(frozen=True)
-class Viewer:
-    """A match as `components/viewer.html` shows it: where its documents are, and who looks.
+class StoredLog:
+    """The location of a team's log of one match: item `index` of a JSON list in the file store."""
 
-    ``notes`` has the address for each side that the visitor may read; ``own`` are the visitor's.
+    team: Team
+    sha256: str
+    index: int = 0
+
+
+@dataclass(frozen=True)
+class WatchableMatch:
+    """A tournament, trial or practice match whose replay is in the file store.
+
+    `load_agents` returns the submissions that played. It is a function because only verification
+    needs them. If `is_private` is true, shared caches must not store the playback document.
     """
 
-    film: str
-    notes: dict[Side, str]
-    own: list[Side]
-    proof: str = ""
+    replay_sha256: str
+    logs: dict[Side, StoredLog]
+    load_agents: Callable[[], Sequence[Agent]]
+    is_private: bool = False
 
 
-def send_film(request: HttpRequest, replay: str) -> HttpResponseBase:
-    """The film of a replay in the store."""
-    name = f"{replay}-{FILM_FORMAT}"
-    return _send(request, name, lambda: as_json(film_of(_replay(replay))))
+FindMatch = Callable[..., WatchableMatch]
+"""A function that takes the request and the URL's arguments and returns the match."""
 
 
-def send_notes(
-    request: HttpRequest, replay: str, side: Side, logs: str, place: int
+@dataclass(frozen=True)
+class Viewer:
+    """The URLs that `components/viewer.html` needs to show one match to one visitor.
+
+    `debug_log_urls` has the sides whose log the visitor may read. `own_sides` lists the sides on
+    which the visitor's team played.
+    """
+
+    playback_url: str
+    verification_url: str
+    debug_log_urls: dict[Side, str]
+    own_sides: list[Side]
+
+
+def viewer_for(
+    request: HttpRequest, match: WatchableMatch, url_prefix: str, *url_args: int
+) -> Viewer:
+    """Return the viewer's URLs. Their names are `url_prefix` plus film, proof or notes."""
+    teams = {side: log.team for side, log in match.logs.items()}
+    return Viewer(
+        playback_url=reverse(f"{url_prefix}film", args=url_args),
+        verification_url=reverse(f"{url_prefix}proof", args=url_args),
+        debug_log_urls={
+            side: reverse(f"{url_prefix}notes", args=[*url_args, side])
+            for side, team in teams.items()
+            if allowed(request.user, Resource.LOGS, team)
+        },
+        own_sides=[side for side, team in teams.items() if is_member(request.user, team)],
+    )
+
+
+@gzip_page
+@require_safe
+def playback(request: HttpRequest, find: FindMatch, **url_args: Any) -> HttpResponseBase:
+    """Send the playback document, which describes the board after each move."""
+    match = find(request, **url_args)
+    name = f"{match.replay_sha256}-{FILM_FORMAT}"
+    response = _send_document(request, name, lambda: as_json(film_of(_load_replay(match))))
+    if match.is_private:
+        patch_cache_control(response, private=True)
+    return response
+
+
+@gzip_page
+@require_safe
+def debug_log(
+    request: HttpRequest, find: FindMatch, side: str, **url_args: Any
 ) -> HttpResponseBase:
-    """The notes that a log comes to: the one at ``place`` of a list of logs in the store."""
+    """Send a team's output, drawings and observations. Only the team and staff may read them."""
+    match = find(request, **url_args)
+    if side not in match.logs:
+        raise Http404("There is no debug log for this team in this match.")
+    stored = match.logs[Side(side)]
+    require(request.user, Resource.LOGS, stored.team)
 
-    def make() -> bytes:
-        log = json.loads(store.get(logs))[place]
-        notes = notes_of(_replay(replay), side, log)
-        if notes["fault"] and notes["fault"]["hint"]:
-            notes["fault"]["more"] = place_of(log["fault"]["hint"]).url  # which only a site has
-        return as_json(notes)
+    def build() -> bytes:
+        log = json.loads(store.get(stored.sha256))[stored.index]
+        document = notes_of(_load_replay(match), Side(side), log)
+        if document["fault"] and document["fault"]["hint"]:
+            # The engine cannot add this link, because it does not know the guide's URLs.
+            document["fault"]["more"] = place_of(log["fault"]["hint"]).url
+        return as_json(document)
 
-    response = _send(request, f"{replay}-{logs}-{place}-{side}-{NOTES_FORMAT}", make)
+    name = f"{match.replay_sha256}-{stored.sha256}-{stored.index}-{side}-{NOTES_FORMAT}"
+    response = _send_document(request, name, build)
     patch_cache_control(response, private=True)
     return response
 
 
-def send_proof(request: HttpRequest, replay: str, agents: Sequence[Agent]) -> HttpResponseBase:
-    """How this visitor's browser can prove a replay in the store, a match of these versions."""
+@gzip_page
+@require_safe
+def verification(request: HttpRequest, find: FindMatch, **url_args: Any) -> HttpResponseBase:
+    """Send the replay, and the URLs of the files that the visitor's browser needs to verify it."""
+    match = find(request, **url_args)
     try:
-        response = JsonResponse(plan(_replay(replay), agents, request.user))
+        response = JsonResponse(plan(_load_replay(match), match.load_agents(), request.user))
     except ReplayError as error:
         raise Http404(f"This replay cannot be loaded: {error}") from error
     patch_cache_control(response, private=True, no_cache=True)
     return response
 
 
-def _replay(name: str) -> Replay:
-    return parse_replay(store.get(name))
+def _load_replay(match: WatchableMatch) -> Replay:
+    return parse_replay(store.get(match.replay_sha256))
 
 
-def _send(request: HttpRequest, name: str, make: Callable[[], bytes]) -> HttpResponseBase:
-    """The document of this name, made only for a browser that does not have it yet."""
+def _send_document(request: HttpRequest, name: str, build: Callable[[], bytes]) -> HttpResponseBase:
+    """Build and send a JSON document, or answer 304 if the browser has the document cached."""
     # The documents contain text, which a release can reword without changing their format.
     etag = f'"{name}-{__version__}"'
     response = get_conditional_response(request, etag)
     if response is None:
         try:
-            response = HttpResponse(make(), content_type="application/json")
+            response = HttpResponse(build(), content_type="application/json")
         except ReplayError as error:
             raise Http404(f"This replay cannot be loaded: {error}") from error
         response["ETag"] = etag

@@ -2,9 +2,12 @@ from __future__ import annotations
 
 from django.urls import path
 
+from tournament.web.common import match_viewer
+
 from . import match_views, views
 
 _MATCH = "practice/<int:pk>/<int:number>/"
+_FIND = {"find": match_views.find}
 
 app_name = "practice"
 urlpatterns = [
@@ -17,7 +20,7 @@ urlpatterns = [
     path("practice/<int:pk>/stop/", views.stop, name="stop"),
     path("practice/<int:pk>/publish/", views.publish, name="publish"),
     path(_MATCH, match_views.match, name="match"),
-    path(f"{_MATCH}film.json", match_views.film, name="film"),
-    path(f"{_MATCH}notes-<str:side>.json", match_views.notes, name="notes"),
-    path(f"{_MATCH}proof.json", match_views.proof, name="proof"),
+    path(f"{_MATCH}film.json", match_viewer.playback, _FIND, name="film"),
+    path(f"{_MATCH}notes-<str:side>.json", match_viewer.debug_log, _FIND, name="notes"),
+    path(f"{_MATCH}proof.json", match_viewer.verification, _FIND, name="proof"),
 ]

@@ -6,19 +6,16 @@ from collections.abc import Iterator
 from typing import Any
 
 from django.http import Http404, HttpRequest, HttpResponse
-from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, render
-from django.urls import reverse
-from django.views.decorators.gzip import gzip_page
 from django.views.decorators.http import require_safe
 
 from pacman_engine.faults import Side
 from pacman_engine.trial_text import outcome, title
 from tournament.core.http.csp import with_sandbox
 from tournament.domain.agents.models import Agent
-from tournament.domain.permissions import Resource, is_member, require
+from tournament.domain.permissions import Resource, require
 from tournament.web.common.access import purpose
-from tournament.web.common.match_viewer import Viewer, send_film, send_notes, send_proof
+from tournament.web.common.match_viewer import StoredLog, Viewer, WatchableMatch, viewer_for
 
 FOR_THE_TEAM = "Only team members can see a submission's check report, trial matches and code."
 _SAME = ("board", "opponent", "side", "seed")
@@ -46,27 +43,14 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
     return render(request, "agents/match.html", context)
 
 
-@gzip_page
-@require_safe
-def film(request: HttpRequest, pk: int, number: int) -> HttpResponseBase:
-    _, found = _found(request, pk, number)
-    return send_film(request, found["replay"])
+def find(request: HttpRequest, pk: int, number: int) -> WatchableMatch:
+    """Look up a trial match for the viewer's JSON views. Only the team and staff have access."""
+    return _watchable(*_found(request, pk, number))
 
 
-@gzip_page
-@require_safe
-def notes(request: HttpRequest, pk: int, number: int, side: str) -> HttpResponseBase:
-    _, found = _found(request, pk, number)
-    if side not in found["logs"]:
-        raise Http404("The baseline has no debug log.")
-    return send_notes(request, found["replay"], Side(side), found["logs"][side], 0)
-
-
-@gzip_page
-@require_safe
-def proof(request: HttpRequest, pk: int, number: int) -> HttpResponseBase:
-    agent, found = _found(request, pk, number)
-    return send_proof(request, found["replay"], [agent])
+def _watchable(agent: Agent, match: dict[str, Any]) -> WatchableMatch:
+    logs = {Side(side): StoredLog(agent.team, sha256) for side, sha256 in match["logs"].items()}
+    return WatchableMatch(match["replay"], logs, lambda: [agent])
 
 
 def _found(request: HttpRequest, pk: int, number: int) -> tuple[Agent, dict[str, Any]]:
@@ -101,12 +85,5 @@ def _version(request: HttpRequest) -> int:
 
 
 def _viewer(request: HttpRequest, agent: Agent, number: int) -> Viewer:
-    found = _match(agent, number) or {}
-    sides = [Side(side) for side in found["logs"]]
-    place = [agent.pk, number]
-    return Viewer(
-        film=reverse("agents:match_film", args=place),
-        proof=reverse("agents:match_proof", args=place),
-        notes={side: reverse("agents:match_notes", args=[*place, side]) for side in sides},
-        own=sides if is_member(request.user, agent.team) else [],
-    )
+    match = _watchable(agent, _match(agent, number) or {})
+    return viewer_for(request, match, "agents:match_", agent.pk, number)
