@@ -1,4 +1,4 @@
-"""What changes accounts."""
+"""Account operations: signing up, finding a user, appointing an instructor, changing an email."""
 
 from __future__ import annotations
 
@@ -9,11 +9,14 @@ from tournament.domain.courses.models import FIRST, Course, CourseRole
 
 
 class UnknownPerson(Refusal, LookupError):
-    """Nobody has this user name or address."""
+    """Raised when no account has the given username or email address."""
 
 
 def sign_up(*, username: str, email: str, password: str) -> User:
-    """Makes a student; raises ValidationError if name or address are bad or taken."""
+    """Create a student account.
+
+    Raises ValidationError if the username or email address is invalid or already taken.
+    """
     user = User(username=username, email=email)
     user.set_password(password)
     user.full_clean()
@@ -22,7 +25,7 @@ def sign_up(*, username: str, email: str, password: str) -> User:
 
 
 def find_person(name: str) -> User:
-    """The account with this user name or e-mail address; raises UnknownPerson."""
+    """Return the account with this username or email address, or raise UnknownPerson."""
     wanted = name.strip().lower()
     field = "email" if "@" in wanted else "username"
     user = User.objects.filter(is_placeholder=False, **{field: wanted}).first()
@@ -34,7 +37,11 @@ def find_person(name: str) -> User:
 
 
 def make_instructor(*, name: str, course: Course | None = None, owner: bool = False) -> User:
-    """Of the oldest course that is not archived, unless one is named; its first one owns it."""
+    """Make the user with this username or email address an instructor of a course.
+
+    The course defaults to the oldest one that is not archived. The user becomes an owner if `owner`
+    is set or the course has no owner yet. An existing owner stays an owner.
+    """
     user = find_person(name)
     where = course or Course.objects.filter(archived_at=None).first() or FIRST
     owners = owners_of(where)
@@ -44,7 +51,7 @@ def make_instructor(*, name: str, course: Course | None = None, owner: bool = Fa
 
 
 def change_email(*, user: User, email: str) -> None:
-    """Changes the address; raises ValidationError if it is bad or taken."""
+    """Change the user's email address. Raises ValidationError if it is invalid or taken."""
     user.email = email
     user.full_clean()
     user.save(update_fields=["email"])

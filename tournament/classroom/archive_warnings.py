@@ -1,4 +1,4 @@
-"""Results and grades that students would be left without if a course were archived now."""
+"""Warnings shown before a course is archived, such as hidden results and unpublished grades."""
 
 from __future__ import annotations
 
@@ -18,16 +18,16 @@ def archive_warnings(course: Course) -> list[Need]:
             status = "hidden" if tournament.is_hidden else "frozen"
             at = tournament.public_at
             until = f" until {format_moment(at, course.zone)}" if at else ""
-            sentence = f"The results of {tournament} are {status}{until}."
-            warnings.append(Need(sentence, tournament.get_absolute_url()))
+            message = f"The results of {tournament} are {status}{until}."
+            warnings.append(Need(message, tournament.get_absolute_url()))
     for extension in active_extensions().filter(
         tournament__course=course, tournament__state__in=STARTED_STATES
     ):
-        sentence = (
+        message = (
             f"{extension.team} has an extension for {extension.tournament}. The team's submission"
             " cannot be entered while the course is archived."
         )
-        warnings.append(Need(sentence, f"{extension.tournament.get_absolute_url()}extensions/"))
+        warnings.append(Need(message, f"{extension.tournament.get_absolute_url()}extensions/"))
     for grading in Grading.objects.filter(tournament__course=course).select_related("tournament"):
         grades, url = f"The “{grading}” grades for {grading.tournament}", grading.get_absolute_url()
         if not grading.published_at:

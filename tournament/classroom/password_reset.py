@@ -1,4 +1,7 @@
-"""The password reset email. Its link is created at each attempt and never stored."""
+"""The password reset email.
+
+The reset link is generated on each delivery attempt and is never stored.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ KIND = "password-resets"
 
 
 def send_password_reset(user: User) -> None:
-    """Replace any earlier reset email to this user, and try to send the new one at once."""
+    """Try to send a password reset email immediately, replacing any earlier one to this user."""
     PasswordResetMail.objects.filter(user=user).exclude(state=WorkState.RUNNING).delete()
     send_now(KIND, PasswordResetMail.objects.create(user=user))
 

@@ -1,4 +1,7 @@
-"""A course's emails of all kinds that failed, may not have arrived, or are waiting for a retry."""
+"""Listing and resending of a course's undelivered emails.
+
+An email counts as undelivered if it failed, may not have arrived, or is waiting for a retry.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,10 @@ from tournament.results.notices.models import NoticeMail
 
 @dataclass(frozen=True)
 class Source:
-    """One kind of email, with the lookups from its rows to the course and to the recipient."""
+    """One kind of email and the model that stores it.
+
+    `course` and `recipient` are ORM lookup paths from that model to the course and the user.
+    """
 
     kind: str
     label: str
@@ -84,7 +90,7 @@ class Email:
 
 
 def undelivered(course: Course) -> list[Email]:
-    """Return the emails, newest first."""
+    """Return the course's undelivered emails of all kinds, newest first."""
     found = [
         Email(source, mail)
         for source in SOURCES
@@ -94,7 +100,7 @@ def undelivered(course: Course) -> list[Email]:
 
 
 def send_all_again(emails: list[Email]) -> int:
-    """Return the number of emails that were queued."""
+    """Queue the emails for another delivery attempt, and return how many were queued."""
     queued = [email for email in emails if email.send_again()]
     for kind in {email.source.kind for email in queued}:
         work.wake_next(kind)
@@ -102,7 +108,7 @@ def send_all_again(emails: list[Email]) -> int:
 
 
 def needs(course: Course) -> list[Need]:
-    """Summarise the course's undelivered emails for the instructor overview. One query."""
+    """Summarise the course's undelivered emails for the instructor overview. Runs one query."""
     first, *others = (source.rows(course).values_list("state", "handed_over") for source in SOURCES)
     counts = Counter(
         "delayed" if state == WorkState.QUEUED else "unconfirmed" if handed_over else "failed"

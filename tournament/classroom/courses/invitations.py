@@ -1,4 +1,4 @@
-"""Invitations and reminders by mail."""
+"""Emails that invite people on a course roster to join the site, and reminders to do so."""
 
 from __future__ import annotations
 
@@ -20,19 +20,23 @@ from tournament.domain.courses.models import AnyCourse, InvitationMail
 
 KIND = "mails"
 QUIET = timedelta(minutes=10)
-"""Nobody gets a second mail within this time, however often a button is pressed."""
+"""Minimum time between two invitation emails to one person, even if staff request more."""
 
 
 @transaction.atomic
 def invite(*, course: AnyCourse, people: Collection[int] | None = None) -> int:
-    """Writes to all who have not come, or to these enrolments of them; returns to how many."""
+    """Queue invitation emails for unclaimed roster entries, and return how many were queued.
+
+    `people` limits the recipients to these enrolment primary keys. Undelivered invitations are
+    retried, and people who were invited earlier get a reminder.
+    """
     found = open_places().filter(course=lock(course)).exclude(email="")
     if people is not None:
         found = found.filter(pk__in=people)
     undelivered = InvitationMail.objects.filter(UNDELIVERED, enrolment__in=found).order_by("pk")
     retried = sum(map(send_again, undelivered))
-    long_ago = Q(mail__state=WorkState.DONE, mail__finished_at__lt=timezone.now() - QUIET)
-    before = dict(found.filter(Q(mail=None) | long_ago).values_list("pk", "mail__state"))
+    due_for_reminder = Q(mail__state=WorkState.DONE, mail__finished_at__lt=timezone.now() - QUIET)
+    before = dict(found.filter(Q(mail=None) | due_for_reminder).values_list("pk", "mail__state"))
     InvitationMail.objects.filter(enrolment__in=before).delete()
     InvitationMail.objects.bulk_create(
         InvitationMail(enrolment_id=pk, is_reminder=state == WorkState.DONE)

@@ -1,4 +1,4 @@
-"""Beginning a course, changing it, and ending it."""
+"""Creating, editing, archiving and reopening courses."""
 
 from __future__ import annotations
 
@@ -23,16 +23,17 @@ from tournament.domain.tournaments.selectors import UNDER_WAY
 def create_course(
     *, name: str, owner: User, follows: Course | None = None, best: int = 3, **rules: Any
 ) -> Course:
-    """A course without students. Raises Refusal.
+    """Create a course without students. Raises Refusal if the name is taken.
 
-    Of the one that it `follows` it has layouts and baselines, and the `best` published agents as
-    further baselines.
+    `follows` is an earlier course from which settings, layouts and baseline teams are copied. The
+    published submissions of its top teams become additional baselines. `best` is the number of
+    these teams.
     """
     if follows is not None:
         rules["time_zone"] = rules.get("time_zone") or follows.time_zone
-        lent = ("practice_matches", "comparisons", "comparison_matches")
-        rules = {name: getattr(follows, name) for name in (*lent, *ACCESS_RULES)} | rules
-    with _named_once():
+        practice_limits = ("practice_matches", "comparisons", "comparison_matches")
+        rules = {name: getattr(follows, name) for name in (*practice_limits, *ACCESS_RULES)} | rules
+    with _atomic_with_unique_name():
         slug = free_slug(name, set(Course.objects.values_list("slug", flat=True)), "course")
         course = Course.objects.create(name=name, slug=slug, **rules)
         if follows is not None:
@@ -46,8 +47,11 @@ def create_course(
 
 
 def change_course(*, course: Course, **fields: str | int) -> None:
-    """Raises Refusal."""
-    with _named_once():
+    """Update the given fields of a course.
+
+    Raises Refusal if the course is archived or the name is taken.
+    """
+    with _atomic_with_unique_name():
         row = lock(course)
         zone = row.zone
         for name, value in fields.items():
@@ -59,7 +63,10 @@ def change_course(*, course: Course, **fields: str | int) -> None:
 
 @transaction.atomic
 def archive(*, course: Course) -> None:
-    """Ends its series too. Raises Refusal while a tournament is under way."""
+    """Archive the course and end its series of scheduled tournaments.
+
+    Raises Refusal while one of the course's tournaments is in progress.
+    """
     row = lock(course)
     for tournament in row.tournaments.select_for_update().order_by("pk"):
         if tournament.state in UNDER_WAY:
@@ -79,7 +86,7 @@ def reopen(*, course: Course) -> None:
 
 
 @contextmanager
-def _named_once() -> Iterator[None]:
+def _atomic_with_unique_name() -> Iterator[None]:
     try:
         with transaction.atomic():
             yield

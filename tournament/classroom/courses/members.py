@@ -1,4 +1,7 @@
-"""People take their places of a roster, and leave courses."""
+"""Linking user accounts to roster entries, and removing people from a course.
+
+An imported roster entry belongs to a placeholder account until a real user claims it.
+"""
 
 from __future__ import annotations
 
@@ -23,16 +26,18 @@ USED = (
 
 
 def claim(*, place: Enrolment, user: User) -> None:
-    """`user` is this person of a roster: role, team and past tournaments become theirs.
+    """Link a roster entry to `user`, who takes over its role, team and past tournaments.
 
-    A team that they are in already stays theirs. The caller knows who they are. Raises Refusal.
+    A user who is already in a team stays in that team. The caller must have verified that the entry
+    belongs to the user. Raises Refusal if the entry is no longer open or the user is already on the
+    roster.
     """
     atomically(lambda: _claim(place, user))
 
 
-def _claim(place: Enrolment, user: User) -> None:
-    course = lock(place.course_id)
-    person = open_places().filter(pk=place.pk, token=place.token).first()
+def _claim(entry: Enrolment, user: User) -> None:
+    course = lock(entry.course_id)
+    person = open_places().filter(pk=entry.pk, token=entry.token).first()
     if person is None:
         raise Refusal(USED)
     own = course.enrolments.filter(user=user).first()
@@ -49,7 +54,7 @@ def _claim(place: Enrolment, user: User) -> None:
     Participant.objects.filter(user=placeholder).update(user=user)
     if own:
         person.role = max(person.role, own.role, key=CourseRole.values.index)
-        # Whoever played under their own account was graded for that, not for their empty place.
+        # If the user played under their own account, that grade replaces the roster entry's grade.
         played = list(own.grades.exclude(entry=None).values_list("grading", flat=True))
         person.grades.filter(grading__in=played).delete()
         own.grades.filter(grading__in=played).update(person=person)
@@ -62,7 +67,10 @@ def _claim(place: Enrolment, user: User) -> None:
 
 
 def remove(*, person: Enrolment, by: User) -> None:
-    """Takes somebody out of the course and their team. Raises Refusal."""
+    """Remove a person from the course and from their team.
+
+    Raises Refusal if the user `by` is not allowed to make this change.
+    """
 
     def change() -> None:
         course = lock(person.course_id)
@@ -75,20 +83,24 @@ def remove(*, person: Enrolment, by: User) -> None:
 
 
 def mark_left(people: Sequence[Enrolment]) -> None:
-    """For those who are in no team any more; whoever never came nor played is forgotten."""
+    """Mark enrolments as having left the course. The people must already be out of their teams.
+
+    A roster entry that was never claimed and took part in no tournament is deleted instead.
+    """
     rows = Enrolment.objects.filter(pk__in=[one.pk for one in people])
     rows.update(has_left=True, role=CourseRole.STUDENT)
     for one in people:
         if one.user.is_instructor:
             mirror_role(one.user)
-    unknown = rows.filter(user__is_placeholder=True, user__participations=None)
-    users = list(unknown.values_list("user", flat=True))
+    unclaimed = rows.filter(user__is_placeholder=True, user__participations=None)
+    users = list(unclaimed.values_list("user", flat=True))
     rows.filter(user__in=users).delete()
     _delete_placeholders(users)
 
 
 def _delete_placeholders(keys: Collection[int]) -> None:
-    # Nothing refers to them; `delete()` would lock its way through every table that could.
+    # No rows refer to these users. `delete()` would take locks in every table that could refer to
+    # them.
     with connection.cursor() as cursor:
         table = connection.ops.quote_name(User._meta.db_table)
         cursor.executemany(f"DELETE FROM {table} WHERE id = %s", [[key] for key in keys])  # noqa: S608

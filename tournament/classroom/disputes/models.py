@@ -1,3 +1,5 @@
+"""The model for disputes about matches, which is named `Contest`."""
+
 from __future__ import annotations
 
 from django.db import models
@@ -8,19 +10,21 @@ MAX_TEXT = 500
 
 
 class Contest(Work):
-    """Somebody doubts a match, so it is played again. Without a team it is an instructor.
+    """A dispute about a match, and the background work of re-running that match.
 
-    The master does this work: a match may take longer than workers have for one task.
+    `team` is None if an instructor requested the re-run. The master process does this work, because
+    a match can exceed the time limit for a background worker's task.
     """
 
     job = models.ForeignKey("tournaments.Job", on_delete=models.CASCADE, related_name="contests")
-    # The row of a match goes when its job is put back; this tells whether the next is the same.
+    # Identifies the disputed match. Requeuing a job deletes its match rows, so the digest shows
+    # whether a later row is the same match.
     evidence_digest = models.CharField(max_length=64)
     team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, null=True, related_name="+")
     reason = models.CharField(max_length=MAX_TEXT, blank=True)
     answer = models.CharField(max_length=MAX_TEXT, blank=True)
     is_same = models.BooleanField(null=True)
-    # Until an instructor has ruled, or the team is content.
+    # True until an instructor has ruled or the team has accepted the result of the re-run.
     is_open = models.BooleanField(default=True, db_index=True)
 
     class Meta(Work.Meta):

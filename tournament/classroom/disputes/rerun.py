@@ -1,4 +1,7 @@
-"""The master plays contested matches again, with both agents and never on a volunteer's host."""
+"""Re-running disputed matches in the master process.
+
+A re-run executes both teams' agents again, and is never sent to a volunteer's computer.
+"""
 
 from __future__ import annotations
 
@@ -28,30 +31,33 @@ log = logging.getLogger(__name__)
 
 
 @dataclass(frozen=True)
-class _Flight:
+class _Rerun:
     contest: Contest
     match: Match
-    told: Any  # its replay
+    told: Any  # the original replay
     task: Played
 
 
 class Replayer:
-    """A duty of the master: one contest at a time, so that tournaments go on beside it."""
+    """The part of the master's main loop that re-runs disputed matches.
+
+    Only one dispute is handled at a time, so that tournaments continue to make progress.
+    """
 
     def __init__(self, pymw: Pymw) -> None:
         self._pymw = pymw
-        self._flight: _Flight | None = None
+        self._flight: _Rerun | None = None
 
     def step(self) -> bool:
-        flight = self._flight
+        rerun = self._flight
         try:
-            if flight is None:
+            if rerun is None:
                 return self._begin()
-            if flight.task.done():
-                _answer(flight)
+            if rerun.task.done():
+                _record_outcome(rerun)
                 self._flight = None
-            elif _half_over(flight):
-                work.keep(flight.contest)
+            elif _lease_half_expired(rerun):
+                work.keep(rerun.contest)
         except work.LeaseLost:
             self._flight = None
         return True
@@ -64,7 +70,7 @@ class Replayer:
             return False
         job = contest.job
         match = job.matches.filter(evidence_digest=contest.evidence_digest).first()
-        why = (
+        problem = (
             obstacle(job.spec)
             if match
             else (
@@ -72,35 +78,37 @@ class Replayer:
                 " exists."
             )
         )
-        if match and not why:
-            # Hosts get only what has the name of a job.
+        if match and not problem:
+            # Volunteer hosts only receive tasks named after a job, so use a different name.
             spec = {**job.spec, "job": f"contest {contest.pk}"}
             with suppress(store.Missing):
-                told = json.loads(store.get(match.replay_sha256))
+                original = json.loads(store.get(match.replay_sha256))
                 task = submit(self._pymw, spec, f"{spec['job']}#{secrets.token_hex(4)}")
-                self._flight = _Flight(contest, match, told, task)
+                self._flight = _Rerun(contest, match, original, task)
                 return True
         work.fail(
-            contest, why or "A file that the match needs is missing from the server.", for_good=True
+            contest,
+            problem or "A file that the match needs is missing from the server.",
+            for_good=True,
         )
         return True
 
 
-def _half_over(flight: _Flight) -> bool:
-    until = flight.contest.lease_until
+def _lease_half_expired(rerun: _Rerun) -> bool:
+    until = rerun.contest.lease_until
     return until is None or until - timezone.now() < work.LEASE / 2
 
 
-def _answer(flight: _Flight) -> None:
-    contest, match, job = flight.contest, flight.match, flight.contest.job
+def _record_outcome(rerun: _Rerun) -> None:
+    contest, match, job = rerun.contest, rerun.match, rerun.contest.job
     try:
-        played = flight.task.result()["matches"][match.number - 1]["replay"]
-        difference = first_difference(flight.told, played)
+        played = rerun.task.result()["matches"][match.number - 1]["replay"]
+        difference = first_difference(rerun.told, played)
     except Exception as error:
         log.warning("Could not re-run the match for the %s", contest, exc_info=error)
         work.fail(contest, "A server error occurred.")
         return
-    end = "error" if flight.told["faults"] else "score"
+    end = "error" if rerun.told["faults"] else "score"
     answer = (
         f"The re-run was identical to the original, with the same {counted(match.moves, 'move')}"
         f" and the same {end}."
@@ -112,7 +120,7 @@ def _answer(flight: _Flight) -> None:
     with transaction.atomic():
         work.finish(contest, answer=answer[:MAX_TEXT], is_same=not difference)
         if contest.team_id:
-            news = News(f"contest-{contest.pk}", job.tournament.name, answer,
+            notification = News(f"contest-{contest.pk}", job.tournament.name, answer,
                         f"matches/{match.pk}/", "View match", job.tournament_id,
                         job.finished_at)  # fmt: skip
-            tell_teams(job.tournament.course_id, {contest.team_id: news})
+            tell_teams(job.tournament.course_id, {contest.team_id: notification})

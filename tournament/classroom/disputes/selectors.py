@@ -1,3 +1,5 @@
+"""Queries for the disputes about a match and for disputes that await a ruling."""
+
 from __future__ import annotations
 
 from django.db.models import OuterRef, QuerySet, Subquery
@@ -16,14 +18,17 @@ def contests_of(match: Match) -> QuerySet[Contest]:
 
 
 def undecided() -> QuerySet[Contest]:
-    """Those whose `match`, a key, is still there to be ruled on."""
+    """Return the open disputes whose match still exists.
+
+    Each dispute is annotated with `match`, the primary key of the disputed match.
+    """
     same = Match.objects.filter(job=OuterRef("job"), evidence_digest=OuterRef("evidence_digest"))
     found = Contest.objects.filter(is_open__in=[True], job__tournament__state__in=STARTED_STATES)
     return found.annotate(match=Subquery(same.values("pk")[:1])).filter(match__isnull=False)
 
 
 def needs(course: Course) -> list[Need]:
-    """One query."""
+    """Return an instructor's to-do item for each open dispute in the course. Runs one query."""
     found = undecided().filter(team__course=course).select_related("team")
     return [
         Need(

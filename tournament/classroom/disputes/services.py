@@ -1,4 +1,4 @@
-"""Contesting a match, and ruling on one."""
+"""Opening a dispute about a match, accepting its outcome, and ruling on a match."""
 
 from __future__ import annotations
 
@@ -31,7 +31,11 @@ ALL_ANNULLED = "all three matches are annulled."
 
 @dataclass(frozen=True)
 class Preview:
-    """The job as it would be, and the places that would change, before and after."""
+    """The effect that a ruling would have.
+
+    `job` is an unsaved copy with the ruling applied. `changes` has a (before, after) pair for each
+    row of the standings that would change.
+    """
 
     job: Job
     changes: list[tuple[Place, Place]]
@@ -39,9 +43,13 @@ class Preview:
 
 @transaction.atomic
 def contest(*, match: Match, team: Team | None, reason: str, actor: controls.Actor) -> None:
-    """Has the match played again; what counts stays as it is. Raises Refusal."""
+    """Open a dispute, which queues a re-run of the match. The recorded result is not changed.
+
+    `team` is None for an instructor's request. Raises Refusal if a re-run was already requested,
+    the team has too many open disputes, or the match no longer counts.
+    """
     hold(Tournament.objects.filter(pk=match.job.tournament_id))
-    job = _job_of(match)
+    job = _lock_job(match)
     if known := contests_of(match).filter(team=team).first():
         if work.retry(known):
             return
@@ -49,20 +57,20 @@ def contest(*, match: Match, team: Team | None, reason: str, actor: controls.Act
     if team is not None:
         _check_quota(team)
     who = f"{team} disputed" if team else "Requested a re-run of"
-    sentence = f"{who} match {match.number} of {job.key}. {reason}".strip()
-    record(tournament=job.tournament, actor=actor, action="contest", sentence=sentence, job=job)
+    message = f"{who} match {match.number} of {job.key}. {reason}".strip()
+    record(tournament=job.tournament, actor=actor, action="contest", sentence=message, job=job)
     Contest.objects.create(
         job=job, evidence_digest=match.evidence_digest, team=team, reason=reason, is_open=bool(team)
     )
 
 
 def accept(*, match: Match, team: Team) -> None:
-    """The team is content with the answer."""
+    """Close the team's dispute because the team accepts the result of the re-run."""
     contests_of(match).filter(team=team, state=work.WorkState.DONE).update(is_open=False)
 
 
 def preview(match: Match, ruling: str) -> Preview:
-    """What a ruling would change; writes nothing."""
+    """Return the effect of a ruling on the job and the standings, without saving anything."""
     job, tournament = copy(match.job), match.job.tournament.in_full()
     _apply(job, match, ruling)
     entries, before = list(tournament.entries.select_related("team")), aggregates.played(tournament)
@@ -76,19 +84,22 @@ def preview(match: Match, ruling: str) -> Preview:
 
 
 def rule(*, match: Match, ruling: str, reason: str, actor: controls.Actor) -> None:
-    """Answers its contests too; both teams are told. Raises Refusal."""
+    """Apply an instructor's ruling to a match, close its disputes and notify both teams.
+
+    Raises Refusal if the tournament was cancelled or the match no longer exists.
+    """
     with controls.changing(match.job.tournament) as row:
-        job = _job_of(match)
+        job = _lock_job(match)
         _apply(job, match, ruling)
         job.save(update_fields=[*rulings.FIELDS, "annulled"])
-        # The page of the job has the one drawn that fits it now.
+        # The ruling may change which match represents the job. The job's page renders that GIF.
         Gif.objects.filter(match__job=job).exclude(match__number=job.representative or 0).delete()
         Match.objects.filter(pk=match.pk).update(ruling=ruling, reason=reason)
         contests_of(match).update(is_open=False)
-        words = f"{match.ruling_words(ruling)}. Reason: {reason}"
-        sentence = f"Ruling on match {match.number} of {job.key}: {words}"
-        record(tournament=row, actor=actor, action="rule", sentence=sentence, job=job)
-        tell_of_job(job, words, match)
+        description = f"{match.ruling_words(ruling)}. Reason: {reason}"
+        message = f"Ruling on match {match.number} of {job.key}: {description}"
+        record(tournament=row, actor=actor, action="rule", sentence=message, job=job)
+        tell_of_job(job, description, match)
 
 
 def _check_quota(team: Team) -> None:
@@ -99,8 +110,8 @@ def _check_quota(team: Team) -> None:
         )
 
 
-def _job_of(match: Match) -> Job:
-    """Locked; its tournament is already."""
+def _lock_job(match: Match) -> Job:
+    """Lock and return the match's job. The caller must already hold the tournament's lock."""
     job = Job.objects.select_for_update().get(pk=match.job_id)
     if job.tournament.state == TournamentState.CANCELLED:
         raise Refusal("This tournament was cancelled, so none of its matches count.")

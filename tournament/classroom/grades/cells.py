@@ -1,4 +1,4 @@
-"""The columns of a gradebook export, classified by their contents."""
+"""Helpers that read the columns of a gradebook export and classify them by their contents."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def column_of(rows: Rows, at: int) -> list[str]:
 
 
 def raw_cell(cells: list[str], at: int) -> str:
-    """Return the cell at its full length and with its line breaks."""
+    """Return the text of cell `at` without truncating it or removing its line breaks."""
     return cells[at].strip() if at < len(cells) else ""
 
 
@@ -32,7 +32,7 @@ def is_number(text: str) -> bool:
 
 
 def holds_text(texts: Iterable[str]) -> bool:
-    """Return True if most of the values are not numbers."""
+    """Return True if most of the cells that have a value are not numbers."""
     values = values_in(texts)
     return 2 * sum(map(is_number, values)) < len(values)
 

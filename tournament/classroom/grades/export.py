@@ -1,4 +1,4 @@
-"""A filled gradebook file, with a summary of what importing it will change."""
+"""Exporting grades into a learning platform's gradebook file, with a preview and warnings."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ from .platforms import MOODLE
 from .rule import rounded
 
 _STATUSES = ("ex", "needs grading", "in progress")
-"""Text that platforms write in a column that takes points."""
+"""Status texts that learning platforms write in an otherwise numeric grade column."""
 
 
 @dataclass
@@ -34,12 +34,12 @@ class Export:
     column: int
     title: str
     scheme_total: Decimal
-    maximum: Decimal  # of the item, in points
+    maximum: Decimal  # the grade item's maximum, in points
     as_percent: bool
     feedback: Feedback
     feedback_obstacle: str  # why the requested feedback is not written
     rows: list[Row]
-    missing: list[Enrolment]  # have a grade but no row
+    missing: list[Enrolment]  # people who have a grade but no row in the file
 
     @property
     def out_of(self) -> Decimal:
@@ -63,16 +63,16 @@ class Export:
 
     @cached_property
     def seal(self) -> str:
-        """A digest of the file, so that only the file that was previewed is downloaded."""
+        """The file's SHA-256 hex digest, used to check that the download matches the preview."""
         return hashlib.sha256(self.content).hexdigest()
 
     @property
     def example(self) -> str:
-        """A sample conversion, or an empty string if the grades are not scaled."""
+        """A sentence with an example of how grades are scaled, or "" if they are not scaled."""
         if self.out_of == self.scheme_total:
             return ""
         share = Decimal("0.9")
-        given, written = (rounded(share * most) for most in (self.scheme_total, self.out_of))
+        given, written = (rounded(share * maximum) for maximum in (self.scheme_total, self.out_of))
         unit = "%" if self.as_percent else f" of {format_number(self.out_of)}"
         return (
             f"Grades are scaled. For example, {format_number(given)} of"
@@ -85,7 +85,7 @@ class Export:
 
     @property
     def comments(self) -> int:
-        """The number of teachers' comments in the rows that are written."""
+        """The number of exported rows that already have a teacher's comment."""
         return sum(row.has_comment for row in self.filled)
 
     @property
@@ -199,10 +199,10 @@ class Export:
 
 
 def prepare_export(grading: Grading, sheet: Sheet, answers: Mapping[str, Any]) -> Export:
-    """Fill the sheet. `answers` is the cleaned data of a valid `FillForm`."""
+    """Fill an uploaded gradebook with grades. `answers` is the cleaned data of a `FillForm`."""
     column, grades = answers["column"], selectors.for_files(grading)
     total = grades[0].most if grades else grading.most
-    # The scheme's own points go into a new column and into one for extra credit.
+    # New columns and extra-credit columns (maximum 0) default to the grading scheme's total.
     maximum = answers["most"] or sheet.most(column) or total
     as_percent = answers.get("unit") == "percent"
     feedback = Feedback(answers.get("feedback") or Feedback.ADD)

@@ -40,11 +40,11 @@ _EARLIER_WORDING = (
     r"|Was in no team that played\."
 )
 _EXPLANATION = re.compile(f"{_CURRENT_WORDING}|{_EARLIER_WORDING}")
-"""Matches the sentences that an earlier export wrote, so that they are not kept as comments."""
+"""Matches grade explanations from earlier exports, so that they are not kept as comments."""
 
 
 def teachers_comment(cell: str, explanation: str) -> str:
-    """Return the part of a feedback cell that did not come from this site."""
+    """Return the teacher's own comment from a feedback cell, without this site's explanations."""
     if cell.startswith("'") and cell[1:].startswith(FORMULA_STARTS):
         cell = cell[1:]
     comment = _EXPLANATION.sub("", cell.replace(explanation, "")).strip()
@@ -52,13 +52,14 @@ def teachers_comment(cell: str, explanation: str) -> str:
 
 
 def combine(comment: str, explanation: str) -> str:
-    # At the start of a cell, a comment such as "+1 for style" would get a protective apostrophe.
+    # A comment such as "+1 for style" goes last, because at the start of a cell it would be escaped
+    # as a formula.
     parts = (explanation, comment) if comment.startswith(FORMULA_STARTS) else (comment, explanation)
     return "\n".join(filter(None, parts))
 
 
 def cannot_keep_comments(sheet: Sheet, column: int) -> str:
-    """Return why any feedback in the file could destroy existing comments, or an empty string."""
+    """Return the reason why exporting feedback could destroy existing comments, or "" if safe."""
     at = sheet.feedback(column)
     if at is None and sheet.existing(column):
         return (

@@ -1,4 +1,8 @@
-"""A platform's export: which columns name people, which take grades, and what goes back."""
+"""Reading and writing the gradebook files of learning platforms such as Canvas and Moodle.
+
+`Sheet` finds the columns that identify people and those that hold grades, and writes the file that
+the instructor imports back into the platform.
+"""
 
 from __future__ import annotations
 
@@ -32,11 +36,11 @@ from .platforms import (
 )
 
 NEW = -1
-"""In the place of a column: one that the platform does not have yet."""
+"""A column index that stands for a new grade column, which the platform does not have yet."""
 MOST_COLUMNS = 1_000
 _IDENTIFYING = (Meaning.EMAIL, Meaning.LOGIN, Meaning.NUMBER)
-_ABOUT_PEOPLE = ("institution", "department", "abteilung", "lastaccess", "availability")
-_WORKBOOKS = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
+_OTHER_PERSON_HEADINGS = ("institution", "department", "abteilung", "lastaccess", "availability")
+_WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
 
 
 @dataclass
@@ -44,12 +48,12 @@ class Sheet:
     header: list[str]
     rows: Rows
     has_semicolons: bool
-    width: int  # of the header with its empty cells
+    width: int  # number of header cells, including empty ones
     is_workbook: bool = False
 
     @classmethod
     def read(cls, data: bytes) -> Sheet:
-        """Raises Unreadable."""
+        """Parse an uploaded gradebook export. Raises Unreadable if it cannot be filled in."""
         rows = [row for row in read_rows(data)[0] if "".join(row[1]).strip()]
         rows = rows[1:] if rows and rows[0][1][0].startswith("sep=") else rows
         if len(rows) < 2:
@@ -62,7 +66,7 @@ class Sheet:
         header = [" ".join(cell.split()) for cell in rows[0][1]]
         while not header[-1]:
             header.pop()
-        is_workbook = data.startswith(_WORKBOOKS)
+        is_workbook = data.startswith(_WORKBOOK_SIGNATURES)
         semicolons = not is_workbook and data.splitlines()[0].count(b";") >= len(header) - 1
         sheet = cls(header, rows[1:], semicolons, len(rows[0][1]), is_workbook)
         if sheet.platform is WORKSHEET and (
@@ -98,7 +102,10 @@ class Sheet:
 
     @cached_property
     def meanings(self) -> dict[int, Meaning]:
-        """The meaning of each column about a person: by heading, else by contents or position."""
+        """The meaning of each column that describes a person, by column index.
+
+        Columns are recognised by their heading, or failing that by their contents or position.
+        """
         if self.platform is SAKAI:
             return {0: Meaning.LOGIN, 1: Meaning.NAME}
         columns = range(len(self.header))
@@ -107,7 +114,7 @@ class Sheet:
         elif self.platform is CANVAS:
             columns = range(self.kept[-1] + 1)
         items = self.columns(self.platform.item)
-        # `ID` is a number that only the platform knows.
+        # The `ID` column holds the platform's internal number, which is not on any roster.
         found = {
             at: meaning
             for at in columns
@@ -129,27 +136,30 @@ class Sheet:
 
     @cached_property
     def identifying(self) -> dict[int, Meaning]:
-        """The columns that say who somebody is."""
+        """The meaning of each email address, login or student number column, by index."""
         kept = set(self.kept)
         return {at: one for at, one in self.meanings.items() if one in _IDENTIFYING and at in kept}
 
     @cached_property
     def items(self) -> list[int]:
-        """The columns that can be filled."""
+        """The indexes of the grade columns that can be filled in."""
         if self.platform is WORKSHEET:
             return [] if self.worksheet.grade is None else [self.worksheet.grade]
         if self.platform is MOODLE:
             return self._gradebook.items
         found = self.columns(self.platform.item)
         if self.platform is CANVAS:
-            if found:  # only assignments have a number
+            if found:  # only assignments have a number in their heading
                 return [at for at in found if at not in self.kept]
             found = [*range(self.kept[-1] + 1, len(self.header))]
         return [at for at in found if not re.search(self.platform.computed, self.header[at])]
 
     @cached_property
     def kept(self) -> list[int]:
-        """What goes back beside the grades. Other grades do not: they may have changed since."""
+        """The indexes of the columns that are copied from the uploaded file to the exported file.
+
+        Other grade columns are left out, because their grades may have changed in the meantime.
+        """
         if self.platform is WORKSHEET:
             return [*range(len(self.header))]
         if self.platform is CANVAS:
@@ -163,7 +173,8 @@ class Sheet:
         return [
             at
             for at, heading in enumerate(self.header)
-            if at in (*self.meanings, self._end_of_line) or key(heading) in ("id", *_ABOUT_PEOPLE)
+            if at in (*self.meanings, self._end_of_line)
+            or key(heading) in ("id", *_OTHER_PERSON_HEADINGS)
         ]
 
     @cached_property
@@ -172,7 +183,7 @@ class Sheet:
 
     @cached_property
     def people(self) -> Rows:
-        """Without the rows in which Canvas says more about the columns."""
+        """The rows that describe people, which excludes Canvas's extra header rows."""
         return [row for row in self.rows if self._is_person(row[1])]
 
     def _is_person(self, cells: list[str]) -> bool:
@@ -182,7 +193,7 @@ class Sheet:
         return [at for at, heading in enumerate(self.header) if re.search(pattern, heading)]
 
     def title(self, column: int) -> str:
-        """Return the heading without the number, maximum or display type that the platform adds."""
+        """Return a column's heading without the ID, maximum or type that the platform adds."""
         if self.platform in (MOODLE, WORKSHEET):
             return moodle.split_heading(self.header[column])[0]
         suffix = r"\[[\d.,]+\]|\(\d+\)|(\[[^][]*\] ?)?\|\d+|Points Grade( <.*>)?|<[^<>]*>"
@@ -194,7 +205,7 @@ class Sheet:
         return [text for text in texts if text.upper() != "N/A"]
 
     def feedback(self, column: int) -> int | None:
-        """Return the column with the comments on this item, if the export has one."""
+        """Return the index of the column with the comments on a grade column, or None."""
         if column == NEW:
             return None
         if self.platform is WORKSHEET:
@@ -214,16 +225,16 @@ class Sheet:
         return bool(re.search(self.platform.percent, "" if column == NEW else self.header[column]))
 
     def scale(self, column: int) -> str:
-        """Return the column's grading type if it shows levels instead of points, else ""."""
+        """Return the column's grading type if it uses levels such as pass/fail, otherwise ""."""
         found = re.search(self.platform.scale, "" if column == NEW else self.header[column])
         return found[1] if found else ""
 
     def has_maximum(self, column: int) -> bool:
-        """Return True if the file states the maximum, or sets it for a new column."""
+        """Return True if the file states the column's maximum, or can set it for a new column."""
         return self.platform in (CANVAS, SAKAI) if column == NEW else self.most(column) is not None
 
     def most(self, column: int) -> Decimal | None:
-        """Return the item's maximum, or None if the file does not state it unambiguously."""
+        """Return a grade column's maximum, or None if the file does not state it unambiguously."""
         if column == NEW:
             return None
         if self.platform is WORKSHEET:
@@ -235,7 +246,7 @@ class Sheet:
         if not texts:
             return None
         text, is_english = texts[0], "[Total Pts:" in self.header[column]
-        # In `1,000` the sign is a thousands separator unless the file writes decimals with it.
+        # The comma in `1,000` is a thousands separator unless the file uses decimal commas.
         if (large := as_thousands(text)) is not None:
             if is_english:
                 return large if "," in text else parse_number(text)
@@ -252,9 +263,13 @@ class Sheet:
         *,
         with_feedback: bool = True,
     ) -> bytes:
-        """These rows, each with its grade and reason. `title` and `most` are of a NEW column."""
+        """Return the contents of the file to import into the learning platform.
+
+        `filled` has a (cells, grade, feedback) tuple for each row to write. `title` and `maximum`
+        are used only if `column` is `NEW`.
+        """
         platform, width = self.platform, len(self.header)
-        # Sakai reads separator and decimal sign by the language in which it wrote.
+        # Sakai expects the same separator and decimal mark that it used in its export.
         has_commas = platform is SAKAI and self.has_semicolons
         sign, separator = (",", ";") if has_commas else (".", platform.separator)
         names = {
@@ -265,17 +280,21 @@ class Sheet:
         grade, reason = width if column == NEW else column, width + 1
         if platform is WORKSHEET:
             reason = self.worksheet.feedback or reason
-        shown = sorted({*self.kept, grade, reason})
+        output_columns = sorted({*self.kept, grade, reason})
         if not (with_feedback and header[reason]):
-            shown.remove(reason)
-        shown.sort(key=lambda at: at == self._end_of_line)
+            output_columns.remove(reason)
+        output_columns.sort(key=lambda at: at == self._end_of_line)
         table = [dict(enumerate(header))]
         if platform is CANVAS and self.has_maximum(column):
             own = names["most"] if column == NEW else str(self.most(column))
             table.append({0: "    Points Possible", grade: own})
-        for cells, value, why in filled:
+        for cells, value, explanation in filled:
             table.append(
-                {**dict(enumerate(cells)), grade: str(value).replace(".", sign), reason: why}
+                {
+                    **dict(enumerate(cells)),
+                    grade: str(value).replace(".", sign),
+                    reason: explanation,
+                }
             )
         text = io.StringIO()
         text.write("\ufeff" if "16" in platform.encoding else "")
@@ -284,10 +303,13 @@ class Sheet:
             delimiter=separator,
             quoting=csv.QUOTE_ALL if platform.quotes_all else csv.QUOTE_MINIMAL,
         )
-        writer.writerows([_as_text(row.get(at, "")) for at in shown] for row in table)
+        writer.writerows([_escape_cell(row.get(at, "")) for at in output_columns] for row in table)
         return text.getvalue().encode(platform.encoding)
 
 
-def _as_text(cell: str) -> str:
-    """No spreadsheet runs it; a platform's own dash, and its own protection, stay."""
+def _escape_cell(cell: str) -> str:
+    """Escape a cell so that spreadsheet programs do not run it as a formula.
+
+    A single dash and text that the platform has already escaped as `="..."` are left unchanged.
+    """
     return cell if re.fullmatch(r'-|="([^"]|"")*"', cell) else harmless(cell)

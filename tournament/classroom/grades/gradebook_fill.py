@@ -1,4 +1,4 @@
-"""Which row of an export gets which grade, and what is to be said about rows beforehand."""
+"""Assigning grades to the rows of a gradebook export, with a note on each row for the preview."""
 
 from __future__ import annotations
 
@@ -25,12 +25,16 @@ from .platforms import BRIGHTSPACE, CANVAS, MOODLE, WORKSHEET
 from .rule import rounded
 
 PERCENT = Decimal(100)
-_DAMAGED = re.compile(r"\d([.,]\d+)?E\+\d+", re.IGNORECASE)
+_SCIENTIFIC_NOTATION = re.compile(r"\d([.,]\d+)?E\+\d+", re.IGNORECASE)
 
 
 @dataclass
 class Row:
-    """Without a `value` it is left out, since an empty cell erases a grade; the `note` says why."""
+    """One person's row in a gradebook, with the grade to write into it.
+
+    A row whose `value` is None is left out of the export, because importing an empty cell would
+    erase the existing grade. `note` then gives the reason.
+    """
 
     line: int
     cells: list[str]
@@ -39,7 +43,7 @@ class Row:
     value: Decimal | None = None
     reason: str = ""
     note: str = ""
-    overwrites: str = ""  # the different grade that the row has now
+    overwrites: str = ""  # the row's existing grade, if it differs from `value`
     has_comment: bool = False
     is_above_maximum: bool = False
 
@@ -54,8 +58,11 @@ def fill(
     as_percent: bool = False,
     feedback: Feedback = Feedback.ADD,
 ) -> list[Row]:
-    """Return the rows of people, with grades out of `most` or as percentages."""
-    book, by_person = People(people), {one.person: one for one in grades}
+    """Return a `Row` for each person in the sheet, with that person's grade filled in.
+
+    Grades are scaled to `maximum`, or converted to percentages if `as_percent` is set.
+    """
+    index, by_person = People(people), {one.person: one for one in grades}
     named = (Meaning.FIRST, Meaning.LAST, Meaning.NAME)
     names = [at for at in sheet.kept if sheet.meanings.get(at) in named]
     limit = PERCENT if as_percent else sheet.most(column)
@@ -63,27 +70,31 @@ def fill(
     rows = []
     for line, cells in sheet.people:
         name = " ".join(text_in(cells, at) for at in names or sheet.identifying)
-        person, note = book.find({one: text_in(cells, at) for at, one in sheet.identifying.items()})
+        person, note = index.find(
+            {one: text_in(cells, at) for at, one in sheet.identifying.items()}
+        )
         rows.append(Row(line, cells, name, person, note=note))
-    times, hindrances = Counter(row.person for row in rows), _Hindrances(sheet, column)
+    times, checks = Counter(row.person for row in rows), _RowChecks(sheet, column)
     for row in rows:
-        if why := hindrances.of(row.cells):
-            row.note = why
+        if problem := checks.of(row.cells):
+            row.note = problem
         elif row.person and times[row.person] > 1:
             row.note = f"{row.person} appears in more than one row."
         elif row.person and row.person not in by_person:
             row.note = "This person has no grade under this grading scheme."
         elif row.person:
-            _give(row, by_person[row.person], PERCENT if as_percent else most, limit, hindrances)
+            _assign_grade(
+                row, by_person[row.person], PERCENT if as_percent else most, limit, checks
+            )
         if row.value is not None and comments is not None:
             _merge_comment(row, raw_cell(row.cells, comments), feedback)
     return rows
 
 
-def _give(
-    row: Row, grade: Grade, most: Decimal, limit: Decimal | None, hindrances: _Hindrances
+def _assign_grade(
+    row: Row, grade: Grade, maximum: Decimal, limit: Decimal | None, checks: _RowChecks
 ) -> None:
-    value, platform = rounded(grade.value * most / grade.most), hindrances.sheet.platform
+    value, platform = rounded(grade.value * maximum / grade.most), checks.sheet.platform
     if limit is not None and value > limit:
         above = f"{value} is above the column's maximum of {format_number(limit)}."
         row.is_above_maximum = True
@@ -92,9 +103,9 @@ def _give(
             return
         row.note += f" {above}" if limit else ""
     row.value, row.reason = value, grade.reason.replace("\n", " ")
-    if most != grade.most:
-        row.reason += f" Total: {grade}, scaled to {value} of {format_number(most)}."
-    old = hindrances.old(row.cells)
+    if maximum != grade.most:
+        row.reason += f" Total: {grade}, scaled to {value} of {format_number(maximum)}."
+    old = checks.old(row.cells)
     if old not in NO_GRADE and parse_number(old) != value:
         row.overwrites = old
         row.note += f" Overwrites {old}."
@@ -109,8 +120,12 @@ def _merge_comment(row: Row, cell: str, feedback: Feedback) -> None:
         row.note += f" Replaces the comment “{Truncator(comment).chars(80)}”."
 
 
-class _Hindrances:
-    """What the platform would misread or refuse, and what it holds that must stay."""
+class _RowChecks:
+    """Checks for gradebook rows that must be left out of the export.
+
+    These are rows that the learning platform would misread or reject, and rows whose current value
+    must not be overwritten.
+    """
 
     def __init__(self, sheet: Sheet, column: int) -> None:
         self.sheet, self.column = sheet, column
@@ -119,7 +134,7 @@ class _Hindrances:
         self._keys = [
             at for at, one in sheet.identifying.items() if one == needed and not has_others
         ]
-        # A damaged number matters only in a column by which the platform may find people.
+        # A number that a spreadsheet corrupted matters only in columns that may identify people.
         ids = [] if sheet.platform is WORKSHEET else [*sheet.identifying, *sheet.columns("^ID$")]
         self._ids = self._keys or ids
 
@@ -127,12 +142,12 @@ class _Hindrances:
         return "" if self.column == NEW else text_in(cells, self.column)
 
     def of(self, cells: list[str]) -> str:
-        """Why this row is left out, or an empty string."""
+        """Return the reason for leaving this row out of the export, or "" if there is none."""
         header, platform = self.sheet.header, self.sheet.platform
         if not self.sheet.kept[-1] <= len(cells) <= self.sheet.width:
             return f"The header has {len(header)} cells, but this row has {len(cells)}."
         for at in self._ids:
-            if _DAMAGED.fullmatch(cell := text_in(cells, at)):
+            if _SCIENTIFIC_NOTATION.fullmatch(cell := text_in(cells, at)):
                 return (
                     f"A spreadsheet program has changed the value in the “{header[at]}” column to"
                     f" {cell}. Export the file again, and upload it without opening it."

@@ -1,4 +1,4 @@
-"""Matching the rows of an export to the people of a course, and its columns to a grading scheme."""
+"""Matching a gradebook's rows to the people of a course, and its columns to a grading scheme."""
 
 from __future__ import annotations
 
@@ -17,13 +17,19 @@ _SPREADSHEET_NUMBER = re.compile(r"'?(\d+|\d{1,3}(?:[.,' ]\d{3})+)(?:[.,]00?)?")
 
 
 def _digits(text: str) -> str:
-    """Return a number without the formatting that spreadsheets change, or "" for other text."""
+    """Return the digits of a number without separators or leading zeros, or "" for other text.
+
+    Spreadsheet programs may change this formatting, so it is ignored when matching.
+    """
     found = _SPREADSHEET_NUMBER.fullmatch(text)
     return re.sub(r"\D", "", found[1]).lstrip("0") if found else ""
 
 
 class People:
-    """The people of a course. What its roster says goes before what they typed themselves."""
+    """An index of a course's people by email address, login and student number.
+
+    Values from the roster take precedence over those that users entered for their own accounts.
+    """
 
     def __init__(self, people: Iterable[Enrolment]) -> None:
         self._roster: defaultdict[tuple[bool, str], set[Enrolment]] = defaultdict(set)
@@ -38,7 +44,10 @@ class People:
                 self._accounts[text.casefold()].add(one)
 
     def find(self, cells: dict[Meaning, str]) -> tuple[Enrolment | None, str]:
-        """Return the person that a row identifies, and a note. Names are never matched."""
+        """Return the person that a gradebook row identifies (or None), and a note for the preview.
+
+        People are never matched by name.
+        """
         texts = {one: text.removeprefix("#").casefold() for one, text in cells.items()}
         keys = [(one == Meaning.NUMBER, text) for one, text in texts.items() if text]
         listed = {person for one in keys for person in self._roster[one]}
@@ -82,23 +91,28 @@ def may_be_total(sheet: Sheet, column: int) -> bool:
 
 
 def suggest_column(sheet: Sheet, title: str) -> int | None:
-    """Return the column to preselect, or None if the user must choose.
+    """Return the grade column to preselect, or None if the user must choose.
 
-    A column that has grades is preselected only if it has exactly this title. A worksheet belongs
-    to one assignment and offers no choice.
+    A column that already has grades is preselected only if it has exactly this title. A Moodle
+    grading worksheet belongs to one assignment, so its only grade column is always returned.
     """
     if sheet.platform is WORKSHEET or not sheet.items:
         return next(iter(sheet.items), NEW)
     found = [at for at in sheet.items if has_title(sheet, at, title)]
     if not found:
         items = [at for at in sheet.items if not may_be_total(sheet, at)]
-        found = [at for at in items if _words(title) in _words(sheet.title(at))] or items
+        found = [
+            at for at in items if _padded_words(title) in _padded_words(sheet.title(at))
+        ] or items
         if len(found) == 1 and sheet.existing(found[0]):
             return None
     return found[0] if len(found) == 1 else None
 
 
-def _words(text: str) -> str:
-    """Return the words with a space on each side, so that `Week 1` is not in `Week 10`."""
+def _padded_words(text: str) -> str:
+    """Return the normalised words with a space at each end, for whole-word substring tests.
+
+    The spaces prevent `Week 1` from matching `Week 10`.
+    """
     words = " ".join(map(key, re.findall(r"\w+", text)))
     return f" {words} "

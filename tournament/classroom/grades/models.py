@@ -1,3 +1,5 @@
+"""Models for grading schemes and published grades."""
+
 from __future__ import annotations
 
 from decimal import Decimal
@@ -7,7 +9,10 @@ from django.urls import reverse
 
 
 class Grading(models.Model):
-    """A rule that makes grades of a tournament; `for_…` say what each part is worth at best."""
+    """A grading scheme, which turns the results of a tournament into grades.
+
+    Each `for_*` field is the maximum number of marks for one component of the grade.
+    """
 
     tournament = models.ForeignKey(
         "tournaments.Tournament", on_delete=models.PROTECT, related_name="gradings"
@@ -17,7 +22,7 @@ class Grading(models.Model):
     for_baselines = models.DecimalField(max_digits=6, decimal_places=2, default=0)
     for_place = models.DecimalField(max_digits=6, decimal_places=2, default=0)
     for_points = models.DecimalField(max_digits=6, decimal_places=2, default=0)
-    baselines = models.JSONField(default=list)  # keys of teams
+    baselines = models.JSONField(default=list)  # primary keys of the baseline teams to beat
     confidence = models.PositiveSmallIntegerField(default=90)
     nights = models.PositiveSmallIntegerField(default=1)
     absent_get_zero = models.BooleanField(default=False)
@@ -34,11 +39,16 @@ class Grading(models.Model):
 
     @property
     def most(self) -> Decimal:
+        """The maximum total number of marks."""
         return Decimal(self.for_playing + self.for_baselines + self.for_place + self.for_points)
 
 
 class Grade(models.Model):
-    """One person's. Only published ones are stored, and they change only by publishing again."""
+    """One person's grade under a grading scheme.
+
+    Only published grades are stored. A stored grade changes only when the scheme is published
+    again.
+    """
 
     grading = models.ForeignKey(Grading, on_delete=models.CASCADE, related_name="grades")
     person = models.ForeignKey("courses.Enrolment", on_delete=models.CASCADE, related_name="grades")

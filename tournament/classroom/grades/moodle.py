@@ -20,7 +20,7 @@ from tournament.core.number_parsing import parse_number
 from .cells import column_of, holds_text, holds_timestamps, is_number, raw_cell, values_in
 
 DEFAULT_MAXIMUM = Decimal(100)
-"""The maximum of a new grade item, and the highest grade that a site imports by default."""
+"""Moodle's maximum for a new grade item, and the highest grade that it imports by default."""
 PARTICIPANT = re.compile(r"([^\d@]{2,40})\d+")
 FEEDBACK = re.compile("(?i)feedback|commentaire|comentario|comentário|retroalimentaci|komentarz")
 TOTAL = re.compile(r"(?i)^[^:]*(\b(total|totale|summe|suma|razem)|gesamt|totaal)\b")
@@ -69,7 +69,7 @@ class Gradebook:
 
     person: list[int]
     items: list[int]
-    feedback: dict[int, int]  # by item
+    feedback: dict[int, int]  # feedback column by grade column
 
 
 def has_known_items(header: Sequence[str]) -> bool:
@@ -77,7 +77,10 @@ def has_known_items(header: Sequence[str]) -> bool:
 
 
 def read_gradebook(header: Sequence[str], rows: Rows, known: Sequence[int]) -> Gradebook:
-    """Classify the columns. `known` are the columns that are known to describe a person."""
+    """Classify the columns of a Moodle gradebook export as personal data, grades or feedback.
+
+    `known` has the indexes of the columns that are already known to describe a person.
+    """
     parts = [split_heading(heading) for heading in header]
     columns = [column_of(rows, at) for at in range(len(header))]
     # An item may be called "Team" or "Name". It then has a display type, like the other items.
@@ -93,10 +96,10 @@ def read_gradebook(header: Sequence[str], rows: Rows, known: Sequence[int]) -> G
     ]
     items = [at for at, display in displays.items() if display is _Display.POINTS]
     plain = [at for at in rest if at not in displays and at not in comments]
-    # Moodle writes the columns about a person first.
+    # Moodle puts the columns that describe a person first.
     end = min([*displays, max(known, default=0)])
     person = sorted([*known, *(at for at in plain if at < end and holds_text(columns[at]))])
-    if not has_known_items(header):  # a file made by hand may have no display types
+    if not has_known_items(header):  # a handmade file may have no display types
         items += [
             at
             for at in plain
@@ -117,7 +120,10 @@ def read_gradebook(header: Sequence[str], rows: Rows, known: Sequence[int]) -> G
 
 
 def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> dict[int, _Display]:
-    """Return the display type of each column. Columns with the same suffix share one."""
+    """Return the display type of each column, by index.
+
+    Columns whose headings have the same suffix share a type.
+    """
     cells: defaultdict[str, list[str]] = defaultdict(list)
     first_suffix: dict[str, str] = {}
     for at, (title, suffix) in parts.items():
@@ -129,7 +135,11 @@ def _displays(parts: dict[int, tuple[str, str]], columns: list[list[str]]) -> di
 
 
 def _display(suffix: str, texts: list[str], is_first: bool) -> _Display:
-    """Moodle writes the columns of an item in the order points, percentage, letter, feedback."""
+    """Classify the columns with this heading suffix as points, feedback or something else.
+
+    Moodle writes a grade item's columns in the order points, percentage, letter, feedback.
+    `is_first` is True if the suffix belongs to the first column of an item.
+    """
     values = values_in(texts)
     if key(suffix) in _POINTS:
         return _Display.POINTS
@@ -154,7 +164,10 @@ class Worksheet:
     has_scale: bool = False
 
     def is_locked(self, cells: list[str]) -> bool:
-        """Read "Grade can be changed", which follows the maximum and the workflow state."""
+        """Return True if the row's "Grade can be changed" cell is "No".
+
+        That column comes after the grade, its maximum and the optional workflow state.
+        """
         nearby = () if self.grade is None else range(self.grade + 1, self.grade + 4)
         columns = [at for at in nearby if at < (self.modified or 0)]
         return any(key(text_in(cells, at)) in _NO for at in columns)
@@ -172,7 +185,10 @@ def is_worksheet(header: Sequence[str], rows: Rows) -> bool:
 
 
 def read_worksheet(header: Sequence[str], rows: Rows) -> Worksheet:
-    """The order is: person, grade, maximum or scale, lock, modification times, feedback."""
+    """Locate the columns of a Moodle grading worksheet.
+
+    Moodle's column order is person, grade, maximum or scale, lock, modification times, feedback.
+    """
     suffixes = {at: key(split_heading(heading)[1]) for at, heading in enumerate(header)}
     times = [at for at, suffix in suffixes.items() if suffix and not FEEDBACK.search(header[at])]
     keys = [*map(key, header)]
@@ -184,9 +200,10 @@ def read_worksheet(header: Sequence[str], rows: Rows) -> Worksheet:
         grade, modified = repeated[-1]
     else:
         grade = next((at for at, word in enumerate(keys) if word in _GRADE), None)
-        # With a known heading of the grade, a time that does not repeat it is the submission's.
+        # If the grade heading is known, a time column that does not repeat it belongs to the
+        # submission.
         modified = times[-1] if times and grade is None and not has_known_items(header) else None
-        grade = grade or _before_maximum(rows, modified or 0)
+        grade = grade or _find_grade_column(rows, modified or 0)
     if grade is None or modified is None:
         return Worksheet(grade, modified, None)
     after = range(modified + 1, len(header))
@@ -197,12 +214,19 @@ def read_worksheet(header: Sequence[str], rows: Rows) -> Worksheet:
 
 
 def _is_scale(text: str) -> bool:
-    """Moodle lists the levels of a scale one per line. Old versions write a negative maximum."""
+    """Return True if a cell describes a grading scale rather than a maximum number of points.
+
+    Moodle lists the levels of a scale one per line. Old versions write a negative maximum instead.
+    """
     return "\n" in text or (text.startswith("-") and is_number(text))
 
 
-def _before_maximum(rows: Rows, end: int) -> int | None:
-    """Find the grade column: the next one repeats a maximum or a scale, and text follows that."""
+def _find_grade_column(rows: Rows, end: int) -> int | None:
+    """Find the grade column by its contents, and return its index or None.
+
+    The column after the grade has the same maximum or scale in every row, and is followed by a
+    column of text.
+    """
     for at in range(2, end - 1):
         text, *others = {raw_cell(cells, at) for _, cells in rows} - {""} or {""}
         is_maximum = is_number(text) and not holds_text(column_of(rows, at - 1))

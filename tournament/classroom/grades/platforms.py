@@ -1,4 +1,4 @@
-"""How each learning platform writes its file of grades, and how it wants it back."""
+"""The gradebook file formats of the supported learning platforms, and format detection."""
 
 from __future__ import annotations
 
@@ -15,15 +15,18 @@ from .cells import column_of, holds_emails, values_in
 
 @dataclass(frozen=True)
 class Platform:
-    """`item`, `computed` and `most` are patterns of headings."""
+    """The gradebook file format of one learning platform.
+
+    `item`, `computed`, `most`, `percent` and `scale` are regular expressions for column headings.
+    """
 
     name: str
-    how: str  # the file gets back in
-    item: str = "(?!)"  # a column of grades; `moodle` finds Moodle's
-    computed: str = "(?!)"  # one that cannot be filled
-    most: str = "(?!)"  # its maximum
-    new: str = ""  # the heading that makes an item
-    feedback: str = ""  # the heading of its comments
+    how: str  # how to import the file into the platform
+    item: str = "(?!)"  # a grade column; the `moodle` module finds Moodle's
+    computed: str = "(?!)"  # a calculated column, which cannot be filled in
+    most: str = "(?!)"  # captures the column's maximum
+    new: str = ""  # heading template that creates a grade column
+    feedback: str = ""  # heading template for the feedback column
     encoding: str = "utf-8"
     separator: str = ","
     quotes_all: bool = False
@@ -82,18 +85,21 @@ SAKAI = Platform(
     most=r"\[([\d.,]+)\]$",
     new="{title} [{most}]",
     feedback="* {title}",
-    percent="",  # a setting of the whole gradebook, which the export does not state
+    percent="",  # any column, because the export does not state this gradebook setting
     encoding="utf-8-sig",
     quotes_all=True,
 )
 
 END_OF_LINE = "endoflineindicator"
 BLACKBOARD_USERNAME = 2
-"""Blackboard's position of the username, after the two names."""
+"""The index of Blackboard's username column, which follows the last name and first name."""
 
 
 def platform_of(header: Sequence[str], rows: Rows) -> Platform:
-    """Recognise the platform by the headings and the cells. Raises Unreadable."""
+    """Detect which learning platform exported a gradebook, from its headings and cells.
+
+    Raises Unreadable if the platform is unknown or a column that it requires is missing.
+    """
     keys, meanings = [*map(key, header)], {*map(meaning_of, header)}
 
     def has_items(platform: Platform) -> bool:
@@ -101,24 +107,24 @@ def platform_of(header: Sequence[str], rows: Rows) -> Platform:
 
     is_canvas = keys[:2] == ["student", "id"] or keys[:3] == ["lastname", "firstname", "id"]
     if is_canvas or ("id" in keys[1:3] and "sisloginid" in keys):
-        _need(canvas_section(header) is not None, CANVAS, "the Section column")
+        _require_column(canvas_section(header) is not None, CANVAS, "the Section column")
         return CANVAS
     has_end = end_of_line(header, rows) is not None
     if has_end or has_items(BRIGHTSPACE):
-        _need(has_end, BRIGHTSPACE, "the End-of-Line Indicator column")
+        _require_column(has_end, BRIGHTSPACE, "the End-of-Line Indicator column")
         has_ids = {"username", "orgdefinedid"} & {*keys} or brightspace_ids(header, rows)
-        _need(bool(has_ids), BRIGHTSPACE, "a Username or OrgDefinedId column")
+        _require_column(bool(has_ids), BRIGHTSPACE, "a Username or OrgDefinedId column")
         return BRIGHTSPACE
     if has_items(BLACKBOARD) or {"lastaccess", "availability"} <= {*keys}:
-        # A full export in an unknown language has six columns before its first grade.
+        # A full export in any language has six columns before its first grade column.
         first = next((at for at, one in enumerate(header) if re.search(BLACKBOARD.item, one)), 0)
-        _need(Meaning.LOGIN in meanings or first >= 6, BLACKBOARD, "the Username column")
+        _require_column(Meaning.LOGIN in meanings or first >= 6, BLACKBOARD, "the Username column")
         return BLACKBOARD
     if has_items(SAKAI) or keys[:2] in (["studentid", "studentname"], ["studentid", "name"]):
         return SAKAI
     if moodle.is_worksheet(header, rows):
         has_time = moodle.read_worksheet(header, rows).modified is not None
-        _need(has_time, WORKSHEET, "the columns “Grade” and “Last modified (grade)”")
+        _require_column(has_time, WORKSHEET, "the columns “Grade” and “Last modified (grade)”")
         return WORKSHEET
     has_emails = any(holds_emails(column_of(rows, at)) for at in range(len(header)))
     if Meaning.EMAIL in meanings or has_emails or moodle.has_known_items(header):
@@ -130,7 +136,7 @@ def platform_of(header: Sequence[str], rows: Rows) -> Platform:
 
 
 def canvas_section(header: Sequence[str]) -> int | None:
-    """Return the Section column, which is the last one about a person."""
+    """Return the index of Canvas's Section column, the last column that describes a person."""
     keys = [*map(key, header)]
     if "section" in keys:
         return keys.index("section")
@@ -141,7 +147,7 @@ def canvas_section(header: Sequence[str]) -> int | None:
 
 
 def end_of_line(header: Sequence[str], rows: Rows) -> int | None:
-    """Return Brightspace's End-of-Line Indicator column, in which every cell is `#`."""
+    """Return the index of Brightspace's End-of-Line Indicator column, whose cells are all `#`."""
     keys, last = [*map(key, header)], len(header) - 1
     if END_OF_LINE in keys:
         return keys.index(END_OF_LINE)
@@ -149,14 +155,17 @@ def end_of_line(header: Sequence[str], rows: Rows) -> int | None:
 
 
 def brightspace_ids(header: Sequence[str], rows: Rows) -> list[int]:
-    """Return the leading columns with a student number or username. Their cells start with `#`."""
+    """Return the indexes of Brightspace's student number and username columns.
+
+    These columns come first, and their cells start with `#`.
+    """
     columns = (values_in(column_of(rows, at)) for at in range(min(2, len(header) - 1)))
     return [at for at, cells in enumerate(columns) if {text[0] for text in cells} == {"#"}]
 
 
-def _need(has: bool, platform: Platform, what: str) -> None:
-    if not has:
+def _require_column(is_present: bool, platform: Platform, needed: str) -> None:
+    if not is_present:
         raise Unreadable(
-            f"{platform.name} requires {what}, which this file does not have. Export the grades"
+            f"{platform.name} requires {needed}, which this file does not have. Export the grades"
             " again and upload the file unchanged."
         )

@@ -1,4 +1,4 @@
-"""The grades that a rule gives now, each with its reason."""
+"""Calculation of grades, each with an explanation, from a grading scheme and current results."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ from tournament.results.standings.selectors import Line, group_tallies, standing
 from .models import Grade, Grading
 
 ABSENT = "Not a member of any team that played in this tournament."
-Part = tuple[str, Decimal, Decimal, str]  # label, maximum, share that was earned, explanation
-Strengths = dict[int, Strength]  # by version
+Part = tuple[str, Decimal, Decimal, str]  # label, maximum, fraction earned, explanation
+Strengths = dict[int, Strength]  # by the submission's primary key
 
 
 def rounded(value: Decimal) -> Decimal:
@@ -32,7 +32,11 @@ def rounded(value: Decimal) -> Decimal:
 
 
 def evidence_of(grading: Grading) -> list[Tournament]:
-    """Its tournament, then the nights before it that the rating takes in."""
+    """Return the tournaments that the grades are based on, starting with the graded one.
+
+    If the scheme awards marks for beating baseline teams, earlier tournaments of the same series
+    follow, newest first. `grading.nights` limits the total number.
+    """
     last = grading.tournament
     if not (last.night and grading.for_baselines):
         return [last]
@@ -43,7 +47,11 @@ def evidence_of(grading: Grading) -> list[Tournament]:
 
 
 def grades_of(grading: Grading) -> list[Grade]:
-    """Not stored; of the students, by their teams as they were, the best team first."""
+    """Calculate the students' grades from the current results, without saving them.
+
+    Students are graded with the team they were in during the tournament. The list starts with the
+    best team.
+    """
     tournament = grading.tournament.in_full()
     lines, people = standings(tournament), participants(tournament)
     students = {
@@ -56,7 +64,7 @@ def grades_of(grading: Grading) -> list[Grade]:
     ratings = _ratings(grading) if grading.for_baselines else []
     in_groups = group_tallies(tournament, [line.entry for line in lines])
     with_removals = {line.entry.group for line in lines if line.rank is None}
-    same = {"grading": grading, "most": rounded(grading.most)}
+    common_fields = {"grading": grading, "most": rounded(grading.most)}
     found = []
     for line in lines:
         entry = line.entry
@@ -65,29 +73,37 @@ def grades_of(grading: Grading) -> list[Grade]:
             continue
         value, reason = Decimal("0.00"), f"The team was {entry.state}. {entry.reason}".strip()
         if line.rank:
-            parts = [*_parts(grading, line, teams, to_beat, ratings)]
+            parts = [*_components(grading, line, teams, to_beat, ratings)]
             in_group, has_walkovers = in_groups.get(entry.pk), entry.group in with_removals
-            value, reason = _sum([*parts, _points(grading, line.tally, in_group, has_walkovers)])
-        found += [Grade(person=one, entry=entry, value=value, reason=reason, **same) for one in own]
+            value, reason = _sum_components(
+                [*parts, _points_component(grading, line.tally, in_group, has_walkovers)]
+            )
+        found += [
+            Grade(person=one, entry=entry, value=value, reason=reason, **common_fields)
+            for one in own
+        ]
     absent = [one for one in students.values() if grading.absent_get_zero and not one.has_left]
     return found + [
-        Grade(person=one, value=Decimal("0.00"), reason=ABSENT, **same) for one in absent
+        Grade(person=one, value=Decimal("0.00"), reason=ABSENT, **common_fields) for one in absent
     ]
 
 
-def _sum(parts: list[Part]) -> tuple[Decimal, str]:
-    """Each part is rounded, so that the reason adds up."""
+def _sum_components(parts: list[Part]) -> tuple[Decimal, str]:
+    """Return the total of a grade's components, and an explanation with one line for each.
+
+    Each component is rounded first, so that the numbers in the explanation add up to the total.
+    """
     total, lines = Decimal(), []
-    for label, worth, share, why in parts:
+    for label, worth, share, explanation in parts:
         if worth:
             value = rounded(worth * share)
             total += value
             score = f"{value.normalize():f} of {Decimal(worth).normalize():f}"
-            lines.append(f"{label}: {score} mark{pluralize(worth)}. {why}")
+            lines.append(f"{label}: {score} mark{pluralize(worth)}. {explanation}")
     return total, "\n".join(lines)
 
 
-def _parts(
+def _components(
     grading: Grading,
     line: Line,
     teams: int,
@@ -95,42 +111,48 @@ def _parts(
     ratings: Sequence[Strengths],
 ) -> Iterator[Part]:
     # `feedback.py` must recognise every sentence of an explanation.
-    why = f"The team played with submission v{line.entry.agent.version}."
-    yield "Participation", grading.for_playing, Decimal(1), why
+    explanation = f"The team played with submission v{line.entry.agent.version}."
+    yield "Participation", grading.for_playing, Decimal(1), explanation
     ratings = ratings if line.entry.in_final_since else ratings[:1]
-    sure = [
+    percents = [
         max((_confidence(one, line.entry, baseline) for one in ratings), default=0)
         for baseline in baselines
     ]
-    beaten = sum(percent >= grading.confidence for percent in sure)
+    beaten = sum(percent >= grading.confidence for percent in percents)
     each = ", ".join(
-        f"{one.team}: {percent}%" for one, percent in zip(baselines, sure, strict=True)
+        f"{one.team}: {percent}%" for one, percent in zip(baselines, percents, strict=True)
     )
-    why = (
-        f"The team beat {beaten} of {len(sure)} baseline{pluralize(sure)} with at least"
+    explanation = (
+        f"The team beat {beaten} of {len(percents)} baseline{pluralize(percents)} with at least"
         f" {grading.confidence}% confidence on the layouts played{f' ({each})' if each else ''}."
     )
-    yield "Baselines beaten", grading.for_baselines, _share(beaten, len(sure)), why
+    yield "Baselines beaten", grading.for_baselines, _share(beaten, len(percents)), explanation
     rank = line.rank or teams
-    why = f"The team ranked {ordinal(rank)} of {teams}."
-    yield "Rank", grading.for_place, 1 - _share(rank - 1, teams - 1), why
+    explanation = f"The team ranked {ordinal(rank)} of {teams}."
+    yield "Rank", grading.for_place, 1 - _share(rank - 1, teams - 1), explanation
 
 
 def _confidence(strengths: Strengths, entry: Entry, baseline: Entry) -> int:
     own, other = strengths.get(entry.agent_id), strengths.get(baseline.agent_id)
-    # Rounded down, so that what is said and what is counted agree.
+    # The percentage is rounded down, so the displayed value agrees with the threshold test.
     return own.percent_over(other) if own and other else 0
 
 
-def _points(grading: Grading, overall: Tally, in_group: Tally | None, has_walkovers: bool) -> Part:
-    """Return the part for points. The stronger opponents of a final never lower the share."""
+def _points_component(
+    grading: Grading, overall: Tally, in_group: Tally | None, has_walkovers: bool
+) -> Part:
+    """Return the grade component for tournament points.
+
+    Only the group stage is counted if the team's average was higher there, so meeting stronger
+    opponents in a final never lowers a grade.
+    """
     tally, stage = overall, ""
     if in_group and in_group.average > overall.average:
         tally, stage = in_group, " in the group stage"
         stage += ", counting removed opponents as wins" if has_walkovers else ""
-    most = WIN_POINTS * tally.jobs
-    why = f"The team won {tally.points} of {most} possible points{stage}."
-    return "Tournament points", grading.for_points, _share(tally.points, most), why
+    possible = WIN_POINTS * tally.jobs
+    explanation = f"The team won {tally.points} of {possible} possible points{stage}."
+    return "Tournament points", grading.for_points, _share(tally.points, possible), explanation
 
 
 def _share(part: int, whole: int) -> Decimal:
@@ -138,9 +160,9 @@ def _share(part: int, whole: int) -> Decimal:
 
 
 def _ratings(grading: Grading) -> list[Strengths]:
-    """Return the rating of all matches and, if there was a final, the rating without it.
+    """Return the ratings from all matches and, if there was a final, the ratings without it.
 
-    A finalist gets the better of the two, so that advancing never lowers a grade.
+    A finalist is graded on the better of the two, so that advancing never lowers a grade.
     """
     tournaments = [one.in_full() for one in evidence_of(grading)]
     version = [version_of(one) for one in tournaments]
@@ -155,7 +177,10 @@ def _fit(tournaments: list[Tournament]) -> list[Strengths]:
 
 
 def _without_final(tournament: Tournament, pairs: pair_counts.Pairs) -> pair_counts.Pairs:
-    """Of two finalists' matches, keep the earliest ones if the two also met in their group."""
+    """Return the head-to-head results without the matches of the final.
+
+    If two finalists also met in their group, their earliest matches are kept.
+    """
     finalists = tournament.entries.exclude(in_final_since=None)
     groups = dict(finalists.values_list("agent", "group"))
     found = []

@@ -1,4 +1,4 @@
-"""Published grades, and how today's differ from them."""
+"""Queries for published grades, and for how they differ from the currently calculated grades."""
 
 from __future__ import annotations
 
@@ -19,7 +19,15 @@ from tournament.domain.tournaments.states import EntryState, JobState, Tournamen
 from .models import Grade, Grading
 from .rule import evidence_of, grades_of
 
-_CHANGES = ("rule", "drop", "count", "requeue", "enter", "reinstate", *EntryState.values)
+_GRADE_CHANGING_ACTIONS = (
+    "rule",
+    "drop",
+    "count",
+    "requeue",
+    "enter",
+    "reinstate",
+    *EntryState.values,
+)
 
 
 @dataclass(frozen=True)
@@ -31,17 +39,21 @@ class Change:
 
 @dataclass(frozen=True)
 class Preview:
-    """Today's `grades`, whose values `changes` against the published ones, and the `causes`."""
+    """The grades that publishing would store now, compared with the published grades.
+
+    `changes` lists the people whose grade would change. `causes` has the audit events since the
+    last publication that can affect grades.
+    """
 
     grades: list[Grade]
     changes: list[Change]
     causes: list[AuditEvent]
-    differs: bool  # if only in a reason
+    differs: bool  # True even if only an explanation differs
 
     @property
     def seal(self) -> str:
-        """Another one for other grades: only what was seen is published."""
-        return hashlib.sha256(repr(_said(self.grades)).encode()).hexdigest()
+        """The SHA-256 hex digest of the grades, used to publish only grades that were previewed."""
+        return hashlib.sha256(repr(_comparable(self.grades)).encode()).hexdigest()
 
 
 def published(grading: Grading) -> list[Grade]:
@@ -55,13 +67,15 @@ def preview_of(grading: Grading) -> Preview:
     changes = [one for one in both if str(one.old) != str(one.new)]
     causes = []
     if grading.published_at:
-        events = AuditEvent.objects.filter(action__in=_CHANGES, at__gt=grading.published_at)
+        events = AuditEvent.objects.filter(
+            action__in=_GRADE_CHANGING_ACTIONS, at__gt=grading.published_at
+        )
         causes = list(events.filter(tournament__in=evidence_of(grading)))
-    return Preview(grades, changes, causes, _said(before) != _said(grades))
+    return Preview(grades, changes, causes, _comparable(before) != _comparable(grades))
 
 
 def obstacle(grading: Grading) -> str:
-    """Why its grades cannot be published now, or an empty string."""
+    """Return the reason why the grades cannot be published now, or "" if they can."""
     for tournament in evidence_of(grading):
         if tournament.state != TournamentState.FINISHED:
             return f"{tournament} has not finished."
@@ -76,12 +90,12 @@ def obstacle(grading: Grading) -> str:
 
 
 def open_ends(grading: Grading) -> list[str]:
-    """What can still change its grades."""
+    """Return a message for each open extension or dispute that could still change the grades."""
     extended = grading.tournament.extensions.filter(outcome="").select_related("team")
-    contests = undecided().filter(job__tournament=grading.tournament).select_related("team")
+    disputes = undecided().filter(job__tournament=grading.tournament).select_related("team")
     return [
         *(f"{one.team} has an extension." for one in extended),
-        *(f"{one.team} has an open dispute." for one in contests),
+        *(f"{one.team} has an open dispute." for one in disputes),
     ]
 
 
@@ -92,7 +106,7 @@ def ungraded(grading: Grading, grades: list[Grade]) -> list[Enrolment]:
 
 
 def for_files(grading: Grading) -> list[Grade]:
-    """Those that students see; today's as long as they see none."""
+    """Return the published grades, or the currently calculated ones if none are published."""
     return published(grading) if grading.published_at else grades_of(grading)
 
 
@@ -130,18 +144,23 @@ def own_grades(user: int, course: Course) -> list[Grade]:
 
 
 def needs(course: Course) -> list[Need]:
-    """One query."""
+    """Return a to-do item for each grading scheme whose results changed after publication.
+
+    Runs one query.
+    """
     same = Q(tournament=OuterRef("tournament")) | Q(
         GreaterThan(OuterRef("nights"), 1),
         tournament__series=OuterRef("tournament__series"),
         tournament__night__lt=OuterRef("tournament__night"),
     )
-    since = AuditEvent.objects.filter(same, action__in=_CHANGES, at__gt=OuterRef("published_at"))
+    since = AuditEvent.objects.filter(
+        same, action__in=_GRADE_CHANGING_ACTIONS, at__gt=OuterRef("published_at")
+    )
     return [
         Need(f"{one}: results have changed since the grades were published", one.get_absolute_url())
         for one in Grading.objects.filter(Exists(since), tournament__course=course)
     ]
 
 
-def _said(grades: list[Grade]) -> list[tuple[int, str, str]]:
+def _comparable(grades: list[Grade]) -> list[tuple[int, str, str]]:
     return sorted((one.person_id, str(one), one.reason) for one in grades)

@@ -1,4 +1,7 @@
-"""Keeping rules, and publishing their grades. Each raises Refusal."""
+"""Saving and deleting grading schemes, and publishing their grades.
+
+Every function raises Refusal if the course is archived.
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ from .selectors import obstacle, preview_of
 
 @transaction.atomic
 def save(*, grading: Grading, **fields: object) -> None:
-    """What was published stays as it is."""
+    """Create or update a grading scheme. Grades that were already published do not change."""
     lock(grading.tournament.course_id)
     for name, value in fields.items():
         setattr(grading, name, value)
@@ -28,12 +31,17 @@ def save(*, grading: Grading, **fields: object) -> None:
 
 @transaction.atomic
 def publish(*, grading: Grading, seen: str, actor: User) -> int:
-    """`seen` is the seal of the preview. Returns how many grades are new, other or gone."""
+    """Store the current grades, and notify the students whose grade is new or has changed.
+
+    Returns the number of grades that were added, changed or removed. `seen` is the digest of the
+    preview that the instructor saw. Raises Refusal if the grades have changed since that preview or
+    cannot be published yet.
+    """
     course = lock(grading.tournament.course_id)
     hold(Tournament.objects.filter(pk=grading.tournament_id))
     grading = Grading.objects.get(pk=grading.pk)
-    if why := obstacle(grading):
-        raise Refusal(why)
+    if problem := obstacle(grading):
+        raise Refusal(problem)
     preview = preview_of(grading)
     if preview.seal != seen:
         raise Refusal(
@@ -43,22 +51,22 @@ def publish(*, grading: Grading, seen: str, actor: User) -> int:
     Grade.objects.bulk_create(preview.grades, batch_size=200)
     grading.published_at = timezone.now()
     grading.save(update_fields=["published_at"])
-    sentence = f"Published the “{grading}” grades ({len(preview.changes)} new or changed)."
-    event = record(tournament=grading.tournament, actor=actor, action="grade", sentence=sentence)
-    news = {}
-    for change in preview.changes:  # without the grade, which is not for a mail
-        words = "Your grade has changed." if change.old else "Your grade has been published."
-        news[change.person.user_id] = News(
-            f"event-{event.pk}", grading.name, words, "my-team/grades/", "View grade"
+    message = f"Published the “{grading}” grades ({len(preview.changes)} new or changed)."
+    event = record(tournament=grading.tournament, actor=actor, action="grade", sentence=message)
+    notifications = {}
+    for change in preview.changes:  # omit the grade itself, which must not be emailed
+        text = "Your grade has changed." if change.old else "Your grade has been published."
+        notifications[change.person.user_id] = News(
+            f"event-{event.pk}", grading.name, text, "my-team/grades/", "View grade"
         )
-    tell(course.pk, news)
+    tell(course.pk, notifications)
     return len(preview.changes)
 
 
 @transaction.atomic
 def remove(*, grading: Grading, actor: User) -> None:
-    """With its grades."""
+    """Delete a grading scheme and its published grades."""
     lock(grading.tournament.course_id)
-    sentence = f"Deleted the grading scheme “{grading}” and its grades."
-    record(tournament=grading.tournament, actor=actor, action="grade", sentence=sentence)
+    message = f"Deleted the grading scheme “{grading}” and its grades."
+    record(tournament=grading.tournament, actor=actor, action="grade", sentence=message)
     grading.delete()

@@ -1,4 +1,4 @@
-"""Matches that a team asks for. They count for nothing."""
+"""Models for practice matches, which teams request and which affect no standings or ratings."""
 
 from __future__ import annotations
 
@@ -20,8 +20,12 @@ class PracticeState(models.TextChoices):
 
 
 class Practice(models.Model):
-    """One version against one opponent; with an `old` one it is a comparison, and both play each
-    match. It waits until its last match is written down: a master that dies loses nothing."""
+    """A team's request to play practice matches with one of its submissions.
+
+    If `old` is set, the request is a comparison, in which the old and the new submission both play
+    every planned match. The state stays WAITING until the last match is stored, so nothing is lost
+    if the master process dies.
+    """
 
     TRANSITIONS: Mapping[str, frozenset[str]] = {
         **dict.fromkeys(PracticeState, frozenset()),
@@ -31,13 +35,13 @@ class Practice(models.Model):
     team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="practices")
     agent = models.ForeignKey(Agent, on_delete=models.PROTECT, related_name="+")
     old = models.ForeignKey(Agent, on_delete=models.PROTECT, null=True, related_name="+")
-    opponents = models.JSONField()  # their keys, see `opponents`
-    # The team that has allowed it, if the opponent is no baseline and not published.
+    opponents = models.JSONField()  # opponent keys; see the `opponents` module
+    # The opposing team that gave permission. None if the opponent is a baseline or published.
     partner = models.ForeignKey(
         "agents.Team", on_delete=models.PROTECT, null=True, related_name="+"
     )
-    boards = models.JSONField()  # [name, text]
-    conditions = models.JSONField()  # rules, length and limits
+    boards = models.JSONField()  # a [name, text] pair for each layout
+    conditions = models.JSONField()  # rules, match length and time limits
     seed = models.CharField(max_length=16)
     image = models.CharField(max_length=64)
     planned = models.PositiveIntegerField()
@@ -45,12 +49,12 @@ class Practice(models.Model):
     state = models.CharField(
         max_length=10, choices=PracticeState, default=PracticeState.WAITING, db_index=True
     )
-    # What it came to, or why it ended early.
+    # A summary of the results, or the reason why the practice ended early.
     outcome = models.CharField(max_length=300, blank=True, default="")
     team_publishes = models.BooleanField(default=False)
     partner_publishes = models.BooleanField(default=False)
     created_at = models.DateTimeField(default=timezone.now)
-    progressed_at = models.DateTimeField(null=True, editable=False)  # when its last match ended
+    progressed_at = models.DateTimeField(null=True, editable=False)  # when the latest match ended
 
     class Meta:
         ordering = ["-pk"]
@@ -74,7 +78,7 @@ class Practice(models.Model):
         return Plan(len(self.opponents), len(self.boards), self.seed)
 
     def match_at(self, place: int) -> tuple[Agent, Setup]:
-        """Which version plays the match at this place, from 0, and how."""
+        """Return the playing submission and the setup for the match at this zero-based index."""
         if self.old is None:
             return self.agent, self.plan[place]
         return (self.old, self.agent)[place % 2], self.plan[place // 2]
@@ -84,7 +88,7 @@ PUBLIC = models.Q(team_publishes=True) & (models.Q(partner=None) | models.Q(part
 
 
 class PracticeMatch(models.Model):
-    """Seen from the team that asked for it."""
+    """The result of one practice match, from the viewpoint of the team that requested it."""
 
     practice = models.ForeignKey(Practice, on_delete=models.CASCADE, related_name="matches")
     number = models.PositiveIntegerField()
@@ -93,7 +97,7 @@ class PracticeMatch(models.Model):
     fingerprint = models.CharField(max_length=16)
     opponent_forfeited = models.BooleanField()
     seconds = models.FloatField()
-    # Names in the store. Logs are kept of the team, and of a partner.
+    # Keys in the file store. Logs are stored for the requesting team and for a partner team.
     replay_sha256 = models.CharField(max_length=64)
     logs = models.CharField(max_length=64)
     partner_logs = models.CharField(max_length=64, blank=True, default="")

@@ -1,4 +1,7 @@
-"""Whom a team can practise against, by key: a version's, or the name of a team of the game."""
+"""The opponents that a team can practise against.
+
+An opponent's key is either the primary key of a submission or the name of a built-in sample team.
+"""
 
 from __future__ import annotations
 
@@ -35,12 +38,15 @@ class Opponent:
         return str(self.agent or self.key)
 
     def stored(self) -> str:
-        """The name of its archive in the store."""
+        """Return the SHA-256 key of the opponent's zip file, storing a sample team's file first."""
         return self.agent.sha256 if self.agent else store.put(baselines()[self.key].to_zip())
 
 
 def offered(team: Team) -> dict[str, list[Opponent]]:
-    """By kind; of each team one version. Two queries."""
+    """Return the opponents available to a team, grouped by category label.
+
+    Each category has at most one submission per team. Runs two queries.
+    """
     ready = Agent.objects.filter(IN_THE_SANDBOX)
     willing = Q(is_baseline=True) | Q(allows_practice=True)
     teams = Team.objects.filter(PLAYS, willing, course=team.course_id).exclude(pk=team.pk)
@@ -60,7 +66,7 @@ def offered(team: Team) -> dict[str, list[Opponent]]:
 
 
 def named(keys: Iterable[str]) -> dict[str, Opponent]:
-    """By key. At most one query."""
+    """Return a mapping from each of the keys to its opponent. Runs at most one query."""
     wanted = list(keys)
     agents = Agent.objects.select_related("team").in_bulk(
         [int(key) for key in wanted if key.isdigit()]

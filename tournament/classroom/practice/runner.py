@@ -1,7 +1,9 @@
-"""The master plays practice, in processes of this server that exist only while no tournament runs.
+"""Running practice matches from the master process.
 
-So no agent goes to another machine for it, whoever computes the site's tournaments, and one that
-begins has all cores at once: the matches that were under way are played again after it.
+Practice uses a pool of local processes, so it never sends a team's code to another machine, even if
+tournaments are computed elsewhere. The pool exists only while no tournament is running, so a
+tournament that starts gets all cores immediately. Interrupted practice matches are restarted
+afterwards.
 """
 
 from __future__ import annotations
@@ -31,7 +33,7 @@ log = logging.getLogger(__name__)
 PRACTISE = "pacman_engine.errands:practise"
 NICE = 15
 MATCHES_PER_WORKER = 2
-MAX_FAILURES = 3  # in a row
+MAX_FAILURES = 3  # consecutive failures of one practice
 
 
 def local_master(workers: int) -> Master:
@@ -39,14 +41,17 @@ def local_master(workers: int) -> Master:
 
 
 class Practiser:
-    """A duty of the master. `wake` is called, from any thread, when a match has ended."""
+    """The part of the master's main loop that runs queued practice matches.
+
+    `wake` is called when a match ends, and may be called from any thread.
+    """
 
     def __init__(
         self, workers: int, wake: Callable[[], None], begin: Callable[[int], Any] = local_master
     ) -> None:
         self._workers, self._wake, self._begin = workers, wake, begin
         self._pymw: Any = None
-        # By practice, the matches that follow those that are written down, with their places.
+        # The submitted matches that are not yet stored, as (index, task) pairs by practice ID.
         self._flights: dict[int, deque[tuple[int, Played]]] = {}
         self._failures: Counter[int] = Counter()
 
@@ -75,18 +80,21 @@ class Practiser:
             task.cancel()
 
     def _collect(self, key: int) -> None:
-        """In their order: in a comparison quick matches must not come first."""
-        flights = self._flights[key]
-        while flights and flights[0][1].done():
-            place, task = flights[0]
+        """Store the finished matches of one practice, strictly in their planned order.
+
+        Storing short matches first would bias a comparison between two submissions.
+        """
+        pending = self._flights[key]
+        while pending and pending[0][1].done():
+            index, task = pending[0]
             try:
                 result = task.result()
             except Exception as error:
                 self._failed(key, error)
                 return self._drop(key)
-            if not write_down(key, place, result):
+            if not write_down(key, index, result):
                 return self._drop(key)
-            flights.popleft()
+            pending.popleft()
             del self._failures[key]
 
     def _failed(self, key: int, error: Exception) -> None:
@@ -99,17 +107,17 @@ class Practiser:
 
     def _fill(self, practice: Practice, free: int) -> int:
         first = practice.played + len(self._flights.get(practice.pk, ()))
-        places = range(first, min(practice.planned, first + free))
+        indexes = range(first, min(practice.planned, first + free))
         try:
-            for place in places:
-                task = self._submit(practice, place)
-                self._flights.setdefault(practice.pk, deque()).append((place, task))
+            for index in indexes:
+                task = self._submit(practice, index)
+                self._flights.setdefault(practice.pk, deque()).append((index, task))
         except store.Missing:
             _fail(practice, "A submission is missing from the site's storage.")
-        return len(places)
+        return len(indexes)
 
-    def _submit(self, practice: Practice, place: int) -> Played:
-        agent, setup = practice.match_at(place)
+    def _submit(self, practice: Practice, index: int) -> Played:
+        agent, setup = practice.match_at(index)
         opponent = opponents.of_match(practice, setup)
         board, layout = practice.boards[setup.board]
         match = {"board": board, "layout": layout, "side": str(setup.side), "seed": setup.seed}
@@ -134,7 +142,11 @@ def _fail(practice: Practice, why: str) -> None:
 
 @transaction.atomic
 def write_down(key: int, place: int, result: dict[str, Any]) -> bool:
-    """False if the practice is over, or another master has written that match."""
+    """Store the result of a practice match, and finish the practice if it is complete.
+
+    Returns False, storing nothing, if the practice has ended or another master process has already
+    stored this match.
+    """
     practice = Practice.objects.select_for_update().get(pk=key)
     if not practice.is_open or practice.played != place:
         return False
@@ -148,9 +160,9 @@ def write_down(key: int, place: int, result: dict[str, Any]) -> bool:
         **Result.of(replay, own)._asdict(),
         opponent_forfeited=Result.of(replay, own.other).forfeited,
         seconds=result["seconds"],
-        replay_sha256=_keep(replay),
-        logs=_keep([result["logs"][own]]),
-        partner_logs=_keep([result["logs"][own.other]]) if practice.partner_id else "",
+        replay_sha256=_store_json(replay),
+        logs=_store_json([result["logs"][own]]),
+        partner_logs=_store_json([result["logs"][own.other]]) if practice.partner_id else "",
     )
     matches = list(practice.matches.all())
     comparison = selectors.comparison_of(practice, matches)
@@ -161,5 +173,5 @@ def write_down(key: int, place: int, result: dict[str, Any]) -> bool:
     return True
 
 
-def _keep(document: Any) -> str:
+def _store_json(document: Any) -> str:
     return store.put(json.dumps(document).encode())

@@ -1,4 +1,4 @@
-"""Reading practice: what a team may still ask for, how long it waits, what it came to."""
+"""Queries for practice: a team's remaining quota, the queue, waiting times and results."""
 
 from __future__ import annotations
 
@@ -27,13 +27,16 @@ from . import opponents
 from .models import PUBLIC, Practice, PracticeMatch, PracticeState
 
 DAY = timedelta(days=1)
-_RECENT = 100
-_START = 3.0  # seconds until the first match begins
+_TIMING_SAMPLE_SIZE = 100
+_STARTUP_SECONDS = 3.0  # seconds until the first match begins
 
 
 @dataclass(frozen=True)
 class Quota:
-    """What a course lends a team in any 24 hours, and what it has asked for in the last ones."""
+    """A team's practice allowance for any 24-hour period, and how much of it is used.
+
+    `recent` has the team's practice requests from the last 24 hours, and any that are still open.
+    """
 
     course: Course
     asked: list[Practice]
@@ -50,7 +53,7 @@ class Quota:
         return max(0, self.course.comparisons - used)
 
     def against_practice(self, matches: int) -> str:
-        """Why not, or an empty string."""
+        """Return the reason why the team cannot request this many matches, or "" if it can."""
         if not self.course.practice_matches:
             return "Practice on the server is turned off for this course."
         if any(one.is_open and one.old_id is None for one in self.asked):
@@ -83,7 +86,10 @@ def quota_of(team: Team) -> Quota:
 
 
 def conditions_of(course: int) -> dict[str, Any]:
-    """Those of the tournament that began last: which version is better depends on them."""
+    """Return the rules, match length and time limits of the course's latest started tournament.
+
+    Practice uses these settings because they affect which submission plays better.
+    """
     begun = Tournament.objects.filter(course=course, started_at__isnull=False)
     like = begun.order_by("-started_at").first() or Tournament()
     limits = TimeLimits.parse(like.limits).document()
@@ -91,19 +97,25 @@ def conditions_of(course: int) -> dict[str, Any]:
 
 
 def queue() -> list[Practice]:
-    """All that is open, in its turn. Comparisons, which are long, let the others pass."""
+    """Return all open practice requests in the order in which they run.
+
+    Comparisons take long, so they come after all other requests.
+    """
     waiting = Practice.objects.filter(state=PracticeState.WAITING).defer("boards")
     return sorted(waiting, key=lambda one: (one.old_id is not None, one.pk))
 
 
 def running_tournaments() -> QuerySet[Tournament]:
-    """What goes before all practice."""
+    """Return the running tournaments, which take priority over all practice."""
     return Tournament.objects.filter(state=TournamentState.RUNNING)
 
 
 @dataclass(frozen=True)
 class Wait:
-    """`time` is until its last match, in words; empty if nobody can tell."""
+    """The position of a practice request in the queue, and its expected waiting time.
+
+    `time` is the formatted time until the last match ends, or "" if it cannot be estimated.
+    """
 
     place: int
     time: str
@@ -115,9 +127,13 @@ def wait_of(practice: Practice) -> Wait:
     ahead = [
         one for one in queue() if (bool(one.old_id), one.pk) < (bool(practice.old_id), practice.pk)
     ]
-    recent = PracticeMatch.objects.order_by("-pk").values_list("seconds", flat=True)[:_RECENT]
+    recent = PracticeMatch.objects.order_by("-pk").values_list("seconds", flat=True)[
+        :_TIMING_SAMPLE_SIZE
+    ]
     each = fmean([*recent] or [practice.conditions["length"] * DEFAULT_SECONDS_PER_MOVE])
-    seconds = _START + each * sum(map(_left, [*ahead, practice])) / workers()
+    seconds = (
+        _STARTUP_SECONDS + each * sum(map(_expected_matches_left, [*ahead, practice])) / workers()
+    )
     estimates = [progress(one).estimate for one in running_tournaments()]
     seconds += sum(one.seconds for one in estimates if one)
     master = current_master()
@@ -125,7 +141,7 @@ def wait_of(practice: Practice) -> Wait:
     return Wait(len(ahead) + 1, time, bool(estimates), master is None)
 
 
-def _left(practice: Practice) -> float:
+def _expected_matches_left(practice: Practice) -> float:
     left = practice.planned - practice.played
     usual = max(USUAL_MATCHES - practice.played, USUAL_MATCHES / 4)
     return min(left, usual) if practice.old_id else left
@@ -147,7 +163,10 @@ def tally_words(matches: Iterable[PracticeMatch]) -> str:
 
 @dataclass(frozen=True)
 class Row:
-    """A match of the plan, with what each version made of it; None: not played."""
+    """One planned match in the table of practice results.
+
+    `matches` has the result for each submission that plays it, or None if it has not been played.
+    """
 
     setup: Setup
     board: str
@@ -156,7 +175,11 @@ class Row:
 
 
 def rows_of(practice: Practice, matches: Sequence[PracticeMatch]) -> list[Row]:
-    """All of a practice; of a comparison those that were played, the latest first."""
+    """Return the rows of the results table for a practice.
+
+    An open practice has a row for every planned match. A comparison has rows only for the matches
+    played so far, latest first.
+    """
     known, width = opponents.named(practice.opponents), 2 if practice.old_id else 1
     total = practice.planned if width == 1 and practice.is_open else len(matches)
     cells = [*matches, *[None] * (total + 1 - len(matches))]
@@ -174,13 +197,13 @@ def rows_of(practice: Practice, matches: Sequence[PracticeMatch]) -> list[Row]:
 
 
 def practices_of(team: Team, *, private: bool) -> QuerySet[Practice]:
-    """Those that it asked for or allowed, the latest first."""
+    """Return the practices that the team requested or took part in as a partner, latest first."""
     found = Practice.objects.filter(Q(team=team) | Q(partner=team), Q() if private else PUBLIC)
     return found.select_related("agent__team", "old").defer("boards")
 
 
 def with_titles(practices: Iterable[Practice]) -> list[tuple[Practice, str]]:
-    """One query."""
+    """Return a (practice, display title) pair for each practice. Runs one query."""
     found = list(practices)
     known = opponents.named(key for one in found for key in one.opponents)
     return [(one, _title(one, known[one.opponents[0]])) for one in found]
@@ -193,6 +216,9 @@ def _title(practice: Practice, opponent: opponents.Opponent) -> str:
 
 
 def own_versions(team: int | None) -> list[Agent]:
-    """Those that can practise, here or in a browser, the latest first. At most one query."""
+    """Return the team's submissions that can practise on the server or in a browser.
+
+    The latest submission comes first. Runs at most one query.
+    """
     found = Agent.objects.filter(opponents.IN_THE_SANDBOX, team=team).select_related("team")
     return list(found) if team else []

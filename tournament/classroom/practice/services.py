@@ -1,4 +1,4 @@
-"""Asking for practice and ending it; who may practise against a team, and who sees it."""
+"""Requesting and stopping practice, and a team's choices about partners and visibility."""
 
 from __future__ import annotations
 
@@ -28,7 +28,11 @@ _OPEN = [PracticeState.WAITING]
 def practise(
     *, agent: Agent, opponent: Opponent, boards: Sequence[Layout], publishes: bool = False
 ) -> Practice:
-    """Two matches on each board, one on either side. Raises Refusal."""
+    """Queue two practice matches on each layout, one on each side.
+
+    Raises Refusal if the opponent does not allow practice, the team's quota does not permit it, or
+    the sandbox is unavailable.
+    """
     other, planned = opponent.agent, 2 * len(boards)
     partner = other.team if other and not (other.published or other.team.is_baseline) else None
     hold(Team.objects.filter(pk__in=[agent.team_id, *([partner.pk] if partner else [])]))
@@ -37,23 +41,27 @@ def practise(
     if why := quota_of(agent.team).against_practice(planned):
         raise Refusal(why)
     fields = {"planned": planned, "partner": partner, "team_publishes": publishes}
-    return _ask(agent, [opponent], boards, **fields)
+    return _create_practice(agent, [opponent], boards, **fields)
 
 
 @transaction.atomic
 def compare(
     *, old: Agent, new: Agent, opponents: Sequence[Opponent], boards: Sequence[Layout]
 ) -> Practice:
-    """Until it is decided, or the course lends no more. Raises Refusal."""
+    """Queue a comparison of two of a team's submissions.
+
+    The comparison runs until it reaches a verdict or the course's match limit. Raises Refusal if
+    the team's quota does not permit it or the sandbox is unavailable.
+    """
     hold(Team.objects.filter(pk=new.team_id))
     if why := quota_of(new.team).against_comparison():
         raise Refusal(why)
-    return _ask(
+    return _create_practice(
         new, opponents, boards, old=old, planned=new.team.course.comparison_matches // 2 * 2
     )
 
 
-def _ask(
+def _create_practice(
     agent: Agent, opponents: Sequence[Opponent], boards: Sequence[Layout], **fields: Any
 ) -> Practice:
     if missing := standing(Backend.WASM).missing:
@@ -72,13 +80,16 @@ def _ask(
 
 
 def end(*, practice: Practice, state: PracticeState, why: str) -> None:
-    """What was played stays; nothing happens to one that is over."""
+    """End a practice early, keeping the matches played so far. Does nothing if it has ended."""
     move_all(Practice.objects.filter(pk=practice.pk), _OPEN, state, outcome=why[:300])
 
 
 @transaction.atomic
 def allow(*, team: Team, allowed: bool) -> None:
-    """Taking it back also ends what waits."""
+    """Set whether other teams may practise against this team.
+
+    Withdrawing permission also cancels the open practices against the team.
+    """
     Team.objects.filter(pk=team.pk).update(allows_practice=allowed)
     if not allowed:
         why = "Stopped because the other team no longer allows practice."
@@ -86,6 +97,6 @@ def allow(*, team: Team, allowed: bool) -> None:
 
 
 def publish(*, practice: Practice, team: Team, wanted: bool) -> None:
-    """The wish of one of its two teams."""
+    """Record whether one of the two teams in a practice agrees to make it public."""
     field = "team_publishes" if team.pk == practice.team_id else "partner_publishes"
     Practice.objects.filter(pk=practice.pk).update(**{field: wanted})

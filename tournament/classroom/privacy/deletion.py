@@ -1,4 +1,7 @@
-"""Deleting a person. Their row stays without anything of them in it, so that results stay whole."""
+"""Deleting a person's account and personal data.
+
+The user's row is anonymised rather than deleted, so that tournament results stay intact.
+"""
 
 from __future__ import annotations
 
@@ -30,13 +33,19 @@ _DISPUTE_SUMMARY = re.compile(r".*? match \d of \S+\.(?= )")
 
 
 def delete_person(*, user: User) -> str:
-    """Returns what was done, in words. Raises Refusal for the only owner of a running course."""
+    """Erase a user's personal data, and return a message that describes the outcome.
+
+    Raises Refusal if the user is the only owner of a course that is not archived.
+    """
     return atomically(lambda: _delete(user.pk))
 
 
 def delete_student(*, person: Enrolment) -> str:
-    """The same by the owner of a course, who can put any account into it: so only where the
-    account is of this course alone."""
+    """Delete a student's account on behalf of the course owner, and return a summary message.
+
+    An owner can enrol any account, so this raises Refusal if the account also belongs to another
+    course. It also raises Refusal for staff members.
+    """
     user, others = person.user, Course.objects.exclude(pk=person.course_id)
     computes = Volunteer.objects.filter(user=user, courses__in=others).exists()
     if computes or user.enrolments.filter(course__in=others).exists():
@@ -58,13 +67,13 @@ def _delete(pk: int) -> str:
         )
     for person in user.enrolments.filter(course__archived_at=None):
         check_change(person, CourseRole.STUDENT, None)
-    _forget_computers(user)
+    _anonymise_hosts(user)
     teams = list(user.memberships.values_list("team", flat=True))
-    renamed = _forget_teams(user)
-    theirs = Q(uploaded_by=user) | Q(pk__in=[agent.pk for agent in _copies(user)])
+    renamed = _anonymise_teams(user)
+    theirs = Q(uploaded_by=user) | Q(pk__in=[agent.pk for agent in _baseline_copies(user)])
     Agent.objects.filter(theirs).update(filename="upload", published=False)
     addresses = {user.email, *user.enrolments.values_list("email", flat=True)} - {""}
-    _forget_account(user)
+    _anonymise_account(user)
     user.memberships.all().delete()
     name_leads(teams)
     Invitation.objects.filter(
@@ -73,7 +82,7 @@ def _delete(pk: int) -> str:
     user.enrolments.all().delete()
     user.notices.all().delete()
     for team, old in renamed.items():
-        _reword(Notice.objects.filter(course=team.course_id), {old: team.name})
+        _replace_names(Notice.objects.filter(course=team.course_id), {old: team.name})
     left = [
         f"The team had no other members. Its matches are kept under the name {one}."
         for one in renamed
@@ -83,7 +92,7 @@ def _delete(pk: int) -> str:
     return " ".join(["The account has been deleted.", *left])
 
 
-def _forget_computers(user: User) -> None:
+def _anonymise_hosts(user: User) -> None:
     hosts = {host.domain_name: f"host {host.pk}" for host in user.hosts.all() if host.domain_name}
     user.hosts.update(domain_name="", ip="", cpid="", os_version="", cpu_model="", trusted=False)
     user.devices.update(name="deleted", revoked_at=timezone.now())
@@ -91,15 +100,20 @@ def _forget_computers(user: User) -> None:
     give_up_results(user=user)
     Result.objects.filter(user=user).update(stderr="")
     ProjectEvent.objects.filter(user=user).update(sentence=f"A decision was made about {NOBODY}.")
-    _reword(ProjectEvent.objects.filter(host__user=user), hosts)
+    _replace_names(ProjectEvent.objects.filter(host__user=user), hosts)
     extended = list(Extension.objects.values_list("tournament", flat=True))
-    hold(Tournament.objects.filter(pk__in=extended))  # for `_forget_reasons`, before any event
+    # `_erase_extension_reasons` needs these locks, which must be taken before any audit event is
+    # changed.
+    hold(Tournament.objects.filter(pk__in=extended))
     computed = {f"{old} had computed": f"{new} had computed" for old, new in hosts.items()}
-    _reword(AuditEvent.objects.filter(action="requeue"), computed)
+    _replace_names(AuditEvent.objects.filter(action="requeue"), computed)
 
 
-def _forget_teams(user: User) -> dict[Team, str]:
-    """A team that was theirs alone may be named after them. Returns these, with their old names."""
+def _anonymise_teams(user: User) -> dict[Team, str]:
+    """Anonymise the teams that only this user was in, because they may be named after the user.
+
+    Returns a mapping from each of these teams to its old name.
+    """
     theirs = {
         *user.memberships.values_list("team", flat=True),
         *user.participations.values_list("entry__team", flat=True),
@@ -112,28 +126,32 @@ def _forget_teams(user: User) -> dict[Team, str]:
     )
     alone = list(Team.objects.filter(pk__in=theirs).exclude(Q(pk__in=members) | Q(pk__in=played)))
     names = tuple(team.name for team in alone)
-    _forget_reasons(alone)
+    _erase_extension_reasons(alone)
     _erase_dispute_reasons(user, alone)
-    heirs = {agent.team for agent in _copies(user) if agent.team.name.startswith(names)}
-    for team in (*alone, *heirs):
+    inherited = {
+        agent.team for agent in _baseline_copies(user) if agent.team.name.startswith(names)
+    }
+    for team in (*alone, *inherited):
         mark = secrets.token_hex(3)
         old, team.name, team.slug = team.name, f"Former team {mark}", f"former-team-{mark}"
         team.former_key = ""
-        _reword(AuditEvent.objects.filter(tournament__course=team.course_id), {old: team.name})
+        _replace_names(
+            AuditEvent.objects.filter(tournament__course=team.course_id), {old: team.name}
+        )
     Contest.objects.filter(team__in=alone).update(reason="")
-    for team in (*alone, *heirs):
+    for team in (*alone, *inherited):
         team.save()
     return dict(zip(alone, names, strict=True))
 
 
-def _forget_reasons(teams: list[Team]) -> None:
-    """Why one person had an extension says something about them."""
+def _erase_extension_reasons(teams: list[Team]) -> None:
+    """Erase the reasons for these teams' deadline extensions, which may be personal information."""
     if extensions := Extension.objects.filter(team__in=teams):
         extensions.update(reason="", outcome="The extension has ended.")
     for team in teams:
         events = AuditEvent.objects.filter(tournament__course=team.course_id, action="extend")
-        said = f"{team} has an extension"
-        events.filter(sentence__startswith=said).update(sentence=f"{said}.")
+        prefix = f"{team} has an extension"
+        events.filter(sentence__startswith=prefix).update(sentence=f"{prefix}.")
 
 
 def _erase_dispute_reasons(user: User, teams: list[Team]) -> None:
@@ -152,13 +170,13 @@ def _erase_dispute_reasons(user: User, teams: list[Team]) -> None:
                 event.save(update_fields=["sentence"])
 
 
-def _copies(user: User) -> QuerySet[Agent]:
-    """What later courses took over of their uploads."""
+def _baseline_copies(user: User) -> QuerySet[Agent]:
+    """Return the copies of the user's submissions that later courses use as baseline teams."""
     contents = Agent.objects.filter(uploaded_by=user).values("sha256")
     return Agent.objects.filter(team__is_baseline=True, sha256__in=contents).select_related("team")
 
 
-def _forget_account(user: User) -> None:
+def _anonymise_account(user: User) -> None:
     user.username, user.email = f"deleted-{secrets.token_hex(6)}", no_address()
     user.shown_name, user.shown_key = NOBODY, None
     user.first_name = user.last_name = ""
@@ -170,11 +188,11 @@ def _forget_account(user: User) -> None:
     user.password_reset_mails.all().delete()
 
 
-def _reword(events: QuerySet[Any], names: Mapping[str, str]) -> None:
+def _replace_names(events: QuerySet[Any], names: Mapping[str, str]) -> None:
     for old, new in names.items():
         for event in events.filter(sentence__contains=old):
-            longest = event._meta.get_field("sentence").max_length
+            max_length = event._meta.get_field("sentence").max_length
             event.sentence = re.sub(rf"(?<!\w){re.escape(old)}(?!\w)", new, event.sentence)[
-                :longest
+                :max_length
             ]
             event.save(update_fields=["sentence"])

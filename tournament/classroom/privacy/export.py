@@ -1,4 +1,4 @@
-"""Everything that the site keeps of a person, as one archive."""
+"""Export of all the personal data that the site stores about a user, as a zip file."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ from tournament.volunteers.models import ProjectEvent, Volunteer
 
 
 def write_data(file: BinaryIO, user: User) -> None:
-    """Write `data.json` and the user's uploads, without passwords, keys or withheld results."""
+    """Write a zip file with the user's uploads and a `data.json` of their personal data.
+
+    Passwords, keys and results that are not yet public are left out.
+    """
     courses = Course.objects.filter(enrolments__user=user)
     grades = [grade.pk for course in courses for grade in own_grades(user.pk, course)]
     public = Tournament.objects.filter(SETTLED)

@@ -1,1 +1,6 @@
-"""Lists of people as registrars and learning platforms write them."""
+"""Import of class rosters from the files that registrars and learning platforms export.
+
+Read the modules in the order of an import. `table_reader` parses the file, `column_detection`
+classifies its columns, and `row_parser` extracts the people. `import_plan` then compares them with
+the course, and `services` saves the changes.
+"""

@@ -1,4 +1,4 @@
-"""What each column of a table seems to mean: by its heading, else by its cells."""
+"""Detection of what each column of a roster contains, from its heading or else from its cells."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from .table import Table
 from .team_cells import has_team_word, is_numbered, team_key
 
 _TEAMS = (Meaning.TEAM, Meaning.GROUPS)
-_SAMPLE = 200
+_SAMPLE_ROWS = 200
 _LOOKS = {
     Meaning.EMAIL: r"(?s).*@.*",
     Meaning.NUMBER: r"\d{5,}|(?!19|20)\d{4}",
@@ -35,15 +35,18 @@ _BETTER_EXPORTS = {
 
 
 def guess(table: Table) -> list[Meaning]:
-    """Return a meaning for each column. Personal columns repeat if a row lists several people."""
-    sample = [cells for _, cells in table.rows[:_SAMPLE]]
+    """Return the most likely meaning of each column of a roster.
+
+    A meaning such as EMAIL occurs more than once if each row lists several people.
+    """
+    sample = [cells for _, cells in table.rows[:_SAMPLE_ROWS]]
     columns = [[row[at] for row in sample if row[at]] for at in range(len(table.header))]
     if len(columns) > 1 and all(map(_lists_a_team, table.header, columns)):
         return [Meaning.EMAIL] * len(columns)
     if table.header == [""] and any("@" in cell for cell in columns[0]):
-        return [Meaning.EMAIL]  # however many subheadings there are
-    found = _by_headings(table.header, columns)
-    _by_cells(table, columns, found)
+        return [Meaning.EMAIL]  # regardless of how many rows are subheadings
+    found = _guess_from_headings(table.header, columns)
+    _guess_from_cells(table, columns, found)
     if Meaning.TEAM in found and Meaning.SECTION not in found:
         teams = [row[found.index(Meaning.TEAM)] for _, row in table.rows]
         for at in (at for at, meaning in enumerate(found) if not meaning):
@@ -56,14 +59,15 @@ def guess(table: Table) -> list[Meaning]:
         )
         is_complete = NAMES.intersection(person) and person.keys() & IDENTIFYING
         for meaning, at in person.items():
-            # "Email 2" without a name of its own may be a second address; that is asked later.
+            # "Email 2" without its own name column may be a second address. The instructor is asked
+            # about it later.
             is_person = not number or is_labelled or is_complete
             found[at] = _beside(meaning, list(person)) if is_person else Meaning.NOTHING
     return found
 
 
 def conflict(header: Sequence[str], meanings: Sequence[Meaning]) -> Meaning | None:
-    """Return a meaning that two columns have although only one may."""
+    """Return a meaning that is assigned to several columns but allowed only once, or None."""
     chosen = Counter(Meaning.TEAM if one in _TEAMS else one for one in meanings)
     for meaning in (Meaning.TEAM, Meaning.SECTION):
         if chosen[meaning] > 1:
@@ -76,7 +80,7 @@ def conflict(header: Sequence[str], meanings: Sequence[Meaning]) -> Meaning | No
 
 
 def doubts(table: Table, meanings: Sequence[Meaning]) -> list[str]:
-    """What the instructor should look at."""
+    """Return warnings about the column meanings, for the instructor to check before importing."""
     found = []
     if Meaning.LAST in meanings and not parse(table.header[meanings.index(Meaning.LAST)]).meaning:
         found.append("The family name column was guessed. Check that it is correct.")
@@ -113,13 +117,13 @@ def doubts(table: Table, meanings: Sequence[Meaning]) -> list[str]:
 
 
 def _lists_a_team(heading: str, cells: list[str]) -> bool:
-    """Return True for a column of addresses under a heading such as "Team Owls"."""
+    """Return True for a column of email addresses under a heading such as "Team Owls"."""
     is_team = has_team_word(heading) and parse(heading).meaning not in PERSONAL
-    return is_team and _mostly(_LOOKS[Meaning.EMAIL], cells)
+    return is_team and _mostly_match(_LOOKS[Meaning.EMAIL], cells)
 
 
 def _restarts_numbering(values: list[str], teams: list[str]) -> bool:
-    """Return True if a column divides the list into blocks that each have their own "Team 1"."""
+    """Return True if a column divides the roster into blocks that each have their own "Team 1"."""
     rows = [
         (v, team_key(t)) for v, t in zip(values, teams, strict=True) if v and t and is_numbered(t)
     ]
@@ -134,13 +138,13 @@ def _restarts_numbering(values: list[str], teams: list[str]) -> bool:
 
 
 def _may_be_teams(table: Table, at: int) -> bool:
-    """Return True if a column divides the people into several groups of a team's size."""
+    """Return True if the values in column `at` divide the people into several team-sized groups."""
     sizes = Counter(row[at] for _, row in table.rows if row[at])
     fitting = sum(1 < size <= MAX_MEMBERS for size in sizes.values())
     return fitting > 2 and 5 * fitting >= 4 * len(sizes)
 
 
-def _by_headings(header: list[str], columns: list[list[str]]) -> list[Meaning]:
+def _guess_from_headings(header: list[str], columns: list[list[str]]) -> list[Meaning]:
     found = [Meaning.NOTHING] * len(columns)
     owners: dict[tuple[str, Meaning], str] = {}
     is_worksheet = bool(columns) and _is_participant(header[0], columns[0])
@@ -150,13 +154,13 @@ def _by_headings(header: list[str], columns: list[list[str]]) -> list[Meaning]:
         return parse(header[at]).is_secondary, is_group, rank_of(header[at])
 
     for at in sorted(range(len(columns)), key=priority):
-        meaning = _by_heading(header[at], columns[at], header)
+        meaning = _guess_column(header[at], columns[at], header)
         if meaning in _TEAMS and set(_TEAMS).intersection(found):
-            # Beside "Team", "Group" is the class in which the teams are numbered.
+            # If there is also a "Team" column, "Group" means the class section.
             is_class = meaning_of(header[at]) == Meaning.TEAM and "team" not in key(header[at])
             has_sections = any(parse(other).meaning == Meaning.SECTION for other in header)
             meaning = Meaning.SECTION if is_class and not has_sections else Meaning.NOTHING
-        if meaning == Meaning.STATUS and is_worksheet:  # the status of a submission
+        if meaning == Meaning.STATUS and is_worksheet:  # Moodle's submission status, not enrolment
             continue
         owner = owners.setdefault((parse(header[at]).member, meaning), key(header[at]))
         is_repeated = meaning in PERSONAL and owner == key(header[at])
@@ -165,46 +169,48 @@ def _by_headings(header: list[str], columns: list[list[str]]) -> list[Meaning]:
     return found
 
 
-def _by_heading(heading: str, cells: list[str], header: list[str]) -> Meaning:
+def _guess_column(heading: str, cells: list[str], header: list[str]) -> Meaning:
     parsed, word = parse(heading), key(heading)
     meaning, is_exact = parsed.meaning, bool(meaning_of(heading))
     if _is_participant(heading, cells):
         return Meaning.NOTHING
     if meaning == Meaning.NAME and (parsed.member or word == "student"):
-        looks = (Meaning.EMAIL, Meaning.NUMBER, Meaning.LOGIN)
-        return next((one for one in looks if _mostly(_LOOKS[one], cells)), meaning)
+        candidates = (Meaning.EMAIL, Meaning.NUMBER, Meaning.LOGIN)
+        return next((one for one in candidates if _mostly_match(_LOOKS[one], cells)), meaning)
     if not is_exact and meaning == Meaning.EMAIL and not any("@" in cell for cell in cells):
         return Meaning.NOTHING
-    if not is_exact and meaning in _TEAMS and _mostly("(?i)yes|no|ja|nein|true|false", cells):
+    if not is_exact and meaning in _TEAMS and _mostly_match("(?i)yes|no|ja|nein|true|false", cells):
         return Meaning.NOTHING
-    if meaning == Meaning.SECTION and _mostly("(?i)freshman|sophomore|junior|senior|grad.*", cells):
+    if meaning == Meaning.SECTION and _mostly_match(
+        "(?i)freshman|sophomore|junior|senior|grad.*", cells
+    ):
         return Meaning.NOTHING
     if word in ("id", "number") and _is_row_number(cells, header):
         return Meaning.NOTHING
     has_logins = Meaning.LOGIN in map(meaning_of, header)
     is_id = word in ("studentid", "userid", "id", "uid", "sid")
-    if is_id and not has_logins and _mostly("[a-z].*", cells):
-        return Meaning.LOGIN  # Sakai
+    if is_id and not has_logins and _mostly_match("[a-z].*", cells):
+        return Meaning.LOGIN  # Sakai puts logins under these headings
     return meaning
 
 
 def _is_participant(heading: str, cells: list[str]) -> bool:
     is_id = key(heading) in ("id", "identifier", "identifiant", "identificador")
-    return is_id and _mostly(_PARTICIPANT, cells)
+    return is_id and _mostly_match(_PARTICIPANT, cells)
 
 
 def _is_row_number(cells: list[str], header: list[str]) -> bool:
-    """Return True if an "ID" column only numbers the rows, or is internal to a platform."""
+    """Return True if an "ID" column only numbers the rows or holds a platform's internal IDs."""
     if {"Section", "SIS Login ID"} <= set(header) or "SIS User ID" in header:
         return True
-    if _mostly(r".{5,}", cells):
+    if _mostly_match(r".{5,}", cells):
         return False
-    # Microsoft Forms and hand-made lists count from 1.
-    return not _mostly(r".{3,}", cells) or (cells[0].isdecimal() and int(cells[0]) <= 1)
+    # Microsoft Forms and handmade lists count from 1.
+    return not _mostly_match(r".{3,}", cells) or (cells[0].isdecimal() and int(cells[0]) <= 1)
 
 
-def _by_cells(table: Table, columns: list[list[str]], found: list[Meaning]) -> None:
-    """Fill in `found` for the columns whose headings are unknown."""
+def _guess_from_cells(table: Table, columns: list[list[str]], found: list[Meaning]) -> None:
+    """Guess the meanings of unrecognised columns from their cells, updating `found` in place."""
     is_foreign = sum(bool(one) and one != Meaning.SECTION for one in found) < 2
 
     def free(pattern: str) -> list[int]:
@@ -212,16 +218,16 @@ def _by_cells(table: Table, columns: list[list[str]], found: list[Meaning]) -> N
             at
             for at, cells in enumerate(columns)
             if not found[at] and not parse(table.header[at]).is_third_party
-            if _mostly(pattern, cells)
+            if _mostly_match(pattern, cells)
         ]
 
     for at, heading in enumerate(table.header):
         if heading and not found[at]:
             found[at] = meaning_of_values({row[at] for _, row in table.rows})
-    for meaning, looks in _LOOKS.items():
+    for meaning, pattern in _LOOKS.items():
         is_taken = set(_TEAMS if meaning == Meaning.TEAM else [meaning]).intersection(found)
         if not is_taken and (is_foreign or meaning in (Meaning.EMAIL, Meaning.TEAM)):
-            for at in free(looks):
+            for at in free(pattern):
                 if meaning != Meaning.NUMBER or 2 * len(set(columns[at])) > len(columns[at]):
                     found[at] = meaning
                     break
@@ -233,12 +239,16 @@ def _by_cells(table: Table, columns: list[list[str]], found: list[Meaning]) -> N
 
 
 def _beside(meaning: Meaning, others: list[Meaning]) -> Meaning:
-    """Beside one half of a name, "Name" is the other."""
+    """Reinterpret a "Name" column that appears next to a given name or family name column.
+
+    The column is taken to hold the missing half of the name, and is ignored if both halves are
+    present. Any other meaning is returned unchanged.
+    """
     lacking = {Meaning.FIRST, Meaning.LAST} - set(others)
     if meaning != Meaning.NAME or len(lacking) == 2:
         return meaning
     return lacking.pop() if lacking else Meaning.NOTHING
 
 
-def _mostly(pattern: str, cells: list[str]) -> bool:
+def _mostly_match(pattern: str, cells: list[str]) -> bool:
     return 2 * sum(bool(re.fullmatch(pattern, cell)) for cell in cells) > len(cells)

@@ -1,4 +1,4 @@
-"""Which of a list's groups are teams, and what they are called."""
+"""Deciding which of the groups in a roster are teams, and choosing the team names."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ def teams_of(
     questions: Questions | None = None,
     previous: Mapping[Line, str] | None = None,
 ) -> dict[Line, str]:
-    """Return the team name of each student who has one, and add warnings to the lines.
+    """Return the team name of each student who has a team, and add warnings to the lines.
 
-    `previous` has the teams that the last import gave these people.
+    `previous` has the team names that the last import gave these people.
     """
     several = Meaning.GROUPS in meanings
     students = [line for line in lines if line.team and not line.is_staff]
@@ -63,7 +63,7 @@ def unnamed_teams(lines: Sequence[Line]) -> list[list[Line]]:
     teams = []
     while by_row:
         team = by_row.pop(next(iter(by_row)))
-        for line in team:  # grows while rows with a common member are merged
+        for line in team:  # `team` grows as rows with a common member are merged
             team += [mate for row in line.shared_rows for mate in by_row.pop(row, [])]
         team = [*dict.fromkeys(team)]
         if len(team) <= MAX_MEMBERS:
@@ -77,7 +77,11 @@ def unnamed_teams(lines: Sequence[Line]) -> list[list[Line]]:
 
 
 def with_suffix(name: str, suffix: str) -> str:
-    """Return "name (suffix)", shortened so that different inputs stay different."""
+    """Return "name (suffix)" as a team name.
+
+    If that name is invalid or too long, the name is shortened and a checksum replaces the suffix,
+    so that different inputs still give different names.
+    """
     whole = f"{name} ({suffix})"
     try:
         return clean_title(whole, longest=MAX_TEAM_NAME)
@@ -88,7 +92,10 @@ def with_suffix(name: str, suffix: str) -> str:
 def _separate_sections(
     groups: dict[Line, dict[str, str]], questions: Questions, previous: Mapping[Line, str]
 ) -> None:
-    """Ask whether a name that several sections use is one team, and rename the teams if not."""
+    """Ask the instructor whether a team name used in several class sections means one team.
+
+    If the teams are separate, append the section to their names in `groups`.
+    """
     names = {line: name for line, found in groups.items() for name in found.values()}
     members = defaultdict(list)
     for line, name in names.items():
@@ -111,7 +118,7 @@ def _separate_sections(
         _section_default(shared, len(members), previous),
     )
     for key, team in members.items() if answer == "separate" else ():
-        # Numbered teams all get their section, so that a later list cannot change their names.
+        # Every numbered team gets the suffix, so that a later import cannot change its name.
         for line in team if key in shared or is_numbered(key) else ():
             name = with_suffix(names[team[0]], line.section)
             groups[line] = {team_key(name): name}
@@ -138,7 +145,7 @@ def _section_default(
 
 
 def _groups(line: Line, several: bool) -> dict[str, str]:
-    """Names by their keys."""
+    """Return the valid group names in a line's team cell, keyed by `team_key`."""
     found = {}
     for text in map(str.strip, line.team.split(",") if several else [line.team]):
         number = text.removesuffix(".0").removesuffix(",0")

@@ -1,4 +1,4 @@
-"""What the headings of columns, and some words in cells, mean."""
+"""The known roster column headings in many languages, and helpers for normalising text."""
 
 from __future__ import annotations
 
@@ -27,16 +27,16 @@ class Meaning(models.TextChoices):
 NAMES = frozenset({Meaning.FIRST, Meaning.LAST, Meaning.NAME})
 IDENTIFYING = (Meaning.EMAIL, Meaning.LOGIN, Meaning.NUMBER, Meaning.IDENTIFIER)
 PERSONAL = NAMES.union(IDENTIFYING)
-"""Meanings of cells that describe one person, rather than everyone in a row."""
+"""The meanings of columns that describe one person, rather than everyone in a row."""
 
 
 def key(text: str) -> str:
-    """Without case, accents, spaces and punctuation."""
+    """Return the text in lower case without accents, spaces or punctuation, for comparisons."""
     return "".join(c for c in unicodedata.normalize("NFKD", text).casefold() if c.isalnum())
 
 
 def words(text: str) -> list[str]:
-    """Split text into the keys of its words and numbers."""
+    """Split text into words and numbers, each in lower case and without accents."""
     return [key(word) for word in re.findall(r"[^\W\d_]+|\d+", unicodedata.normalize("NFC", text))]
 
 
@@ -48,7 +48,7 @@ def _keys(text: str) -> list[str]:
     return [key(word) for word in text.split("|")]
 
 
-# Of two columns with one meaning, the one whose heading stands first here has it.
+# If two columns have the same meaning, the column whose heading is listed first here is used.
 _HEADINGS = {
     Meaning.FIRST: """first name|first names|given name|given names|forename|forenames|first|Vorname
         |Vornamen|prénom|prénoms|voornaam|roepnaam|imię|imiona|jméno|křestní jméno|förnamn|fornavn
@@ -85,12 +85,12 @@ PRIVATE = re.compile(
     "|^gebdat|naissance|nacimiento|address|adress|anschrift|direccion|privat|street|strasse|phone"
     "|telefon|mobil|gender|geschlecht"
 )
-"""Keys of headings whose cells are dropped unread."""
+"""Matches normalised headings of columns with private data, whose cells are discarded."""
 TOTALS = set(_keys("total|totals|sum|average|mean|count|Summe|gesamt|Anzahl|Durchschnitt|moyenne"))
 
 
 def meaning_of(heading: str) -> Meaning:
-    """By the heading alone."""
+    """Return the meaning of a column from its heading alone, or NOTHING if it is unknown."""
     if "@" in heading:
         return Meaning.NOTHING
     if found := _KNOWN.get(key(heading)) or _KNOWN.get(key(heading.partition("(")[0])):

@@ -1,4 +1,7 @@
-"""Matching a list's people and teams to those that the course already has. No queries."""
+"""Matching the people and teams in an imported roster to those already in the course.
+
+This module runs no database queries.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ from .team_cells import DATE, is_numbered, team_key
 @dataclass(frozen=True)
 class CourseState:
     people: Sequence[Enrolment]
-    teams: dict[str, Team]  # by the keys of their current and former names
+    teams: dict[str, Team]  # by normalised current and former name
     members: Mapping[int, set[int]]  # user IDs by team ID
     with_submissions: set[int]  # team IDs
 
@@ -30,17 +33,20 @@ class CourseState:
 def match_people(
     lines: Sequence[Line], people: Sequence[Enrolment], questions: Questions
 ) -> dict[Line, Enrolment]:
-    """Return the enrolment that each line refers to; no enrolment is returned twice."""
+    """Return the existing enrolment that each roster line refers to, if any.
+
+    No enrolment is matched to more than one line.
+    """
     found: dict[Line, Enrolment] = {}
-    met: set[Enrolment] = set()
+    matched: set[Enrolment] = set()
 
     def match(name: str, index: Mapping[str, Enrolment], *, exact: bool = True) -> None:
         for line in lines:
             value = getattr(line, name)
             person = index.get(value if exact else without_leading_zeros(value)) if value else None
-            if person and person not in met and line not in found:
+            if person and person not in matched and line not in found:
                 found[line] = person
-                met.add(person)
+                matched.add(person)
 
     for name in IDENTIFIERS:
         match(name, {getattr(one, name): one for one in people})
@@ -53,7 +59,11 @@ def match_people(
 
 
 def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool:
-    """Ask before a mistyped or reused number hands a person's place to someone else."""
+    """Return True if the roster line really describes this enrolled person.
+
+    If both the name and the email address differ, the instructor is asked to confirm. Otherwise a
+    mistyped or reused student number could give one person's enrolment to another.
+    """
     names = [set(words(f"{one.first_name} {one.last_name}")) for one in (line, person)]
     is_other_address = line.email and person.email and line.email != person.email
     if not (is_other_address and all(names) and names[0].isdisjoint(names[1])):
@@ -74,7 +84,7 @@ def _confirm_person(line: Line, person: Enrolment, questions: Questions) -> bool
 
 
 class TeamMatcher:
-    """Decides which existing team, if any, each team of a list is."""
+    """Matches the teams in an imported roster to the course's existing teams."""
 
     def __init__(
         self, state: CourseState, known: Mapping[Line, Enrolment], questions: Questions
@@ -90,7 +100,7 @@ class TeamMatcher:
         }
 
     def match(self, lines: Sequence[Line], names: Mapping[Line, str]) -> dict[Line, str]:
-        """Return each line's team, spelled so that it finds the existing team."""
+        """Return each line's team name, spelled like the existing team's name if one matches."""
         groups: dict[str, list[Line]] = defaultdict(list)
         for line, name in names.items():
             groups[name].append(line)
@@ -117,7 +127,10 @@ class TeamMatcher:
         return team.name if team and same_name_key(name) not in self._state.teams else name
 
     def _renamed(self, groups: Mapping[str, Sequence[Line]]) -> dict[str, str]:
-        """Find teams whose members stay together under a new name. Return their old names."""
+        """Find teams that have the same members as before but a new name in the roster.
+
+        Returns a mapping from new name to old name for the teams that keep their old identity.
+        """
         origins = {
             name: Counter(self.previous[line] for line in members if line in self.previous)
             for name, members in groups.items()
@@ -158,7 +171,11 @@ class TeamMatcher:
         return kept
 
     def _namesakes(self, groups: Mapping[str, Sequence[Line]], taken: set[str]) -> dict[str, str]:
-        """Ask before a whole team joins an existing one whose members are not on the list."""
+        """Handle imported teams named like an existing team whose members are not in the roster.
+
+        The instructor chooses between joining the existing teams and creating separate ones.
+        Returns a mapping from imported name to unused name for the teams that stay separate.
+        """
         names = [
             name
             for name, lines in groups.items()
@@ -191,7 +208,7 @@ class TeamMatcher:
         }
 
     def _name_teams(self, teams: Sequence[Sequence[Line]], taken: set[str]) -> dict[Line, str]:
-        """Give each unnamed team the name from the last import, or else a free number."""
+        """Give each unnamed team its name from the last import, or else an unused "Team N" name."""
         found: dict[Line, str] = {}
         numbers = (f"Team {number}" for number in count(1))
         reused: set[str] = set()

@@ -1,4 +1,4 @@
-"""Rows that list several people, side by side in columns or together in one cell."""
+"""Splitting roster rows that list several people, in separate columns or within one cell."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ from .table import ADDRESS, Table, recipients
 from .team_cells import has_team_word
 
 Columns = dict[Meaning, int]
-"""The columns that describe one of a row's people."""
+"""The column indexes, by meaning, that describe one of the people in a row."""
 Person = dict[Meaning, str]
 
-_ASKED_SINGLY = 8
+_MAX_SEPARATE_QUESTIONS = 8
 _SEPARATORS = r"\n|;| [&/+|] | (?:and|und|et) "
 _NAMED_ADDRESS = re.compile(rf"[(\[]({ADDRESS.pattern})[)\]]|(?<= )[-\u2013] ({ADDRESS.pattern})")
 
@@ -27,12 +27,15 @@ _NAMED_ADDRESS = re.compile(rf"[(\[]({ADDRESS.pattern})[)\]]|(?<= )[-\u2013] ({A
 @dataclass(frozen=True)
 class Members:
     people: list[Person]
-    form_team: bool = False  # if the row names no team
-    teams: Sequence[str] = ()  # for each person, if the teams are side by side in columns
+    form_team: bool = False  # the people form a team if the row names none
+    teams: Sequence[str] = ()  # each person's team, if every team has its own columns
 
 
 def member_columns(header: Sequence[str], meanings: Sequence[Meaning]) -> list[Columns]:
-    """Group the personal columns by the member that their headings name, or else by order."""
+    """Group the columns with personal data by the person in the row that they describe.
+
+    Columns are grouped by the label in their headings, such as "Member 2", or else by their order.
+    """
     used = [(at, one, parse(header[at]).member) for at, one in enumerate(meanings)]
     used = [column for column in used if column[1] in PERSONAL]
     repeats = Counter(meaning for _, meaning, label in used if not label)
@@ -58,7 +61,10 @@ def _is_same_member(label: str, other: str) -> bool:
 def resolve_address_columns(
     table: Table, meanings: Sequence[Meaning], questions: Questions
 ) -> list[Meaning]:
-    """Ask about each unused column that has further email addresses, and apply the answers."""
+    """Ask the instructor about each unused column that has additional email addresses.
+
+    Returns the column meanings, updated according to the answers.
+    """
     found = list(meanings)
     for at, heading in enumerate(table.header):
         extra = [] if meanings[at] else _extra_addresses(table, meanings, at)
@@ -105,7 +111,10 @@ def _address_default(table: Table, meanings: Sequence[Meaning], at: int) -> str:
 def members_by_line(
     table: Table, meanings: Sequence[Meaning], questions: Questions
 ) -> dict[int, Members]:
-    """Return the people of each row: at least one, who may have no cells."""
+    """Return the people listed in each row, by line number.
+
+    A row without any personal data still yields one person, who has no cells.
+    """
     groups = member_columns(table.header, meanings)
     rows: dict[int, list[Person]] = {}
     doubtful: dict[int, list[Person]] = {}
@@ -129,7 +138,7 @@ def members_by_line(
 
 
 def _column_titles(table: Table, groups: Sequence[Columns]) -> list[str]:
-    """Return the title above each person's columns, if these could be the names of teams."""
+    """Return the title above each person's columns if the titles could be team names, else []."""
     titles = []
     for columns in groups:
         above = [table.titles[at] for at in sorted(columns.values()) if table.titles]
@@ -202,7 +211,7 @@ def _ask_about_members(
         if len(lines) == 1
         else f"{len(lines)} lines list several people. For example, line {lines[0]} has {named}."
     )
-    # A bare block of addresses says nothing about teams.
+    # A plain block of email addresses does not imply any teams.
     is_block = [one for one in meanings if one] == [Meaning.EMAIL]
     default = "everyone" if is_block else "teams"
     if titles:
@@ -211,8 +220,11 @@ def _ask_about_members(
 
 
 def _with_alternative_addresses(rows: dict[int, list[Person]], questions: Questions) -> list[int]:
-    """Ask about rows with one name and several identifiers. Return the lines not to split."""
-    batches = [[line] for line in rows] if len(rows) <= _ASKED_SINGLY else [list(rows)]
+    """Ask whether rows with one name and several identifiers describe one person or several.
+
+    Returns the line numbers of the rows that must not be split.
+    """
+    batches = [[line] for line in rows] if len(rows) <= _MAX_SEPARATE_QUESTIONS else [list(rows)]
     found = []
     for lines in batches:
         cells = examples(" ".join(c.split()) for one in rows[lines[0]] for c in one.values())
@@ -243,7 +255,7 @@ def _is_identified(person: Person) -> bool:
 
 
 def values_in(meaning: Meaning, text: str) -> list[str]:
-    """Split a cell that lists several addresses, logins or student numbers."""
+    """Split a cell that lists several email addresses, logins or student numbers."""
     if meaning == Meaning.EMAIL:
         parts = _addresses(text)
         return parts if len(parts) > 1 else [text]
@@ -255,14 +267,14 @@ def values_in(meaning: Meaning, text: str) -> list[str]:
 
 
 def names_in(text: str, meaning: Meaning = Meaning.NAME) -> list[str]:
-    """Split a cell that lists several names. "Last, First" is one name."""
+    """Split a cell that lists several names. "Last, First" counts as one name."""
     parts = [part.strip(" ,") for part in re.split(_SEPARATORS, text) if part.strip(" ,")]
     by_commas = [piece.strip() for part in parts for piece in part.split(",")]
     is_list = meaning != Meaning.NAME or all(" " in piece for piece in by_commas)
     return by_commas if is_list else parts
 
 
-def _count(person: Person) -> int:
+def _count_people(person: Person) -> int:
     return max(len(values_in(kind, person.get(kind, ""))) for kind in IDENTIFYING)
 
 
@@ -277,8 +289,11 @@ def _is_single(meaning: Meaning, text: str) -> bool:
 
 
 def _split(person: Person) -> list[Person]:
-    """Split the cells of several people. A cell with a single value belongs to the first."""
-    count = _count(person)
+    """Split cells that list several people into one set of cells per person.
+
+    A cell with a single value is assigned to the first person.
+    """
+    count = _count_people(person)
     people: list[Person] = [{} for _ in range(count)]
     for meaning, text in person.items():
         if count == 1:
@@ -286,7 +301,7 @@ def _split(person: Person) -> list[Person]:
         else:
             parts = names_in(text, meaning) if meaning in NAMES else values_in(meaning, text)
         if meaning != Meaning.EMAIL and len(parts) not in (1, count):
-            continue  # nothing tells which value is whose
+            continue  # the values cannot be matched to the people
         for one, part in zip(people, parts, strict=False):
             one[meaning] = part
     listed = recipients(person.get(Meaning.EMAIL, ""))

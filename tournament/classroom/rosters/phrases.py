@@ -1,6 +1,6 @@
-"""Headings that are phrases, such as "Member 2 email", "Advisor email" or "Project group".
+"""Parsing of column headings that are phrases, such as "Member 2 email" or "Project group".
 
-Only rosters are read this way. In a gradebook the same words may be the title of an assignment.
+Only rosters are parsed this way. In a gradebook, the same words may be the title of an assignment.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ ENROLMENT_WORDS = word_set(
     situação stato 状态"""
 )
 FLAGS = word_set("dropped drop withdrawn withdrawal waitlist waitlisted Warteliste abgemeldet")
-"""Words of headings under which any value except "no" means that a person is not enrolled."""
+"""Heading words for columns in which any value except "no" means that a person is not enrolled."""
 _EXACT = {
     key(heading): meaning
     for meaning, headings in {
@@ -66,7 +66,7 @@ _EXACT = {
 @dataclass(frozen=True)
 class Heading:
     meaning: Meaning = Meaning.NOTHING
-    member: str = ""  # which of a row's people: "member 2", "partner", or just "2"
+    member: str = ""  # which person in the row: "member 2", "partner" or just "2"
     is_third_party: bool = False  # about someone else, such as an advisor
     is_secondary: bool = False  # an additional address, such as a personal one
 
@@ -91,7 +91,7 @@ def parse(heading: str) -> Heading:
 
 
 def _member(parts: list[str]) -> tuple[str, list[str]]:
-    """Split the words into the label of a team member and the remaining words."""
+    """Return the team member label in a heading, such as "member 2", and the remaining words."""
     nouns = _MEMBERS | PARTNERS | _NUMBERED
     parts = [
         _ORDINALS.get(word, word) if following in nouns | TEAM_WORDS else word

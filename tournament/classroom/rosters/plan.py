@@ -1,4 +1,4 @@
-"""What importing a list would change in a course. It writes nothing."""
+"""Planning of the changes that a roster import would make to a course. Nothing is saved here."""
 
 from __future__ import annotations
 
@@ -17,14 +17,15 @@ from .matching import CourseState, TeamMatcher, match_people
 from .questions import Question, Questions
 from .rows import IDENTIFIERS, Do, Line, without_leading_zeros
 
-FIELDS = {"first_name": "given name", "last_name": "family name", **IDENTIFIERS}
+FIELD_LABELS = {"first_name": "given name", "last_name": "family name", **IDENTIFIERS}
 
 
 @dataclass(frozen=True)
 class Step:
-    """A line, and whom it means (None: somebody new).
+    """The planned change for one person in an imported roster.
 
-    `changes` are fields of the enrolment; with `roster_team` among them the person is moved.
+    `person` is the matching enrolment, or None for a new person. `changes` maps enrolment fields to
+    their new values. If it includes `roster_team`, the person is moved to that team.
     """
 
     line: Line
@@ -38,32 +39,35 @@ class Step:
 
     @property
     def overwrites(self) -> list[tuple[str, str, str]]:
-        """The label, old value and new value of each stored value that is replaced."""
+        """A (label, old value, new value) tuple for each stored value that the import replaces."""
         return [
-            (FIELDS.get(name, "team"), old, new)
+            (FIELD_LABELS.get(name, "team"), old, new)
             for name, new in self.changes.items()
             if (old := getattr(self.person, name, "")) and old != new
         ]
 
     @property
     def words(self) -> str:
-        """Empty if nothing changes."""
+        """A description of the change for the preview, or "" if nothing changes."""
         if self.person is None:
             return "new teaching assistant" if self.line.is_staff else "new"
         if self.person.has_left:
             return "rejoins the course"
         if not self.person.on_roster:
             return f"linked to the account {self.person.user.username}"
-        was = ((FIELDS.get(name, "team"), getattr(self.person, name)) for name in self.changes)
+        was = (
+            (FIELD_LABELS.get(name, "team"), getattr(self.person, name)) for name in self.changes
+        )
         return "; ".join(f"{word} was {old or 'blank'}" for word, old in was)
 
 
 @dataclass(frozen=True)
 class Plan:
-    """`missing` are the students of earlier lists that this one lacks; `teams` are by key.
+    """All the changes that importing a roster would make to a course.
 
-    `staff` are the new people whom the list calls staff. Only those whom the instructor has
-    confirmed are also in `steps`.
+    `missing` has the students from earlier imports who are not in this roster. `teams` has the
+    existing teams by normalised name. `staff` has the new people whom the roster lists as staff.
+    They are also in `steps` only if the instructor has confirmed them.
     """
 
     lines: Sequence[Line]
@@ -72,7 +76,7 @@ class Plan:
     teams: dict[str, Team]
     staff: list[Step]
     questions: list[Question]
-    abandoned: list[Team]  # have submissions, and lose all their members
+    abandoned: list[Team]  # teams with submissions that would lose all their members
 
     @property
     def new(self) -> list[Step]:
@@ -89,16 +93,16 @@ class Plan:
 
     @property
     def digest(self) -> str:
-        """Tells whether this is the plan that somebody has looked at."""
+        """The SHA-256 hex digest of the plan, used to check that it still matches the preview."""
         # Ticking a box for an assistant is a confirmation, so it needs no second preview.
-        shown = [*(step for step in self.steps if not step.makes_assistant), *self.staff]
-        steps = [(step.line.id, step.words, step.changes) for step in shown]
-        told = repr((steps, [one.pk for one in self.missing], self.new_teams))
-        return hashlib.sha256(told.encode()).hexdigest()
+        previewed = [*(step for step in self.steps if not step.makes_assistant), *self.staff]
+        steps = [(step.line.id, step.words, step.changes) for step in previewed]
+        summary = repr((steps, [one.pk for one in self.missing], self.new_teams))
+        return hashlib.sha256(summary.encode()).hexdigest()
 
     @property
     def notes(self) -> dict[str, list[int]]:
-        """What is odd, and in which lines."""
+        """A mapping from each warning to the line numbers that it applies to."""
         found: dict[str, list[int]] = {}
         for step in self.steps:
             for note in step.line.notes:
@@ -114,7 +118,10 @@ def plan_of(
     questions: Questions,
     assistants: Collection[str] = (),
 ) -> Plan:
-    """Plan the import. `assistants` has the IDs of the lines that are confirmed as staff."""
+    """Plan the import of roster lines into a course.
+
+    `assistants` has the IDs of the lines that the instructor has confirmed as staff.
+    """
     state = _state_of(course)
     known = match_people([line for line in lines if line.do == Do.TAKE], state.people, questions)
     taken = [line for line in lines if line.do == Do.TAKE]
@@ -124,12 +131,12 @@ def plan_of(
     for step in steps:
         if "roster_team" in step.changes and (team := state.teams.get(same_name_key(step.team))):
             step.line.notes.append(f"{team} already exists and keeps its members and submissions")
-    met = set(known.values())
+    matched = set(known.values())
     students = [one for one in state.people if one.on_roster and one.role == CourseRole.STUDENT]
     return Plan(
         lines=lines,
         steps=[step for step in steps if not step.makes_assistant or step.line.id in assistants],
-        missing=[one for one in students if not one.has_left and one not in met],
+        missing=[one for one in students if not one.has_left and one not in matched],
         teams=state.teams,
         staff=[step for step in steps if step.makes_assistant],
         questions=questions.asked,
@@ -165,18 +172,21 @@ def _abandoned(state: CourseState, steps: Sequence[Step]) -> list[Team]:
 
 
 def _step(line: Line, person: Enrolment | None, team: str) -> Step:
-    """What a list does not say stays as it is."""
-    was = person or Enrolment()
+    """Plan the changes for one roster line. Values that the line leaves blank are not changed."""
+    current = person or Enrolment()
     # A number that only lost its leading zeros in a spreadsheet is unchanged.
-    said = {
+    given = {
         name: value
         for name, value in line.keys
-        if not (getattr(was, name).endswith(value) and _is_same_number(getattr(was, name), value))
+        if not (
+            getattr(current, name).endswith(value)
+            and _is_same_number(getattr(current, name), value)
+        )
     }
-    if line.name and (line.first_name or line.name != f"{was.first_name} {was.last_name}"):
-        said |= {"first_name": line.first_name, "last_name": line.last_name}
-    changes = {name: value for name, value in said.items() if value != getattr(was, name)}
-    if team and (was.has_left or same_name_key(team) != same_name_key(was.roster_team)):
+    if line.name and (line.first_name or line.name != f"{current.first_name} {current.last_name}"):
+        given |= {"first_name": line.first_name, "last_name": line.last_name}
+    changes = {name: value for name, value in given.items() if value != getattr(current, name)}
+    if team and (current.has_left or same_name_key(team) != same_name_key(current.roster_team)):
         changes["roster_team"] = team
     if person and line.is_staff and person.role == CourseRole.STUDENT:
         line.notes.append(

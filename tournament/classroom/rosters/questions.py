@@ -1,4 +1,4 @@
-"""Questions that reading a roster raises, and the instructor's answers."""
+"""Questions for the instructor about an ambiguous roster, and the instructor's answers."""
 
 from __future__ import annotations
 
@@ -6,25 +6,25 @@ import hashlib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-_EXAMPLES = 4
+_MAX_EXAMPLES = 4
 
 
 @dataclass(frozen=True)
 class Question:
-    """A choice in the preview. The import is refused while `answer` is empty."""
+    """A multiple-choice question in the preview, which must be answered before importing."""
 
-    name: str  # of the form field
+    name: str  # name of the form field
     subject: str  # names the question in an error message
     text: str
     choices: dict[str, str]
     answer: str
     help: str = ""
-    is_value: bool = False  # one value of a role or status column
+    is_value: bool = False  # True if about one value of a role or status column
     is_doubtful: bool = True
 
 
 class Questions:
-    """Collects the questions of one reading and looks up their answers."""
+    """Collects the questions that arise while a roster is parsed, and looks up their answers."""
 
     def __init__(self, answers: Mapping[str, object] | None = None) -> None:
         self._answers = answers or {}
@@ -33,7 +33,7 @@ class Questions:
     def ask(
         self, name: str, subject: str, text: str, choices: dict[str, str], default: str = ""
     ) -> str:
-        """Return the chosen answer or the preselected one; "" if there is neither."""
+        """Record a question, and return the instructor's answer or else `default`."""
         answer = self.answer(name, choices, default)
         self.asked.append(Question(name, subject, text, choices, answer))
         return answer
@@ -44,12 +44,12 @@ class Questions:
 
 
 def field_name(kind: str, topic: str) -> str:
-    """Return a field name that stays the same when other questions come and go."""
+    """Return a form field name for a question that does not depend on the other questions asked."""
     return f"{kind}-{hashlib.sha256(topic.encode()).hexdigest()[:12]}"
 
 
 def examples(texts: Iterable[object]) -> str:
-    """List the first few distinct texts, and count the rest."""
+    """Join the first few distinct texts with commas, adding "and N more" for the rest."""
     distinct = [*dict.fromkeys(map(str, texts))]
-    more = f" and {len(distinct) - _EXAMPLES} more" if len(distinct) > _EXAMPLES else ""
-    return ", ".join(distinct[:_EXAMPLES]) + more
+    more = f" and {len(distinct) - _MAX_EXAMPLES} more" if len(distinct) > _MAX_EXAMPLES else ""
+    return ", ".join(distinct[:_MAX_EXAMPLES]) + more

@@ -1,4 +1,4 @@
-"""Role and status columns: who is imported as a student, who is staff, and who is left out."""
+"""Using a roster's role and status values to import people as students, as staff or not at all."""
 
 from __future__ import annotations
 
@@ -27,7 +27,10 @@ _CHOICES = {
     Treatment.STAFF.value: "Staff",
 }
 MAX_VALUES = 30
-"""A column with more distinct values is free text; only the recognised values are listed."""
+"""Maximum number of distinct values in a role or status column.
+
+A column with more values is treated as free text, and the preview lists only its recognised values.
+"""
 
 _STAFF = word_set(
     """teacher editingteacher instructor lecturer professor prof tutor TA GSI GTA UTA grader staff
@@ -73,7 +76,7 @@ _SET = {"yes", "y", "true", "1", "x", "ja", "j", "oui"}
 
 
 def is_exclusion(value: str) -> bool:
-    """Return True if a short cell says that a person is not enrolled."""
+    """Return True if a short cell, such as "withdrawn", marks a person as not enrolled."""
     parts = words(value)
     if "@" in value or len(parts) > 3:
         return False
@@ -81,12 +84,12 @@ def is_exclusion(value: str) -> bool:
 
 
 def meaning_of_values(values: Collection[str]) -> Meaning:
-    """Return STATUS or ROLE if the distinct values of a column show that it is one."""
+    """Classify a column as STATUS, ROLE or NOTHING from its distinct values."""
     if len(values) > MAX_VALUES or any("@" in value for value in values):
         return Meaning.NOTHING
     found = {_recognise("", Meaning.ROLE, value, False) for value in values}
     keys = {key(value) for value in values}
-    # A column such as "Notes" may say who has dropped the course.
+    # A column such as "Notes" may record who has dropped the course.
     if any(is_exclusion(value) or _UNMISTAKABLE.intersection(words(value)) for value in values):
         return Meaning.STATUS
     if keys & _STUDENTS and Treatment.STAFF in found:
@@ -98,7 +101,10 @@ def meaning_of_values(values: Collection[str]) -> Meaning:
 def excluded_by_remark(
     table: Table, meanings: Sequence[Meaning], questions: Questions
 ) -> dict[int, str]:
-    """Ask about a status in a name or team cell, as in "Al (withdrawn)". Return it by line."""
+    """Ask whether to leave out people with a remark such as "(withdrawn)" in a name or team cell.
+
+    Returns the text of that cell for each excluded row, by line number.
+    """
     found = {}
     for line, row in table.rows:
         for meaning, cell in zip(meanings, row, strict=True):
@@ -123,7 +129,11 @@ def excluded_by_remark(
 
 
 def value_of(heading: str, cell: str) -> str:
-    """Return a cell's role or status. Under "Drop date", all dates are the same status."""
+    """Return the role or status value of a cell.
+
+    Under a heading such as "Drop date", every set cell has the same value, which is the heading
+    itself.
+    """
     if _is_flag(heading):
         return "" if key(cell) in _UNSET else heading
     return " ".join(cell.split())
@@ -134,7 +144,10 @@ def _is_flag(heading: str) -> bool:
 
 
 def excluded_blocks(table: Table, questions: Questions) -> dict[int, str]:
-    """Ask about subheadings such as "Waitlist". Return the subheading of each excluded line."""
+    """Ask whether to leave out the people listed below subheadings such as "Waitlist".
+
+    Returns the subheading of each excluded row, by line number.
+    """
     found, heading = {}, ""
     for line, row in table.rows:
         texts = [text for text in row if text]
@@ -157,9 +170,10 @@ def excluded_blocks(table: Table, questions: Questions) -> dict[int, str]:
 def treatments(
     at: int, heading: str, meaning: Meaning, cells: Sequence[tuple[str, bool]], questions: Questions
 ) -> dict[str, Treatment]:
-    """Offer a choice for each distinct value of column `at`, and return the choices by value.
+    """Ask how to import people with each distinct value in a role or status column.
 
-    `cells` has each person's value, and whether the person is in a team.
+    Returns the chosen treatment for each value. `at` is the column index. `cells` has a (value, is
+    in a team) pair for each person.
     """
     counts = Counter(value for value, _ in cells)
     in_teams = {value for value, has_team in cells if has_team}
@@ -172,7 +186,7 @@ def treatments(
     has_codes = is_enrolment and not re.search(r"\d", "".join(values))  # rather than dates
     if is_yes_no:
         known |= {v: Treatment.STUDENT if key(v) in _SET else Treatment.EXCLUDE for v in values}
-    # Beside "Enrolled", an unknown status probably means something else.
+    # In a column that also has "Enrolled", an unknown status probably does not mean enrolled.
     must_answer = (
         meaning == Meaning.STATUS
         and len(values) > 1
@@ -210,7 +224,7 @@ def _recognise(heading: str, meaning: Meaning, value: str, has_team: bool) -> Tr
         return Treatment.EXCLUDE if value else Treatment.STUDENT
     parts = set(words(value))
     if parts & _EXCLUDED:
-        # A sentence may be about something else: "Her partner dropped the course".
+        # A sentence may be about someone else, as in "Her partner dropped the course".
         is_unclear = parts & (_ACTIVE | _NEGATIONS | PARTNERS) or len(parts) > 4
         is_unclear = is_unclear or ("for" in parts and not parts & _UNMISTAKABLE)
         return None if is_unclear else Treatment.EXCLUDE

@@ -1,4 +1,7 @@
-"""The people of a table, line by line: whom to take, what to skip, what to ask. No database."""
+"""Parsing the rows of a roster into people, each to be imported, skipped or asked about.
+
+This module does not use the database.
+"""
 
 from __future__ import annotations
 
@@ -22,13 +25,15 @@ from .table import Table
 from .team_cells import DATE, TeamCell, team_cells, team_key
 
 IDENTIFIERS = {"email": "email address", "login": "login", "number": "student number"}
-"""What tells who somebody is, the surest first; never the name."""
+"""Labels of the fields that identify a person, most reliable first. Names are never used."""
 LONGEST = 150
 _ROUNDED = re.compile(r"\d([.,]\d+)?E\+?\d{1,2}", re.IGNORECASE)
 _EMPTY = {"-", "\N{EN DASH}", "\N{EM DASH}", "n/a", "#n/a", "#nv", "\\n"}
 _ERROR = re.compile(r"#(REF|VALUE|DIV/0|NULL|NUM|SPILL|ERROR|BEZUG|WERT)!|#NAME\?|Err:\d{3}")
 _FORMULA = re.compile(r"[=+@].+|-.*[(!|].*")
-_WHOLE = "the name could not be split into given name and family name, so it is stored as written"
+_UNSPLIT_NAME_NOTE = (
+    "the name could not be split into given name and family name, so it is stored as written"
+)
 _NO_ID = "no email address, login or student number"
 _SUFFIX = re.compile(r"([JS]r\.?|II|III|IV)")
 
@@ -41,10 +46,13 @@ class Do(StrEnum):
 
 @dataclass(eq=False)
 class Line:
-    """One person of a row. `why` says why the person is skipped or asked about."""
+    """One person listed in a roster row.
+
+    `reason` explains why the person is skipped or needs a decision from the instructor.
+    """
 
     line: int
-    position: int = 0  # among the people of the row
+    position: int = 0  # index among the people in the row
     text: str = ""
     first_name: str = ""
     last_name: str = ""
@@ -53,18 +61,18 @@ class Line:
     number: str = ""
     team: str = ""
     section: str = ""
-    shared_rows: list[int] = field(default_factory=list)  # rows that list teammates too
-    staff_role: str = ""  # as the list has it
+    shared_rows: list[int] = field(default_factory=list)  # rows that also list teammates
+    staff_role: str = ""  # as written in the roster
     do: Do = Do.TAKE
     why: str = ""
     notes: list[str] = field(default_factory=list)
     was_asked: bool = False
-    has_several_names: bool = False  # but the identifiers of only one person
+    has_several_names: bool = False  # although the identifiers belong to one person
     lacks_identifier: bool = False  # a named person who cannot be imported
 
     @property
     def id(self) -> str:
-        """Identifies the person in the names of form fields."""
+        """The string that identifies this person in the names of form fields."""
         return f"{self.line}-{self.position + 1}" if self.position else str(self.line)
 
     @property
@@ -90,7 +98,11 @@ def read_lines(
     rule: str = "",
     questions: Questions | None = None,
 ) -> list[Line]:
-    """Return a line for each person. `rule` builds missing addresses from LOGIN or NUMBER."""
+    """Return a `Line` for each person in the roster.
+
+    `rule` is a template for missing email addresses, in which LOGIN and NUMBER are replaced by the
+    person's login and student number.
+    """
     questions = questions or Questions()
     table = _without_empty_marks(chosen_sheets(table, questions), meanings)
     meanings = resolve_address_columns(table, meanings, questions)
@@ -106,16 +118,19 @@ def read_lines(
             team = teams[number]
             if members[number].teams:
                 team = replace(team, team=members[number].teams[position])
-            line = _line(Line(number, position), person, team, rule)
+            line = _fill_line(Line(number, position), person, team, rule)
             line.shared_rows = [number] if members[number].form_team else []
-            line.why = "repeated header row" if row == table.header else _why_not(line, person, row)
+            line.why = (
+                "repeated header row" if row == table.header else _skip_reason(line, person, row)
+            )
             if number in excluded and not line.why:
                 line.why = f"listed under “{excluded[number]}”"
             remark = remarks.get(number)
             marked = [one for one in members[number].people if remark in one.values()]
             if remark and not line.why and (not marked or person in marked):
                 line.why = f"marked “{remark}”"
-            # A lone cell is more likely a subheading than a person, unless it is a full name.
+            # A row with one cell is more likely a subheading than a person, unless it is a full
+            # name.
             is_person = sum(map(bool, row)) > 1 or (" " in line.name and not is_total(line.name))
             line.lacks_identifier = is_person and bool(line.name) and line.why.startswith(_NO_ID)
             rows[line] = row
@@ -127,20 +142,20 @@ def read_lines(
     for line in rows:
         if line.why:
             line.do = Do.SKIP
-        # A sign-up form often has the sender's address twice in one row.
-        elif (first := _compare(line, seen, questions)) is not line and first.line == line.line:
+        # A sign-up form often has the sender's email address twice in one row.
+        elif (first := _deduplicate(line, seen, questions)) is not line and first.line == line.line:
             continue
         lines.append(line)
     return lines
 
 
 def without_leading_zeros(identifier: str) -> str:
-    """Return a number as a spreadsheet rewrites it; other text is returned unchanged."""
+    """Strip leading zeros from a number, as a spreadsheet does. Leave other text unchanged."""
     return (identifier.lstrip("0") or "0") if identifier.isdecimal() else identifier
 
 
 def address_in(text: str) -> str:
-    """The first valid e-mail address of a cell; "" if it has none."""
+    """Return the first email address in the text, or "" if there is none or it is invalid."""
     found = re.search(r"(?:^|[<:,;]) ?([^\s<>:,;]+@[^\s<>,;]+)", clean_email(text))
     address = found[1].strip("'\".") if found else ""
     try:
@@ -151,7 +166,10 @@ def address_in(text: str) -> str:
 
 
 def _without_empty_marks(table: Table, meanings: Sequence[Meaning]) -> Table:
-    """Clear cells such as "n/a". In the team column they stay, because they end a team."""
+    """Return the table with cells such as "n/a" cleared.
+
+    In the team column these cells are kept, because they mark the end of the team above.
+    """
 
     def clean(meaning: Meaning, cell: str) -> str:
         return "" if meaning != Meaning.TEAM and cell.lower() in _EMPTY else cell
@@ -179,7 +197,7 @@ def _apply_roles(
                 line.staff_role = value or "staff"
 
 
-def _line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
+def _fill_line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
     cells = dict.fromkeys(Meaning, "")
     for meaning, text in person.items():
         if _ERROR.fullmatch(text):
@@ -200,7 +218,7 @@ def _line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
         unicodedata.normalize("NFKC", cells[one]).lstrip("#'")
         for one in (Meaning.LOGIN, Meaning.NUMBER)
     )
-    line.login = _fitting(line, "login", r"\w[\w.@+'\\-]{0,149}", login.lower())
+    line.login = _validated(line, "login", r"\w[\w.@+'\\-]{0,149}", login.lower())
     line.number = _number(line, digits)
     line.email = address_in(cells[Meaning.EMAIL])
     if cells[Meaning.EMAIL] and not line.email:
@@ -213,11 +231,11 @@ def _line(line: Line, person: Person, team: TeamCell, rule: str) -> Line:
         line.notes.append(f"“{line.team}” is a spreadsheet error and is ignored")
         line.team = ""
     line.has_several_names = not line.first_name and len(names_in(person.get(Meaning.NAME, ""))) > 1
-    line.notes += _doubts(line, team)
+    line.notes += _warnings(line, team)
     return line
 
 
-def _doubts(line: Line, team: TeamCell) -> list[str]:
+def _warnings(line: Line, team: TeamCell) -> list[str]:
     found = [team.note] if team.note else []
     if DATE.fullmatch(line.team):
         found.append("a spreadsheet program seems to have turned the team name into a date")
@@ -237,7 +255,7 @@ def _names(line: Line, cells: dict[Meaning, str]) -> tuple[str, str]:
     is_several = len(names_in(whole)) > 1 and re.search(r"[;&]|,.*,| and ", whole)
     if comma and first and not (_SUFFIX.fullmatch(first) or is_several or _FORMULA.match(whole)):
         return first, last
-    line.notes.append(_WHOLE)
+    line.notes.append(_UNSPLIT_NAME_NOTE)
     return "", whole
 
 
@@ -251,23 +269,23 @@ def _number(line: Line, text: str) -> str:
     text = re.sub(r"^(\d{4,})[.,]00?$", r"\1", text)
     if re.fullmatch(r"\d{1,3}([ ,.'\u2019]\d{3})+", text):
         return re.sub(r"\D", "", text)[:LONGEST]
-    return _fitting(line, "student number", r"(?=.*\d)\w[\w./-]{0,149}", text)
+    return _validated(line, "student number", r"(?=.*\d)\w[\w./-]{0,149}", text)
 
 
-def _fitting(line: Line, what: str, pattern: str, text: str) -> str:
+def _validated(line: Line, label: str, pattern: str, text: str) -> str:
     if text and not re.fullmatch(pattern, text):
-        line.notes.append(f"“{text}” is not a valid {what}")
+        line.notes.append(f"“{text}” is not a valid {label}")
         return ""
     return text
 
 
-def _why_not(line: Line, person: Person, row: list[str]) -> str:
+def _skip_reason(line: Line, person: Person, row: list[str]) -> str:
     is_named = all(re.match(r"\D", name) for name in (line.first_name, line.last_name))
     has_address = address_in(person.get(Meaning.EMAIL, ""))
     if is_total(next(filter(None, row), "")) and not (is_named or has_address):
         return "summary row, not a person"
     if not line.keys:
-        return "; ".join([_NO_ID, *(n for n in line.notes if n != _WHOLE)])
+        return "; ".join([_NO_ID, *(n for n in line.notes if n != _UNSPLIT_NAME_NOTE)])
     is_made_up = re.fullmatch(r"[0-9a-f]{40}|.*_previewuser", line.login)
     return "the learning platform's test student" if is_made_up and not line.number else ""
 
@@ -276,13 +294,16 @@ def _comparable(line: Line) -> list[tuple[str, str]]:
     return [(name, without_leading_zeros(value)) for name, value in line.keys]
 
 
-def _compare(line: Line, seen: dict[tuple[str, str], Line], questions: Questions) -> Line:
-    """Compare a line with the earlier ones, and return the first line of the same person."""
+def _deduplicate(line: Line, seen: dict[tuple[str, str], Line], questions: Questions) -> Line:
+    """Merge or flag a line that shares an identifier with an earlier line.
+
+    Returns the earlier line if both describe the same person, and otherwise `line` itself.
+    """
     shared = [one for one in _comparable(line) if one in seen]
     person = line
     if shared and all(_is_same(line, seen[one]) for one in shared):
         person = seen[shared[0]]
-        _join(line, person, questions)
+        _merge_lines(line, person, questions)
     elif shared:
         word = " and ".join(IDENTIFIERS[name] for name, _ in shared)
         other = seen[shared[0]].line
@@ -311,7 +332,7 @@ def _is_same(line: Line, other: Line) -> bool:
     return all(mine[name] == theirs[name] for name in both) and (named_alike or len(both) > 1)
 
 
-def _join(line: Line, first: Line, questions: Questions) -> None:
+def _merge_lines(line: Line, first: Line, questions: Questions) -> None:
     line.do, line.why = Do.SKIP, f"the same person as line {first.line}"
     if not first.name:
         first.first_name, first.last_name = line.first_name, line.last_name

@@ -1,4 +1,4 @@
-"""Importing a list: all of it, or nothing."""
+"""Applying a planned roster import to a course in a single transaction."""
 
 from __future__ import annotations
 
@@ -29,35 +29,39 @@ PLACEHOLDER = "invited member"
 def import_roster(
     *, course: Course, plan: Callable[[], Plan], seen: str, by: User, invite: bool, remove: bool
 ) -> Plan:
-    """Carries out the plan if its digest is still the one that was `seen`. Raises Refusal.
+    """Import a roster into the course, and return the plan that was applied.
 
-    With `invite` those of it get a mail who had none; with `remove` whoever it lacks leaves.
+    `plan` is called with the course locked. Raises Refusal if a question is unanswered or the
+    plan's digest differs from `seen`, the digest of the preview.
+
+    With `invite`, people in the roster who have not been invited yet get an email. With `remove`,
+    students who are missing from the roster are removed from the course.
     """
 
     def change() -> Plan:
         enrolment.lock(course)
-        now = plan()
-        if open_one := next((one for one in now.questions if not one.answer), None):
+        current = plan()
+        if unanswered := next((one for one in current.questions if not one.answer), None):
             raise Refusal(
-                f"Nothing was imported. Answer the question about {open_one.subject} first."
+                f"Nothing was imported. Answer the question about {unanswered.subject} first."
             )
-        if now.digest != seen:
+        if current.digest != seen:
             raise Refusal(OTHER)
-        users = _carry_out(course, now, by, now.missing if remove else [])
+        users = _apply_plan(course, current, by, current.missing if remove else [])
         if invite:
-            unwritten = course.enrolments.filter(user__in=users, mail=None)
-            invitations.invite(course=course, people=list(unwritten.values_list("pk", flat=True)))
-        return now
+            uninvited = course.enrolments.filter(user__in=users, mail=None)
+            invitations.invite(course=course, people=list(uninvited.values_list("pk", flat=True)))
+        return current
 
     return atomically(change)
 
 
-def _carry_out(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) -> list[User]:
-    """Returns everybody of the list."""
+def _apply_plan(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) -> list[User]:
+    """Save the planned changes, and return the user accounts of everyone in the roster."""
     known = plan.teams | {
         team.name_key: team for team in membership.new_teams(course, plan.new_teams)
     }
-    new = list(zip(_placeholders(len(plan.new)), plan.new, strict=True))
+    new = list(zip(_create_placeholders(len(plan.new)), plan.new, strict=True))
     everybody = [*new, *((step.person.user, step) for step in plan.steps if step.person)]
     moves: dict[User, Team | None] = {
         user: known[same_name_key(step.team)]
@@ -65,15 +69,17 @@ def _carry_out(course: Course, plan: Plan, by: User, leaving: list[Enrolment]) -
         if "roster_team" in step.changes
     }
     assignment.place(course, moves | {one.user: None for one in leaving})
-    Enrolment.objects.bulk_create((_new(course, user, step, by) for user, step in new), 500)
+    Enrolment.objects.bulk_create(
+        (_new_enrolment(course, user, step, by) for user, step in new), 500
+    )
     for step in plan.steps:
         if step.person and step.words:
-            _change(step.person, step.changes)
+            _update_enrolment(step.person, step.changes)
     members.mark_left(leaving)
     return [user for user, _ in everybody]
 
 
-def _placeholders(number: int) -> list[User]:
+def _create_placeholders(number: int) -> list[User]:
     names = [f"invited-{secrets.token_hex(10)}" for _ in range(number)]
     alike = {"password": UNUSABLE_PASSWORD_PREFIX, "is_active": False, "is_placeholder": True}
     made = (
@@ -83,7 +89,7 @@ def _placeholders(number: int) -> list[User]:
     return list(User.objects.filter(username__in=names).order_by("pk"))
 
 
-def _new(course: Course, user: User, step: Step, by: User) -> Enrolment:
+def _new_enrolment(course: Course, user: User, step: Step, by: User) -> Enrolment:
     role = CourseRole.ASSISTANT if step.line.is_staff else CourseRole.STUDENT
     return Enrolment(
         course=course,
@@ -96,8 +102,8 @@ def _new(course: Course, user: User, step: Step, by: User) -> Enrolment:
     )
 
 
-def _change(person: Enrolment, changes: dict[str, str]) -> None:
-    if "email" in changes and person.email:  # the old link may have gone to somebody else
+def _update_enrolment(person: Enrolment, changes: dict[str, str]) -> None:
+    if "email" in changes and person.email:  # the old link may have been sent to someone else
         changes = changes | {"token": _token()}
         InvitationMail.objects.filter(enrolment=person).delete()
     Enrolment.objects.filter(pk=person.pk).update(on_roster=True, has_left=False, **changes)

@@ -1,4 +1,4 @@
-"""Rosters that continue on further sheets of a workbook, such as one sheet for each section."""
+"""Rosters that span several sheets of a workbook, such as one sheet for each class section."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from .table import Table
 
 
 def chosen_sheets(table: Table, questions: Questions) -> Table:
-    """Ask about each sheet, and return the table without the rows of the declined ones."""
+    """Ask the instructor which sheets to import, and return the table with only their rows."""
     if not table.sheets:
         return table
     rows, sheets = [], []

@@ -1,4 +1,8 @@
-"""From bytes or pasted text to rows of cells: encoding, separator, header. No file name counts."""
+"""Reading an uploaded file or pasted text into a table of cells.
+
+The file type, encoding, separator and header row are detected from the content, never from the file
+name.
+"""
 
 from __future__ import annotations
 
@@ -43,18 +47,18 @@ _TOO_MANY_CELLS = (
     " list. Press Ctrl+End in the spreadsheet to find the last cell, or copy the list into a new"
     " file."
 )
-_WORKBOOKS = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
-_HEAD = 50  # lines that tell how all are written
+_WORKBOOK_SIGNATURES = (b"PK\x03\x04", b"\xd0\xcf\x11\xe0")
+_SAMPLE_LINES = 50  # number of lines examined to detect the format
 _MARKS = {
     codecs.BOM_UTF32_LE: "utf-32",
     codecs.BOM_UTF32_BE: "utf-32",
     codecs.BOM_UTF16_LE: "utf-16",
     codecs.BOM_UTF16_BE: "utf-16",
 }
-_UNSEEN = re.compile(
+_INVISIBLE_CHARACTERS = re.compile(
     "[\x00-\x08\x0e-\x1f\x7f-\x9f\u200b\u200e\u200f\u202a-\u202e\u2060-\u2069\ufeff]"
 )
-_MISREAD = re.compile("[£¯³¹¥¾\ufffd][a-zó]")  # Polish or Czech letters, read as Western ones
+_GARBLED_LETTERS = re.compile("[£¯³¹¥¾\ufffd][a-zó]")  # Polish or Czech letters decoded as cp1252
 ADDRESS = re.compile(r"(?<![\w.+'%-])[\w.+'%-]++@[\w-]++(?:\.[\w-]++)++")
 _RECIPIENT = re.compile(
     r'[\s,;]*+(?:("[^"]*+"\s*+|[^<>@;\n]*+)<([^<>]++)>|([^\s<>,;"@]++@[^\s<>,;"]++))[\s,;]*+'
@@ -63,30 +67,35 @@ _RECIPIENT = re.compile(
 csv.field_size_limit(max(csv.field_size_limit(), MOST_BYTES))  # a cell may hold a whole essay
 
 Rows = list[tuple[int, list[str]]]
-"""Cells, after the number of their line."""
+"""A list of (line number, cells) pairs."""
 
 
 class Unreadable(Exception):
-    """`str()` says why, and what to do."""
+    """Raised when a file cannot be read as a table. The message tells the user how to fix it."""
 
 
 @dataclass
 class Table:
-    """`rows` are those below the header, all as wide as it; without one its cells are empty.
+    """A parsed roster, consisting of a header and the rows below it.
 
-    Cells keep their line breaks, which may separate the members of a team.
+    Every row is as wide as the header. If the file has no header, the header cells are empty
+    strings. Cells keep their line breaks, which may separate the members of a team.
     """
 
     header: list[str]
     rows: Rows
     notes: list[str] = field(default_factory=list)
     titles: list[str] = field(default_factory=list)  # the cells just above the header
-    sheets: list[tuple[int, str]] = field(default_factory=list)  # first lines and names, if several
+    # (first line, name) of each sheet, if several
+    sheets: list[tuple[int, str]] = field(default_factory=list)
 
 
 def read_file(data: bytes, encoding: str = "") -> Table:
-    """`encoding` is for text that is not Unicode. Raises Unreadable."""
-    if data.startswith(_WORKBOOKS) and len(data) <= MOST_BYTES:
+    """Parse an uploaded text file or workbook into a table, or raise Unreadable.
+
+    `encoding` is used only for text that is not Unicode, and is guessed if empty.
+    """
+    if data.startswith(_WORKBOOK_SIGNATURES) and len(data) <= MOST_BYTES:
         return _workbook_table(data)
     rows, notes = read_rows(data, encoding)
     table = _table(rows)
@@ -95,30 +104,33 @@ def read_file(data: bytes, encoding: str = "") -> Table:
 
 
 def read_text(text: str) -> Table:
-    """Raises Unreadable."""
+    """Parse pasted text into a table, or raise Unreadable."""
     if len(text.encode(errors="replace")) > MOST_BYTES:
         raise Unreadable(TOO_LARGE)
-    return _table(_of_text(text))
+    return _table(_parse_text(text))
 
 
 def read_rows(data: bytes, encoding: str = "") -> tuple[Rows, list[str]]:
-    """All cells of a file, and notes on how it was read. Raises Unreadable."""
+    """Return all rows of a text file or workbook, and notes for the user on how it was read.
+
+    Raises Unreadable if the file is too large or is not a table.
+    """
     if len(data) > MOST_BYTES:
         raise Unreadable(TOO_LARGE)
-    if data.startswith(_WORKBOOKS):
-        sheets, name, count = _of_workbook(data)
+    if data.startswith(_WORKBOOK_SIGNATURES):
+        sheets, name, count = _parse_workbook(data)
         return sheets[name], _unread_sheets([name], count)
     with suppress(UnicodeDecodeError):
-        return _of_text(data.decode(_unicode(data))), []
-    encoding = encoding or max(ENCODINGS, key=lambda name: _sense(data[:20_000], name))
+        return _parse_text(data.decode(_unicode_encoding(data))), []
+    encoding = encoding or max(ENCODINGS, key=lambda name: _encoding_score(data[:20_000], name))
     note = (
         f"The file was read as {ENCODINGS[encoding]} text. If names look wrong, go back and choose"
         " a different file encoding."
     )
-    return _of_text(data.decode(encoding, "replace")), [note]
+    return _parse_text(data.decode(encoding, "replace")), [note]
 
 
-def _of_text(text: str) -> Rows:
+def _parse_text(text: str) -> Rows:
     text = text.lstrip("\ufeff").rstrip("\0\x1a")
     if text.count("\0") > 2 or text.lstrip().lower().startswith(
         ("%pdf", "<?xml", "<!doc", "<html", "<table")
@@ -128,31 +140,38 @@ def _of_text(text: str) -> Rows:
         return [(0, ["Team", "Email"]), *teams]
     if listed := recipients(text):
         return [(0, ["Name", "Email"]), *listed]
-    text, separator = _delimited(text)
+    text, separator = _detect_separator(text)
     rows = _rows(text, separator, 2 * MOST_LINES)
     if line := _unclosed_quote(text, separator, 2 * MOST_LINES):
         raise Unreadable(f"Line {line} has an unclosed quotation mark.")
     return rows
 
 
-def _unicode(data: bytes) -> str:
+def _unicode_encoding(data: bytes) -> str:
     marked = next((name for mark, name in _MARKS.items() if data.startswith(mark)), "")
     unmarked = "utf-16-le" if data[1:4:2] == b"\0\0" else "utf-16-be"
     return marked or (unmarked if data[:4].count(0) == 2 else "utf-8")
 
 
-def _sense(data: bytes, encoding: str) -> tuple[int, bool]:
-    """How many headings are known in this encoding, and whether its words are of letters."""
+def _encoding_score(data: bytes, encoding: str) -> tuple[int, bool]:
+    """Score how plausible an encoding is for the data. A higher score is better.
+
+    The score is the number of recognised headings, followed by True if the encoding is Western or
+    Central European and no letters look garbled.
+    """
     text = data.decode(encoding, "replace")
-    return _fit(_rows(*_delimited(text), _HEAD))[0], encoding in (
+    return _table_score(_rows(*_detect_separator(text), _SAMPLE_LINES))[0], encoding in (
         "cp1252",
         "cp1250",
-    ) and not _MISREAD.search(text)
+    ) and not _GARBLED_LETTERS.search(text)
 
 
 def _workbook_table(data: bytes) -> Table:
-    """Read the sheet with the list, and append the sheets with the same header and other people."""
-    sheets, first, count = _of_workbook(data)
+    """Read the workbook sheet that contains the roster.
+
+    Other sheets are appended if they have the same header and list different people.
+    """
+    sheets, first, count = _parse_workbook(data)
     rows = list(sheets[first])
     header, body = _header_and_body(rows)
     starts = [(0, first)]
@@ -181,7 +200,7 @@ def _workbook_table(data: bytes) -> Table:
 
 def _header_and_body(rows: Rows) -> tuple[list[str], Rows]:
     rows = _with_text(rows)
-    at = _header_at(rows) if rows else -1
+    at = _header_index(rows) if rows else -1
     header = "\t".join(map(key, rows[at][1])).rstrip() if at >= 0 else ""
     return header.split("\t") if header else [], rows[at + 1 :]
 
@@ -200,8 +219,12 @@ def _unread_sheets(read: list[str], count: int) -> list[str]:
     return [f"The file has {count} sheets. Only {names} {verb} read."] if count > len(read) else []
 
 
-def _of_workbook(data: bytes) -> tuple[dict[str, Rows], str, int]:
-    """Return the non-empty sheets, the name of the first that has a list, and the sheet count."""
+def _parse_workbook(data: bytes) -> tuple[dict[str, Rows], str, int]:
+    """Parse a workbook in a subprocess.
+
+    Returns the non-empty sheets by name, the name of the first sheet that looks like a roster, and
+    the number of sheets.
+    """
     command = [sys.executable, "-P", xlsx_reader.__file__]
     try:
         done = subprocess.run(command, input=data, capture_output=True, timeout=60, check=True)  # noqa: S603
@@ -217,12 +240,16 @@ def _of_workbook(data: bytes) -> tuple[dict[str, Rows], str, int]:
         for name, rows in found["sheets"].items()
         if rows
     } or {"": []}
-    name = max(sheets, key=lambda name: _fit(sheets[name])[0] > 1)
+    name = max(sheets, key=lambda name: _table_score(sheets[name])[0] > 1)
     return sheets, name, len(sheets) + found["unread"]
 
 
 def recipients(text: str) -> Rows:
-    """Names and addresses, if the text is nothing but what mail programs have under "To"."""
+    """Parse text that is a list of recipients, as in the "To" field of an email.
+
+    Returns a [name, email address] row for each recipient, or no rows if the text has any other
+    form.
+    """
     text = re.sub(r"(?im)^(to|cc|bcc|an):", "", text)
     rows: Rows = []
     at = 0
@@ -235,7 +262,7 @@ def recipients(text: str) -> Rows:
 
 
 def _team_lines(text: str) -> Rows:
-    """Return teams and their addresses if every line has the form "Owls: a@x.edu, b@x.edu"."""
+    """Return [team, addresses] rows if every line looks like "Owls: a@x.edu, b@x.edu", else []."""
     rows: Rows = []
     for number, line in enumerate(text.splitlines(), 1):
         team, _, members = line.partition(": ")
@@ -247,19 +274,22 @@ def _team_lines(text: str) -> Rows:
     return rows if any(members.count("@") > 1 for _, (_, members) in rows) else []
 
 
-def _delimited(text: str) -> tuple[str, str]:
-    """Return the normalised text and its separator.
+def _detect_separator(text: str) -> tuple[str, str]:
+    """Detect the column separator, and return the normalised text together with that separator.
 
-    The best separator gives the most known headings, then the most rows of equal width.
+    The separator that yields the most known headings is chosen. Ties are broken by the number of
+    rows of equal width.
     """
     text = re.sub(r"\r+\n?", "\n", text)
-    ways = [(text, separator) for separator in "\t;,|:"]
-    ways.append((re.sub(r" {2,}| (?=[^\s@]++@)", "\t", text), "\t"))  # typed by hand
-    return max(ways, key=lambda way: _fit(_rows(way[0][:20_000], way[1], _HEAD)))
+    candidates = [(text, separator) for separator in "\t;,|:"]
+    candidates.append((re.sub(r" {2,}| (?=[^\s@]++@)", "\t", text), "\t"))  # typed by hand
+    return max(
+        candidates, key=lambda way: _table_score(_rows(way[0][:20_000], way[1], _SAMPLE_LINES))
+    )
 
 
 def _unclosed_quote(text: str, separator: str, max_rows: int) -> int | None:
-    """Return the line on which a stray quotation mark swallows the following rows, if any."""
+    """Return the number of the line with an unclosed quotation mark, or None if there is none."""
     lines = io.StringIO(text).readlines()
     reader = csv.reader(lines, delimiter=separator, skipinitialspace=True)
     end = 0
@@ -272,7 +302,7 @@ def _unclosed_quote(text: str, separator: str, max_rows: int) -> int | None:
             next(csv.reader(record, delimiter=separator, skipinitialspace=True, strict=True))
         except csv.Error:
             return start + 1
-        # Two stray marks make valid CSV, but then each line is a complete row by itself.
+        # Two stray quotation marks form valid CSV, but each line is then a complete row by itself.
         if len(cells) > 1 and all(
             "@" in line and line.count(separator) == len(cells) - 1 for line in record
         ):
@@ -280,39 +310,42 @@ def _unclosed_quote(text: str, separator: str, max_rows: int) -> int | None:
     return None
 
 
-def _rows(text: str, separator: str, most: int) -> Rows:
+def _rows(text: str, separator: str, max_rows: int) -> Rows:
     reader = csv.reader(io.StringIO(text), delimiter=separator, skipinitialspace=True)
     try:
-        return list(islice((row for row in enumerate(reader, 1) if any(row[1])), most))
+        return list(islice((row for row in enumerate(reader, 1) if any(row[1])), max_rows))
     except csv.Error as error:
         raise Unreadable(
             f"Line {reader.line_num} is too long or has an unclosed quotation mark."
         ) from error
 
 
-def _fit(rows: Rows) -> tuple[int, int]:
-    widths = Counter(len(cells) for _, cells in rows[:_HEAD] if len(cells) > 1)
-    known = max((len(_known(cells)) for _, cells in rows[:_HEAD]), default=0)
+def _table_score(rows: Rows) -> tuple[int, int]:
+    widths = Counter(len(cells) for _, cells in rows[:_SAMPLE_LINES] if len(cells) > 1)
+    known = max((len(_known(cells)) for _, cells in rows[:_SAMPLE_LINES]), default=0)
     return known if known > 1 else 0, max(widths.values(), default=0)
 
 
 def _known(cells: list[str]) -> set[Meaning]:
-    """The meanings of a row's cells, if it were the header; a person can be called Student."""
+    """Return the column meanings that a row would have if it were the header.
+
+    A row with an email address is never a header, even if a person in it is called "Student".
+    """
     if any("@" in cell for cell in cells):
         return set()
     return {_heading_meaning(cell[:80]) for cell in cells[:200]} - {Meaning.NOTHING}
 
 
 def _heading_meaning(cell: str) -> Meaning:
-    """Return the meaning of a cell as a heading, unless it could just as well be data."""
+    """Return the meaning of a cell as a column heading, or NOTHING if it could equally be data."""
     heading = parse(cell)
     is_clear = heading.meaning == Meaning.EMAIL or (heading.meaning in PERSONAL and heading.member)
     return heading.meaning if is_clear else meaning_of(cell)
 
 
-def _header_at(rows: Rows) -> int:
-    """-1 if there is none."""
-    head = [cells for _, cells in rows[:_HEAD]]
+def _header_index(rows: Rows) -> int:
+    """Return the index of the header row, or -1 if there is no header."""
+    head = [cells for _, cells in rows[:_SAMPLE_LINES]]
     first = next((at for at, cells in enumerate(head) if "@" in "".join(cells)), 1)
     best = max(range(len(head)), key=lambda at: len(_known(head[at])))
     if len(_known(head[best])) > 1:
@@ -320,14 +353,15 @@ def _header_at(rows: Rows) -> int:
     for at, cells in enumerate(head):
         if _known(cells) & {Meaning.EMAIL, Meaning.LOGIN, Meaning.NUMBER}:
             return at
-    # In another language, it is a full row without numbers above the first address.
+    # In an unknown language, the header is a full row without numbers above the first email
+    # address.
     above = head[first - 1] if 0 < first < len(head) else []
     is_full = above and sum(map(bool, above)) >= sum(map(bool, head[first]))
     is_other = above and (_known(above) or "@" in "".join(head[first]))
     has_numbers = any(re.search(r"\d", cell) and not parse(cell).member for cell in above)
     if len(above) > 1 and all(TEAM_WORDS.intersection(words(cell)) for cell in above):
         has_numbers = False  # "Group 1", "Group 2"
-    # In a single column of teams and addresses, the first team is not a header.
+    # In a single column of team names and email addresses, the first team name is not a header.
     is_team = len(above) == 1 and any("@" not in "".join(cells) for cells in head[first:-1])
     return first - 1 if is_full and is_other and not has_numbers and not is_team else -1
 
@@ -336,7 +370,7 @@ def _table(rows: Rows) -> Table:
     rows = _with_text(rows)
     if not rows:
         raise Unreadable("The list is empty.")
-    at = _header_at(rows)
+    at = _header_index(rows)
     header, body = rows[at][1] if at >= 0 else [], rows[at + 1 :]
     above = rows[at - 1][1] if at > 0 else []
     # If each block repeats the header, the title of the first block is above the first header.
@@ -346,7 +380,7 @@ def _table(rows: Rows) -> Table:
         raise Unreadable(_TOO_LONG)
     width = max(len(cells) for _, cells in rows)
     names = [text_in(header, column) for column in range(min(width, MAX_WIDTH))]
-    sample = [cells for _, cells in body[:_HEAD]]
+    sample = [cells for _, cells in body[:_SAMPLE_LINES]]
     filled = {c for _, cells in body for c, cell in enumerate(cells[:MAX_WIDTH]) if cell.strip()}
     private = [
         c for c, name in enumerate(names) if _is_private(name, [text_in(r, c) for r in sample])
@@ -391,9 +425,9 @@ def _is_private(heading: str, cells: list[str]) -> bool:
 
 
 def text_in(cells: list[str], column: int) -> str:
-    """Its text, without what protects it from spreadsheets."""
+    """Return the normalised text of a cell, with any spreadsheet formula escaping removed."""
     text = cells[column][: xlsx_reader.LONGEST] if column < len(cells) else ""
-    text = unicodedata.normalize("NFC", " ".join(_UNSEEN.sub("", text).split()))
+    text = unicodedata.normalize("NFC", " ".join(_INVISIBLE_CHARACTERS.sub("", text).split()))
     if text.startswith('="') and text.endswith('"'):
         return text[2:-1].replace('""', '"')
     return text[1:] if text.startswith(("'=", "'+", "'-", "'@")) else text

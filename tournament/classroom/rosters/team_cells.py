@@ -1,4 +1,8 @@
-"""Team cells that are not to be taken literally: placeholders, and teams that are named once."""
+"""Interpretation of a roster's team cells.
+
+This covers placeholders such as "TBD", ditto marks, and team names that are written only once for
+several rows.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +52,7 @@ DATE = re.compile(
     r"\d\d?[.-] ?[^\W\d]{3,4}\.?|\d{4}-\d\d-\d\d.*|\d\d?[./]\d\d?[./]\d{2,4}"
     r"|(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)-\d\d"
 )
-"""A team name such as 1-2 after a spreadsheet has turned it into a date."""
+"""Matches a team name such as 1-2 after a spreadsheet has converted it to a date."""
 
 
 @dataclass
@@ -62,7 +66,7 @@ class TeamCell:
 
 
 def team_key(name: str) -> str:
-    """Return the key by which names are compared: "01", "1.0" and "Team 1" are the same team."""
+    """Normalise a team name for comparison, so that "01", "1.0" and "Team 1" are the same team."""
     name = same_name_key(name)
     if found := re.fullmatch(r"([^()]+) \(0*([^()]+)\)", name):  # with a section
         return f"{team_key(found[1])} ({found[2]})"
@@ -73,7 +77,7 @@ def team_key(name: str) -> str:
 
 
 def is_numbered(name: str) -> bool:
-    """Return True for names that any section might use, such as "Team 1" or "B"."""
+    """Return True for generic team names that any class section might use, such as "Team 1"."""
     label = re.sub(f"^({'|'.join(sorted(TEAM_WORDS))})", "", key(name))
     return bool(re.fullmatch(r"[a-z]?\d*|\d+[a-z]", label))
 
@@ -81,14 +85,14 @@ def is_numbered(name: str) -> bool:
 def team_cells(
     table: Table, meanings: Sequence[Meaning], questions: Questions
 ) -> dict[int, TeamCell]:
-    """Return the team and section of each row, by line."""
+    """Return the team and class section of each row, by line number."""
     cells = []
     for line, row in table.rows:
         by_meaning = {one: text for one, text in zip(meanings, row, strict=True) if text}
         team = by_meaning.get(Meaning.TEAM) or by_meaning.get(Meaning.GROUPS, "")
         section = by_meaning.get(Meaning.SECTION, "")
         identifiers = [by_meaning[kind] for kind in IDENTIFYING if kind in by_meaning]
-        # A lone word in the column of addresses or numbers may be a team's name.
+        # A single word in the column of email addresses or student numbers may be a team name.
         is_person = bool(identifiers) and (
             len(by_meaning) > 1
             or Meaning.LOGIN in by_meaning
@@ -108,7 +112,7 @@ def team_cells(
 
 
 def _use_subheadings_as_sections(cells: list[TeamCell], table: Table) -> None:
-    """Take the section from the sheet's name, or from a row above such as "Section A"."""
+    """Set each row's class section from the sheet name or from a subheading such as "Section A"."""
     sheets = dict(table.sheets)
     sheet = section = ""
     has_teams = any(cell.team and cell.is_person for cell in cells)
@@ -127,7 +131,7 @@ def _use_subheadings_as_sections(cells: list[TeamCell], table: Table) -> None:
 
 
 def _blocks(cells: Sequence[TeamCell]) -> list[list[TeamCell]]:
-    """Group each row that names a team with the people below it who have none."""
+    """Group each row that names a team with the following people whose team is blank or "ditto"."""
     blocks: list[list[TeamCell]] = []
     for cell in cells:
         if cell.team and cell.team.lower() not in _DITTO:
@@ -149,7 +153,7 @@ def _fill_down(cells: list[TeamCell], meanings: Sequence[Meaning], questions: Qu
         for block in blocks
         if len(block) > 1 and rows[block[0].section, team_key(block[0].team)] == 1
     ]
-    # In an ordinary list most teams are repeated, and an empty cell means no team.
+    # In an ordinary roster most team names are repeated, and an empty cell means no team.
     if not named_once or sum(count > 1 for count in rows.values()) >= len(named_once):
         return
     identifying = [at for at, meaning in enumerate(meanings) if meaning in IDENTIFYING]
@@ -178,7 +182,10 @@ def _fill_down(cells: list[TeamCell], meanings: Sequence[Meaning], questions: Qu
 
 
 def _use_heading_rows(cells: list[TeamCell], table: Table, questions: Questions) -> None:
-    """Read rows that hold nothing but a name as the teams of the people below them."""
+    """Treat rows that contain only a name as the team name of the people listed below them.
+
+    The instructor is asked to confirm this interpretation.
+    """
     headings = {}
     rows = [
         (cell, row)

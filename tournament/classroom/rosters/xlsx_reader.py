@@ -1,6 +1,6 @@
-"""A program: a workbook on its input, the rows of each sheet as JSON on its output.
+"""A script that reads a workbook from stdin and writes the rows of each sheet to stdout as JSON.
 
-It is a process of its own because a few bytes can ask for a sheet that fills all memory.
+It runs as a separate process because a tiny file can describe a sheet that exhausts all memory.
 """
 
 from __future__ import annotations
@@ -18,14 +18,14 @@ if TYPE_CHECKING:
 MEMORY = 600 * 2**20
 MOST_SHEETS, MOST_CELLS, LONGEST = 10, 1_000_000, 1_000
 TOO_LARGE = 3
-"""The exit code for a workbook with more than MOST_CELLS cells."""
+"""The exit code for a workbook that exceeds `MAX_CELLS` or the memory limit."""
 
 
 def main() -> None:
     from python_calamine import CalamineError, CalamineWorkbook, SheetVisibleEnum
 
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-    with suppress(ValueError):  # there is a lower one, or the system knows none
+    with suppress(ValueError):  # a lower limit is set, or the OS does not support one
         resource.setrlimit(resource.RLIMIT_AS, (MEMORY, MEMORY))
     book = CalamineWorkbook.from_filelike(io.BytesIO(sys.stdin.buffer.read()))
     names = [one.name for one in book.sheets_metadata if one.visible == SheetVisibleEnum.Visible]
@@ -42,7 +42,10 @@ def main() -> None:
 
 
 def _rows(sheet: CalamineSheet, max_cells: int) -> list[tuple[int, list[str]]]:
-    """Return the non-empty rows with their numbers. A merged cell counts for each of its rows."""
+    """Return (row number, cells) for each non-empty row of the sheet.
+
+    The value of a merged cell is repeated in every row that the cell spans.
+    """
     if sheet.start is None:
         return []
     rows: dict[int, list[str]] = {}

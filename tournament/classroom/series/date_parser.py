@@ -1,6 +1,7 @@
 """Parser for typed lists of dates and date ranges, such as "24-31 December, Feb. 12th".
 
-It accepts every common spelling that has only one meaning, and rejects the rest with the reason.
+The parser accepts every common format that is unambiguous, and rejects other input with an
+explanation.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ from django.core.exceptions import ValidationError
 
 from .date_text import MONTHS, WEEKDAYS, plain_dates
 
-# Without years, a longer range across New Year is more likely a reversed one.
+# If no years are given, a longer range across New Year was probably typed in reverse order.
 _MAX_WRAPPED = timedelta(days=183)
 _LEAP_YEAR_GAP = 8
 
@@ -30,7 +31,7 @@ _MONTH = rf"(?P<month>{_abbreviations(MONTHS)})(?![a-z])\.?"
 _YEAR = r"(?:[ ,/-]*(?P<year>\d{4})(?!\d|[-/.]\d\d?[-/.]\d\d?(?!\d|[-/.]\d{4})))?"
 _WEEKDAY = re.compile(rf"(?P<name>{_abbreviations(WEEKDAYS)}|weds)(?![a-z])[., ]*(?:the )?")
 _WEEKDAY_AFTER = re.compile(rf" *\({_WEEKDAY.pattern}\)")
-_SPELLINGS = tuple(
+_DATE_FORMATS = tuple(
     re.compile(pattern)
     for pattern in (
         r"(?P<year>\d{4})(?P<mark>[-/.]) ?(?P<month>\d{1,2})(?P=mark) ?(?P<day>\d{1,2})(?!\d)",
@@ -45,13 +46,13 @@ _SPELLINGS = tuple(
 )
 _RANGE = re.compile(r"\.? *(?:-+|\.\.+|\b(?:to|until|till|through|thru)\b) *")
 _SEPARATOR = re.compile(r"(?:[\s,;.&]|\b(?:and|from)\b)*")
-# "March 15 27" is two days, or one day in 2027.
+# "March 15 27" could mean two days in March, or one day in 2027.
 _DAY_OR_YEAR = re.compile(rf"(?<![a-z]){_MONTH} ?{_DAY} \d\d(?= *(?:$|[,;\n]|-|to\b))")
 
 
 @dataclass(frozen=True)
-class _Typed:
-    """One date as typed. If `is_ambiguous`, `day` and `month` may be the other way round."""
+class _TypedDate:
+    """One date as the user typed it. If `is_ambiguous` is set, `day` and `month` may be swapped."""
 
     text: str
     day: int
@@ -64,26 +65,27 @@ class _Typed:
 
 
 def parse_ranges(text: str, since: date) -> Iterator[tuple[date, date]]:
-    """Yield the first and last day of each entry. Raises ValidationError.
+    """Yield the first and last day of each date or date range in the text.
 
-    An entry without a year is the first one that does not end before `since`.
+    An entry without a year means its first occurrence that does not end before `since`. Raises
+    ValidationError if the text is invalid or ambiguous.
     """
     text = plain_dates(text)
     if doubtful := _DAY_OR_YEAR.search(text):
-        raise _unclear(doubtful[0])
+        raise _unrecognised_error(doubtful[0])
     entries = list(_entries(text))
-    dates = _in_one_order([one for entry in entries for one in entry])
+    dates = _resolve_day_month_order([one for entry in entries for one in entry])
     dates = [one for pair in _pairs(dates) for one in _with_shared_month(*pair)]
     for first, last in _pairs(_with_months(dates)):
         yield _resolve(first, last, since)
 
 
-def _pairs(dates: list[_Typed]) -> Iterator[tuple[_Typed, _Typed]]:
+def _pairs(dates: list[_TypedDate]) -> Iterator[tuple[_TypedDate, _TypedDate]]:
     return zip(dates[::2], dates[1::2], strict=True)
 
 
-def _entries(text: str) -> Iterator[tuple[_Typed, _Typed]]:
-    """Split the text into ranges. A single date is a range of one day."""
+def _entries(text: str) -> Iterator[tuple[_TypedDate, _TypedDate]]:
+    """Yield the first and last date of each range in the text. A single date is a one-day range."""
     position = _skip_separators(text, 0)
     while position < len(text):
         start = position
@@ -100,21 +102,21 @@ def _skip_separators(text: str, position: int) -> int:
     return found.end() if found else position
 
 
-def _read(text: str, start: int, entry_start: int | None = None) -> tuple[_Typed, int]:
-    """Read one date, and return it with the position after it."""
+def _read(text: str, start: int, entry_start: int | None = None) -> tuple[_TypedDate, int]:
+    """Parse the date at position `start`, and return it with the position just after it."""
     weekday = _WEEKDAY.match(text, start)
     position = weekday.end() if weekday else start
-    found = next(filter(None, (one.match(text, position) for one in _SPELLINGS)), None)
+    found = next(filter(None, (one.match(text, position) for one in _DATE_FORMATS)), None)
     if found is None:
         rest = text[start if entry_start is None else entry_start :]
-        raise _unclear(re.split(r"[,;\n]", rest, maxsplit=1)[0])
+        raise _unrecognised_error(re.split(r"[,;\n]", rest, maxsplit=1)[0])
     after = None if weekday else _WEEKDAY_AFTER.match(text, found.end())
     end, named = (after or found).end(), weekday or after
     typed = _typed(text[start:end], found)
     return replace(typed, weekday=_index(named["name"], WEEKDAYS) if named else None), end
 
 
-def _typed(text: str, found: re.Match[str]) -> _Typed:
+def _typed(text: str, found: re.Match[str]) -> _TypedDate:
     parts = found.groupdict()
     year = int(parts["year"]) if parts.get("year") else None
     if year is not None and len(parts["year"]) == 2:
@@ -122,24 +124,30 @@ def _typed(text: str, found: re.Match[str]) -> _Typed:
     if "a" in parts:
         a, b = int(parts["a"]), int(parts["b"])
         if b > 12:
-            return _Typed(text, b, a, year, month_first=True, is_numeric=True)
+            return _TypedDate(text, b, a, year, month_first=True, is_numeric=True)
         is_ambiguous = a <= 12 and a != b and parts["mark"] != "."  # dots put the day first
-        return _Typed(text, a, b, year, is_numeric=a != b, is_ambiguous=is_ambiguous)
+        return _TypedDate(text, a, b, year, is_numeric=a != b, is_ambiguous=is_ambiguous)
     if "month" not in parts:
-        return _Typed(text, int(parts["day"]), None, year)
+        return _TypedDate(text, int(parts["day"]), None, year)
     name = parts["month"]
     if name.isdigit():
-        return _Typed(text, int(parts["day"]), int(name), year, month_first=True)
+        return _TypedDate(text, int(parts["day"]), int(name), year, month_first=True)
     month_first = found.start("month") < found.start("day")
-    return _Typed(text, int(parts["day"]), _index(name, MONTHS) + 1, year, month_first=month_first)
+    return _TypedDate(
+        text, int(parts["day"]), _index(name, MONTHS) + 1, year, month_first=month_first
+    )
 
 
 def _index(name: str, names: tuple[str, ...]) -> int:
     return next(index for index, full in enumerate(names) if full.startswith(name[:3]))
 
 
-def _in_one_order(dates: list[_Typed]) -> list[_Typed]:
-    """Read 1/6 in the order that the other numeric dates prove, as in "12/24 - 1/6"."""
+def _resolve_day_month_order(dates: list[_TypedDate]) -> list[_TypedDate]:
+    """Resolve ambiguous dates such as 1/6 using the day and month order of the other dates.
+
+    For example, "12/24 - 1/6" must have the month first. Raises ValidationError if the other dates
+    do not settle the order.
+    """
     orders = {one.month_first for one in dates if one.is_numeric and not one.is_ambiguous}
     ambiguous = next((one for one in dates if one.is_ambiguous), None)
     if ambiguous and len(orders) != 1:
@@ -155,8 +163,8 @@ def _in_one_order(dates: list[_Typed]) -> list[_Typed]:
     ]
 
 
-def _with_shared_month(first: _Typed, last: _Typed) -> tuple[_Typed, _Typed]:
-    """Complete the lone day in "24-31 December 2026" and "Dec 24-31, 2026"."""
+def _with_shared_month(first: _TypedDate, last: _TypedDate) -> tuple[_TypedDate, _TypedDate]:
+    """Fill in the month and year that both ends of a range share, as in "24-31 December 2026"."""
     if (first.month is None) == (last.month is None):
         return first, last
     source = last if first.month is None else first
@@ -168,8 +176,8 @@ def _with_shared_month(first: _Typed, last: _Typed) -> tuple[_Typed, _Typed]:
     return start, end
 
 
-def _with_months(dates: list[_Typed]) -> list[_Typed]:
-    """Complete the lone days in "5 and 12 March" and "March 5, 12 and 19, 2027"."""
+def _with_months(dates: list[_TypedDate]) -> list[_TypedDate]:
+    """Fill in the month and year of bare day numbers, as in "March 5, 12 and 19, 2027"."""
     done = list(dates)
     named = [index for index, one in enumerate(dates) if one.month is not None]
     for before, after in zip([-1, *named], [*named, len(dates)], strict=True):
@@ -179,7 +187,7 @@ def _with_months(dates: list[_Typed]) -> list[_Typed]:
         follows = before >= 0 and dates[before].month_first
         precedes = after < len(dates) and not dates[after].month_first
         if follows == precedes:
-            raise _unclear(dates[lone[0]].text)
+            raise _unrecognised_error(dates[lone[0]].text)
         source = dates[before if follows else after]
         group = range(before - 1, after) if follows else range(before + 1, after + 2)
         year = next((dates[index].year for index in group if dates[index].year), None)
@@ -190,7 +198,7 @@ def _with_months(dates: list[_Typed]) -> list[_Typed]:
     return done
 
 
-def _resolve(first: _Typed, last: _Typed, since: date) -> tuple[date, date]:
+def _resolve(first: _TypedDate, last: _TypedDate, since: date) -> tuple[date, date]:
     if first.year is not None:
         start = _on_or_after(first, since)
         end = _on_or_after(last, start)
@@ -211,15 +219,18 @@ def _resolve(first: _Typed, last: _Typed, since: date) -> tuple[date, date]:
     return start, end
 
 
-def _on_or_after(typed: _Typed, since: date) -> date:
-    """Return the date in its own year, or its first occurrence from `since` on."""
+def _on_or_after(typed: _TypedDate, since: date) -> date:
+    """Convert a typed date to a `date`.
+
+    If no year was typed, the result is the first occurrence on or after `since`.
+    """
     if typed.year is not None:
         return _candidates(typed, [typed.year])[0]
     days = _candidates(typed, range(since.year, since.year + _LEAP_YEAR_GAP + 1))
     return next((day for day in days if day >= since), days[-1])
 
 
-def _candidates(typed: _Typed, years: Iterable[int]) -> list[date]:
+def _candidates(typed: _TypedDate, years: Iterable[int]) -> list[date]:
     days = []
     for year in years:
         with suppress(ValueError):
@@ -229,7 +240,7 @@ def _candidates(typed: _Typed, years: Iterable[int]) -> list[date]:
     return days
 
 
-def _unclear(text: str) -> ValidationError:
+def _unrecognised_error(text: str) -> ValidationError:
     return ValidationError(
         f"“{text.strip()[:40]}” was not recognised as a date. Use the format 2027-02-12."
     )

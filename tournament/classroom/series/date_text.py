@@ -1,4 +1,4 @@
-"""Rewrites a typed or pasted list of dates in the plain English that `date_parser` reads."""
+"""Normalisation of a typed or pasted list of dates into the English that `date_parser` accepts."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ _MEANINGFUL = re.compile(
 
 
 def plain_dates(text: str) -> str:
-    """Translate month names, and drop bullets and labels such as "(spring break)"."""
+    """Translate month names to English, and remove bullets and labels such as "(spring break)"."""
     text = unicodedata.normalize("NFKC", text).translate(_DASHES).lower()
     text = "".join(unicodedata.normalize("NFD", one) if one < "\u0250" else one for one in text)
     for pattern, replacement in _REWRITES:

@@ -1,4 +1,4 @@
-"""Lists of dates as people type them, and the rule of a series in words."""
+"""Parsing and formatting of date lists, and the text that describes a series' schedule."""
 
 from __future__ import annotations
 
@@ -19,9 +19,10 @@ TOO_MANY = f"Enter at most {MOST_DAYS} days in total."
 
 
 def read_dates(text: str, since: date | None = None) -> list[str]:
-    """Return all days of a list of dates and ranges, in ISO format. Raises ValidationError.
+    """Parse a typed list of dates and ranges, and return every day in it as a sorted ISO date.
 
-    A date without a year is its first occurrence from `since` on, by default from today on.
+    A date without a year means its first occurrence from `since` on, which defaults to today.
+    Raises ValidationError if the text is invalid or covers too many days.
     """
     found: set[date] = set()
     for first, last in parse_ranges(text, since or timezone.localdate()):
@@ -35,18 +36,18 @@ def read_dates(text: str, since: date | None = None) -> list[str]:
 
 
 def write_dates(days: list[str]) -> str:
-    """What `read_dates` reads as these."""
+    """Format sorted ISO dates as text for `read_dates`, joining consecutive days into ranges."""
     runs = groupby(enumerate(days), lambda one: date.fromisoformat(one[1]).toordinal() - one[0])
     spans = ([day for _, day in run] for _, run in runs)
     return ", ".join(f"{span[0]} to {span[-1]}" if span[1:] else span[0] for span in spans)
 
 
 def rule_words(series: Series) -> str:
-    """Such as "Every day at 02:00 until 12 February 2027"."""
+    """Describe a series' schedule, as in "Every day at 02:00 (UTC) until 12 February 2027"."""
     at = f"at {series.at:%H:%M} ({series.course.zone})"
     if series.last_day is None or not series.weekdays:
         return f"On selected dates {at}"
     days = get_text_list([day_name[day] for day in series.weekdays], "and")
     which = "day" if len(series.weekdays) == len(day_name) else days
-    but = ", with exceptions" if series.also or series.without else ""
-    return f"Every {which} {at} until {series.last_day:%-d %B %Y}{but}"
+    exceptions = ", with exceptions" if series.also or series.without else ""
+    return f"Every {which} {at} until {series.last_day:%-d %B %Y}{exceptions}"

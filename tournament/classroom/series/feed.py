@@ -1,7 +1,7 @@
-"""The deadlines of a course as a calendar. It holds no results.
+"""The iCalendar feed of a course's submission deadlines. The feed contains no results.
 
-Each night is an event of its own in UTC: calendars do not agree on what a rule means when the clock
-changes.
+Each tournament of a series is a separate event in UTC, because calendar programs disagree on how
+recurrence rules handle daylight saving time.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from tournament.domain.tournaments.states import TournamentState
 _SALT = "tournament.series.feed"
 PAST = timedelta(days=14)
 CHANGES = ("edit", "cancel", "extend", "wait", "recall", GIVEN_UP, "start")
-"""The audit events that can change a calendar entry. Each raises its SEQUENCE."""
+"""The audit actions that can change a calendar event. Each one increments the event's SEQUENCE."""
 
 
 class Deadline(NamedTuple):
@@ -37,7 +37,11 @@ class Deadline(NamedTuple):
 
 
 def address_of(course: Course, team: int | None) -> str:
-    """That of a team has its own deadlines too; calendars cannot sign in."""
+    """Return the URL of the course's calendar feed.
+
+    With a team's primary key, the feed also includes that team's own deadlines. The URL then
+    contains a signed token, because calendar programs cannot sign in.
+    """
     own = f"?team={signing.Signer(salt=_SALT).sign(str(team))}" if team else ""
     return f"{course.link}calendar.ics{own}"
 
@@ -50,7 +54,7 @@ def team_in(token: str) -> int | None:
 
 
 def calendar_of(course: Course, team: int | None) -> bytes:
-    from icalendar import (  # large, and most processes write none
+    from icalendar import (  # imported lazily: it is large and rarely needed
         Calendar,
         Event,
         Timezone,
@@ -72,7 +76,7 @@ def calendar_of(course: Course, team: int | None) -> bytes:
         event.add("status", "CANCELLED" if deadline.is_cancelled else "CONFIRMED")
         event.add("url", f"{course.link}my-team/")
         calendar.add_component(event)
-    if not calendar.subcomponents:  # RFC 5545 requires a component; a time zone shows nothing
+    if not calendar.subcomponents:  # RFC 5545 requires a component; a time zone is invisible
         zone, standard = Timezone(tzid="UTC"), TimezoneStandard()
         standard.add("dtstart", datetime.fromisoformat("1970-01-01T00:00"))
         standard.add("tzoffsetfrom", timedelta(0))
@@ -84,23 +88,23 @@ def calendar_of(course: Course, team: int | None) -> bytes:
 
 def _deadlines(course: Course, team: int | None) -> Iterator[Deadline]:
     series = course.series.in_bulk()
-    later = dict(Extension.objects.filter(team=team or 0).values_list("tournament", "until"))
-    chosen = {*later, *Tournament.objects.filter(teams=team or 0).values_list("pk", flat=True)}
+    extensions = dict(Extension.objects.filter(team=team or 0).values_list("tournament", "until"))
+    chosen = {*extensions, *Tournament.objects.filter(teams=team or 0).values_list("pk", flat=True)}
     changes = Count("events", filter=Q(events__action__in=CHANGES))
     now = timezone.now()
-    recent = Q(submissions_close_at__gt=now - PAST) | Q(pk__in=later)
+    recent = Q(submissions_close_at__gt=now - PAST) | Q(pk__in=extensions)
     for one in course.tournaments.filter(recent).annotate(changes=changes):
         uid = _uid(one.series_id, one.night) if one.night else f"tournament-{one.pk}"
-        at = team_deadline(one, later.get(one.pk))
+        at = team_deadline(one, extensions.get(one.pk))
         if at is None or at <= now - PAST or (course.archived_at and at > course.archived_at):
             continue
         if one.all_ready or one.pk in chosen:
             sequence = one.changes + (series[one.series_id].revision if one.series_id else 0)
             yield Deadline(uid, one.name, at, sequence, one.state == TournamentState.CANCELLED)
-    made = set(course.tournaments.exclude(night=None).values_list("series", "night"))
+    existing = set(course.tournaments.exclude(night=None).values_list("series", "night"))
     for rule in series.values():
         for day in rule.days_from(rule.next_at) if not rule.teams or team in rule.teams else ():
-            if (rule.pk, day) not in made:
+            if (rule.pk, day) not in existing:
                 uid = _uid(rule.pk, day)
                 yield Deadline(uid, rule.name_of(day), rule.moment(day), rule.revision)
 

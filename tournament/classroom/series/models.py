@@ -1,3 +1,5 @@
+"""The model for a recurring series of scheduled tournaments."""
+
 from __future__ import annotations
 
 from datetime import UTC, date, datetime, timedelta
@@ -7,11 +9,15 @@ from django.urls import reverse
 
 from tournament.domain.courses.models import Course
 
-MAX_NAME = 42  # a night has its date after it
+MAX_NAME = 42  # leaves space for the date in each tournament's name
 
 
 class Series(models.Model):
-    """Tournaments that start by themselves. Each is a night; only the next one is a draft."""
+    """A recurring schedule of tournaments that start automatically.
+
+    The related name `nights` gives the tournaments of the series. Of the future ones, only the next
+    exists in the database, as a draft.
+    """
 
     course = models.ForeignKey(Course, on_delete=models.PROTECT, related_name="series")
     name = models.CharField(max_length=MAX_NAME)
@@ -19,14 +25,16 @@ class Series(models.Model):
     first_day = models.DateField(null=True)
     last_day = models.DateField(null=True)
     weekdays = models.JSONField(default=list)  # 0 is Monday
-    also = models.JSONField(default=list)  # dates, as ISO writes them
+    # extra dates in ISO format; `without` has the skipped dates
+    also = models.JSONField(default=list)
     without = models.JSONField(default=list)
-    # What each night is made with: fields of a tournament, and the keys of its chosen teams.
+    # The field values for each new tournament, and the primary keys of the chosen teams.
     pattern = models.JSONField(default=dict)
     teams = models.JSONField(default=list)
     shown_until = models.DateTimeField(null=True)
     public_at = models.DateTimeField(null=True)
-    # When its next night closes; all earlier ones are made. None: it is over.
+    # The next tournament's deadline, or None if the series has ended. All earlier tournaments
+    # already exist.
     next_at = models.DateTimeField(null=True)
     revision = models.PositiveIntegerField(default=0)
 
@@ -50,7 +58,11 @@ class Series(models.Model):
         return sorted(found - set(map(date.fromisoformat, self.without)))
 
     def moment(self, day: date) -> datetime:
-        """A time that the clock skips is an hour later; one that it repeats is the first."""
+        """Return the submission deadline on this day as a UTC datetime.
+
+        A local time that daylight saving skips moves one hour later. A local time that occurs twice
+        means the first occurrence.
+        """
         return datetime.combine(day, self.at, tzinfo=self.course.zone).astimezone(UTC)
 
     def days_from(self, moment: datetime | None) -> list[date]:

@@ -1,4 +1,7 @@
-"""Making the nights of a series: each once, also those that passed while nobody looked."""
+"""Creating and editing a series, and creating its scheduled tournaments.
+
+Each tournament is created exactly once, even if its deadline passed while the site was not running.
+"""
 
 from __future__ import annotations
 
@@ -29,82 +32,100 @@ _DEADLINE = "submissions_close_at"
 
 @transaction.atomic
 def create_series(*, course: Course, **fields: Any) -> Series:
-    """Nights whose time has passed are not played. Raises Refusal."""
+    """Create a series and the draft of its first tournament. Dates in the past are skipped.
+
+    Raises Refusal if the course is archived.
+    """
     series = Series.objects.create(course=lock(course), next_at=timezone.now(), **fields)
-    _make_nights(series)
+    _create_tournaments(series)
     return series
 
 
 def change(*, series: Series, actor: controls.Actor, **fields: Any) -> None:
-    """For the nights to come; who sees results, for all of them. Raises Refusal."""
+    """Update a series and apply the changes to its future tournaments.
+
+    A change to the visibility of results applies to its past tournaments too. Raises Refusal if the
+    course is archived.
+    """
     make_nights(series)
     with transaction.atomic():
         row = _locked(series)
-        before, shown = copy(row), _shown(row)
+        before, old_visibility = copy(row), _visibility(row)
         for name, value in fields.items():
             setattr(row, name, value)
-        _plan_again(row, actor, timezone.now(), before=before)
-    if shown != _shown(row):
+        _reschedule(row, actor, timezone.now(), before=before)
+    if old_visibility != _visibility(row):
         for night in row.nights.order_by("pk"):
-            controls.show(tournament=night, actor=actor, **_shown(row))
+            controls.show(tournament=night, actor=actor, **_visibility(row))
 
 
 @transaction.atomic
 def end(*, series: Series) -> None:
-    """No more nights come; saving it again takes it up."""
-    _plan_again(_locked(series), None, None)
+    """Stop the series from creating more tournaments. Saving the series again resumes it."""
+    _reschedule(_locked(series), None, None)
 
 
 def follow_zone(*, course: Course) -> None:
-    """After the time zone of a course, which is locked, has changed."""
+    """Reschedule the course's active series after its time zone has changed.
+
+    The caller must hold the lock on the course.
+    """
     for series in course.series.exclude(next_at=None):
-        _plan_again(series, None, min(timezone.now(), series.next_at or timezone.now()))
+        _reschedule(series, None, min(timezone.now(), series.next_at or timezone.now()))
 
 
 def customised_nights(series: Series) -> list[Tournament]:
-    """Return the drafts that stay even if the series ends or no longer has their date."""
+    """Return the draft tournaments with a moved deadline, an extension or a grading scheme.
+
+    These drafts are kept even if the series ends or no longer includes their date.
+    """
     drafts = series.nights.filter(state=TournamentState.DRAFT).order_by("night")
     return [one for one in drafts if _is_customised(one, series)]
 
 
 def own_settings(series: Series) -> list[Tournament]:
-    """Return the open drafts that differ from the series in more than their deadline."""
+    """Return the open draft tournaments that differ from the series in more than their deadline."""
     return [
         draft
-        for draft in _open().filter(series=series).order_by("night")
+        for draft in _open_drafts().filter(series=series).order_by("night")
         if draft.night and _overridden(draft, _night(series, draft.night)) - {_DEADLINE}
     ]
 
 
 def due() -> QuerySet[Series]:
-    """Those whose next night has closed, or was started or cancelled by hand."""
-    none_open = ~Exists(_open().filter(series=OuterRef("pk")))
+    """Return the series that need their next tournament created.
+
+    A series is due when its latest tournament has reached its deadline, or was started or cancelled
+    manually.
+    """
+    none_open = ~Exists(_open_drafts().filter(series=OuterRef("pk")))
     return Series.objects.exclude(next_at=None).filter(Q(next_at__lte=timezone.now()) | none_open)
 
 
 @transaction.atomic
 def make_nights(series: Series) -> None:
-    _make_nights(_locked(series))
+    _create_tournaments(_locked(series))
 
 
 def _locked(series: Series) -> Series:
     return lock(series.course_id).series.get(pk=series.pk)
 
 
-def _open() -> QuerySet[Tournament]:
+def _open_drafts() -> QuerySet[Tournament]:
     drafts = Tournament.objects.filter(state=TournamentState.DRAFT)
     return drafts.filter(submissions_close_at__gt=timezone.now())
 
 
-def _plan_again(
+def _reschedule(
     series: Series, actor: controls.Actor, since: datetime | None, *, before: Series | None = None
 ) -> None:
-    """Apply the series to its open drafts, and keep what was changed on a draft itself.
+    """Apply the series' settings to its open drafts, keeping changes made directly to a draft.
 
-    `before` is the series as it was when the drafts were last updated.
+    `before` is the series as it was when the drafts were last updated. The schedule restarts at
+    `since`, and None ends the series.
     """
     before, days = before or series, series.days_from(since)
-    drafts = _open().filter(series=series)
+    drafts = _open_drafts().filter(series=series)
     hold(drafts)
     dropped = []
     for draft in drafts:
@@ -117,12 +138,13 @@ def _plan_again(
                 series.moment(draft.night) if follows else draft.submissions_close_at
             )
             update_draft(tournament=draft, actor=actor, **fields)
-    # A calendar entry's SEQUENCE counts these events. It must not fall if the date comes back.
+    # A calendar event's SEQUENCE counts these audit events. It must not decrease if the date is
+    # added again.
     lost_events = AuditEvent.objects.filter(tournament__in=dropped, action__in=CHANGES).count()
     Tournament.objects.filter(pk__in=dropped).delete()
     series.next_at = since
     series.revision += 1 + lost_events
-    _make_nights(series)
+    _create_tournaments(series)
 
 
 def _was_moved(draft: Tournament, series: Series) -> bool:
@@ -137,7 +159,7 @@ def _is_customised(draft: Tournament, series: Series) -> bool:
 
 
 def _merged(draft: Tournament, old: dict[str, Any], new: dict[str, Any]) -> dict[str, Any]:
-    """Return the series' `new` values, except where the draft differs from its `old` ones."""
+    """Return the series' `new` field values, except where the draft overrides the `old` ones."""
     return new | {name: _value(draft, name) for name in _overridden(draft, old)}
 
 
@@ -159,16 +181,16 @@ def _comparable(name: str, value: Any) -> Any:
     return set(value) if name in ("teams", "layouts", "baselines") and value is not None else value
 
 
-def _make_nights(series: Series) -> None:
-    """All that have closed, and the next one."""
+def _create_tournaments(series: Series) -> None:
+    """Create the missing tournaments whose deadlines have passed, and the next upcoming one."""
     now, days = timezone.now(), series.days_from(series.next_at)
-    made = set(series.nights.filter(night__in=days).values_list("night", flat=True))
+    existing = set(series.nights.filter(night__in=days).values_list("night", flat=True))
     series.next_at = None
     for day in days:
-        if day not in made:
-            fields = _night(series, day) | _shown(series)
+        if day not in existing:
+            fields = _night(series, day) | _visibility(series)
             create_tournament(course=series.course, series=series, night=day, actor=None, **fields)
-        if series.moment(day) > now and _open().filter(series=series, night=day).exists():
+        if series.moment(day) > now and _open_drafts().filter(series=series, night=day).exists():
             series.next_at = series.moment(day)
             break
     series.save()
@@ -186,7 +208,7 @@ def _night(series: Series, day: date) -> dict[str, Any]:
     }
 
 
-def _shown(series: Series) -> dict[str, Any]:
+def _visibility(series: Series) -> dict[str, Any]:
     if series.public_at and series.public_at <= timezone.now():
         return {"shown_until": None, "public_at": None}
     return {"shown_until": series.shown_until, "public_at": series.public_at}

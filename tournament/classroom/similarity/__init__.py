@@ -1,1 +1,4 @@
-"""The sources of a tournament: as one archive, and which of them are alike."""
+"""Code similarity between a tournament's submissions, and export of their source code.
+
+Start with `sources`, which loads and compares the submissions. The algorithm is in `fingerprints`.
+"""

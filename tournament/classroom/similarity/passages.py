@@ -1,6 +1,7 @@
-"""Passages that two programs share, whatever their names, comments and layout. No database.
+"""Detection of code that two programs share, ignoring names, comments and formatting.
 
-Each run of `RUN` tokens is hashed, and one hash in `SAMPLE` is kept: the same ones of everybody.
+Every sequence of `WINDOW_TOKENS` tokens is hashed. Hashes divisible by `SAMPLE_MODULUS` are kept as
+fingerprints, so the same sample is taken from every program. This module does not use the database.
 """
 
 from __future__ import annotations
@@ -15,8 +16,12 @@ from itertools import combinations
 
 RUN, SAMPLE = 30, 3
 FEWEST, LEAST_SHARE, PLENTY = 15, 0.2, 100
-"""A pair is listed with FEWEST hashes if they are LEAST_SHARE of one of the two, or with PLENTY."""
-_VARIED = 8  # different tokens in a run; fewer are a table
+"""Thresholds for reporting a pair of teams.
+
+A pair needs at least `MIN_SHARED` common fingerprints, which must be at least `MIN_SHARE` of one
+team's fingerprints. A pair with `ALWAYS_REPORT_SHARED` common fingerprints is always reported.
+"""
+_MIN_DISTINCT_TOKENS = 8  # a window with fewer distinct tokens is a data table
 _TOKEN = re.compile(
     r"""(?P<unsaid>\#.*|(?s:\"\"\".*?(?:\"\"\"|\Z)|'''.*?(?:'''|\Z))|\\)
     |(?P<text>"(?:\\.|[^"\\\n])*+"?|'(?:\\.|[^'\\\n])*+'?)
@@ -26,12 +31,16 @@ _TOKEN = re.compile(
 
 Files = Mapping[str, str]
 Prints = dict[int, tuple[str, int, int]]
-"""By hash: the file, and the first and last line."""
+"""A mapping from fingerprint hash to (file name, first line, last line)."""
 
 
 @dataclass(frozen=True)
 class Pair:
-    """`share` is of what is unusual in the smaller of the two."""
+    """Two teams with similar code.
+
+    `shared` is the number of rare fingerprints that both teams have. `share` is that number as a
+    fraction of the rare fingerprints of the team that has fewer.
+    """
 
     first: int
     second: int
@@ -53,37 +62,46 @@ def prints_of(files: Files) -> Prints:
         codes = tuple(code for code, _ in tokens)
         for at in range(len(codes) - RUN + 1):
             run = codes[at : at + RUN]
-            if (mark := hash(run)) % SAMPLE == 0 and len(set(run)) >= _VARIED:
-                found.setdefault(mark, (name, tokens[at][1], tokens[at + RUN - 1][1]))
+            if (fingerprint := hash(run)) % SAMPLE == 0 and len(set(run)) >= _MIN_DISTINCT_TOKENS:
+                found.setdefault(fingerprint, (name, tokens[at][1], tokens[at + RUN - 1][1]))
     return found
 
 
 def compare(teams: Mapping[int, Collection[int]], given: set[int]) -> tuple[list[Pair], set[int]]:
-    """The pairs, the most alike first, and the unusual hashes that any teams share.
+    """Return the pairs of similar teams, most similar first, and the rare hashes that teams share.
 
-    Usual is what was `given` to all, and what more than five teams and a tenth of all have.
+    `teams` has each team's fingerprint hashes. A hash is ignored if it is in `given`, the code
+    provided to everyone. A hash is also ignored if more than five teams and more than a tenth of
+    all teams have it.
     """
     holders: defaultdict[int, list[int]] = defaultdict(list)
     for team in sorted(teams):
-        for mark in set(teams[team]) - given:
-            holders[mark].append(team)
-    unusual = {mark: who for mark, who in holders.items() if len(who) <= max(5, len(teams) / 10)}
-    own = Counter(team for who in unusual.values() for team in who)
-    shared = Counter(pair for who in unusual.values() for pair in combinations(who, 2))
+        for fingerprint in set(teams[team]) - given:
+            holders[fingerprint].append(team)
+    rare = {
+        fingerprint: owners
+        for fingerprint, owners in holders.items()
+        if len(owners) <= max(5, len(teams) / 10)
+    }
+    own = Counter(team for owners in rare.values() for team in owners)
+    shared = Counter(pair for owners in rare.values() for pair in combinations(owners, 2))
     pairs = [Pair(a, b, n / min(own[a], own[b]), n) for (a, b), n in shared.items() if n >= FEWEST]
     listed = [pair for pair in pairs if pair.share >= LEAST_SHARE or pair.shared >= PLENTY]
     listed.sort(key=lambda pair: (-pair.share, -pair.shared, pair.first, pair.second))
-    return listed, {mark for mark, who in unusual.items() if len(who) > 1}
+    return listed, {fingerprint for fingerprint, owners in rare.items() if len(owners) > 1}
 
 
 def passages(first: Prints, second: Prints, marks: set[int]) -> list[tuple[Passage, Passage]]:
-    """Where these hashes stand in both, neighbours joined; the longest first."""
+    """Return the pairs of passages in which two programs have the given hashes, longest first.
+
+    Adjacent passages are merged.
+    """
     found: list[tuple[Passage, Passage]] = []
-    for mark in first:
-        if mark not in marks or mark not in second:
+    for fingerprint in first:
+        if fingerprint not in marks or fingerprint not in second:
             continue
-        both = (Passage(*first[mark]), Passage(*second[mark]))
-        if found and all(map(_goes_on, found[-1], both)):
+        both = (Passage(*first[fingerprint]), Passage(*second[fingerprint]))
+        if found and all(map(_continues, found[-1], both)):
             for old, new in zip(found[-1], both, strict=True):
                 old.last = max(old.last, new.last)
         else:
@@ -91,12 +109,15 @@ def passages(first: Prints, second: Prints, marks: set[int]) -> list[tuple[Passa
     return sorted(found, key=lambda both: both[0].first - both[0].last)
 
 
-def _goes_on(old: Passage, new: Passage) -> bool:
+def _continues(old: Passage, new: Passage) -> bool:
     return old.file == new.file and old.first <= new.first <= old.last + 2
 
 
 def _tokens(text: str) -> Iterator[tuple[int, int]]:
-    """A code and its line for each; all names are one token, and so are numbers, and texts."""
+    """Yield (token checksum, line number) for each token of Python source, skipping comments.
+
+    All identifiers have the same checksum, and so do all numbers and all strings.
+    """
     line = 1
     for found in _TOKEN.finditer(text):
         word, kind = found[0], found.lastgroup

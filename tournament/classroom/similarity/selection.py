@@ -1,4 +1,7 @@
-"""Selection of the code that is compared: what a team wrote and its agent runs. No database."""
+"""Selection of the code to compare for similarity: code that a team wrote and its agent uses.
+
+This module does not use the database.
+"""
 
 from __future__ import annotations
 
@@ -15,22 +18,26 @@ from pacman_engine.teams.upload.import_graph import imported_files, is_framework
 from pacman_engine.teams.upload.strip_literals import source_text, without_literals
 
 MOST_TEXT = 200_000
-"""Characters compared of the main file, and again of all other files together."""
+"""Maximum characters compared from the main file, and separately from all other files together."""
 _DEFINITION = re.compile(r"^(?:(?:async +)?def|class) +(\w+)", re.MULTILINE)
 
 
 @dataclass(frozen=True)
 class Selection:
-    """The text to compare by file name, and the files that the size limit cut or left out."""
+    """The source code selected from one submission for comparison.
+
+    `files` maps file names to text. `cut` lists the files that the size limit truncated or left
+    out.
+    """
 
     files: dict[str, str]
     cut: list[str]
 
 
 def select(archive: TeamArchive, *, unused_too: bool = False) -> Selection:
-    """Select the main file and what it imports, without copies of the framework.
+    """Select a submission's main file and the files it imports, without copies of the framework.
 
-    With `unused_too`, the team's other Python files follow while there is space.
+    With `unused_too`, the team's other Python files are added until the size limit is reached.
     """
     files, main = archive.files, archive.main
     imported = imported_files(files, main)[1:]
@@ -51,7 +58,7 @@ def select(archive: TeamArchive, *, unused_too: bool = False) -> Selection:
 
 
 def _by_size(texts: dict[str, str]) -> list[tuple[str, str]]:
-    """Put small files first, because the large ones are usually tables."""
+    """Return (path, text) pairs, smallest first, because large files are usually data tables."""
     return sorted(texts.items(), key=lambda item: len(item[1]))
 
 
@@ -67,9 +74,10 @@ def _within_limit(main: str, main_text: str, others: Iterable[tuple[str, str]]) 
 
 
 def _additions(module: str, text: str, own_code: str) -> str:
-    """Return the functions and classes that a team added to a contest module and uses.
+    """Return the code that a team added to its copy of a framework module.
 
-    All other lines are blank, so line numbers stay correct.
+    Only functions and classes that the team uses are kept. All other lines are blanked, so that
+    line numbers stay correct.
     """
     if module not in FLAT_NAMES:
         return ""
@@ -86,7 +94,7 @@ def _additions(module: str, text: str, own_code: str) -> str:
 
 
 def _blocks(code: list[str]) -> dict[str, list[int]]:
-    """Return the line indices of each top-level function and class."""
+    """Return the line indices of each top-level function and class, by name."""
     blocks: dict[str, list[int]] = {}
     current: list[int] = []
     for number, line in enumerate(code):

@@ -1,4 +1,4 @@
-"""The files of a tournament's teams, and those that everybody was given."""
+"""Loading a tournament's submissions and the code given to all teams, to export or compare them."""
 
 from __future__ import annotations
 
@@ -27,22 +27,27 @@ def entries_of(tournament: Tournament) -> QuerySet[Entry]:
 
 
 def write_sources(file: BinaryIO, tournament: Tournament) -> None:
-    """A folder for each team under `submissions/`, and what was given under `base/`."""
+    """Write a zip file with the source code of a tournament's submissions.
+
+    Each team has a folder under `submissions/`. The code that was available to all teams is under
+    `base/`.
+    """
     with zipfile.ZipFile(file, "w", zipfile.ZIP_DEFLATED) as archive:
         for entry in entries_of(tournament):
             for name, data in _archive(entry.agent).files.items():
                 archive.writestr(f"submissions/{entry.team.slug}/{name}", data)
         others = _published(tournament).exclude(team__in=entries_of(tournament).values("team"))
-        for folder, given in _given(others):
+        for folder, given in _provided_code(others):
             for name, data in given.files.items():
                 archive.writestr(f"base/{folder}/{name}", data)
 
 
 @dataclass(frozen=True)
 class Comparison:
-    """Similar pairs, the unusual hashes that they share, and the files cut by the size limit.
+    """The result of comparing a tournament's submissions. Teams are identified by entry number.
 
-    Teams are identified by their entry numbers.
+    `pairs` has the similar teams, and `shared` has the rare fingerprint hashes that teams have in
+    common. `cut` lists each team's files that the size limit truncated.
     """
 
     pairs: list[Pair]
@@ -51,12 +56,12 @@ class Comparison:
 
 
 def comparison(tournament: Tournament, entries: Sequence[Entry]) -> Comparison:
-    """Compare a tournament's entries. The result is cached until a submission changes."""
+    """Compare the code of a tournament's entries, caching the result until a submission changes."""
     published = _published(tournament)
 
     def make() -> Comparison:
         given: set[int] = set()
-        for _, archive in _given(published):
+        for _, archive in _provided_code(published):
             given.update(prints_of(select(archive, unused_too=True).files))
         teams, cut = {}, {}
         for entry in entries:
@@ -82,7 +87,7 @@ def _published(tournament: Tournament) -> QuerySet[Agent]:
     return found.select_related("team").order_by("pk")
 
 
-def _given(published: QuerySet[Agent]) -> Iterator[tuple[str, TeamArchive]]:
+def _provided_code(published: QuerySet[Agent]) -> Iterator[tuple[str, TeamArchive]]:
     starters = {f"{style}.py": starter(style).encode() for style in STYLES}
     yield "starters", TeamArchive(starters, min(starters))
     stock = files("pacman_engine") / "agent_api" / "reflex_agents.py"

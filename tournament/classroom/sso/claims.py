@@ -1,4 +1,4 @@
-"""What a provider says of somebody, as far as it is needed and can be believed. No I/O."""
+"""Extraction and validation of the user details that an identity provider sends. Does no I/O."""
 
 from __future__ import annotations
 
@@ -31,7 +31,10 @@ class ClaimsRejected(Refusal):
 
 @dataclass(frozen=True)
 class Claims:
-    """`emails` are those that the provider vouches for."""
+    """The details that an identity provider sent about a user.
+
+    `emails` contains only the addresses that the provider vouches for.
+    """
 
     provider: str
     uid: str
@@ -40,39 +43,49 @@ class Claims:
     first_name: str = ""
     last_name: str = ""
     uid_as_sent: str = ""
-    """Set only if the identifier is case-insensitive. `uid` is then in lower case."""
+    """The original spelling of a case-insensitive identifier, whose `uid` is in lower case.
+
+    Empty if the identifier is case-sensitive.
+    """
     email_problem: str = ""
     """The reason why `emails` is empty and how to fix it, for the operator's log."""
 
 
 def of_oidc(data: Mapping[str, Any], settings: Mapping[str, Any]) -> Claims:
-    """Raises Refusal."""
+    """Build the claims from an OpenID Connect ID token and userinfo response.
+
+    Raises ClaimsRejected if the subject is missing or inconsistent, or a required claim is not met.
+    """
     token = data.get("id_token", {})
-    said = {**token, **data.get("userinfo", {})}
-    if not token.get("sub") or token["sub"] != said["sub"]:
+    received = {**token, **data.get("userinfo", {})}
+    if not token.get("sub") or token["sub"] != received["sub"]:
         raise ClaimsRejected(
             NO_IDENTIFIER, "the ID token's sub is missing or differs from userinfo"
         )
-    _require(settings, said, "OIDC_REQUIRED_CLAIMS")
-    emails = _addresses([said.get("email")])
+    _require(settings, received, "OIDC_REQUIRED_CLAIMS")
+    emails = _addresses([received.get("email")])
     if emails:
-        problem = _verification_problem(said, settings["trust_email"])
+        problem = _verification_problem(received, settings["trust_email"])
     else:
-        problem = f"no valid email claim was sent. Received: {_names(said)}"
-    family = said.get("family_name")
+        problem = f"no valid email claim was sent. Received: {_names(received)}"
+    family = received.get("family_name")
     return Claims(
         provider=token["iss"],
         uid=str(token["sub"]),
         emails=[] if problem else emails,
-        login=_text(said.get(settings["login"])).lower(),
-        first_name=_text(family and said.get("given_name")),
-        last_name=_text(family or said.get("name")),
+        login=_text(received.get(settings["login"])).lower(),
+        first_name=_text(family and received.get("given_name")),
+        last_name=_text(family or received.get("name")),
         email_problem=problem,
     )
 
 
 def of_saml(attributes: Mapping[str, list[Any]], settings: Mapping[str, Any]) -> Claims:
-    """Never by the NameID, which may be new at each sign-in. Raises Refusal."""
+    """Build the claims from the attributes of a SAML assertion.
+
+    The user is never identified by the NameID, which may change at each sign-in. Raises
+    ClaimsRejected if there is no single user ID or a required attribute is not met.
+    """
     received = f"Received: {_names(attributes)}"
     renamed = {ALIASES[name]: values for name, values in attributes.items() if name in ALIASES}
     attributes = {**renamed, **attributes}
@@ -89,7 +102,7 @@ def of_saml(attributes: Mapping[str, list[Any]], settings: Mapping[str, Any]) ->
         f"no valid email address was sent in {email_name}. Ask the university to release that"
         f" attribute, or set SAML_EMAIL to the one it uses. {received}"
     )
-    # Databases agree on the lower case of ASCII letters only.
+    # Only ASCII letters are lower-cased the same way by every database.
     ignores_case = uid_name in IDENTIFIERS.values() and uids[0].isascii()
     return Claims(
         provider=settings["idp"]["entity_id"],

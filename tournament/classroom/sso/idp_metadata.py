@@ -1,4 +1,4 @@
-"""Downloads of the SAML identity provider's metadata, which contains its signing keys."""
+"""Downloading and caching the SAML identity provider's metadata, which has its signing keys."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ _refreshing = threading.Lock()
 
 
 class MetadataError(Exception):
-    """The metadata cannot be used for signing in."""
+    """Raised when the identity provider's metadata cannot be used for signing in."""
 
 
 def fetch(idp: Mapping[str, str]) -> dict[str, Any]:
-    """Download and parse the metadata. Raises OSError or MetadataError."""
+    """Download and parse the identity provider's metadata. Raises OSError or MetadataError."""
     try:
         metadata: dict[str, Any] = OneLogin_Saml2_IdPMetadataParser.parse_remote(
             idp["metadata_url"], entity_id=idp["entity_id"], timeout=TIMEOUT
@@ -48,15 +48,19 @@ def fetch(idp: Mapping[str, str]) -> dict[str, Any]:
 
 
 def load(idp: Mapping[str, str]) -> None:
-    """Cache the metadata for django-allauth, which would also cache an unusable document.
+    """Make sure that validated metadata is in the cache that django-allauth reads.
 
-    Raises OSError or MetadataError.
+    On its own, django-allauth would also cache an unusable document. Raises OSError or
+    MetadataError.
     """
     cache.get_or_set(_cache_key(idp), lambda: fetch(idp), CACHE_SECONDS)
 
 
 def refresh(idp: Mapping[str, str]) -> None:
-    """Replace the cached metadata. Keep the cached copy if the download fails."""
+    """Download the metadata again, unless it was refreshed within the last `COOLDOWN_SECONDS`.
+
+    The cached copy is kept if the download fails.
+    """
     with _refreshing:
         if cache.get(_COOLDOWN):
             return
@@ -69,6 +73,9 @@ def refresh(idp: Mapping[str, str]) -> None:
 
 
 def _cache_key(idp: Mapping[str, str]) -> str:
-    """Return django-allauth's cache key for the metadata; it has no API to replace the entry."""
+    """Return the key under which django-allauth caches the metadata.
+
+    The key is recreated here because django-allauth has no API for replacing the cache entry.
+    """
     source = json.dumps([idp["metadata_url"], idp["entity_id"]], ensure_ascii=False)
     return f"saml.metadata.{hashlib.sha256(source.encode()).hexdigest()}"

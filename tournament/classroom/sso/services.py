@@ -1,4 +1,7 @@
-"""Whose account a sign-in opens. Only provider and identifier open one; an address never does."""
+"""Finding, creating and linking the account for a single sign-on identity.
+
+An account is found only by provider and user identifier, never by email address.
+"""
 
 from __future__ import annotations
 
@@ -20,11 +23,13 @@ from .claims import Claims
 
 
 def sign_in(claims: Claims) -> User | None:
-    """Their account, new if need be. Raises Refusal.
+    """Return the account for a single sign-on identity, creating the account if necessary.
 
-    None if an account has their address that they may have made themselves: see `connect`.
+    Returns None if the identity is new but its email address belongs to an existing account, which
+    the person may have created. `connect` can then link the two. Raises Refusal if the account is
+    deactivated.
     """
-    user = _account(claims)
+    user = _get_or_create_account(claims)
     if user is not None:
         take_places(claims, user)
     return user
@@ -43,7 +48,11 @@ def owner_of(claims: Claims) -> User | None:
 
 
 def connect(claims: Claims, user: User) -> None:
-    """For somebody who has shown both that they are `user` and whom the provider means."""
+    """Link a single sign-on identity to an existing account.
+
+    The person must have authenticated both as `user` and with the provider. Raises Refusal if
+    either side is already linked to a different account.
+    """
     owner = owner_of(claims)
     if owner != user and user.identities.filter(provider=claims.provider).exists():
         raise Refusal("This account is already linked to a different university account.")
@@ -54,11 +63,11 @@ def connect(claims: Claims, user: User) -> None:
 
 
 def take_places(claims: Claims, user: User) -> None:
-    """Rosters know them by their address, else by their login."""
-    for which in (Q(email__in=claims.emails), Q(login=claims.login) & ~Q(login="")):
-        for place in open_places().filter(which):
-            with suppress(Refusal):  # they have a place in that course
-                claim(place=place, user=user)
+    """Link the user to open roster entries, matching first by email address and then by login."""
+    for condition in (Q(email__in=claims.emails), Q(login=claims.login) & ~Q(login="")):
+        for entry in open_places().filter(condition):
+            with suppress(Refusal):  # the user is already on that course's roster
+                claim(place=entry, user=user)
 
 
 def is_missing_from_rosters(user: User) -> bool:
@@ -68,26 +77,32 @@ def is_missing_from_rosters(user: User) -> bool:
 
 
 @transaction.atomic
-def _account(claims: Claims) -> User | None:
-    hold(Course.objects.all())  # a new account may enter one, and two tabs make one account
+def _get_or_create_account(claims: Claims) -> User | None:
+    # A new account may join a course. The locks also stop two browser tabs from creating two
+    # accounts.
+    hold(Course.objects.all())
     user = owner_of(claims)
     if user is not None and not user.is_active:
         raise Refusal("This account has been deactivated. Contact your instructor.")
     holders = User.objects.filter(email__in=claims.emails).exclude(pk=user.pk if user else 0)
     for former in holders.filter(identities__provider=claims.provider):
-        # The university gave the address away: a new password must not be sent there.
+        # The university has reassigned this address, so its former holder's password resets must
+        # not go to it.
         User.objects.filter(pk=former.pk).update(email=no_address())
     is_taken = holders.exists()
     if user is None:
-        return None if is_taken else _new(claims)
+        return None if is_taken else _create_account(claims)
     if claims.emails and user.email not in claims.emails:
         user.email = no_address() if is_taken else claims.emails[0]
         user.save(update_fields=["email"])
     return user
 
 
-def _new(claims: Claims) -> User:
-    """Its user name, which everybody sees, says nothing of the person."""
+def _create_account(claims: Claims) -> User:
+    """Create an account for a single sign-on identity.
+
+    Usernames are public, so the account gets a random one that reveals nothing about the person.
+    """
     names = iter(lambda: f"player-{secrets.randbelow(900_000) + 100_000}", "")
     user = User.objects.create_user(
         username=next(name for name in names if not User.objects.filter(username=name).exists()),

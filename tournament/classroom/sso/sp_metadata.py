@@ -1,4 +1,4 @@
-"""This site's SAML metadata, which the university imports. No I/O."""
+"""This site's SAML service provider metadata, which the university imports. Does no I/O."""
 
 from __future__ import annotations
 
@@ -27,7 +27,10 @@ _SUBJECT_ID_REQUEST = f"""\
 
 
 def render(library_config: Mapping[str, Any], settings: Mapping[str, Any]) -> bytes:
-    """Return the metadata for python3-saml's configuration, with the attributes the site needs."""
+    """Return the metadata XML for a python3-saml configuration.
+
+    The metadata includes a request for the attributes that the site needs.
+    """
     uid = settings["attribute_mapping"]["uid"]
     required = [uid, settings["email"] or MAIL, *settings["required"]]
     names = dict.fromkeys(filter(None, [*required, GIVEN_NAME, SURNAME, settings["login"]]))

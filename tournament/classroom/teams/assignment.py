@@ -1,4 +1,7 @@
-"""Staff puts people into teams. Each function raises Refusal, and then has changed nothing."""
+"""Assignment of students to teams by course staff.
+
+If a function raises Refusal, its transaction is rolled back and nothing is changed.
+"""
 
 from __future__ import annotations
 
@@ -27,12 +30,14 @@ from . import membership
 
 
 def place(course: Course, moves: Mapping[User, Team | None]) -> None:
-    """Moves people of a locked course, all at once; None is out of their team.
+    """Move several users between teams at once. A team of None removes the user from their team.
 
-    Its tournaments are locked from then on: none begins with half of the moves.
+    The caller must hold the lock on the course. This function also locks the course's tournaments,
+    so that none can start with only some of the moves applied. Raises Refusal if a team would
+    become too large.
     """
-    now = Membership.objects.filter(course=course, user__in=list(moves))
-    before = dict(now.values_list("user", "team"))
+    current = Membership.objects.filter(course=course, user__in=list(moves))
+    before = dict(current.values_list("user", "team"))
     joins = {user: team for user, team in moves.items() if team and before.get(user.pk) != team.pk}
     hold_hosts(user__in=list(joins))
     if course.tournaments.filter(state__in=LIVE_STATES).exists():
@@ -43,16 +48,20 @@ def place(course: Course, moves: Mapping[User, Team | None]) -> None:
     hold(course.tournaments.all())
     hold(Team.objects.filter(pk__in=touched))
     hold(User.objects.filter(pk__in=[user.pk for user in moves]))
-    now.filter(user__in=[user for user in moves if user in joins or not moves[user]]).delete()
+    current.filter(user__in=[user for user in moves if user in joins or not moves[user]]).delete()
     Membership.objects.bulk_create(
         Membership(course=course, user=user, team=team) for user, team in joins.items()
     )
-    _refuse_crowds(touched)
+    _check_team_sizes(touched)
     membership.name_leads(touched)
 
 
 def move(*, course: Course, user: User, to: Team | str | None) -> None:
-    """Into a team, a new one of this name, or none."""
+    """Move a user to another team.
+
+    `to` is an existing team, the name of a team to create, or None to leave the user without a
+    team.
+    """
 
     def change() -> None:
         if not people(lock(course)).filter(user=user).exists():
@@ -66,7 +75,10 @@ def move(*, course: Course, user: User, to: Team | str | None) -> None:
 
 
 def merge(*, team: Team, into: Team) -> None:
-    """All members go over; versions and results stay with the team that is empty then."""
+    """Move all members of `team` to the team `into`, and revoke the open invitations to `team`.
+
+    Submissions and results stay with the emptied team.
+    """
 
     def change() -> None:
         place(lock(team.course_id), dict.fromkeys(team.members.all(), into))
@@ -77,7 +89,11 @@ def merge(*, team: Team, into: Team) -> None:
 
 
 def draw(*, course: Course, size: int, roster_only: bool = False) -> list[Team]:
-    """New teams by lot of all students without one, as equal as can be; nobody is left alone."""
+    """Randomly assign all students without a team to new teams, and return those teams.
+
+    The teams are as equal in size as possible. With a `size` of 2, an odd student joins a pair
+    instead of being left alone.
+    """
 
     def change() -> list[Team]:
         alone = people(lock(course), "alone").filter(COUNTED)
@@ -90,9 +106,9 @@ def draw(*, course: Course, size: int, roster_only: bool = False) -> list[Team]:
         number = max(1, len(users) // 2) if size == 2 else -(-len(users) // size)
         taken = set(course.teams.values_list("name_key", flat=True))
         free = (name for n in count(1) if same_name_key(name := f"Team {n}") not in taken)
-        made = membership.new_teams(course, list(islice(free, number)))
-        place(course, dict(zip(users, cycle(made))))
-        return made
+        created = membership.new_teams(course, list(islice(free, number)))
+        place(course, dict(zip(users, cycle(created))))
+        return created
 
     return atomically(change)
 
@@ -105,7 +121,7 @@ def make_lead(*, member: Membership) -> None:
         raise Refusal(f"{member.user} is no longer in this team.")
 
 
-def _refuse_crowds(keys: Collection[int]) -> None:
+def _check_team_sizes(keys: Collection[int]) -> None:
     sizes = Team.objects.filter(pk__in=keys).annotate(size=Count("memberships"))
     if team := sizes.filter(size__gt=membership.MAX_MEMBERS).order_by("pk").first():
         raise Refusal(

@@ -1,4 +1,4 @@
-"""Baselines: teams of the course itself, without members, which play outside the places."""
+"""Baseline teams: a course's reference opponents, which have no members and are not ranked."""
 
 from __future__ import annotations
 
@@ -25,30 +25,45 @@ from . import membership
 
 @transaction.atomic
 def add(*, course: Course, name: str, archive: TeamArchive, filename: str) -> Agent:
-    """A new baseline, or the next version of the one of this name. Raises Refusal."""
+    """Add a submission to the baseline team with this name, creating the team if necessary.
+
+    Raises Refusal if the course is archived or a student team has the name.
+    """
     known = lock(course).teams.filter(is_baseline=True, name_key=same_name_key(name)).first()
     team = known or membership.new_teams(course, [name], is_baseline=True)[0]
     return uploads.add_version(team=team, user=None, filename=filename, archive=archive)
 
 
 def retire(*, team: Team, retired: bool = True) -> None:
-    """It enters only tournaments that choose it by name, or all of them again."""
+    """Retire a baseline team, or reinstate it with `retired=False`.
+
+    A retired baseline plays only in tournaments that select it explicitly.
+    """
     Team.objects.filter(pk=team.pk).update(retired=retired)
 
 
 def inherit(*, course: Course, former: Course, best: int) -> None:
-    """The baselines of a former course, and the published versions of its `best` teams."""
+    """Copy the baseline teams of the `former` course into `course`.
+
+    The published submissions of the former course's top teams become baselines too. `best` is the
+    number of these teams.
+    """
     kept = ready_agents(former).filter(team__is_baseline=True)
     sources = [(agent.team.name, agent) for agent in kept]
-    sources += [(_with_course(agent.team), agent) for agent in _published(former)[:best]]
+    sources += [(_name_with_course(agent.team), agent) for agent in _published(former)[:best]]
     for name, agent in sources:
         archive = read_archive(store.path(agent.sha256))
-        made = add(course=course, name=_free(course, name), archive=archive, filename="agent.zip")
+        made = add(
+            course=course, name=_unused_name(course, name), archive=archive, filename="agent.zip"
+        )
         publishing.publish(agents=[made.pk], published=agent.published)
 
 
 def _published(course: Course) -> list[Agent]:
-    """By the leaderboard, each team's latest published version, if possible one that played."""
+    """Return each ranked team's latest published submission, in leaderboard order.
+
+    A submission that played in a tournament is preferred over one that did not.
+    """
     found = Agent.objects.filter(team__course=course, published=True, state=AgentState.READY)
     played = Exists(Entry.objects.filter(agent=OuterRef("pk")))
     latest = {agent.team_id: agent for agent in found.order_by(played, "version")}
@@ -56,13 +71,16 @@ def _published(course: Course) -> list[Agent]:
     return [latest[line.team.pk] for line in lines if line.rank and line.team.pk in latest]
 
 
-def _with_course(team: Team) -> str:
-    """So that it is not taken for this year's "Team 3"."""
+def _name_with_course(team: Team) -> str:
+    """Return the team's name with its course or year appended, if that fits the length limit.
+
+    The suffix distinguishes an inherited "Team 3" from the current course's "Team 3".
+    """
     names = (f"{team} ({team.course})", f"{team} ({team.created_at.year})", team.name)
     return next(name for name in names if len(name) <= MAX_TEAM_NAME)
 
 
-def _free(course: Course, name: str) -> str:
+def _unused_name(course: Course, name: str) -> str:
     taken = set(course.teams.values_list("name_key", flat=True))
     names = (f"{name[: MAX_TEAM_NAME - 4]} {n}" if n > 1 else name for n in count(1))
     return next(one for one in names if same_name_key(one) not in taken)

@@ -1,6 +1,6 @@
-"""Invitations into a team: sent to a user name, or as a link to an e-mail address.
+"""Invitations to join a team, and the emails that deliver them.
 
-The email that invites somebody to join a team.
+An invitation is addressed either to a username or, as a link, to an email address.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ KIND = "team-invitations"
 
 
 def send_invitation(invitation: Invitation) -> None:
-    """Queue the email, and try to send it as soon as the transaction commits."""
+    """Queue the invitation email, and try to send it as soon as the transaction commits."""
     if invitation.address:
         mail = TeamInvitationMail.objects.create(invitation=invitation)
         transaction.on_commit(lambda: send_now(KIND, mail), robust=True)
@@ -61,12 +61,16 @@ CLOSED = (
 
 @transaction.atomic
 def invite(*, team: Team, by: User, who: str) -> Invitation:
-    """Invites a user name or an e-mail address; mail goes out after the commit. Raises Refusal."""
+    """Invite someone to the team by username or email address.
+
+    The email is sent after the transaction commits. Raises Refusal if the team is full, has reached
+    an invitation limit, or cannot invite this person.
+    """
     membership.lock_for_students(team.course_id)
     team = lock_team(team.pk)
-    _check_room(team)
+    _check_can_invite(team)
     who = who.strip().lower()
-    invitation = _to_address(team, who) if "@" in who else _to_person(team, who)
+    invitation = _for_email(team, who) if "@" in who else _for_username(team, who)
     invitation.invited_by = by
     invitation.expires_at = timezone.now() + INVITATION_LIFE
     invitation.save()
@@ -75,39 +79,46 @@ def invite(*, team: Team, by: User, who: str) -> Invitation:
 
 
 def accept(*, invitation: Invitation, user: User) -> Team:
-    """Joins the team; raises Refusal."""
+    """Accept an invitation, add the user to its team, and return the team.
+
+    Raises Refusal if the invitation is no longer valid or the user cannot join.
+    """
 
     def join() -> Team:
         team = _open(invitation, user).team
         membership.join(team=team, user=user)
-        _move(_open(invitation, user), InvitationState.ACCEPTED)  # still, now that we hold the team
+        # Check again that the invitation is open, because the team is only now locked.
+        _set_state(_open(invitation, user), InvitationState.ACCEPTED)
         return team
 
-    return atomically(join)  # it meets the master and hosts, and is run again
+    return atomically(join)  # retried after lock conflicts with the master or hosts
 
 
 @transaction.atomic
 def decline(*, invitation: Invitation, user: User) -> None:
-    """Says no; raises Refusal."""
+    """Decline an invitation. Raises Refusal if it is no longer valid."""
     lock_team(invitation.team_id)
-    _move(_open(invitation, user), InvitationState.DECLINED)
+    _set_state(_open(invitation, user), InvitationState.DECLINED)
 
 
 @transaction.atomic
 def revoke(*, invitation: Invitation) -> None:
-    """Takes an open invitation back; raises Refusal. The caller has checked who asks."""
+    """Revoke an open invitation. Raises Refusal if it was already answered or revoked.
+
+    The caller must check that the user is allowed to revoke it.
+    """
     lock_team(invitation.team_id)
-    _move(Invitation.objects.get(pk=invitation.pk), InvitationState.REVOKED)
+    _set_state(Invitation.objects.get(pk=invitation.pk), InvitationState.REVOKED)
 
 
 def from_token(token: str) -> Invitation | None:
-    """The invitation that a link means, if the link is one of ours."""
+    """Return the invitation for a link's signed token, or None if the token is invalid."""
     found = Invitation.objects.filter(pk=Invitation.of_link(token))
     return found.select_related("team", "invited_by", "invitee").first()
 
 
 def words(invitation: Invitation) -> str:
-    """Who invites, into what."""
+    """Return the sentence that tells the invitee who invited them and to which team."""
     team = invitation.team
     into = f"{team} in {team.course}" if Course.objects.count() > 1 else team
     if invitation.invited_by_id is None:
@@ -117,7 +128,7 @@ def words(invitation: Invitation) -> str:
     return f"{invitation.invited_by} invited you to join {into}."
 
 
-def _check_room(team: Team) -> None:
+def _check_can_invite(team: Team) -> None:
     open_ones = Invitation.objects.filter(
         team=team, state=InvitationState.OPEN, expires_at__gt=timezone.now()
     ).count()
@@ -132,7 +143,7 @@ def _check_room(team: Team) -> None:
         )
 
 
-def _to_person(team: Team, name: str) -> Invitation:
+def _for_username(team: Team, name: str) -> Invitation:
     person = User.objects.filter(username=name, is_active=True).first()
     if person is None:
         raise Refusal(
@@ -141,22 +152,23 @@ def _to_person(team: Team, name: str) -> Invitation:
         )
     if Membership.objects.filter(team=team, user=person).exists():
         raise Refusal(f"{person} is already in your team.")
-    _refuse_second(team, invitee=person)
+    _reject_duplicate(team, invitee=person)
     return Invitation(team=team, invitee=person)
 
 
-def _to_address(team: Team, address: str) -> Invitation:
+def _for_email(team: Team, address: str) -> Invitation:
     address = clean_email(address)
     try:
         validate_email(address)
     except ValidationError as error:
         raise Refusal("Enter a valid username or email address.") from error
-    # Bound to the link, not to an account: whether the address has one here stays unsaid.
-    _refuse_second(team, email=address)
+    # The invitation is tied to the link, not to an account, so it does not reveal whether the
+    # address is registered.
+    _reject_duplicate(team, email=address)
     return Invitation(team=team, email=address)
 
 
-def _refuse_second(team: Team, **to: object) -> None:
+def _reject_duplicate(team: Team, **to: object) -> None:
     for earlier in Invitation.objects.filter(team=team, state=InvitationState.OPEN, **to):
         if earlier.is_open:
             raise Refusal("This person has already been invited to the team.")
@@ -169,7 +181,7 @@ def _open(invitation: Invitation, user: User) -> Invitation:
     return fresh
 
 
-def _move(invitation: Invitation, state: InvitationState) -> None:
+def _set_state(invitation: Invitation, state: InvitationState) -> None:
     if state not in INVITATION_TRANSITIONS[invitation.state]:
         raise Refusal(CLOSED)
     invitation.state = state

@@ -1,4 +1,4 @@
-"""Teams: founding, leaving, removing. Everybody is in one team of a course at most."""
+"""Creating, renaming, joining and leaving teams. A user is in at most one team per course."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from tournament.volunteers.services.conflicts import keep_from_own_jobs
 
 MAX_MEMBERS = 5
 WAY_BACK = timedelta(days=365)
-"""So long a team that nobody is in any more is kept for who left it last."""
+"""The period during which the last member to leave a team can rejoin it."""
 ALREADY = "You are already in a team. Leave your team before you create or join another one."
 TAKEN = "A team with this name already exists. Choose another name."
 BY_STAFF = "In this course, the staff assign the teams. Ask your instructor."
@@ -29,17 +29,25 @@ BY_STAFF = "In this course, the staff assign the teams. Ask your instructor."
 
 @transaction.atomic
 def found_team(*, user: User, name: str, course: AnyCourse = FIRST) -> Team:
-    """Makes a team with `user` as its lead; raises Refusal, or ValidationError for a bad name."""
+    """Create a team with `user` as its lead.
+
+    Raises ValidationError if the name is invalid. Raises Refusal if the name is taken, the user is
+    already in a team, or staff assign the teams in this course.
+    """
     name = clean_title(name, longest=MAX_TEAM_NAME)
     course = lock_for_students(course)
-    _let_in(user, course)
+    _check_and_enrol(user, course)
     (team,) = new_teams(course, [name])
     Membership.objects.create(team=team, user=user, is_lead=True)
     return team
 
 
 def new_teams(course: Course, names: Sequence[str], *, is_baseline: bool = False) -> list[Team]:
-    """Empty teams of a locked course, in the order of their clean names. Raises Refusal."""
+    """Create an empty team for each name, and return the teams in the same order.
+
+    The names must already be validated, and the caller must hold the lock on the course. Raises
+    Refusal if a name is taken.
+    """
     taken = set(Team.objects.order_by().values_list("slug", flat=True))
     slugs = [free_slug(name, taken, "team") for name in names]
     try:
@@ -61,7 +69,10 @@ def new_teams(course: Course, names: Sequence[str], *, is_baseline: bool = False
 
 @transaction.atomic
 def rename(*, team: Team, name: str) -> None:
-    """Its address stays. Raises Refusal."""
+    """Rename the team without changing its URL.
+
+    Raises Refusal if the name is taken or the course is archived.
+    """
     others = enrolment.lock(team.course_id).teams.exclude(pk=team.pk)
     if others.filter(name_key=same_name_key(name)).exists():
         raise Refusal(TAKEN)
@@ -71,12 +82,15 @@ def rename(*, team: Team, name: str) -> None:
 
 
 def join(*, team: Team, user: User) -> Membership:
-    """Puts `user` into the team, whose row is locked from then on. Raises Refusal."""
+    """Add `user` to the team. The team's row stays locked until the transaction ends.
+
+    Raises Refusal if the team is full, the user is already in a team, or staff assign the teams.
+    """
     course = lock_for_students(team.course_id)
     hold_hosts(user=user)
     keep_from_own_jobs(user=user, team=team)
     team = lock_team(team.pk)
-    _let_in(user, course)
+    _check_and_enrol(user, course)
     if team.memberships.count() >= MAX_MEMBERS:
         raise Refusal(f"{team} is full. A team can have up to {MAX_MEMBERS} members.")
     first = not team.memberships.exists()
@@ -85,16 +99,17 @@ def join(*, team: Team, user: User) -> Membership:
 
 @transaction.atomic
 def leave(*, user: User, course: AnyCourse = FIRST) -> Team:
-    """Takes `user` out of their team; its uploads and results stay. Raises Refusal.
+    """Remove `user` from their team, and return the team. Its submissions and results are kept.
 
-    Who leaves as the last member is invited to come back.
+    The last member to leave gets an invitation to rejoin. Raises Refusal if the user is not in a
+    team or staff assign the teams.
     """
     membership = Membership.objects.filter(user=user, course=lock_for_students(course)).first()
     if membership is None:
         raise Refusal("You are not in a team.")
     team = lock_team(membership.team_id)
     User.objects.select_for_update().get(pk=user.pk)
-    _take_out(membership)
+    _delete_membership(membership)
     if not team.memberships.exists():
         until = timezone.now() + WAY_BACK
         Invitation.objects.create(team=team, invitee=user, invited_by=user, expires_at=until)
@@ -103,18 +118,18 @@ def leave(*, user: User, course: AnyCourse = FIRST) -> Team:
 
 @transaction.atomic
 def remove(*, member: Membership, by: User) -> None:
-    """Takes somebody else out; the team's lead and staff may. Raises Refusal."""
+    """Remove a member from a team. Raises Refusal unless `by` is the team lead or staff."""
     is_staff = allowed(by, Resource.TEAMS, member.team)
     (enrolment.lock if is_staff else lock_for_students)(member.course_id)
     lock_team(member.team_id)
     leads = Membership.objects.filter(team_id=member.team_id, user=by, is_lead=True).exists()
     if not (leads or is_staff):
         raise Refusal("Only the team lead can remove members.")
-    _take_out(member)
+    _delete_membership(member)
 
 
 def lock_for_students(course: AnyCourse) -> Course:
-    """Locks a course whose students choose their teams; raises Refusal for any other."""
+    """Lock and return the course. Raises Refusal unless its students may choose their own teams."""
     row = enrolment.lock(course)
     if not row.students_choose_teams:
         raise Refusal(BY_STAFF)
@@ -122,19 +137,19 @@ def lock_for_students(course: AnyCourse) -> Course:
 
 
 def name_leads(teams: Collection[int]) -> None:
-    """In those of these teams that have no lead, whoever came first becomes it."""
+    """Make the longest-standing member the lead in each of these teams that has no lead."""
     members = Membership.objects.filter(team__in=teams, user__is_placeholder=False)
     first = dict(members.order_by("is_lead", "-joined_at", "-pk").values_list("team", "pk"))
     Membership.objects.filter(pk__in=first.values(), is_lead=False).update(is_lead=True)
 
 
-def _let_in(user: User, course: Course) -> None:
+def _check_and_enrol(user: User, course: Course) -> None:
     User.objects.select_for_update().get(pk=user.pk)
     if Membership.objects.filter(user=user, course=course).exists():
         raise Refusal(ALREADY)
     enrolment.enrol(course=course, user=user)
 
 
-def _take_out(member: Membership) -> None:
+def _delete_membership(member: Membership) -> None:
     member.delete()
     name_leads([member.team_id])
