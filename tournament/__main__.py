@@ -1,4 +1,4 @@
-"""Every command of the site: `manage.py`, `pacman-tournament` and `python -m tournament`."""
+"""Command-line entry point behind `manage.py`, `pacman-tournament` and `python -m tournament`."""
 
 from __future__ import annotations
 
@@ -25,9 +25,10 @@ _ADVICE = {
 
 
 def main() -> None:
-    """Run a command; wrong settings and a database that does not answer end it with one sentence.
+    """Run a management command.
 
-    `--traceback` shows where it happened.
+    Invalid settings and database errors are reported as a one-line message. Pass `--traceback` to
+    see the full traceback instead.
     """
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
     try:
@@ -51,13 +52,13 @@ def main() -> None:
 
 
 def advice(reason: str) -> str:
-    """What to do about a database that says so."""
-    known = (sentence for words, sentence in _ADVICE.items() if re.search(words, reason))
+    """Return advice for the operator on how to fix the database error with the message `reason`."""
+    known = (text for pattern, text in _ADVICE.items() if re.search(pattern, reason))
     return next(known, "Check DATABASE_URL. Write any % in the password as %25.")
 
 
 def refuse(sentence: str, error: Exception) -> NoReturn:
-    """End with exit code 2 and the sentence; with `--traceback` the error goes on."""
+    """Print `message` and exit with status 2, or re-raise `error` if `--traceback` was given."""
     if "--traceback" in sys.argv:
         raise error
     print(f"{_program()}: {sentence}", file=sys.stderr)

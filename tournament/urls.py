@@ -1,4 +1,4 @@
-"""Every address of the site; each app brings its own under its own namespace."""
+"""Root URL configuration. Each package in `web` contributes its URLs under its own namespace."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ OF_A_COURSE: list[URLPattern | URLResolver] = [
     path("", include("tournament.web.play.urls")),
     path("", include("tournament.web.volunteers.urls")),
 ]
-"""These also lie under `/courses/SLUG/`."""
+"""URL patterns that belong to a course. They are also served under `/courses/SLUG/`."""
 
 urlpatterns = OF_THE_SITE + OF_A_COURSE
 handler400 = errors.bad_request

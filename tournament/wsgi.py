@@ -1,4 +1,4 @@
-"""The WSGI entry for gunicorn (`manage.py web`) and other servers."""
+"""WSGI entry point for gunicorn (`manage.py web`) and other servers."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
 
 
 def _refuse_demo_accounts() -> None:
-    from tournament.processes.checks import demo_accounts_in_danger  # needs the apps
+    from tournament.processes.checks import demo_accounts_in_danger  # needs loaded apps
 
     danger = demo_accounts_in_danger()
     if danger:

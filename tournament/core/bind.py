@@ -1,4 +1,4 @@
-"""Where the web process listens, and whether only this machine can reach it."""
+"""The host and port that the web server listens on: command-line options and URL helpers."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from django.conf import settings
 from tournament.core import env
 
 _EVERYWHERE = {"": "127.0.0.1", "0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - read, not bound
-"""Hosts that mean all addresses of a machine, and the one by which it reaches itself."""
+"""Maps each host that means "all interfaces" to the matching loopback address."""
 
 
 def port_number(value: str) -> int:
-    """An argument type: a port from 1 to 65535."""
+    """Parse a port number from 1 to 65535. For use as an argparse `type`."""
     if not (value.isascii() and value.isdigit() and 1 <= int(value) <= 65535):
         raise ArgumentTypeError(f"{value!r} is not a valid port; use a number from 1 to 65535")
     return int(value)
@@ -35,7 +35,7 @@ def add_bind_arguments(parser: ArgumentParser) -> None:
 
 
 def tell_children(host: str, port: int) -> None:
-    """Let all that this process starts name the address that a command was given."""
+    """Put the host and port into the environment, so that child processes use the same address."""
     env.share("WEB_HOST", host)
     env.share("WEB_PORT", str(port))
 
@@ -45,12 +45,12 @@ def with_port(host: str, port: int) -> str:
 
 
 def address(host: str, port: int) -> str:
-    """Where a browser finds a site that listens there, without a slash at the end."""
+    """Return the URL of a site that listens on `host` and `port`, without a trailing slash."""
     return f"http://{with_port(_EVERYWHERE.get(host, host), port)}"
 
 
 def is_loopback(host: str) -> bool:
-    """True for names and addresses that only this machine can reach."""
+    """Return True if `host` is a name or IP address that only this machine can reach."""
     if host == "localhost" or host.endswith(".localhost"):
         return True
     try:

@@ -1,4 +1,4 @@
-"""What many browsers ask for again and again, made once by each process until it changes."""
+"""A per-process cache for values that browsers poll for, invalidated by a version."""
 
 from __future__ import annotations
 
@@ -11,11 +11,14 @@ T = TypeVar("T")
 
 
 def remembered(name: str, version: object, make: Callable[[], T]) -> T:
-    """What `make` returned last for this `version` of what is called `name`."""
+    """Return the value cached under `name`, calling `compute` if it is missing or `version`
+    changed.
+    """
     found = cache.get(name)
     if found is None or found[0] != version:
-        # The version was read before this is made, so this is never older than it says.
+        # The caller read the version before this call, so the value is never older than its
+        # version.
         found = (version, make())
         cache.set(name, found)
-    made: T = found[1]
-    return made
+    value: T = found[1]
+    return value

@@ -1,6 +1,7 @@
-"""Reading the environment: each value from NAME or from the file that NAME_FILE names.
+"""Helpers that read settings from environment variables.
 
-A wrong value raises ImproperlyConfigured at once, with a sentence that says what to write instead.
+Each value comes from the variable NAME, or from the file whose path is in NAME_FILE. An invalid
+value raises ImproperlyConfigured immediately, with a message that describes the expected format.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ _NO = frozenset({"", "0", "false", "no", "off"})
 
 
 def text(name: str, default: str = "") -> str:
-    """The value of NAME, or the stripped content of the file NAME_FILE, or the default."""
+    """Return the variable NAME, the stripped content of the file in NAME_FILE, or `default`."""
     path = os.environ.get(f"{name}_FILE")
     if path is None:
         return os.environ.get(name, default)
@@ -34,7 +35,7 @@ def text(name: str, default: str = "") -> str:
 
 
 def flag(name: str, default: bool = False) -> bool:
-    """A switch: 1, true, yes, on or 0, false, no, off (or empty)."""
+    """Read a boolean variable: 1, true, yes or on for True; 0, false, no, off or "" for False."""
     value = text(name, "1" if default else "0").strip().lower()
     if value not in _YES | _NO:
         raise ImproperlyConfigured(f"{name} must be 1 or 0, not {value!r}.")
@@ -42,7 +43,7 @@ def flag(name: str, default: bool = False) -> bool:
 
 
 def number(name: str, default: int, *, least: int = 0, most: int = 2**31) -> int:
-    """A whole number between `least` and `most`, both included."""
+    """Read an integer variable that must be between `minimum` and `maximum`, inclusive."""
     value = text(name, str(default)).strip()
     if not value.isascii() or not value.isdigit() or not least <= int(value) <= most:
         raise ImproperlyConfigured(
@@ -52,7 +53,7 @@ def number(name: str, default: int, *, least: int = 0, most: int = 2**31) -> int
 
 
 def choice(name: str, default: str, choices: Sequence[str]) -> str:
-    """One of the given words."""
+    """Read a variable that must be one of `choices`, ignoring case."""
     value = text(name, default).strip().lower()
     if value not in choices:
         raise ImproperlyConfigured(f"{name} must be one of {', '.join(choices)}, not {value!r}.")
@@ -60,12 +61,12 @@ def choice(name: str, default: str, choices: Sequence[str]) -> str:
 
 
 def names(name: str, default: Sequence[str] = ()) -> list[str]:
-    """Words separated by commas; empty ones are left out."""
+    """Read a variable as a comma-separated list, skipping empty items."""
     return [word.strip() for word in text(name, ",".join(default)).split(",") if word.strip()]
 
 
 def time_zone(name: str, default: str) -> str:
-    """The name of a time zone that this machine knows."""
+    """Read a variable that must be the name of a time zone installed on this machine."""
     value = text(name, default)
     try:
         ZoneInfo(value)
@@ -77,7 +78,7 @@ def time_zone(name: str, default: str) -> str:
 
 
 def private_directory(name: str, default: Path) -> Path:
-    """A directory that only this user can enter; made when it is missing."""
+    """Read a variable as a directory path, and create the directory with mode 0700 if needed."""
     path = Path(text(name) or default).expanduser().absolute()
     try:
         path.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -89,20 +90,23 @@ def private_directory(name: str, default: Path) -> Path:
 
 
 def shared_path(name: str, default: Path) -> Path:
-    """The path NAME; also set in the environment, for whatever this process imports or starts."""
+    """Read a variable as a path, and export the absolute path for libraries and child processes."""
     path = Path(text(name) or default).expanduser().absolute()
     share(name, str(path))
     return path
 
 
 def share(name: str, value: str) -> None:
-    """Let libraries that read NAME themselves, and whatever this process starts, find `value`."""
+    """Set an environment variable for libraries that read it directly and for child processes."""
     os.environ[name] = value
     os.environ.pop(f"{name}_FILE", None)
 
 
 def secret_key(name: str, path: Path) -> str:
-    """The value of NAME, or else the key kept in the file `path`, made on the first call."""
+    """Read a secret key from the variable NAME, or from the file `path` if NAME is not set.
+
+    If the file does not exist, it is created with a random key.
+    """
     value = text(name)
     if value:
         if len(value) < 32:
@@ -114,7 +118,8 @@ def secret_key(name: str, path: Path) -> str:
 
 
 def _make_key(path: Path) -> None:
-    # Linked into place: of several processes that start together one wins, and all read its key.
+    # Creating a hard link is atomic. If several processes start together, one wins and all read its
+    # key.
     with NamedTemporaryFile("w", dir=path.parent, encoding="ascii") as file:  # mode 0600
         file.write(secrets.token_urlsafe(64))
         file.flush()

@@ -1,5 +1,7 @@
+"""The exception that the site raises when it rejects a user's request."""
+
 from __future__ import annotations
 
 
 class Refusal(Exception):
-    """A wish that is refused; `str()` is a sentence that says why and what to do."""
+    """A user's request was rejected. The message tells the user why, and what to do instead."""

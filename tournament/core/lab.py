@@ -1,4 +1,7 @@
-"""The machines of a lab, which play for this site and lend a hand with its background work."""
+"""Offloading of matches, submission checks and GIF rendering to computer lab machines.
+
+The lab machines run PyMW workers that connect to the site's Celery broker.
+"""
 
 from __future__ import annotations
 
@@ -20,29 +23,31 @@ from pymw_bridge.interpreter.images import Image, ImageStore
 from pymw_bridge.task import Task
 
 LAB = "celery"
-"""The interface of PyMW that hands jobs to them."""
+"""Name of the PyMW interface that sends jobs to lab machines."""
 PROGRAM = f"pacman-{ENGINE_VERSION}.{RULES_VERSION}"
-"""What a worker must have in common with this site: then both play the same matches."""
+"""Version identifier that a lab worker must share with this site to play identical matches."""
 PLAY = "pacman_engine.job:play_job"
 CHECK = "pacman_engine.errands:check"
 DRAW = "pacman_engine.errands:draw"
 ENTRIES = {PLAY: "pacman_engine.errands:play", CHECK: CHECK, DRAW: DRAW}
-"""What may be asked of them, and what they call then."""
+"""Maps each task name that lab machines accept to the function that they call for it."""
 
 log = logging.getLogger(__name__)
 
-_PATIENCE = 3.0  # seconds for a machine to take a piece of work; a person may wait for it
+_PATIENCE = 3.0  # seconds for a lab machine to accept a task; a user may be waiting
 _LOOK = 0.5
 _SIGN_OF_LIFE = 30.0
 
 
 class NobodyFree(Exception):
-    """The lab does not do it now: do it here."""
+    """The lab cannot run the task right now, so the caller should run it locally."""
 
 
 def interface() -> Any:
-    """The interface to the lab; raises InterfaceException if no other machine can reach the
-    site's broker."""
+    """Return the PyMW interface that sends tasks to lab machines.
+
+    Raises InterfaceException if the site's broker cannot be reached from other machines.
+    """
     from pymw_bridge.interfaces.celery import CeleryInterface
 
     return CeleryInterface(
@@ -56,11 +61,11 @@ def lend_a_hand(
     files: Sequence[tuple[str, str]] = (),
     watch: Callable[[float], None] = lambda share: None,
 ) -> Any:
-    """What a function of the engine returns on a machine of the lab.
+    """Run the engine function named `entry` on a lab machine and return its result.
 
-    `watch` is told the share that is done, at least every 30 s; what it raises ends the work
-    there. Raises NobodyFree where there is no lab, no machine takes the work at once, or it failed
-    there.
+    `watch` is called with the completed fraction at least every 30 seconds. If `watch` raises, the
+    remote task is cancelled. Raises LabUnavailable if no lab is configured, no machine accepts the
+    task promptly, or the task fails.
     """
     if settings.PYMW_INTERFACE != LAB:
         raise NobodyFree
@@ -78,13 +83,13 @@ def lend_a_hand(
 
 
 def _follow(task: Task, watch: Callable[[float], None]) -> None:
-    until, shown, told = time.monotonic() + _PATIENCE, 0.0, time.monotonic()
+    deadline, last_progress, reported_at = time.monotonic() + _PATIENCE, 0.0, time.monotonic()
     while not task.done():
-        if task.state is not TaskState.RUNNING and time.monotonic() > until:
+        if task.state is not TaskState.RUNNING and time.monotonic() > deadline:
             raise NobodyFree
-        if task.progress != shown or time.monotonic() > told + _SIGN_OF_LIFE:
-            shown, told = task.progress, time.monotonic()
-            watch(shown)
+        if task.progress != last_progress or time.monotonic() > reported_at + _SIGN_OF_LIFE:
+            last_progress, reported_at = task.progress, time.monotonic()
+            watch(last_progress)
         try:
             task.exception(_LOOK)
         except TimeoutError:
@@ -93,12 +98,15 @@ def _follow(task: Task, watch: Callable[[float], None]) -> None:
 
 @cache
 def _master(process: int) -> Master:
-    """The master of this process: a fork needs its own."""
+    """Return the PyMW master for a process ID. A forked child needs a master of its own."""
     return Master(interface(), remember=0)
 
 
 def _image_of(task: Task) -> Image | None:
-    """What must be on the machine before it begins; WorkunitFailed for what is not for the lab."""
+    """Return the runtime image that a lab machine needs for `task`, or None if it needs no image.
+
+    Raises WorkunitFailed for a job whose backend can only run on the server.
+    """
     if task.executable == PLAY:
         spec = task.input_data[0]
         if spec["backend"] != METERED_BACKEND:

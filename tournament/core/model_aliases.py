@@ -1,4 +1,4 @@
-"""Keeps `tournament.APP.models` importable, because operators' scripts use these paths.
+"""Import aliases for `tournament.APP.models`, the paths that operators' scripts use.
 
 Each alias is the same module object as its target, so Django registers every model only once.
 """
@@ -25,7 +25,7 @@ APP_PACKAGES = {
     "tournament.standings": "tournament.results.standings",
     "tournament.tournaments": "tournament.domain.tournaments",
 }
-"""The current package of each app by its released name. `tournament.volunteers` has not moved."""
+"""Maps each app's public import path to its package. `tournament.volunteers` needs no alias."""
 
 
 class ModelAliasImporter:
@@ -47,5 +47,8 @@ class ModelAliasImporter:
 
 
 def install() -> None:
-    """Install the hook first, because an upgraded checkout may still have the old folders."""
+    """Install the import hook ahead of Python's own finders.
+
+    The hook must come first because an upgraded checkout may still contain stale app folders.
+    """
     sys.meta_path.insert(0, ModelAliasImporter())

@@ -38,7 +38,7 @@ def parse_number(text: str) -> Decimal | None:
 
 
 def as_thousands(text: str) -> Decimal | None:
-    """Return the other reading of a text such as `1,200`, or None if it has only one."""
+    """Parse an ambiguous number such as `1,200` as 1200. Return None if `text` is not ambiguous."""
     return Decimal(re.sub("[.,]", "", text)) if _AMBIGUOUS.fullmatch(text) else None
 
 

@@ -1,4 +1,4 @@
-"""Numbers with a noun in the right form."""
+"""Formatting of a count with a singular or plural noun."""
 
 from __future__ import annotations
 

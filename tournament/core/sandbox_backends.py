@@ -1,4 +1,4 @@
-"""Where this server can run agents: which backends are complete, and what the others lack."""
+"""Availability of the backends that run agents (`wasm`, `native`, `process`) on this server."""
 
 from __future__ import annotations
 
@@ -28,7 +28,9 @@ _NOT_LIGHTLY = (
 
 @dataclass(frozen=True)
 class Standing:
-    """One backend here: `missing` is a sentence on what it lacks, empty if it is complete."""
+    """Availability of one backend. `missing` explains what it lacks, and is empty if it
+    is usable.
+    """
 
     name: str
     missing: str
@@ -39,16 +41,16 @@ class Standing:
 
 
 def standing(name: str) -> Standing:
-    """How a backend stands on this machine."""
+    """Check whether the named backend is usable on this machine."""
     missing = {"wasm": _missing_for_wasm, "native": _missing_for_native}
     return Standing(name, missing.get(name, _missing_for_process)())
 
 
 def offered() -> list[Standing]:
-    """The backends that a tournament can be played in, the default first.
+    """Return the status of each backend that a tournament may use, with the default first.
 
-    The sandbox always; native only on a trusted server; light isolation only where the whole site
-    was set to it.
+    `wasm` is always included. `native` is included if NATIVE_TRUSTED is set. `process` (light
+    isolation) is included only if it is the site's SANDBOX setting.
     """
     names = ["wasm"]
     if settings.NATIVE_TRUSTED:
@@ -60,9 +62,10 @@ def offered() -> list[Standing]:
 
 
 def not_allowed(name: str) -> str:
-    """Why agents may not run in a backend on this server, however complete it is; "" if they may.
+    """Return the reason why the settings forbid the named backend, or "" if they allow it.
 
-    This is asked whenever they are about to: what was allowed once may not be any more.
+    This does not check that the backend is usable. Call it every time agents are about to run,
+    because the operator may have withdrawn the permission.
     """
     if name == "wasm":
         return ""
@@ -74,12 +77,15 @@ def not_allowed(name: str) -> str:
 
 
 def offers_native() -> bool:
-    """True if native tournaments can be played here."""
+    """Return True if the `native` backend is both allowed and usable on this server."""
     return bool(settings.NATIVE_TRUSTED) and standing("native").complete
 
 
 def current_image_or_none(*, numpy: bool = True) -> Image | None:
-    """The image that new matches are played in; `numpy`: see `newest_image`. It builds none."""
+    """Return the runtime image for new matches, or None if it has not been built.
+
+    This never builds an image. `numpy` is passed on to `newest_image`.
+    """
     from pacman_engine.numpy_image import newest_image
 
     try:
@@ -89,14 +95,15 @@ def current_image_or_none(*, numpy: bool = True) -> Image | None:
 
 
 def image_for_team(archive: TeamArchive) -> Image | None:
-    """The image that new matches are played in where no other team has a use for numpy."""
+    """Return the runtime image for a team's new matches, assuming that no opponent uses numpy."""
     return current_image_or_none(numpy=may_use(archive, "numpy"))
 
 
 def await_numpy() -> str:
-    """Have numpy made ready for somebody who needs it, by a worker of this site.
+    """Request that a background worker builds the runtime image with numpy.
 
-    Returns the step at which that is; "" if numpy is there or will not be.
+    Returns a description of the current build step, or "" if the image is ready or will not be
+    built.
     """
     from pacman_engine.numpy_image import Phase, want
 
@@ -105,7 +112,7 @@ def await_numpy() -> str:
 
 
 def missing_numpy() -> str:
-    """Why agents have no numpy here, or not yet, as a sentence; "" if they have."""
+    """Return a message that explains why numpy is not ready for agents, or "" if it is ready."""
     from pacman_engine.numpy_image import Phase, standing
 
     found = standing()
@@ -124,24 +131,29 @@ def missing_numpy() -> str:
 
 
 def missing_native_layers() -> list[str]:
-    """What this machine lacks for the native jail, trusted or not; empty if nothing is missing."""
+    """Return the isolation layers that the `native` backend needs but this machine lacks.
+
+    The NATIVE_TRUSTED setting does not affect the result.
+    """
     from pymw_bridge.interpreter.native.layers import missing_layers
 
     return list(missing_layers().values())
 
 
 def lines() -> list[str]:
-    """One line for each backend: whether it is complete on this machine, or what it lacks."""
+    """Return a status report on the backends, the engine, wasmtime and numpy, as lines of text."""
     wasm = standing("wasm")
     image = current_image_or_none()
-    words = f"available, image {image.sha256[:12]}" if image and wasm.complete else wasm.missing
+    wasm_status = (
+        f"available, image {image.sha256[:12]}" if image and wasm.complete else wasm.missing
+    )
     layers = missing_native_layers()
     native = f"requires {'; '.join(layers)}" if layers else "supported by this machine"
     if not settings.NATIVE_TRUSTED:
         native += " (turned off because NATIVE_TRUSTED is not set)"
     used = f"backend for checking submissions: {settings.SANDBOX}"
     return [
-        f"backend wasm: {words}",
+        f"backend wasm: {wasm_status}",
         f"supported engine versions: {', '.join(VERSIONS)}",
         f"wasmtime {RELEASE}: receives security fixes until {MENDED_UNTIL:%-d %B %Y}; upgrade "
         "the site by then",

@@ -1,7 +1,7 @@
-"""Text that came from agents, made harmless to keep and to show.
+"""Sanitising of text produced by agents, so that it is safe to store and display.
 
-HTML is escaped by the templates; this is about what a database or a terminal would choke on:
-control characters, text direction tricks, halves of surrogate pairs.
+Templates take care of HTML escaping. This module handles characters that would break a database or
+a terminal: control characters, text direction overrides and lone surrogates.
 """
 
 from __future__ import annotations
@@ -17,12 +17,12 @@ _SHOWN.update(dict.fromkeys([*_TRICKS, *range(0xD800, 0xE000)], 0xFFFD))
 
 
 def plain_text(text: str) -> str:
-    """The text with every such character replaced by one that can be seen."""
+    """Replace control characters, direction overrides and surrogates with visible characters."""
     return text.replace("\r\n", "\n").translate(_SHOWN)
 
 
 def plain_document(value: Any) -> Any:
-    """A JSON document with every text in it made plain, and cut at LONGEST_TEXT characters."""
+    """Sanitise every string value in a JSON document and truncate it to `MAX_TEXT_LENGTH`."""
     if isinstance(value, dict):
         return {str(key): plain_document(inner) for key, inner in value.items()}
     if isinstance(value, list | tuple):

@@ -60,7 +60,11 @@ def read_rules(setting: str) -> dict[str, list[str]]:
 
 
 def oidc_rules(issuer: str) -> dict[str, list[str]]:
-    """Read OIDC_REQUIRED_CLAIMS, which a shared issuer must have. Raises ImproperlyConfigured."""
+    """Read the rules in OIDC_REQUIRED_CLAIMS.
+
+    Raises ImproperlyConfigured if `issuer` also serves people outside the university and the rules
+    do not restrict sign-in.
+    """
     setting = "OIDC_REQUIRED_CLAIMS"
     rules = read_rules(setting)
     if not is_shared(issuer) or _is_waived(setting):

@@ -1,4 +1,4 @@
-"""The providers that the environment names, as django-allauth wants them."""
+"""django-allauth provider settings (OpenID Connect and SAML), built from environment variables."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ STABLE = {
     "eduPersonUniqueId": "urn:oid:1.3.6.1.4.1.5923.1.1.1.13",
     "objectidentifier": "http://schemas.microsoft.com/identity/claims/objectidentifier",
 }
-"""Attributes that are one person's for ever."""
+"""SAML attributes that identify one person permanently, by short name."""
 IDENTIFIERS = STABLE | {
     "eduPersonPrincipalName": "urn:oid:1.3.6.1.4.1.5923.1.1.1.6",
     "uid": "urn:oid:0.9.2342.19200300.100.1.1",
@@ -54,7 +54,10 @@ _NEVER = ("", "NameID", *_DESCRIPTIVE.values())
 
 
 def providers() -> dict[str, Any]:
-    """SOCIALACCOUNT_PROVIDERS; empty if none is switched on. Raises ImproperlyConfigured."""
+    """Return the value for the SOCIALACCOUNT_PROVIDERS setting, empty if single sign-on is off.
+
+    Raises ImproperlyConfigured if the configuration is incomplete or invalid.
+    """
     found = {}
     if env.text("OIDC_ISSUER") or env.text("OIDC_CLIENT_ID"):
         found[OIDC] = {"OAUTH_PKCE_ENABLED": True, "APP": _oidc()}

@@ -1,10 +1,9 @@
-"""Who may see and do what: one table, asked by every view.
+"""The permission table that every view checks, and each user's role in each course.
 
     require(request.user, Resource.LOGS, agent.team)
 
-Anonymous visitors who lack a right are sent to the sign-in page, everybody else gets a 403.
-
-What somebody is in each course of the site.
+An anonymous visitor who lacks a permission is sent to the sign-in page. A signed-in user gets a 403
+response.
 """
 
 from __future__ import annotations
@@ -28,10 +27,12 @@ if TYPE_CHECKING:
 
 
 class Audience(StrEnum):
-    """As whom somebody comes; a person can be several of these at once."""
+    """A group of visitors that can be granted permissions. A user can be in several
+    groups at once.
+    """
 
     ANONYMOUS = "anonymous"
-    STUDENT = "student"  # whoever has signed in and is not of the course's staff
+    STUDENT = "student"  # any signed-in user who is not on the course's staff
     MEMBER = "member"
     ASSISTANT = "assistant"
     INSTRUCTOR = "instructor"
@@ -39,23 +40,23 @@ class Audience(StrEnum):
 
 
 class Resource(StrEnum):
-    """What the table gives rights to. Those of one team need that team to be asked about."""
+    """Something that requires a permission. For per-team resources, pass the team as the scope."""
 
     STANDINGS = "standings"  # leaderboard, tournaments, cross-tables, jobs, public team pages
     REPLAY = "replay"
     GIF = "gif"
-    IMAGE = "image"  # runtime images, which hold nothing but our code and Python's
-    PLAY = "play"  # the page Play; the sources of baselines and of published versions
-    BOINC = "boinc"  # what clients ask: a key or token in each request opens what it opens
-    VOLUNTEERS = "volunteers"  # how to give computing time, and who gave what under their name
-    ACCOUNT = "account"  # the own account; making and joining a team
-    LOGS = "logs"  # of one team: output, tracebacks, check reports
-    SOURCE = "source"  # of one team: the uploaded files
-    UPLOAD = "upload"  # of one team: new versions, invitations
-    STAFF = "staff"  # reading: people's names, audits, grades, all sources
-    TEAMS = "teams"  # who is in which team; reminders
+    IMAGE = "image"  # runtime images, which contain only our code and CPython
+    PLAY = "play"  # the Play page; source code of baselines and published submissions
+    BOINC = "boinc"  # BOINC client requests, which carry their own key or token
+    VOLUNTEERS = "volunteers"  # how to volunteer, and the public list of contributions
+    ACCOUNT = "account"  # the user's own account; creating and joining a team
+    LOGS = "logs"  # per team: output, tracebacks, check reports
+    SOURCE = "source"  # per team: the uploaded files
+    UPLOAD = "upload"  # per team: submitting code, sending invitations
+    STAFF = "staff"  # read access to real names, activity logs, grades and all code
+    TEAMS = "teams"  # assigning students to teams; sending reminders
     MANAGE = "manage"  # tournaments, rosters, roles, baselines, layouts, volunteers
-    SEQUEL = "sequel"  # beginning a course that takes over from this one
+    SEQUEL = "sequel"  # creating the course that follows this one
     OWN = "own"  # archiving the course; deleting its students' accounts
 
 
@@ -83,48 +84,49 @@ TABLE: dict[Resource, frozenset[Audience]] = {
     Resource.OWN: frozenset({Audience.OWNER}),
 }
 CHANGES = frozenset({Resource.UPLOAD, Resource.TEAMS, Resource.MANAGE})
-"""In an archived course these are for nobody."""
+"""Resources that modify a course. They are denied to everyone once the course is archived."""
 
 
 class SignInNeeded(Exception):
-    """The visitor must sign in before anything can be said about their rights."""
+    """The visitor must sign in before their permissions can be determined."""
 
 
 Where = Course | Team | None
-"""What is asked about: a course, or a team and so its course. Outside of both nobody is staff."""
+"""The course, or the team and its course, that a permission applies to. With None,
+nobody is staff.
+"""
 
 
 def allowed(user: Person, resource: Resource, where: Where = None) -> bool:
-    """What may this person do in this course? True if the table gives them `resource` there."""
+    """Return True if `user` may access `resource` in the given course or team."""
     if resource in CHANGES and where and _part(user, where).course.archived_at:
         return False
     return not TABLE[resource].isdisjoint(audiences(user, where))
 
 
 def audiences(user: Person, where: Where = None) -> frozenset[Audience]:
-    """As whom `user` comes there."""
+    """Return the audiences that `user` belongs to in the given course or team."""
     if not user.is_authenticated:
         return frozenset({Audience.ANONYMOUS})
     if where is None:
         return frozenset({Audience.STUDENT})
-    part = _part(user, where)
-    found = {Audience(part.role or Audience.STUDENT)}
-    if isinstance(where, Team) and part.team == where.pk:
+    access = _part(user, where)
+    found = {Audience(access.role or Audience.STUDENT)}
+    if isinstance(where, Team) and access.team == where.pk:
         found.add(Audience.MEMBER)
     return frozenset(found)
 
 
-def _part(user: Person, where: Course | Team) -> Part:
-    return parts_of(user)[where.course_id if isinstance(where, Team) else where.pk]
+def _part(user: Person, scope: Course | Team) -> Part:
+    return parts_of(user)[scope.course_id if isinstance(scope, Team) else scope.pk]
 
 
 def is_member(user: Person, team: Team) -> bool:
-    """True if `user` is in `team`."""
     return Audience.MEMBER in audiences(user, team)
 
 
 def require(user: Person, resource: Resource, where: Where = None) -> None:
-    """Raises SignInNeeded or PermissionDenied unless `allowed`."""
+    """Raise SignInNeeded or PermissionDenied unless `user` may access `resource`."""
     if allowed(user, resource, where):
         return
     if not user.is_authenticated:
@@ -138,7 +140,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Part:
-    """`role` is empty for whoever is not in the course; `team` is a key."""
+    """A user's role and team in one course.
+
+    `role` is empty if the user is not enrolled. `team` is the team's primary key, or None.
+    """
 
     course: Course
     role: str
@@ -146,7 +151,10 @@ class Part:
 
 
 def parts_of(user: Person) -> dict[int, Part]:
-    """By the key of the course, the oldest first. One query for a request."""
+    """Return the user's role and team in every course, by course primary key, oldest course first.
+
+    The result is cached on the user object, so it costs one query per request.
+    """
     found: dict[int, Part] | None = getattr(user, "_parts", None)
     if found is None:
         own = {"course": OuterRef("pk"), "user": user.pk or 0}

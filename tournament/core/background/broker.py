@@ -1,7 +1,7 @@
-"""The broker: which one an operator has chosen, and the one in files of a site that has only pip.
+"""Validation of the Celery broker URL, and a file-based broker that needs no extra server.
 
-Kombu's own transport for files opens a message under its final name before it writes it, so that a
-reader can meet half of it. Ours writes beside it and renames: messages appear whole or not at all.
+Kombu's own filesystem transport creates a message file under its final name, so a reader can see a
+partly written message. This module's transport writes a temporary file and renames it atomically.
 """
 
 from __future__ import annotations
@@ -21,12 +21,12 @@ from kombu.utils.json import dumps
 from pymw_bridge.celery.connections import verified
 from tournament.core import service_urls
 
-_NEXT = re.compile(r";(?=[a-z+]+://)")  # between the addresses of brokers that stand in for another
+_NEXT = re.compile(r";(?=[a-z+]+://)")  # separates the URLs of failover brokers
 
 
 class Channel(filesystem.Channel):
     def _put(self, queue: str, payload: Any, **kwargs: Any) -> None:
-        """Queue a message; readers take them in the order of their names, so of time."""
+        """Queue a message. Readers take files in name order, so the name starts with the time."""
         name = f"{time.monotonic_ns():020d}_{uuid.uuid4()}.{queue}.msg"
         folder = Path(self.data_folder_out)
         unfinished = folder / f"{name}.new"
@@ -39,12 +39,14 @@ class Transport(filesystem.Transport):
 
 
 def install() -> None:
-    """Make `filesystem://` mean this transport in this process."""
+    """Register this module's transport for `filesystem://` URLs in the current process."""
     TRANSPORT_ALIASES["filesystem"] = f"{__name__}:{Transport.__name__}"
 
 
 def make_folders(root: Path) -> dict[str, Any]:
-    """Make the broker's private folders under `root`; return its transport options."""
+    """Create the file-based broker's private folders under `root`, and return the transport
+    options.
+    """
     messages, control = root / "messages", root / "control"
     for folder in (root, messages, control):
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
@@ -57,11 +59,12 @@ def make_folders(root: Path) -> dict[str, Any]:
 
 
 def address(variable: str, value: str) -> str:
-    """The broker's address as Celery takes it; connects to nothing.
+    """Validate a broker URL without connecting to it, and return it in the form that Celery needs.
 
-    Raises ImproperlyConfigured with a sentence if there can be no such broker here.
+    Raises ImproperlyConfigured, naming the environment `variable`, if the URL is malformed or its
+    transport is not installed.
     """
-    install()  # kombu remembers what it has found for a scheme
+    install()  # must come first, because kombu caches the transport of each scheme
     parts = [verified(service_urls.encoded(variable, part)) for part in _NEXT.split(value)]
     for part in parts:
         scheme, found, _ = part.partition("://")
@@ -75,7 +78,7 @@ def address(variable: str, value: str) -> str:
             problem = f"A Python package needed for {scheme}:// is missing: {error}."
         except KeyError:
             problem = f"{scheme}:// is not a supported broker type."
-        except ValueError:  # its text may hold a part of the password
+        except ValueError:  # the error message may contain part of the password
             problem = "The host or port is not valid."
         if problem:
             raise ImproperlyConfigured(

@@ -1,4 +1,4 @@
-"""The Celery application. Its broker only wakes workers; the truth is in rows (work.py)."""
+"""The Celery application. The broker only wakes workers; `work.py` stores the tasks themselves."""
 
 from __future__ import annotations
 

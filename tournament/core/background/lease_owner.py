@@ -1,7 +1,7 @@
-"""Who holds a lease: a token that names host, boot, process and claim.
+"""Tokens that identify the holder of a lease by host name, boot ID, process and claim.
 
-A token whose process ran on this host and is gone is dead at once; of a process on another host
-nothing can be said, there only the lease counts.
+If the holder ran on this host and has exited, its lease can be taken over immediately. A process on
+another host cannot be checked, so its lease has to expire.
 """
 
 from __future__ import annotations
@@ -15,14 +15,14 @@ MAX_LENGTH = 200
 
 
 def new_owner() -> str:
-    """A fresh token for one claim by this process (at most MAX_LENGTH characters)."""
+    """Return a unique token, at most `MAX_LENGTH` characters long, for a claim by this process."""
     host = socket.gethostname()[:64].replace("/", "_")
     pid = os.getpid()
     return f"{host}/{_boot()}/{pid}/{_started(pid)}/{secrets.token_hex(8)}"
 
 
 def is_dead(owner: str) -> bool:
-    """True if the token's process ran on this host and runs no more."""
+    """Return True if the process in the `owner` token ran on this host and has exited."""
     try:
         host, boot, pid, started, _ = owner.split("/")
     except ValueError:
@@ -40,10 +40,13 @@ def _boot() -> str:
 
 
 def _started(pid: int) -> str:
-    """Start time of a process in clock ticks since boot, so that a reused pid is told apart."""
+    """Return a process's start time in clock ticks since boot, or "gone" if it has exited.
+
+    The start time distinguishes processes that were given the same PID.
+    """
     try:
         fields = Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].split()
     except OSError:
         return "gone"
-    # A zombie runs no more, even if nobody has collected it yet.
+    # A zombie has exited, even though its parent has not reaped it yet.
     return "gone" if fields[0] in (b"Z", b"X") else fields[19].decode("ascii")

@@ -1,7 +1,9 @@
-"""Emails as background work: temporary failures are retried, and no email is sent twice unasked.
+"""Email delivery as background work.
+
+Temporary failures are retried. An email that may have been delivered is never resent automatically.
 
     class Greeting(Mail): ...
-    mail.register("greetings", Greeting, compose, words="greeting emails")  # in AppConfig.ready()
+    mail.register("greetings", Greeting, compose, label="greeting emails")  # in AppConfig.ready()
 
 `compose(row)` builds the message for each attempt, or returns None if it is no longer needed.
 """
@@ -33,13 +35,13 @@ REPLY_TIMEOUT = 60.0
 FINAL_REPLY_TIMEOUT = 600.0
 """Seconds to wait for the reply to the end of DATA (RFC 5321, section 4.5.3.2.6)."""
 WORKER_WAIT = 30.0
-"""Seconds of that wait spent in the Celery task; a thread does the rest, renewing the lease."""
+"""Seconds that the Celery task waits for the final reply before a thread takes over the wait."""
 REQUEST_WAIT = 2.0
-"""Seconds of that wait spent in a web request."""
+"""Seconds that a web request waits for the final reply before a thread takes over the wait."""
 MIN_DELAY = timedelta(minutes=1)
 USUAL_DELAY = timedelta(minutes=15)
 GIVE_UP_AFTER = timedelta(days=4)
-"""How long a message is retried (RFC 5321, section 4.5.4.1)."""
+"""Total time for which a deferred message is retried (RFC 5321, section 4.5.4.1)."""
 
 UNDELIVERED = models.Q(state=WorkState.FAILED) | models.Q(
     state=WorkState.QUEUED, deferred_since__isnull=False
@@ -48,7 +50,10 @@ UNDELIVERED = models.Q(state=WorkState.FAILED) | models.Q(
 
 
 class Mail(work.Work):
-    """One email. Unless it was sent, `error` holds the server's last reply or the network error."""
+    """Abstract model for one outgoing email.
+
+    If the email was not sent, `error` holds the server's last reply or the network error.
+    """
 
     # Set just before the end of DATA, and cleared if the server refuses the message.
     handed_over = models.BooleanField(default=False)
@@ -101,7 +106,10 @@ def register(
     words: str,
     only: models.Q | None = None,
 ) -> None:
-    """Register a kind of email. Waiting rows that do not match `only` are not woken."""
+    """Register a kind of email as background work.
+
+    Queued rows that do not match the filter `only` are not sent automatically.
+    """
 
     def run(mail: M, *, in_request: bool = False) -> None:
         try:
@@ -119,12 +127,17 @@ def register(
 
 
 def send_now(kind: str, mail: Mail) -> None:
-    """Make the first attempt in this web request. Call it outside of any transaction."""
+    """Make the first delivery attempt in the current web request. Do not call it in a
+    transaction.
+    """
     work.run(kind, mail.pk, in_request=True)
 
 
 def send_again(mail: Mail) -> bool:
-    """Make an undelivered email due at once, with the same Message-ID. False for any other."""
+    """Queue an undelivered email for an immediate retry with the same Message-ID.
+
+    Returns False if the email is neither failed nor deferred.
+    """
     if mail.is_deferred:
         return bool(type(mail)._default_manager.filter(pk=mail.pk).update(retry_at=None))
     return work.retry(mail)

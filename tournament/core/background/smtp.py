@@ -1,7 +1,8 @@
 """Transfer of one email to the mail server, with the outcome classified by SMTP reply code.
 
 The server takes responsibility for a message only at the end of DATA, a line with a single period.
-A failure before that line is safe to retry. After it, only the server's reply tells the outcome.
+A failure before that line is safe to retry. After that line, only the server's reply determines the
+outcome.
 """
 
 from __future__ import annotations
@@ -30,7 +31,7 @@ class Status(Enum):
     SENT = auto()
     DEFERRED = auto()  # not sent; this message may be accepted later
     REJECTED = auto()  # not sent; retrying this message will not help
-    UNAVAILABLE = auto()  # not sent; the connection or the sign-in failed, as it would for any
+    UNAVAILABLE = auto()  # not sent; connecting or signing in failed, which affects all mail
     UNKNOWN = auto()  # the whole message was transferred, but the server did not confirm it
 
 
@@ -150,7 +151,7 @@ def _client_class(
                     raise smtplib.SMTPDataError(*self.getreply())
                 self.send(b".\r\n")
             except BaseException:
-                self.close()  # the server would take QUIT for a line of the message
+                self.close()  # the server would treat QUIT as a line of the message
                 raise
             self.is_reply_due = True
             return 250, b""

@@ -1,4 +1,4 @@
-"""Background work that does not get on, for those who look after the site."""
+"""Summaries of failed and delayed background work, for the site's operators and staff."""
 
 from __future__ import annotations
 
@@ -14,7 +14,10 @@ from tournament.core.background.work import WorkState
 
 @dataclass(frozen=True)
 class Backlog:
-    """One kind of work: how many pieces failed, and why the others wait, if they do."""
+    """Numbers of failed and queued tasks for one kind of background work.
+
+    `reason` is the transient error that is delaying the queued tasks, or "" if there is none.
+    """
 
     kind: str
     words: str
@@ -29,7 +32,7 @@ class Backlog:
 
 
 def backlogs() -> list[Backlog]:
-    """The kinds of work that somebody should know about. One query."""
+    """Return the kinds of work that have failed tasks or are delayed by an error. One query."""
     return [backlog for backlog in unfinished() if backlog.failed or backlog.reason]
 
 

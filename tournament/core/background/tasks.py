@@ -1,4 +1,4 @@
-"""The one Celery task: run one row of background work."""
+"""The site's only Celery task, which runs one row of background work."""
 
 from __future__ import annotations
 
@@ -8,5 +8,5 @@ from tournament.core.background.celery import app
 
 @app.task(name=wakeups.TASK, ignore_result=True)
 def run_work(kind: str, pk: int) -> None:
-    """Run the row `pk` of the kind of work `kind`, if it still waits; otherwise do nothing."""
+    """Run the background work row of this `kind` with primary key `pk`, if it can be claimed."""
     work.run(kind, pk)

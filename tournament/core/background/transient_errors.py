@@ -1,7 +1,7 @@
-"""Faults that are nobody's but the surroundings': a full disk, a database that is away.
+"""Detection of errors caused by the environment, such as a full disk or a database outage.
 
-What fails because of them would fail again and again, and so would all work like it. So it waits
-until they are well again instead of using up its attempts.
+Such an error would hit every retry and every similar task. The affected work therefore waits for
+the environment to recover instead of using up its attempts.
 """
 
 from __future__ import annotations
@@ -30,7 +30,10 @@ _NUMBERED = re.compile(r"\[Errno (\d+)\]")
 
 
 def trouble(error: BaseException | None) -> str:
-    """What of the surroundings made something fail, as a sentence; "" if they are not to blame."""
+    """Return a description of the transient problem behind `error`, or "" if there is none.
+
+    The whole exception chain is checked.
+    """
     while error is not None:
         found = _trouble(error)
         if found:
@@ -40,7 +43,7 @@ def trouble(error: BaseException | None) -> str:
 
 
 def _trouble(error: BaseException) -> str:
-    from pacman_engine.pinned_runtime import RuntimeMissing  # only workers have the game in memory
+    from pacman_engine.pinned_runtime import RuntimeMissing  # only workers load the engine
     from pacman_engine.teams.interface import BackendUnavailable
 
     if isinstance(error, (BackendUnavailable, RuntimeMissing)):
@@ -53,6 +56,10 @@ def _trouble(error: BaseException) -> str:
 
 
 def trouble_elsewhere(message: str) -> str:
-    """The same for what failed in another process or kept it from starting, from its text."""
+    """Return a description of the transient problem in an error message, or "" if there is none.
+
+    Use this when another process failed, or could not start, and only the text of the error is
+    available.
+    """
     number = _NUMBERED.search(message)
     return _FILES.get(int(number[1]), "") if number else ""

@@ -1,4 +1,7 @@
-"""Wakes on their way to the broker. Nobody waits for them: the sweeper sends again what is lost."""
+"""Sending of wake-up messages to background workers through the Celery broker.
+
+Callers never wait for a remote broker. If a message is lost, the periodic sweep sends it again.
+"""
 
 from __future__ import annotations
 
@@ -17,30 +20,34 @@ _AT_HAND = ("filesystem:", "memory:")
 
 
 def send(kind: str, pk: int) -> None:
-    """Have a worker told that a row waits."""
+    """Notify a worker that the row of this `kind` with primary key `pk` is queued."""
     if app.conf.broker_url.startswith(_AT_HAND):
         _publish([(kind, pk)])
     else:
         _sender(os.getpid()).add(kind, pk)
 
 
-def _publish(wakes: Iterable[tuple[str, int]]) -> None:
-    """On a new line: RabbitMQ answers no message, so an old one may be dead unnoticed."""
+def _publish(messages: Iterable[tuple[str, int]]) -> None:
+    """Send a wake-up message for each (kind, primary key) pair, and log any failure.
+
+    This opens a new connection every time. RabbitMQ does not reply to messages, so an old
+    connection could be dead without anyone noticing.
+    """
     try:
-        with app.connection_for_write() as line:
-            line.ensure_connection(max_retries=len(line.alt), interval_start=0)  # each address
-            producer = app.amqp.Producer(line)
-            for kind, pk in wakes:
+        with app.connection_for_write() as broker:
+            broker.ensure_connection(max_retries=len(broker.alt), interval_start=0)  # each URL
+            producer = app.amqp.Producer(broker)
+            for kind, pk in messages:
                 app.send_task(
                     TASK, (kind, pk), queue=kind, producer=producer, retry=False, ignore_result=True
                 )
-    except Exception as error:  # each kind of broker has its own
+    except Exception as error:  # each type of broker raises its own exceptions
         reason = str(error) or "no response"
         log.warning("Could not send a task to the message broker; will retry later: %s", reason)
 
 
 class _Sender:
-    """A thread that waits for the broker in the place of all others."""
+    """A thread that publishes wake-up messages, so that other threads never block on the broker."""
 
     def __init__(self) -> None:
         self._waiting: dict[tuple[str, int], None] = {}
@@ -56,11 +63,11 @@ class _Sender:
         while True:
             with self._news:
                 self._news.wait_for(lambda: self._waiting)
-                wakes, self._waiting = self._waiting, {}
-            _publish(wakes)
+                messages, self._waiting = self._waiting, {}
+            _publish(messages)
 
 
 @cache
 def _sender(process: int) -> _Sender:
-    """That of this process: a fork has none of its parent's threads."""
+    """Return the sender for a process ID. A forked child does not inherit its parent's threads."""
     return _Sender()

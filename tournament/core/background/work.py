@@ -1,8 +1,9 @@
-"""Background work as rows: each piece ends exactly once, whatever is killed on the way.
+"""A background task queue stored in database rows.
 
-The row is the truth; the broker only wakes a worker. A runner gets a claimed row, does the work
-outside of any transaction, and then, inside `transaction.atomic()`, writes its results and calls
-`finish(row)`: a worker that lost its lease meanwhile gets LeaseLost there and writes nothing.
+Each task completes exactly once, even if processes are killed. The row holds all the state, and the
+broker only wakes a worker. A runner function receives a claimed row and does the work outside any
+transaction. It then writes its results and calls `finish(row)` inside `transaction.atomic()`. If
+the worker has lost its lease, `finish` raises LeaseLost and nothing is written.
 
     class Check(Work): ...
     work.register("checks", Check, run_check)          # in AppConfig.ready()
@@ -29,17 +30,17 @@ from tournament.core.background.transient_errors import trouble
 log = logging.getLogger(__name__)
 
 LEASE = timedelta(seconds=180)
-"""How long a claim holds. Longer than Celery's time limit for one task."""
+"""Duration of a worker's claim on a row. It must exceed Celery's time limit for one task."""
 MAX_FAILURES = 3
-"""A runner that raised on its third attempt or later leaves the row failed."""
+"""A row is marked as failed if its runner raises an exception on this attempt or a later one."""
 MAX_ATTEMPTS = 10
-"""A row whose worker was lost this often is given up."""
+"""A row is marked as failed if its worker dies on this attempt or a later one."""
 PAUSE = timedelta(seconds=30)
-"""How long a kind of work rests after the surroundings were at fault, before it is tried again."""
+"""Time for which all work of one kind is paused after a transient error."""
 _SKEW = timedelta(seconds=30)
-"""How far the clock of another machine may be ahead."""
+"""Maximum time by which another machine's clock may be ahead."""
 WAKES_PER_SWEEP = 20
-"""Re-sent wakes of rows that still wait, oldest first; bounded so that a long queue stays short."""
+"""Maximum queued rows of each kind that one sweep wakes, so that the broker's queue stays short."""
 
 
 class WorkState(models.TextChoices):
@@ -57,15 +58,17 @@ TRANSITIONS: dict[WorkState, frozenset[WorkState]] = {
     WorkState.DONE: frozenset(),
     WorkState.FAILED: frozenset({WorkState.QUEUED}),
 }
-"""From each state the states that may follow; running to running is a take-over of a lost lease."""
+"""Allowed next states for each state. RUNNING to RUNNING renews or takes over a lease."""
 
 
 class LeaseLost(Exception):
-    """Another worker took this row over; write nothing."""
+    """Another worker has taken over the row, so this worker must not write any results."""
 
 
 class Work(models.Model):
-    """A piece of background work. Only the functions of this module change these fields."""
+    """Abstract model for one background task. Only this module's functions may change
+    its fields.
+    """
 
     state = models.CharField(max_length=10, choices=WorkState, default=WorkState.QUEUED)
     attempt = models.PositiveIntegerField(default=0)
@@ -74,7 +77,7 @@ class Work(models.Model):
     )
     lease_until = models.DateTimeField(null=True, blank=True)
     error = models.TextField(blank=True, default="", editable=False)
-    # Set while the row waits because the surroundings were at fault; `error` says what it was.
+    # Set while the row is backing off after a transient error, which is described in `error`.
     rests_until = models.DateTimeField(null=True, default=None, editable=False)
     created_at = models.DateTimeField(auto_now_add=True)
     started_at = models.DateTimeField(null=True, blank=True)
@@ -90,12 +93,12 @@ class Work(models.Model):
 
     @property
     def is_over(self) -> bool:
-        """True in the states that background work does not leave by itself."""
+        """True if the task is done or has failed, so that it will not run again automatically."""
         return self.state in (WorkState.DONE, WorkState.FAILED)
 
     @property
     def is_due(self) -> bool:
-        """False while a waiting row must not be claimed, even if a wake-up message names it."""
+        """False while a queued row must not be claimed, even if a wake-up message names it."""
         return True
 
 
@@ -103,7 +106,10 @@ W = TypeVar("W", bound=Work)
 
 
 def claim(model: type[W], pk: int) -> W | None:
-    """Take the row for this process if it waits or its owner is lost; else None."""
+    """Claim a row for this process and return it, or return None if it is not available.
+
+    A row is available if it is queued and due, or if its previous worker has abandoned it.
+    """
     row = model._default_manager.filter(pk=pk).first()
     if row is None or not ((row.state == WorkState.QUEUED and row.is_due) or is_lost(row)):
         return None
@@ -123,22 +129,28 @@ def claim(model: type[W], pk: int) -> W | None:
 
 
 def keep(row: Work, **fields: Any) -> None:
-    """Hold a claimed row for another LEASE, and set `fields` with that; raises LeaseLost."""
-    kept = _change(row, WorkState.RUNNING, lease_until=timezone.now() + LEASE, **fields)
-    _require(kept, row)
+    """Extend the lease on a claimed row by `LEASE` from now, and save `fields`. Raises
+    LeaseLost.
+    """
+    renewed = _change(row, WorkState.RUNNING, lease_until=timezone.now() + LEASE, **fields)
+    _require(renewed, row)
 
 
 def finish(row: Work, **fields: Any) -> None:
-    """Mark a claimed row done and set `fields` with it; raises LeaseLost.
+    """Mark a claimed row as done and save `fields`. Raises LeaseLost.
 
-    Call it in the transaction that writes the results, so that they count exactly once.
+    Call this in the transaction that writes the results, so that they are stored exactly once.
     """
     done = _change(row, WorkState.DONE, finished_at=timezone.now(), lease_until=None, **fields)
     _require(done, row)
 
 
 def fail(row: Work, error: str, *, for_good: bool = False, **fields: Any) -> None:
-    """Give a claimed row back after an error of ours: it waits again, or is failed at last."""
+    """Record an error on a claimed row and requeue the row.
+
+    The row is marked as failed instead if `permanent` is true or it has had `MAX_FAILURES`
+    attempts.
+    """
     fields |= {"lease_until": None, "error": error}
     if for_good or row.attempt >= MAX_FAILURES:
         _require(_change(row, WorkState.FAILED, finished_at=timezone.now(), **fields), row)
@@ -147,28 +159,28 @@ def fail(row: Work, error: str, *, for_good: bool = False, **fields: Any) -> Non
 
 
 def rest(row: Work, reason: str) -> None:
-    """Give a claimed row back, with this attempt, after a fault of the surroundings.
+    """Requeue a claimed row after a transient error, without counting the attempt.
 
-    Its whole kind rests for PAUSE, then a few rows try whether it is well again.
+    All work of the same kind pauses for `BACKOFF`. After that, a few rows are tried again.
     """
     postpone(row, error=reason, rests_until=timezone.now() + PAUSE)
 
 
 def postpone(row: Work, **fields: Any) -> None:
-    """Give a claimed row back, with this attempt: the sweeper wakes it again in some seconds."""
+    """Requeue a claimed row without counting the attempt. The next sweep will wake it again."""
     fields = {"owner": "", "lease_until": None, **fields}
     _require(_change(row, WorkState.QUEUED, attempt=row.attempt - 1, **fields), row)
 
 
 def rests(model: type[Work]) -> bool:
-    """True while a kind of work waits for its surroundings."""
+    """Return True while the work stored in `model` is paused after a transient error."""
     waiting = model._default_manager.filter(state=WorkState.QUEUED)
     now = timezone.now()
     return waiting.filter(rests_until__gt=now, rests_until__lte=now + PAUSE + _SKEW).exists()
 
 
 def retry(row: Work) -> bool:
-    """Queue a failed row again, with all its attempts; False if it is not failed (any more)."""
+    """Requeue a failed row and reset its attempt count. Return False if the row is not failed."""
     if row.state != WorkState.FAILED:
         return False
     return _change(
@@ -177,9 +189,10 @@ def retry(row: Work) -> bool:
 
 
 def retry_all(kind: str) -> int:
-    """Queue every failed row of a kind again; returns how many. KeyError for an unknown kind.
+    """Requeue every failed row of one kind, and return the number of rows.
 
-    The first ones are woken, the sweeper wakes the others.
+    The first rows are woken immediately, and later sweeps wake the rest. Raises KeyError for an
+    unknown kind.
     """
     failed = _kinds[kind].model._default_manager.filter(state=WorkState.FAILED).order_by("pk")
     queued = [row.pk for row in failed.only("state", "attempt", "owner") if retry(row)]
@@ -189,31 +202,46 @@ def retry_all(kind: str) -> int:
 
 
 def is_lost(row: Work) -> bool:
-    """True if the row is running and its owner is dead or let the lease run out."""
+    """Return True if the row is marked as running but its worker has died or its lease
+    has expired.
+    """
     if row.state != WorkState.RUNNING:
         return False
     return not lasts(row.lease_until, LEASE) or lease_owner.is_dead(row.owner)
 
 
 def goes_before(other: Work, row: Work) -> bool:
-    """For work of which one runs at a time: whether a living worker has begun `other` first."""
+    """Return True if `other` is still running and was started before `row`.
+
+    Use this for kinds of work that must run one at a time.
+    """
     is_running = other.state == WorkState.RUNNING and not is_lost(other)
     return is_running and (other.started_at, other.pk) < (row.started_at, row.pk)
 
 
 def lasts(until: datetime | None, length: timedelta) -> bool:
-    """Whether a lease holds. Not if it ends later than it can: the clock was set back."""
+    """Return True if a lease of the given `length` that expires at `until` is still valid.
+
+    A lease that expires further ahead than its length allows is invalid, because the clock must
+    have been set back.
+    """
     return until is not None and timedelta(0) < until - timezone.now() <= length + _SKEW
 
 
 def expired(model: type[W]) -> list[W]:
-    """The running rows whose owner is lost, oldest first."""
+    """Return the running rows whose worker has died or whose lease has expired, oldest first."""
     running = model._default_manager.filter(state=WorkState.RUNNING).order_by("pk")
     return [row for row in running if is_lost(row)]
 
 
 def _change(row: Work, target: WorkState, **fields: Any) -> bool:
-    """The one place that changes states: compare and swap on state, attempt and owner."""
+    """Move `row` to the `target` state and save `fields`.
+
+    Return False if another worker changed it.
+
+    All state changes go through this function. It does a compare-and-swap on state, attempt and
+    owner.
+    """
     if target not in TRANSITIONS[WorkState(row.state)]:
         raise ValueError(f"work cannot go from {row.state} to {target}")
     fields["state"] = target
@@ -232,13 +260,18 @@ def _require(changed: bool, row: Work) -> None:
         raise LeaseLost(f"{row._meta.label} {row.pk} was taken over")
 
 
-# --- Kinds of work ----------------------------------------------------------------------------
+# --- Kinds of work ---
 
 
 @dataclass(frozen=True)
 class Kind:
-    """A kind of work: its queue name, the model of its rows, what runs one claimed row, what people
-    call many of them, and which of the waiting ones are to be begun by themselves."""
+    """A registered kind of background work.
+
+    - `name` is also the name of the Celery queue.
+    - `model` stores the tasks, and `runner` runs one claimed row.
+    - `label` is a plural noun for display, such as "submission checks".
+    - `due` filters the queued rows down to those that should start automatically.
+    """
 
     name: str
     model: type[Work]
@@ -253,28 +286,37 @@ _kinds: dict[str, Kind] = {}
 def register(
     name: str, model: type[W], runner: Callable[[W], None], words: str = "", **more: Any
 ) -> None:
-    """Make a kind of work known (from AppConfig.ready()); its name is its queue's name too."""
+    """Register a kind of work under `name`, which is also its queue. Call from
+    `AppConfig.ready()`.
+    """
     _kinds[name] = Kind(name, model, runner, words or name, **more)
 
 
 def kinds() -> list[Kind]:
-    """All registered kinds, by name."""
+    """Return all registered kinds of work, sorted by name."""
     return [_kinds[name] for name in sorted(_kinds)]
 
 
 def waits(kind: Kind) -> bool:
-    """True if rows of a kind wait that are to be begun by themselves, and nothing hinders that."""
+    """Return True if this kind of work has queued rows that are due, and is not backing off."""
     waiting = kind.model._default_manager.filter(state=WorkState.QUEUED)
     return kind.due(waiting).exists() and not rests(kind.model)
 
 
 def wake(kind: str, pk: int) -> None:
-    """Tell a worker that the row waits. Call it after the commit; a lost wake is sent again."""
+    """Notify a worker that a row is queued.
+
+    Call this after the transaction has committed. If the message is lost, a sweep sends it again.
+    """
     wakeups.send(kind, pk)
 
 
 def wake_next(kind: str) -> None:
-    """For work that comes by the hundred: if each wakes the next, checks get their turn between."""
+    """Wake a worker for the oldest queued row of this kind that is due.
+
+    Use this for work that is queued in bulk. If each task wakes only the next, submission checks
+    can run in between.
+    """
     waiting = _kinds[kind].model._default_manager.filter(state=WorkState.QUEUED).order_by("pk")
     for pk in _kinds[kind].due(waiting).values_list("pk", flat=True)[:1]:
         wake(kind, pk)
@@ -289,10 +331,10 @@ def run(kind: str, pk: int, **options: Any) -> None:
 
 
 def continue_in_thread(row: W, runner: Callable[[W], None]) -> None:
-    """Hand a claimed row to `runner` in a new thread; the calling runner must then return.
+    """Hand a claimed row to `runner` in a new thread. The calling runner must then return.
 
     This is for long waits, which would block a worker process and exceed Celery's time limit.
-    `runner` must renew the lease with `keep`. The thread does not outlive its process.
+    `runner` must call `renew_lease` regularly. The thread does not outlive its process.
     """
     own = copy.copy(row)
 
@@ -307,13 +349,13 @@ def continue_in_thread(row: W, runner: Callable[[W], None]) -> None:
 
 
 def _run_claimed(kind: str, row: Work, runner: Callable[..., None], **options: Any) -> None:
-    pk, begun = row.pk, time.monotonic()
+    pk, started = row.pk, time.monotonic()
     try:
         runner(row, **options)
         if row.state == WorkState.RUNNING and not row.is_continued:
             raise RuntimeError(f"the runner of {kind} did not finish its row")
         if row.is_over:
-            log.info("Task %s %s finished in %.1f s", kind, pk, time.monotonic() - begun)
+            log.info("Task %s %s finished in %.1f s", kind, pk, time.monotonic() - started)
     except LeaseLost:
         log.warning("Task %s %s was taken over by another worker", kind, pk)
     except Exception as error:
@@ -321,13 +363,11 @@ def _run_claimed(kind: str, row: Work, runner: Callable[..., None], **options: A
 
 
 def _give_back(row: Work, error: Exception) -> None:
-    surroundings = trouble(error)
+    cause = trouble(error)
     try:
-        if surroundings:
-            log.warning(
-                "Task %s %s postponed: %s", row._meta.label, row.pk, surroundings, exc_info=error
-            )
-            rest(row, surroundings)
+        if cause:
+            log.warning("Task %s %s postponed: %s", row._meta.label, row.pk, cause, exc_info=error)
+            rest(row, cause)
         else:
             log.error("Task %s %s failed", row._meta.label, row.pk, exc_info=error)
             fail(row, f"{type(error).__name__}: {error}")
@@ -336,9 +376,10 @@ def _give_back(row: Work, error: Exception) -> None:
 
 
 def sweep(*, everything: bool = False) -> int:
-    """Re-send wakes for lost and waiting rows (all of these with `everything`); return how many.
+    """Resend wake-up messages for abandoned and queued rows, and return the number sent.
 
-    A row whose worker was lost MAX_ATTEMPTS times is failed instead.
+    Only the oldest `WAKEUPS_PER_SWEEP` queued rows of each kind are woken, unless `everything` is
+    true. An abandoned row that has had `MAX_ATTEMPTS` attempts is marked as failed instead.
     """
     sent = 0
     for kind in kinds():
@@ -350,8 +391,8 @@ def sweep(*, everything: bool = False) -> int:
 
 def _due(kind: Kind, limit: int | None) -> list[int]:
     model = kind.model
-    lost = expired(model)
-    for row in lost:
+    abandoned = expired(model)
+    for row in abandoned:
         if row.attempt >= MAX_ATTEMPTS:
             _change(
                 row,
@@ -363,6 +404,6 @@ def _due(kind: Kind, limit: int | None) -> list[int]:
     if rests(model):
         return []
     waiting = kind.due(model._default_manager.filter(state=WorkState.QUEUED)).order_by("pk")
-    return [row.pk for row in lost if row.state == WorkState.RUNNING] + list(
+    return [row.pk for row in abandoned if row.state == WorkState.RUNNING] + list(
         waiting.values_list("pk", flat=True)[:limit]
     )

@@ -1,1 +1,5 @@
-"""Django's backend for MySQL and MariaDB, with connections that the threads of the web share."""
+"""Database support: transaction helpers, the lock order, and a pooling MySQL/MariaDB backend.
+
+Read `locks.py` before you write a transaction. This package is also a Django database `ENGINE`,
+whose entry point is `base.py`.
+"""

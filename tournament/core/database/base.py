@@ -1,4 +1,4 @@
-"""The backend itself, by the name under which Django looks for it."""
+"""MySQL and MariaDB backend with connection pooling. Django requires the module name `base`."""
 
 from __future__ import annotations
 
@@ -12,14 +12,16 @@ from tournament.core.database.pool import patiently
 
 
 class DatabaseWrapper(base.DatabaseWrapper):
-    """A thread's way to the server. Its connection is its own, or one of the process's `Pool`."""
+    """Django's MySQL wrapper, which borrows its connection from the process's pool if
+    there is one.
+    """
 
     _is_new = True
 
     def connect(self) -> None:
         super().connect()
         if request_scope.pool is not None:
-            self.close_at = time.monotonic()  # given back at the end of the request
+            self.close_at = time.monotonic()  # return it to the pool when the request ends
 
     def get_new_connection(self, conn_params: dict[str, Any]) -> Any:
         def connect() -> Any:
@@ -42,5 +44,5 @@ class DatabaseWrapper(base.DatabaseWrapper):
             super()._close()
         elif self.autocommit and not self.errors_occurred:
             request_scope.pool.give_back(self.connection)
-        else:  # nobody knows what is still going on in it
+        else:  # the connection is in an unknown state
             request_scope.pool.drop(self.connection)

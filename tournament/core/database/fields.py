@@ -1,4 +1,4 @@
-"""A column that says the same on every database."""
+"""A text field that compares values in the same way on every supported database."""
 
 from __future__ import annotations
 
@@ -8,10 +8,10 @@ from django.db import models
 
 
 class ExactField(models.CharField):
-    """Text that is equal only to itself, letter for letter.
+    """A CharField whose values are compared exactly, character by character.
 
-    SQLite compares all text like that. For MariaDB and MySQL "é" is "e" otherwise, and each emoji
-    is any other.
+    SQLite compares all text that way. The default collation of MariaDB and MySQL treats "é" as
+    equal to "e", and all emoji as equal to each other.
     """
 
     def db_parameters(self, connection: Any) -> Any:

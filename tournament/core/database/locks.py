@@ -1,11 +1,14 @@
-"""The one order in which transactions lock rows, so that two of them never wait for each other.
+"""The order in which transactions must lock rows to avoid deadlocks.
 
-A transaction locks rows where it asks for it (`select_for_update`), where it updates or deletes
-them, and, on databases that lock rows, where it adds a row that refers to them: an event locks its
-tournament, its job and its actor. Within a table rows are locked by ascending key. What a
-transaction has locked already it may lock again at any time.
+A transaction locks a row when it calls `select_for_update` on it, updates it or deletes it. On
+databases with row locks, inserting a row also locks the rows that it refers to. For example, a new
+audit event locks its tournament, job and actor.
 
-`tests/tournament/core/database/locking.py` watches every transaction of the site's tests.
+Within one table, rows are locked in ascending primary key order. A transaction may lock a row that
+it already holds again at any time.
+
+`tests/tournament/core/database/locking.py` checks every transaction in the site's tests against
+this order.
 """
 
 from __future__ import annotations
@@ -17,9 +20,9 @@ from django.db.models import QuerySet
 ORDER = (
     "tournaments.MasterSeat",
     "tournaments.QueueSweep",
-    # People and teams of a course change one at a time.
+    # The course lock serialises changes to a course's people and teams.
     "courses.Course",
-    # Hosts early: whoever decides about them holds them, so that they get nothing meanwhile.
+    # Hosts come early. A decision about a host locks it, so that it gets no work in the meantime.
     "volunteers.Host",
     "volunteers.Device",
     "volunteers.Volunteer",
@@ -29,7 +32,7 @@ ORDER = (
     "volunteers.WorkunitFile",
     "volunteers.Result",
     "volunteers.ProjectEvent",
-    # A decision about a host plays jobs again.
+    # A decision about a host can requeue jobs, so tournaments come after hosts.
     "tournaments.Tournament",
     "tournaments.Job",
     "tournaments.Failure",
@@ -45,7 +48,7 @@ ORDER = (
     "agents.Trial",
     "agents.Choice",
     "practice.Practice",
-    # People late: whatever somebody does refers to them.
+    # Users come late, because the records of almost every action refer to a user.
     "accounts.User",
     "accounts.Identity",
     "accounts.PasswordResetMail",
@@ -54,7 +57,7 @@ ORDER = (
     "agents.Invitation",
     "courses.InvitationMail",
     "accounts.Attempts",
-    # What a tournament comes to is kept at the end of every change of it.
+    # Totals are updated at the end of every change to a tournament.
     "standings.SiteTotals",
     "notices.NoticeMail",
     "notices.Notice",
@@ -63,7 +66,7 @@ ORDER = (
     "ratings.VersionRating",
     "ratings.TeamRating",
 )
-"""Models whose rows are locked, first to last."""
+"""Labels of the models whose rows get locked, in the required locking order."""
 
 GUARDED = {
     "courses.Enrolment": "courses.Course",
@@ -78,25 +81,30 @@ GUARDED = {
     "standings.TeamTotals": "standings.SiteTotals",
     "standings.TournamentTotals": "standings.SiteTotals",
 }
-"""Rows that only those lock who hold a row of another table: nobody else waits for them."""
+"""Maps a model to its guard: a row is locked only while a row of the guard model is held.
+
+No other transaction can be waiting for a guarded row, so these models need no place in `ORDER`.
+"""
 
 _MASTER = frozenset({"volunteers.Workunit", "volunteers.Result"})
 EXCEPTIONS = {
-    # The master of volunteers locks hosts late. Where that meets the order, the database ends one
-    # of the two transactions, and `transactions.atomically` runs it again.
+    # The master locks volunteers' hosts late. If that causes a deadlock, the database aborts one of
+    # the two transactions and `transactions.atomically` retries it.
     "volunteers.Host": _MASTER,
     "volunteers.Device": _MASTER,
     "volunteers.Volunteer": _MASTER,
-    # Several jobs may be put back one after the other. Who holds one of these waits for nothing.
+    # One transaction may requeue several jobs in turn. A transaction that holds one of these rows
+    # waits for no other lock.
     "tournaments.Fault": frozenset({"accounts.User", "standings.SiteTotals"}),
     "replays.Gif": frozenset({"accounts.User", "standings.SiteTotals"}),
     "tournaments.Match": frozenset({"accounts.User", "standings.SiteTotals"}),
-    # Totals refer to teams. Whoever has locked a team waits for none of these but its own people.
+    # Totals refer to teams. A transaction that has locked a team waits for none of these rows
+    # except the team's own members.
     "agents.Team": frozenset({"accounts.User", "standings.SiteTotals"}),
 }
-"""By model, after which others it may be locked all the same."""
+"""Exceptions to `ORDER`: maps a model to the later models that may be locked before it."""
 
 
 def hold(rows: QuerySet[Any]) -> None:
-    """Locks these rows until the end of the transaction."""
+    """Lock `rows` in primary key order until the end of the transaction."""
     list(rows.select_for_update().order_by("pk").values_list("pk"))

@@ -1,9 +1,8 @@
-"""Database connections that the threads of a process take in turns.
+"""A database connection pool shared by the threads of a web process.
 
-Most threads of the web wait for the network. So a connection belongs to a thread only while it
-works on a request, and there are as many as the server has room for, not as many as threads.
-
-How many connections a web process may hold, from what the database server allows.
+Web threads spend most of their time waiting for the network, so a thread holds a connection only
+while it works on a request. The pool size follows from the database server's connection limit, not
+from the number of threads.
 """
 
 from __future__ import annotations
@@ -19,40 +18,40 @@ from typing import Any
 from django.conf import settings
 
 PATIENCE = 20.0
-"""Seconds that somebody waits for a connection before the request fails."""
+"""Seconds to wait for a connection before the request fails."""
 IDLE = 60.0
-"""Seconds after which a connection that nobody needed is closed."""
+"""Seconds after which an unused connection is closed."""
 RETRY = 0.2
-# MySQL and MariaDB: too many connections, too many of this user (by two names).
+# MySQL and MariaDB error codes: too many connections in total, or for this user (two codes).
 _FULL = frozenset({1040, 1203, 1226})
 
 Connect = Callable[[], Any]
 
 
 class Pool:
-    """At most so many connections as `room` says of the server, which it is asked by each new one.
+    """A first-come, first-served pool of database connections.
 
-    Who comes first gets a connection first.
+    `get_capacity` is called with each new connection and returns the maximum size of the pool.
     """
 
     def __init__(self, room: Callable[[Any], int]) -> None:
         self._room = room
-        self._most = 1  # until the server was asked
+        self._most = 1  # until the first connection reports the real limit
         self._open = 0
         self._idle: deque[tuple[Any, float]] = deque()
         self._queue: deque[object] = deque()
         self._change = threading.Condition()
 
     def take(self, connect: Connect) -> tuple[Any, bool]:
-        """A connection that answers, and whether it is a new one.
+        """Return a working connection, and a flag that is True if the connection is new.
 
-        Waits up to PATIENCE seconds for one; then raises TimeoutError, or what `connect` raises.
+        Waits up to `ACQUIRE_TIMEOUT` seconds, then raises TimeoutError or the error from `connect`.
         """
-        until = time.monotonic() + PATIENCE
+        deadline = time.monotonic() + PATIENCE
         while True:
-            connection = self._next(until)
+            connection = self._next(deadline)
             if connection is None:
-                connection = self._new(connect, until)
+                connection = self._new(connect, deadline)
                 if connection is not None:
                     return connection, True
             elif _answers(connection):
@@ -61,7 +60,7 @@ class Pool:
                 self.drop(connection)
 
     def give_back(self, connection: Any) -> None:
-        """Takes a connection back that is outside any transaction."""
+        """Return a connection to the pool. The connection must not be in a transaction."""
         now = time.monotonic()
         with self._change:
             self._idle.append((connection, now))
@@ -76,17 +75,21 @@ class Pool:
             _close(each)
 
     def drop(self, connection: Any) -> None:
-        """Closes a connection that nobody should use again."""
+        """Close a borrowed connection that must not be reused, and free its slot in the pool."""
         _close(connection)
         self._leave()
 
-    def _next(self, until: float) -> Any:
-        """An idle connection; None if there is room for another one, which is then the caller's."""
-        me = object()
+    def _next(self, deadline: float) -> Any:
+        """Wait for an idle connection and return it, or reserve a slot for a new one and return
+        None.
+        """
+        ticket = object()
         with self._change:
-            self._queue.append(me)
+            self._queue.append(ticket)
             try:
-                free = self._change.wait_for(lambda: self._is_turn(me), until - time.monotonic())
+                free = self._change.wait_for(
+                    lambda: self._is_turn(ticket), deadline - time.monotonic()
+                )
                 if not free:
                     raise TimeoutError(
                         "timed out waiting for a database connection (this process is limited "
@@ -97,30 +100,30 @@ class Pool:
                 self._open += 1
                 return None
             finally:
-                self._queue.remove(me)
+                self._queue.remove(ticket)
                 self._change.notify_all()
 
-    def _is_turn(self, me: object) -> bool:
-        return self._queue[0] is me and bool(self._idle or self._open < self._most)
+    def _is_turn(self, ticket: object) -> bool:
+        return self._queue[0] is ticket and bool(self._idle or self._open < self._most)
 
-    def _new(self, connect: Connect, until: float) -> Any:
-        """A new connection; None if the server is full at the moment, and there is time left."""
+    def _new(self, connect: Connect, deadline: float) -> Any:
+        """Open a connection. Return None if the server is full and there is still time to retry."""
         try:
             connection = connect()
         except Exception as error:
             self._leave()
-            if not is_full(error) or time.monotonic() > until:
+            if not is_full(error) or time.monotonic() > deadline:
                 raise
-            with self._change:  # one of ours that comes back is as good
+            with self._change:  # a connection that is returned to the pool will do as well
                 self._change.wait_for(lambda: self._idle, RETRY)
             return None
         try:
-            most = max(1, self._room(connection))
+            capacity = max(1, self._room(connection))
         except BaseException:
             self.drop(connection)
             raise
         with self._change:
-            self._most = most
+            self._most = capacity
             self._change.notify_all()
         return connection
 
@@ -131,19 +134,19 @@ class Pool:
 
 
 def patiently(connect: Connect) -> Any:
-    """A connection of one's own; waits up to PATIENCE seconds while the server has no room."""
-    until = time.monotonic() + PATIENCE
+    """Open an unpooled connection, retrying for `ACQUIRE_TIMEOUT` seconds if the server is full."""
+    deadline = time.monotonic() + PATIENCE
     while True:
         try:
             return connect()
         except Exception as error:
-            if not is_full(error) or time.monotonic() > until:
+            if not is_full(error) or time.monotonic() > deadline:
                 raise
         time.sleep(RETRY)
 
 
 def is_full(error: Exception) -> bool:
-    """True if the server refused a connection because it has too many."""
+    """Return True if `error` means that the database server has too many connections."""
     return bool(error.args) and error.args[0] in _FULL
 
 
@@ -156,38 +159,47 @@ def _answers(connection: Any) -> bool:
 
 
 def _close(connection: Any) -> None:
-    with contextlib.suppress(Exception):  # it may be broken, which is why it is closed
+    with contextlib.suppress(Exception):  # the connection may already be broken
         connection.close()
 
 
 ALLOWED = "SELECT @@max_connections, @@max_user_connections"
 SETS_OF_PAGES = 2
-"""The old web processes and the new ones at a restart, or those of a second machine."""
+"""Allows for old and new web processes overlapping during a restart, or for a second machine."""
 LEAST = 4
-"""So many connections keep a process busy; with fewer its threads queue for them."""
-# The master with its threads, the sweeper, `doctor` and commands, an operator's own client.
+"""Connections needed to keep a web process busy. With fewer, its threads queue for connections."""
+# Connections reserved for the master and its threads, the sweeper, `doctor`, other commands and an
+# operator's own database client.
 OTHERS = 20
 
 
 @dataclass(frozen=True)
 class Room:
-    """What a server allows this site, and what follows for each web process."""
+    """The database server's connection limit for this site, and each web process's share of it."""
 
     allowed: int
 
     @classmethod
     def of(cls, most: int, most_of_user: int) -> Room:
-        """From the two variables in ALLOWED; the second is 0 where there is no such limit."""
+        """Build the limit from the server's `max_connections` and `max_user_connections` variables.
+
+        A per-user limit of 0 means unlimited.
+        """
         return cls(min(int(most), int(most_of_user) or int(most)))
 
     @property
     def each(self) -> int:
-        """Connections for each web process; 0 or less if the server has no room for it."""
-        for_pages = self.allowed - OTHERS - settings.WORKER_PROCESSES
-        return min(for_pages // (SETS_OF_PAGES * settings.WEB_PROCESSES), settings.WEB_THREADS)
+        """Connections available to each web process.
+
+        Zero or negative if the server's limit is too low.
+        """
+        for_web = self.allowed - OTHERS - settings.WORKER_PROCESSES
+        return min(for_web // (SETS_OF_PAGES * settings.WEB_PROCESSES), settings.WEB_THREADS)
 
     @property
     def needed(self) -> int:
-        """What the server should allow at least for these settings."""
-        least = min(LEAST, settings.WEB_THREADS)
-        return OTHERS + settings.WORKER_PROCESSES + SETS_OF_PAGES * settings.WEB_PROCESSES * least
+        """Minimum connection limit that the database server should have for the current
+        settings.
+        """
+        minimum = min(LEAST, settings.WEB_THREADS)
+        return OTHERS + settings.WORKER_PROCESSES + SETS_OF_PAGES * settings.WEB_PROCESSES * minimum

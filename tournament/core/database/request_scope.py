@@ -1,7 +1,7 @@
-"""Sharing a process's connections: `share` turns it on, for processes that serve pages.
+"""WSGI wrapper that lets the threads of a web process share pooled database connections.
 
-A thread has a connection from its first query until it begins to wait for the network: for more of
-a request, or for a client that takes the answer.
+A thread holds a connection from its first query until it starts waiting for the network, either to
+read more of the request body or to send the response.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ Application = Callable[[dict[str, Any], Any], Iterable[bytes]]
 
 
 def share(application: Application) -> Application:
-    """The WSGI application, its threads sharing connections where the database is a server."""
+    """Wrap a WSGI application so that its threads share a connection pool. SQLite needs no pool."""
     global pool
     if connections["default"].vendor != "mysql":
         return application
@@ -34,14 +34,14 @@ def share(application: Application) -> Application:
 
 
 def let_go() -> None:
-    """Gives this thread's connection to others, unless it is in a transaction."""
+    """Return this thread's database connection to the pool, unless it is in a transaction."""
     for connection in connections.all(initialized_only=True):
         if not connection.in_atomic_block:
             connection.close_if_unusable_or_obsolete()
 
 
 class _Body:
-    """The body of a request, for which a thread may have to wait."""
+    """A request body that releases the database connection before each read, which may block."""
 
     def __init__(self, body: Any) -> None:
         self._body = body
@@ -62,5 +62,5 @@ class _Body:
 
 def _room(connection: Any) -> int:
     connection.query(ALLOWED)
-    ((most, most_of_user),) = connection.store_result().fetch_row()
-    return Room.of(most, most_of_user).each
+    ((max_connections, max_user_connections),) = connection.store_result().fetch_row()
+    return Room.of(max_connections, max_user_connections).each

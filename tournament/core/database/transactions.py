@@ -1,7 +1,4 @@
-"""Transactions that the database may end because of a lock.
-
-Reading many rows as they are at one moment.
-"""
+"""Transaction helpers: retries after lock conflicts, and consistent read-only snapshots."""
 
 from __future__ import annotations
 
@@ -16,17 +13,18 @@ from django.db import OperationalError, connection, transaction
 T = TypeVar("T")
 
 ATTEMPTS = 5
-PAUSE = 0.05  # seconds at most before the second attempt; longer before the later ones
+PAUSE = 0.05  # maximum seconds before the first retry; later retries wait longer
 # MySQL and MariaDB: lock wait timeout, deadlock, row changed since it was read.
 _LOCK_CODES = frozenset({1205, 1213, 1020})
 
 
 def atomically(work: Callable[[], T]) -> T:
-    """Run `work` in one transaction, and again if the database ends it because of a lock.
+    """Run `work` in a transaction, and retry it after a deadlock or lock timeout.
 
-    Inside another transaction `work` is a part of it.
+    Inside another transaction, `work` joins that transaction and is not retried.
     """
-    # There the database may have ended all of it: only the whole can be run again.
+    # The database may have rolled back the outer transaction too, so only the outer one can be
+    # retried.
     attempts = 1 if connection.in_atomic_block else ATTEMPTS
     for attempt in range(1, attempts):
         try:
@@ -34,7 +32,7 @@ def atomically(work: Callable[[], T]) -> T:
         except OperationalError as error:
             if not _is_lock(error):
                 raise
-            time.sleep(random.uniform(0, PAUSE * attempt))  # noqa: S311 - no secret
+            time.sleep(random.uniform(0, PAUSE * attempt))  # noqa: S311 - not a secret
     return transaction.atomic(work)()
 
 
@@ -44,7 +42,7 @@ def _is_lock(error: Exception) -> bool:
 
 
 BEGIN = {
-    # Django's own transactions would keep everybody else from writing, see DATABASES.
+    # Django's own transactions would block all other writers (see DATABASES in the settings).
     "sqlite": ["BEGIN DEFERRED"],
     "mysql": [
         "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ",
@@ -55,9 +53,10 @@ BEGIN = {
 
 @contextmanager
 def snapshot() -> Iterator[None]:
-    """Whatever is read inside is of the same moment, and nobody waits for it. Write nothing.
+    """Make all queries in the block read one consistent snapshot, without blocking other users.
 
-    Inside a transaction it is a part of that.
+    Do not write inside the block. Inside an existing transaction, the block just joins that
+    transaction.
     """
     if connection.in_atomic_block:
         yield

@@ -1,1 +1,5 @@
-"""Files by their content, and sending them."""
+"""File storage and downloads.
+
+Start with `store.py`, the content-addressed store that holds submissions, replays and logs.
+`downloads.py` sends large files to browsers.
+"""

@@ -1,4 +1,4 @@
-"""Large files for people: however slow their lines are, most threads stay free for pages."""
+"""Large file downloads, with a concurrency limit so that slow clients cannot use up all threads."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ COME_BACK = 60  # seconds
 def download(
     request: HttpRequest, open_file: Callable[[], BinaryIO], *, name: str, kind: str
 ) -> HttpResponseBase:
-    """Sends the file that `open_file` returns, to be saved as `name`; or asks to come back later.
+    """Return the file from `open_file` as an attachment called `name`, or a 503 page if too busy.
 
-    It is opened, or made, only if it can be sent.
+    `kind` is the content type. `open_file` is called only if a download slot is free.
     """
     free = slots(DOWNLOADING)
     try:
@@ -42,9 +42,12 @@ def download(
 
 
 def file_of(fill: Callable[[BinaryIO], None]) -> BinaryIO:
-    """Written whole before anybody gets it: a slow line keeps neither the database nor a
-    transaction."""
-    file = tempfile.TemporaryFile(dir=settings.VAR)  # noqa: SIM115 - whoever gets it closes it
+    """Return a temporary file that `fill` has written from one consistent database snapshot.
+
+    The file is complete before the download starts, so a slow client holds neither a database
+    connection nor a transaction.
+    """
+    file = tempfile.TemporaryFile(dir=settings.VAR)  # noqa: SIM115 - the caller closes it
     try:
         with _one_at_a_time, snapshot():
             fill(file)
@@ -55,5 +58,5 @@ def file_of(fill: Callable[[BinaryIO], None]) -> BinaryIO:
     return file
 
 
-# The others would only make each other, and all pages, slower.
+# Building several files at once would only slow down each of them and every page.
 _one_at_a_time = threading.Lock()

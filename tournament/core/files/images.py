@@ -1,4 +1,4 @@
-"""The runtime images of this machine."""
+"""Access to the WebAssembly runtime images stored on this machine."""
 
 from __future__ import annotations
 
@@ -14,5 +14,5 @@ BRING_IMAGE = (
 
 
 def store() -> ImageStore:
-    """Where they are kept."""
+    """Return the store of runtime images in the IMAGES_DIR directory."""
     return ImageStore(settings.IMAGES)

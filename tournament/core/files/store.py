@@ -1,7 +1,7 @@
-"""The content-addressed file store: a name is the SHA-256 of its content and means it for ever.
+"""Content-addressed file store, in which each file is named by the SHA-256 digest of its content.
 
-Writers are safe against each other and against a kill at any point: a file appears whole or not
-at all. Everything in the store is readable by the site's own user only.
+Writes are atomic, so concurrent or killed writers never leave a partial file visible. Only the
+site's own system user can read the store.
 """
 
 from __future__ import annotations
@@ -18,16 +18,16 @@ from django.conf import settings
 from pymw_bridge.atomic_file import UNFINISHED, write_whole
 
 _SURELY_DEAD = 3600.0  # seconds; no write takes an hour
-_REST = 62  # digits of a name after those of its folder
+_REST = 62  # hex digits left after the two that name the folder
 _NAME = re.compile(r"[0-9a-f]{64}")
 
 
 class Missing(Exception):
-    """The store has no content of this name."""
+    """The store has no file with the requested digest."""
 
 
 def put(data: bytes) -> str:
-    """Keep `data`; return its SHA-256 in hex. Keeping the same content again changes nothing."""
+    """Store `data` and return its SHA-256 hex digest. Storing the same data again has no effect."""
     name = hashlib.sha256(data).hexdigest()
     target = _place(name)
     if not target.exists():
@@ -38,12 +38,12 @@ def put(data: bytes) -> str:
 
 
 def get(sha256: str) -> bytes:
-    """The content named `sha256`; raises Missing."""
+    """Return the content of the stored file with this digest. Raises Missing."""
     return path(sha256).read_bytes()
 
 
 def path(sha256: str) -> Path:
-    """Where the content named `sha256` lies, for reading only; raises Missing."""
+    """Return the path of the stored file with this digest, for reading only. Raises Missing."""
     target = _place(sha256)
     if not target.is_file():
         raise Missing(f"file {sha256} is missing from the store")
@@ -51,12 +51,12 @@ def path(sha256: str) -> Path:
 
 
 def has(sha256: str) -> bool:
-    """Whether the store has the content of this name; it has none without a name."""
+    """Return True if the store has a file with this digest. An empty digest returns False."""
     return bool(sha256) and _place(sha256).is_file()
 
 
 def names() -> set[str]:
-    """The names of all content, without looking at any file: quick also for very many."""
+    """Return the digests of all stored files. This only lists directories, so it is fast."""
     root = settings.VAR / "store"
     if not root.is_dir():
         return set()
@@ -76,7 +76,7 @@ def _place(name: str) -> Path:
 
 
 def _sweep(directory: Path) -> None:
-    """Remove what writers that were killed left unfinished long ago."""
+    """Delete old temporary files that killed writers left in `directory`."""
     for left in directory.glob(f"{UNFINISHED}*"):
         with contextlib.suppress(FileNotFoundError):
             if left.stat().st_mtime < time.time() - _SURELY_DEAD:

@@ -1,1 +1,5 @@
-"""What every request is held to: when it came, how many slow ones at a time."""
+"""HTTP infrastructure that views share.
+
+`arrival_time.py` decides whether a request met a deadline, `concurrency.py` limits slow transfers,
+and `csp.py` holds the Content Security Policy for running agents in the browser.
+"""

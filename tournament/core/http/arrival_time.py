@@ -1,7 +1,7 @@
-"""When a request arrived: what decides whether somebody was in time.
+"""The time at which a request arrived, which decides whether it met a deadline.
 
-On a busy server a request waits: in the system until it is taken, for a thread, for its body, for
-the database. None of that may make anybody late, so whatever has a deadline asks `arrived`.
+On a busy server, a request waits to be accepted, and then for a thread, its body and the database.
+These delays must not make a user late, so deadline checks call `arrival_time()`.
 """
 
 from __future__ import annotations
@@ -21,40 +21,48 @@ from django.http.response import HttpResponseBase
 from django.utils import timezone
 
 LONGEST = timedelta(minutes=10)
-"""A request that takes longer arrived so long ago at most: nobody holds a deadline open."""
+"""Maximum age credited to a request, so that a slow request cannot hold a deadline open."""
 
 _arrived: ContextVar[datetime | None] = ContextVar("arrived", default=None)
 
 
 def arrived() -> datetime:
-    """When the request arrived that is being answered; outside of requests, this moment."""
+    """Return the time when the current request arrived, but at most `MAX_REQUEST_AGE` ago.
+
+    Outside a request, return the current time.
+    """
     now = timezone.now()
     at = _arrived.get()
     return now if at is None else min(now, max(at, now - LONGEST))
 
 
 def began() -> datetime:
-    """Return when the current request began, even if that was more than `LONGEST` ago."""
+    """Return the time when the current request arrived, even if it exceeds `MAX_REQUEST_AGE`."""
     return _arrived.get() or timezone.now()
 
 
 class PunctualityMiddleware:
-    """Comes first: whatever else is done for a request takes its time."""
+    """Middleware that records a request's arrival time.
+
+    List it first, as other middleware takes time.
+    """
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
         self._get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
         connection = request.META.get("gunicorn.socket")
-        came = _arrived.get() or timezone.now() - _age(connection)
-        with _as_of(came - _at_the_proxy(request)):
+        received_at = _arrived.get() or timezone.now() - _age(connection)
+        with _as_of(received_at - _at_the_proxy(request)):
             return self._get_response(request)
 
 
 @contextmanager
 def taken(connection: socket.socket) -> Iterator[None]:
-    """For a server's thread that is about to read a request: what lies there already arrived when
-    it came, not now."""
+    """Record the arrival time of request data that is already waiting on `connection`.
+
+    A server thread enters this context just before it reads the request.
+    """
     with _as_of(timezone.now() - _age(connection) if _has_data(connection) else None):
         yield
 
@@ -69,9 +77,9 @@ def _as_of(at: datetime | None) -> Iterator[None]:
 
 
 def _at_the_proxy(request: HttpRequest) -> timedelta:
-    """For how long a proxy of ours had the request, which it passes on when it has all of it."""
-    told = request.META.get("HTTP_X_REQUEST_TIME", "") if settings.PROXY_REQUEST_TIME else ""
-    return timedelta(seconds=float(told) if _SECONDS.fullmatch(told) else 0)
+    """Return the time that our reverse proxy spent receiving the request before forwarding it."""
+    header = request.META.get("HTTP_X_REQUEST_TIME", "") if settings.PROXY_REQUEST_TIME else ""
+    return timedelta(seconds=float(header) if _SECONDS.fullmatch(header) else 0)
 
 
 _SECONDS = re.compile(r"[0-9]{1,6}(\.[0-9]{1,6})?")
@@ -80,21 +88,21 @@ _SECONDS = re.compile(r"[0-9]{1,6}(\.[0-9]{1,6})?")
 def _has_data(connection: socket.socket) -> bool:
     try:
         return bool(connection.recv(1, socket.MSG_PEEK | socket.MSG_DONTWAIT))
-    except (OSError, ValueError):  # nothing yet; encrypted by the server itself
+    except (OSError, ValueError):  # no data yet, or the server itself handles TLS
         return False
 
 
 _LAST_DATA = 52
-"""Where Linux has, in its `tcp_info`, the milliseconds since data came last."""
+"""Byte offset of `tcpi_last_data_recv` (in milliseconds) in Linux's `tcp_info` struct."""
 
 
 def _age(connection: Any) -> timedelta:
-    """How long ago the latest data of a connection came: its request began then, or earlier.
+    """Return the time since `connection` last received data, or zero if that is unknown.
 
-    Nothing where the system does not tell.
+    The current request is at least this old.
     """
     try:
-        told = connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _LAST_DATA + 4)
-        return timedelta(milliseconds=struct.unpack_from("=I", told, _LAST_DATA)[0])
-    except (AttributeError, OSError, struct.error):  # another server, no TCP, another system
+        tcp_info = connection.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _LAST_DATA + 4)
+        return timedelta(milliseconds=struct.unpack_from("=I", tcp_info, _LAST_DATA)[0])
+    except (AttributeError, OSError, struct.error):  # not gunicorn, not TCP or not Linux
         return timedelta()

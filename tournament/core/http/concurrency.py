@@ -1,7 +1,7 @@
-"""How many slow things may happen at a time, so that they never take all threads of the server.
+"""Limits on concurrent slow transfers, so that they never occupy all of the server's threads.
 
-A client that sends its body one byte a second, or reads a file like that, holds a thread. Clients
-that find no slot are told to come back, which BOINC's do by themselves.
+A client that uploads or downloads one byte per second holds a thread the whole time. A client that
+gets no slot is asked to retry later, which BOINC clients do automatically.
 """
 
 from __future__ import annotations
@@ -14,26 +14,26 @@ from typing import Any, BinaryIO
 from django.conf import settings
 from django.http import HttpRequest
 
-# BOINC clients that send and take; people who download.
+# Kinds of transfer: BOINC uploads, BOINC downloads, and downloads by users.
 SENDING, TAKING, DOWNLOADING = "sending", "taking", "downloading"
-# Of all threads; the rest is for pages and for requests that are short.
+# Fraction of all threads that each kind may use. The rest is kept for pages and short requests.
 SHARES = {SENDING: 0.5, TAKING: 0.25, DOWNLOADING: 0.125}
 
-SILENCE = 10.0  # seconds in which a client must send or take something
+SILENCE = 10.0  # seconds within which a client must send or receive some data
 
 
 class Crowded(Exception):
-    """All slots are taken: answer that the client should come back."""
+    """All slots are in use, so the response should ask the client to retry later."""
 
 
 class Slots:
-    """Counts what goes on; `most` at a time."""
+    """A non-blocking semaphore that allows at most `limit` concurrent transfers."""
 
     def __init__(self, most: int) -> None:
         self._free = threading.BoundedSemaphore(most)
 
     def take(self) -> None:
-        """Takes a slot, which `give_back` must return. Raises Crowded."""
+        """Take a slot, or raise TooBusy. The caller must free the slot with `release`."""
         if not self._free.acquire(blocking=False):
             raise Crowded
 
@@ -42,7 +42,7 @@ class Slots:
 
     @contextmanager
     def one(self) -> Iterator[None]:
-        """Holds a slot. Raises Crowded."""
+        """Hold a slot for the duration of the block, or raise TooBusy."""
         self.take()
         try:
             yield
@@ -51,9 +51,11 @@ class Slots:
 
 
 class Held:
-    """A file that gives its slot back when it is closed, which every server does at the end."""
+    """A file wrapper that releases its slot when closed. Every WSGI server closes it
+    after sending.
+    """
 
-    name = ""  # where it lies is nobody's business: a response would tell
+    name = ""  # hides the file's path, which FileResponse would otherwise reveal
 
     def __init__(self, file: BinaryIO, slots: Slots) -> None:
         self._file = file
@@ -69,9 +71,9 @@ class Held:
 
 
 def limit_silence(request: HttpRequest) -> None:
-    """Lets reading and writing end with an OSError where a client keeps a connection waiting.
+    """Set a socket timeout, so that reads and writes raise OSError if the client stalls.
 
-    Gunicorn reads bodies from a socket without a limit of time, and sets it anew for every request.
+    Gunicorn reads request bodies without a timeout, and resets the timeout for every request.
     """
     socket = request.META.get("gunicorn.socket")
     if socket is not None:
@@ -84,7 +86,7 @@ _lock = threading.Lock()
 
 
 def slots(kind: str) -> Slots:
-    """The slots of this process for one of SHARES."""
+    """Return this process's slots for one kind of transfer. `kind` is a key of `THREAD_SHARES`."""
     with _lock:
         if kind not in _slots:
             _slots[kind] = Slots(max(1, int(settings.WEB_THREADS * SHARES[kind])))

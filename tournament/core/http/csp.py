@@ -1,4 +1,7 @@
-"""The Content-Security-Policy where `static/js/host/` runs: of its pages, and of its Workers."""
+"""Content Security Policy for the pages and Web Workers that run agents in the browser.
+
+The browser's sandbox runtime, `static/js/host/`, needs permission to compile WebAssembly.
+"""
 
 from __future__ import annotations
 
@@ -9,14 +12,15 @@ from wsgiref.headers import Headers
 from csp.constants import NONCE, SELF, WASM_UNSAFE_EVAL
 from csp.decorators import csp_update
 
-# Pages only pass compiled modules on, but Firefox lets none in without this.
+# Pages only pass compiled modules on to Workers, but Firefox will not let a page receive one
+# without this permission.
 SCRIPTS = [SELF, WASM_UNSAFE_EVAL]
 _COMPILES = f"default-src 'none'; script-src {' '.join(SCRIPTS)}"
 OF_WORKERS = {
     "/static/js/host/loader.js": f"{_COMPILES}; connect-src {SELF}",
     "/static/js/host/worker.js": _COMPILES,
 }
-"""A Worker has the policy of its own file."""
+"""Policy for each Web Worker script, by URL. A Worker uses the policy sent with its own script."""
 
 Decorator = Callable[[Callable[..., Any]], Callable[..., Any]]
 with_sandbox: Decorator = csp_update({"script-src": SCRIPTS})
@@ -24,6 +28,6 @@ with_editor: Decorator = csp_update({"script-src": SCRIPTS, "style-src": [SELF, 
 
 
 def add_policy(headers: Headers, path: str, url: str) -> None:
-    """WhiteNoise calls it for each static file."""
+    """Add the policy header to Web Worker scripts. WhiteNoise calls this for every static file."""
     if url in OF_WORKERS:
         headers["Content-Security-Policy"] = OF_WORKERS[url]

@@ -1,3 +1,5 @@
+"""Models for user accounts, single sign-on identities, password resets and rate limits."""
+
 from __future__ import annotations
 
 import secrets
@@ -15,7 +17,7 @@ _NOWHERE = "@nobody.invalid"
 
 
 def no_address() -> str:
-    """What stands in `User.email`, which is unique, for somebody who has none."""
+    """Return a unique placeholder for `User.email`, for a user who has no email address."""
     return secrets.token_hex(12) + _NOWHERE
 
 
@@ -25,7 +27,7 @@ class Role(models.TextChoices):
 
 
 class Users(UserManager["User"]):
-    """Finds people by user name in any spelling of it."""
+    """User manager that ignores case and surrounding spaces when it looks up a username."""
 
     def get_by_natural_key(self, username: str | None) -> User:
         return self.get(username=(username or "").strip().lower())
@@ -36,7 +38,11 @@ class Users(UserManager["User"]):
 
 
 class User(AbstractUser):
-    """A person with an account. Rights come from courses; `role` says whether they teach any."""
+    """A user account.
+
+    Permissions come from course enrolments. `role` only records whether the user teaches any
+    course.
+    """
 
     username = models.CharField(
         max_length=MAX_USERNAME,
@@ -49,10 +55,10 @@ class User(AbstractUser):
         error_messages={"unique": "An account with this email address already exists."},
     )
     role = models.CharField(max_length=10, choices=Role, default=Role.STUDENT)
-    # Signed up with the code that instructors give out.
+    # True if the user signed up with the invite code that instructors hand out.
     invited = models.BooleanField(default=False, editable=False)
     is_demo = models.BooleanField(default=False, editable=False)
-    # Stands for somebody of a roster until they come; nobody signs in with it.
+    # A placeholder represents a person on a roster until they register. Nobody can sign in as one.
     is_placeholder = models.BooleanField(default=False, db_default=False, editable=False)
     shown_name = models.CharField(max_length=MAX_SHOWN_NAME, blank=True, default="", db_default="")
     shown_key: models.CharField[str | None, str | None] = ExactField(
@@ -67,7 +73,7 @@ class User(AbstractUser):
         ordering = ["username"]
 
     def __str__(self) -> str:
-        """The name that others see."""
+        """Return the name that is shown to other users."""
         return self.shown_name or self.username
 
     def clean(self) -> None:
@@ -82,12 +88,14 @@ class User(AbstractUser):
 
     @property
     def address(self) -> str:
-        """Where mail reaches them; empty if nowhere."""
+        """The user's email address, or "" if the user has none."""
         return "" if self.email.endswith(_NOWHERE) else self.email
 
 
 class Identity(models.Model):
-    """As whom a university knows somebody: by provider and identifier, letter for letter."""
+    """A user's single sign-on identity. The provider and the identifier are both
+    matched exactly.
+    """
 
     user = models.ForeignKey(User, on_delete=models.CASCADE, related_name="identities")
     provider = ExactField(max_length=255)
@@ -112,7 +120,10 @@ class PasswordResetMail(Mail):
 
 
 class Attempts(models.Model):
-    """How often something was tried from one place since a time; `key` is a hash."""
+    """A rate-limit counter: the number of attempts since a point in time.
+
+    `key` is a hash of the action and of who attempted it, such as a client address.
+    """
 
     key = models.CharField(max_length=64, unique=True)
     count = models.PositiveIntegerField(default=0)

@@ -1,9 +1,8 @@
-"""One written form for every name, so that two names that look the same are the same.
+"""Validation and normalisation of names, so that names that look the same compare as equal.
 
-Characters that nobody sees: which of them belong to the letters and pictures around them.
-
-Persian and Indic words are spelled with joiners, many emoji are several that are joined, and a
-selector chooses among the forms of a character.
+Invisible characters are rejected unless they affect the characters around them. Persian and Indic
+words are spelled with joiners, many emoji are joined sequences, and a variation selector chooses
+between the forms of a character.
 """
 
 from __future__ import annotations
@@ -20,7 +19,9 @@ UNSEEN = re.compile(
     "\u2800\u3164\ufe00-\ufe0f\ufeff\uffa0\ufff0-\ufff8"
     "\U0001bca0-\U0001bca3\U0001d173-\U0001d17a\U000e0000-\U000e001f\U000e0080-\U000e0fff]"
 )
-"""What Unicode has drawn as nothing, but for the tags of flags; and Braille without a dot."""
+"""Unicode's invisible characters, except for the tags in flag emoji, plus the blank
+Braille cell.
+"""
 _SELECTOR = re.compile("[\u180b-\u180d\u180f\ufe00-\ufe0f\U000e0100-\U000e01ef]")
 _JOINERS = "\u200c\u200d"
 _KEYCAP = "\u20e3"
@@ -34,18 +35,18 @@ _VIRAMA = 9
 
 
 def without_stray_selectors(text: str) -> str:
-    """The text without selectors that have nothing to choose: it looks the same."""
+    """Remove variation selectors that have no effect on how `text` looks."""
     return _SELECTOR.sub(lambda found: found[0] if _selects(text, found.start()) else "", text)
 
 
 def all_seen(text: str) -> bool:
-    """Whether each character is seen, or belongs to one that is."""
+    """Return True if every character is visible or modifies a visible character."""
     text = _FLAG.sub("\U0001f3f4", text)
     return all(_is_seen(text, at) for at in range(len(text)))
 
 
 def is_picture(character: str) -> bool:
-    """Whether it is an emoji or another symbol, also one that is newer than this Python."""
+    """Return True for an emoji or other symbol, including emoji too new for this Python version."""
     if "\U0001f000" <= character <= "\U0001faff" or character == "\u2194":
         return True
     return unicodedata.category(character) == "So" and not UNSEEN.match(character)
@@ -70,7 +71,9 @@ def _is_seen(text: str, at: int) -> bool:
 
 
 def _joins(before: str, after: str) -> bool:
-    """Whether a joiner has something to do between what stands before and the next character."""
+    """Return True if a zero-width joiner or non-joiner has an effect between `before`
+    and `after`.
+    """
     last = _SELECTOR.sub("", before[-2:])[-1:]
     if not last:
         return False
@@ -82,7 +85,7 @@ def _joins(before: str, after: str) -> bool:
 
 
 def _script(character: str) -> str:
-    """The first word of a letter's or mark's name."""
+    """Return the script of a letter or mark (the first word of its Unicode name), or else ""."""
     if not character or unicodedata.category(character)[0] not in "LM":
         return ""
     return unicodedata.name(character, "").partition(" ")[0]
@@ -93,7 +96,10 @@ MAX_USERNAME = 30
 
 
 def clean_username(text: str) -> str:
-    """NFKC, lower case, 1 to 30 of a-z 0-9 . _ -; raises ValidationError with what to change."""
+    """Normalise a username to lower-case NFKC, and raise ValidationError if it is invalid.
+
+    A valid username has 1 to 30 characters from a-z, 0-9, ".", "_" and "-".
+    """
     name = unicodedata.normalize("NFKC", text).strip().lower()
     if not USERNAME.fullmatch(name):
         raise ValidationError(
@@ -105,15 +111,15 @@ def clean_username(text: str) -> str:
 
 
 def clean_email(text: str) -> str:
-    """The one form an address is stored and compared in."""
+    """Normalise an email address for storage and comparison."""
     return unicodedata.normalize("NFKC", text).strip().lower()
 
 
 def clean_title(text: str, *, longest: int) -> str:
-    """A name for people to read: NFKC, single spaces, with a letter, digit or emoji in it.
+    """Normalise a display name to NFKC with single spaces, and raise ValidationError if invalid.
 
-    Of invisible characters it has only those that belong to its letters and emoji. Raises
-    ValidationError with what to change.
+    The name must contain a letter, digit or emoji. Invisible characters are allowed only as part of
+    a word or an emoji.
     """
     plain = without_stray_selectors(unicodedata.normalize("NFKC", text))
     name = " ".join(unicodedata.normalize("NFKC", plain).split())
@@ -129,12 +135,15 @@ def clean_title(text: str, *, longest: int) -> str:
 
 
 def same_name_key(name: str) -> str:
-    """Names with the same key count as the same name, whatever is not seen in them."""
+    """Return a key for detecting duplicate names. The key ignores case and invisible characters."""
     return unicodedata.normalize("NFKC", UNSEEN.sub("", name)).casefold()
 
 
 def free_slug(name: str, taken: set[str], otherwise: str, longest: int = 50) -> str:
-    """The name as a part of an address that is not among `taken`, to which it is added."""
+    """Return a URL slug for `name` that is not in `taken`, and add the slug to `taken`.
+
+    `fallback` is used if `name` has no characters that are valid in a slug.
+    """
     stem = slugify(name)[:longest] or otherwise
     slugs = (f"{stem}-{number}" if number > 1 else stem for number in count(1))
     taken.add(slug := next(one for one in slugs if one not in taken))

@@ -1,4 +1,4 @@
-"""For migrations: the keys of names that are there already, after their rule has changed."""
+"""Migration helper that recomputes stored `name_key` values after a change to `same_name_key`."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ from .names import same_name_key
 
 
 def renew_keys(app: str, model: str) -> Callable[[Any, object], None]:
-    """What gives each row the key that its name has now; one whose key is taken keeps the old."""
+    """Return a `RunPython` function that recomputes `name_key` for every row of a model.
+
+    A row keeps its old key if the new key is already taken.
+    """
 
     def renew(apps: Any, schema_editor: object) -> None:
         rows = apps.get_model(app, model).objects

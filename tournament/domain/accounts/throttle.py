@@ -1,6 +1,7 @@
-"""Slows down guessing: after too many tries of one kind, wait.
+"""Rate limits for sign-in, sign-up and password reset attempts.
 
-Counters are rows, so they hold for all web processes together. Who is counted is stored as a hash.
+The counters are database rows, so all web processes share them. Usernames and addresses are stored
+only as hashes.
 """
 
 from __future__ import annotations
@@ -18,12 +19,12 @@ from django.utils import timezone
 
 from .models import Attempts
 
-_SKEW = timedelta(minutes=1)  # a count that began further ahead is over: the clock was set back
+_SKEW = timedelta(minutes=1)  # a counter that starts later than this means the clock was set back
 
 
 @dataclass(frozen=True)
 class Limit:
-    """At most `tries` of `kind` by one subject in a window of `window`."""
+    """A rate limit: at most `tries` attempts of this `kind` per subject within `window`."""
 
     kind: str
     tries: int
@@ -42,25 +43,27 @@ SIGN_UP_PLACE = Limit("sign-up from a place", 200, timedelta(hours=1))
 
 
 def place(request: HttpRequest) -> str:
-    """The address a request comes from; behind our own proxy the one that the proxy saw.
+    """Return the client's IP address, as seen by our reverse proxy if there is one.
 
-    Of IPv6 it is the network: everybody has as many addresses there as they like.
+    For IPv6, return the /64 network, because a client can use any number of addresses within it.
     """
-    seen = request.META.get("HTTP_X_FORWARDED_FOR", "")
-    if not settings.SECURE_PROXY_SSL_HEADER or not seen:
-        seen = request.META.get("REMOTE_ADDR", "")
-    address = seen.rpartition(",")[2].strip()
+    header = request.META.get("HTTP_X_FORWARDED_FOR", "")
+    if not settings.SECURE_PROXY_SSL_HEADER or not header:
+        header = request.META.get("REMOTE_ADDR", "")
+    address = header.rpartition(",")[2].strip()
     with suppress(ValueError):
-        six = IPv6Address(address)
-        if six.ipv4_mapped:  # a server that listens to both has such ones
-            return str(six.ipv4_mapped)
-        if not six.is_loopback:
-            return str(IPv6Network((six, 64), strict=False))
+        ipv6 = IPv6Address(address)
+        if ipv6.ipv4_mapped:  # a dual-stack server sees IPv4 clients in this form
+            return str(ipv6.ipv4_mapped)
+        if not ipv6.is_loopback:
+            return str(IPv6Network((ipv6, 64), strict=False))
     return address
 
 
 def wait(*tried: tuple[Limit, str]) -> timedelta | None:
-    """How long the first exhausted (limit, subject) still holds; None if none is exhausted."""
+    """Return the time left on the first exhausted (limit, subject) pair, or None if
+    there is none.
+    """
     now = timezone.now()
     limits = {limit.key(subject): limit for limit, subject in tried}
     for row in Attempts.objects.filter(key__in=limits):
@@ -75,7 +78,7 @@ def wait(*tried: tuple[Limit, str]) -> timedelta | None:
 
 @transaction.atomic
 def count(*tried: tuple[Limit, str]) -> None:
-    """Notes one more try for each (limit, subject); old counters begin anew."""
+    """Count one attempt against each (limit, subject) pair. Expired counters restart from zero."""
     now = timezone.now()
     for limit, subject in tried:
         row, _ = Attempts.objects.select_for_update().get_or_create(
@@ -88,7 +91,7 @@ def count(*tried: tuple[Limit, str]) -> None:
 
 
 def forget(*tried: tuple[Limit, str]) -> None:
-    """Drops counters after a success, and with them all that are older than a day."""
+    """Delete the given counters after a success, along with all counters older than a day."""
     keys = [limit.key(subject) for limit, subject in tried]
     Attempts.objects.filter(key__in=keys).delete()
     Attempts.objects.filter(since__lt=timezone.now() - timedelta(days=1)).delete()

@@ -1,6 +1,7 @@
-"""Which version of a team plays: the newest, unless the team chose another one since its upload.
+"""Queries for a team's active submission, which is the version that plays in tournaments.
 
-Whoever asks says which versions may play, and until when choices count.
+The newest version is active, unless the team chose another version after that upload. Callers
+specify which versions are eligible, and the time up to which choices count.
 """
 
 from __future__ import annotations
@@ -22,20 +23,20 @@ if TYPE_CHECKING:
 
     AgentInTurn = WithAnnotations[Agent, _Turn]
 
-# Added to a version's number, which stays below.
+# Priority bonuses that are added to a version number. Version numbers are always smaller.
 _CHOSEN, _UPLOADED_SINCE = 10**10, 2 * 10**10
 
 
 def by_turn(agents: QuerySet[Agent], until: datetime | None = None) -> QuerySet[AgentInTurn]:
-    """The versions in the order in which their teams want them to play, the first one first.
+    """Order `agents` by their priority for playing, highest first.
 
-    Each has its `turn`, a number that is larger the sooner it comes, and `chosen`, the key of the
-    version that its team chose last.
+    Each row is annotated with `turn`, its priority, and `chosen`, the primary key of the version
+    that its team chose last. Choices made after `until` are ignored.
     """
     choices = Choice.objects.filter(team=OuterRef("team")).order_by("-pk")
     if until is not None:
         choices = choices.filter(chosen_at__lte=until)
-    ahead = Case(
+    bonus = Case(
         When(uploaded_at__gt=F("chosen_at"), then=_UPLOADED_SINCE),
         When(pk=F("chosen"), then=_CHOSEN),
         default=0,
@@ -45,13 +46,15 @@ def by_turn(agents: QuerySet[Agent], until: datetime | None = None) -> QuerySet[
         chosen=Subquery(choices.values("agent")[:1]),
         chosen_at=Subquery(choices.values("chosen_at")[:1]),
     )
-    return with_choice.annotate(turn=F("version") + ahead).order_by("-turn")
+    return with_choice.annotate(turn=F("version") + bonus).order_by("-turn")
 
 
 def playing(
     teams: QuerySet[Team], agents: QuerySet[Agent], until: datetime | None = None
 ) -> QuerySet[AgentInTurn]:
-    """Of each team the one of `agents` that plays, with its `turn`."""
+    """Return each team's active submission among `agents`, annotated with its priority
+    as `turn`.
+    """
     first = by_turn(agents.filter(team=OuterRef("pk")), until).values("pk")[:1]
     found = teams.order_by().annotate(first=Subquery(first)).values("first")
     return by_turn(Agent.objects.filter(pk__in=found).select_related("team"), until)

@@ -1,3 +1,5 @@
+"""Models for teams, their members and invitations, and their submissions and checks."""
+
 from __future__ import annotations
 
 from datetime import timedelta
@@ -24,7 +26,7 @@ LINK_SALT = "tournament.agents.invitation"
 
 
 class Team(models.Model):
-    """Students who hand in together. A team is never deleted: its results stay."""
+    """A group of students who submit code together. Teams are never deleted, so results persist."""
 
     course = models.ForeignKey(
         Course, on_delete=models.PROTECT, default=FIRST, related_name="teams"
@@ -32,9 +34,10 @@ class Team(models.Model):
     name = models.CharField(max_length=MAX_TEAM_NAME)
     name_key = ExactField(max_length=160, editable=False)
     slug = models.SlugField(max_length=60, unique=True)
-    # The key of its name before it was first renamed, which rosters go on using.
+    # The `name_key` from before the team's first rename. Roster imports still match against it.
     former_key = ExactField(max_length=160, blank=True, default="", editable=False)
-    # An agent of the course: it has no members and no place. Only such a one is ever retired.
+    # A baseline is an opponent provided by the course. It has no members and no rank. Only
+    # baselines can be retired.
     is_baseline = models.BooleanField(default=False)
     retired = models.BooleanField(default=False)
     allows_practice = models.BooleanField(default=False, db_default=False)
@@ -61,11 +64,11 @@ class Team(models.Model):
 
 
 PLAYS = models.Q(memberships__isnull=False) | models.Q(is_baseline=True, retired=False)
-"""The teams that enter a tournament for all; others only where an instructor chooses them."""
+"""Filter for teams that enter a tournament open to all. An instructor must pick any other team."""
 
 
 class Membership(models.Model):
-    """One person in one team; at most one in each course. The lead may remove others."""
+    """A user's membership of a team, at most one per course. The team lead may remove members."""
 
     course = models.ForeignKey(Course, on_delete=models.PROTECT, default=FIRST, related_name="+")
     team = models.ForeignKey(Team, on_delete=models.PROTECT, related_name="memberships")
@@ -88,7 +91,7 @@ class Membership(models.Model):
 
 
 class Invitation(models.Model):
-    """An invitation into a team, for a known person or for whoever has the link."""
+    """An invitation to join a team, either for a specific user or for anyone who has the link."""
 
     team = models.ForeignKey(Team, on_delete=models.CASCADE, related_name="invitations")
     invitee = models.ForeignKey(
@@ -125,13 +128,17 @@ class Invitation(models.Model):
 
     @property
     def link(self) -> str:
-        """The address that accepts the invitation, for whoever has it; always the same one."""
+        """The URL for accepting the invitation. It never changes, and it works as a
+        bearer token.
+        """
         token = signing.Signer(salt=LINK_SALT).sign(str(self.pk))
         return settings.SITE_URL + reverse("agents:invitation", args=[token])
 
     @staticmethod
     def of_link(token: str) -> int | None:
-        """The key of the invitation that a link means; None if the link is not one of ours."""
+        """Return the invitation's primary key from a link token, or None if the signature is
+        invalid.
+        """
         try:
             return int(signing.Signer(salt=LINK_SALT).unsign(token))
         except signing.BadSignature:
@@ -150,7 +157,10 @@ class TeamInvitationMail(Mail):
 
 
 class Agent(models.Model):
-    """An upload: one version of a team's agent, kept for ever under its SHA-256 in the store."""
+    """A submission: one uploaded version of a team's code.
+
+    The archive is kept permanently in the file store under its SHA-256 digest.
+    """
 
     team = models.ForeignKey(Team, on_delete=models.PROTECT, related_name="agents")
     version = models.PositiveIntegerField()
@@ -162,9 +172,9 @@ class Agent(models.Model):
         settings.AUTH_USER_MODEL, on_delete=models.SET_NULL, null=True, related_name="+"
     )
     uploaded_at = models.DateTimeField(default=timezone.now)
-    # It needs a module that the sandbox lacks, and so can play in native tournaments only.
+    # The code needs a module that the sandbox lacks, so it can play only in native tournaments.
     native_only = models.BooleanField(default=False)
-    # An instructor has given its source to everybody.
+    # An instructor has made the source code public.
     published = models.BooleanField(default=False, db_default=False, db_index=True)
     consent_at = models.DateTimeField()
 
@@ -186,9 +196,9 @@ class Agent(models.Model):
 
 
 class Choice(models.Model):
-    """A team chose which of its versions plays; without one, that the newest does again.
+    """A team's choice of its active submission. If `agent` is None, the newest version is active.
 
-    What is uploaded later plays as soon as it is ready (see `turns`).
+    A later upload becomes active as soon as it passes its check (see `active_version`).
     """
 
     team = models.ForeignKey(Team, on_delete=models.PROTECT, related_name="choices")
@@ -206,7 +216,7 @@ class Choice(models.Model):
 
 
 class Check(Work):
-    """The check of one agent as background work; its report grows while it runs."""
+    """The background task that checks a submission. `report` is updated while the check runs."""
 
     agent = models.OneToOneField(Agent, on_delete=models.CASCADE, related_name="check_row")
     report = models.JSONField(default=dict)
@@ -217,10 +227,12 @@ class Check(Work):
 
 
 class Trial(Work):
-    """The whole matches of a version that is ready, played when nothing else waits."""
+    """Full-length trial matches for a submission that passed its check, run when
+    workers are idle.
+    """
 
     agent = models.OneToOneField(Agent, on_delete=models.CASCADE, related_name="trial")
-    report = models.JSONField(default=dict)  # the document of `pacman_engine.trial`
+    report = models.JSONField(default=dict)  # in the format of `pacman_engine.trial`
 
     def __str__(self) -> str:
         return f"trial matches of {self.agent}"

@@ -1,4 +1,4 @@
-"""Reading the people of a course; each function has a fixed number of queries."""
+"""Queries about the people enrolled in a course. Each function runs a fixed number of queries."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ FILTERS = {
     "left": ("Left the course", Q(has_left=True)),
 }
 COUNTED = Q(user__is_active=True) | Q(user__is_placeholder=True)
-"""Not those whose accounts are closed."""
+"""Filter that excludes enrolments whose account has been closed."""
 _SEARCHED = (
     *("first_name", "last_name", "email", "login", "number"),
     *(f"user__{name}" for name in ("username", "shown_name", "email", "first_name", "last_name")),
@@ -25,7 +25,11 @@ _SEARCHED = (
 
 
 def people(course: AnyCourse, show: str = "", words: str = "") -> QuerySet[Enrolment]:
-    """Staff first, each with `team_name` and `team_slug`; `show` is a key of FILTERS."""
+    """Return a course's enrolments, staff first, annotated with `team_name` and `team_slug`.
+
+    `show` is a key of `FILTERS`. `search` is matched against names, email addresses, logins and
+    student numbers.
+    """
     own = Membership.objects.filter(course=course, user=OuterRef("user"))
     found = Enrolment.objects.filter(course=course).annotate(
         team_name=Subquery(own.values("team__name")), team_slug=Subquery(own.values("team__slug"))
@@ -38,13 +42,16 @@ def people(course: AnyCourse, show: str = "", words: str = "") -> QuerySet[Enrol
 
 
 def open_places() -> QuerySet[Enrolment]:
-    """The people of all rosters who can still come."""
+    """Return the roster entries in all active courses that no registered user has claimed yet."""
     waiting = Enrolment.objects.filter(FILTERS["absent"][1], course__archived_at=None)
     return waiting.select_related("course", "user")
 
 
 def places_for(user: User) -> QuerySet[Enrolment]:
-    """Those with the address of this account, which proves nothing: anybody can type one."""
+    """Return the unclaimed roster entries that have the same email address as `user`.
+
+    A match is no proof of identity, because anyone can sign up with any address.
+    """
     return open_places().filter(email=user.email)
 
 
@@ -53,7 +60,7 @@ def team_of(person: Enrolment) -> Team | None:
 
 
 def invitation_words(person: Enrolment) -> str:
-    """Who invites, into which course and team."""
+    """Return the invitation message for a roster entry, naming the inviter, course and team."""
     by, team = person.invited_by, team_of(person)
     who = f"{by.get_full_name() or by} invited you" if by and by.is_active else "You are invited"
     staff = "" if person.role == CourseRole.STUDENT else f" as {role_with_article(person.role)}"

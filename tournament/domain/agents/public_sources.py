@@ -1,4 +1,4 @@
-"""What a browser needs to play: images, and the teams whose sources everybody may have."""
+"""Public files for playing matches in the browser: runtime images and publicly available teams."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ from tournament.domain.courses.models import FIRST, AnyCourse
 
 
 def images() -> dict[str, str]:
-    """The names of today's images, ``plain`` and with ``numpy``; empty for one that is missing."""
+    """Return the SHA-256 digests of the current runtime images under "plain" and "numpy".
+
+    The digest is "" for an image that has not been built.
+    """
     found = (current_image_or_none(numpy=numpy) for numpy in (False, True))
     plain, newest = (image.sha256 if image else "" for image in found)
     return {"plain": plain, "numpy": "" if newest == plain else newest}
@@ -23,7 +26,7 @@ def images() -> dict[str, str]:
 
 @cache
 def baselines() -> dict[str, TeamArchive]:
-    """The teams that come with the game, by name."""
+    """Return the built-in teams that ship with the engine, by name."""
     return {name: our_team(name) for name in team_names()}
 
 
@@ -34,17 +37,19 @@ def baseline_of(sha256: str) -> TeamArchive | None:
 
 
 def is_public(sha256: str) -> bool:
-    """Whether everybody may have an archive. At most one query."""
+    """Return True if the archive is a built-in team or a published submission. At most
+    one query.
+    """
     return bool(baseline_of(sha256)) or Agent.objects.filter(sha256=sha256, published=True).exists()
 
 
 def address_of(sha256: str) -> str:
-    """Where everybody gets a public archive."""
+    """Return the download URL of a public team archive."""
     return reverse("play:team", args=[sha256])
 
 
 def published(course: AnyCourse = FIRST) -> list[Agent]:
-    """The published versions that a browser can play against. One query."""
+    """Return the course's published submissions that can run in a browser. One query."""
     agents = Agent.objects.filter(
         team__course=course, published=True, native_only=False
     ).select_related("team")

@@ -1,4 +1,4 @@
-"""Versions whose sources everybody may have: to play against, and to prove their matches."""
+"""Publishing of submissions, so that anyone can play against them and verify their matches."""
 
 from __future__ import annotations
 
@@ -8,5 +8,5 @@ from tournament.domain.agents.models import Agent
 
 
 def publish(*, agents: Collection[int], published: bool = True) -> None:
-    """Publishes the versions of these keys, or takes that back."""
+    """Publish or unpublish the submissions whose primary keys are in `agents`."""
     Agent.objects.filter(pk__in=agents).update(published=published)

@@ -1,4 +1,4 @@
-"""Reading teams, agents and invitations; each function has a fixed number of queries."""
+"""Queries for teams, submissions and invitations. Each function runs a fixed number of queries."""
 
 from __future__ import annotations
 
@@ -24,35 +24,38 @@ if TYPE_CHECKING:
 
 
 def ready_agents(course: AnyCourse = FIRST) -> QuerySet[Agent]:
-    """The version that plays of each baseline and team with members, by team name. One query."""
+    """Return the active submission of each baseline and each team with members. One query.
+
+    The result is ordered by team name.
+    """
     teams = Team.objects.filter(PLAYS, course=course).distinct()
     ready = Agent.objects.filter(state=AgentState.READY)
     return playing(teams, ready).order_by("team__name")
 
 
 def latest_agent(team: Team) -> AgentInTurn | None:
-    """The version that was uploaded last, with its check, trial and turn. One query."""
+    """Return the team's newest submission with its check, trial and priority loaded. One query."""
     known = team.agents.select_related("check_row", "trial", "team")
     return by_turn(known).order_by("-version").first()
 
 
 def playing_agent(team: Team) -> AgentInTurn | None:
-    """The version that would play now. One query."""
+    """Return the team's active submission, which is the version that would play now. One query."""
     return by_turn(team.agents.filter(state=AgentState.READY)).first()
 
 
 def latest_ready_agent(team: Team) -> Agent | None:
-    """The version that plays unless the team chooses another one. One query."""
+    """Return the team's newest submission that passed its check. One query."""
     return team.agents.filter(state=AgentState.READY).order_by("-version").first()
 
 
 def team_of(user: User, course: AnyCourse = FIRST) -> Team | None:
-    """The team that `user` is in. One query."""
+    """Return the user's team in `course`, or None. One query."""
     return Team.objects.filter(course=course, members=user).first()
 
 
 def versions(team: Team) -> QuerySet[Agent]:
-    """All versions, the latest first, with their checks and who uploaded them. One query."""
+    """Return the team's submissions, newest first, with their checks and uploaders. One query."""
     return (
         team.agents.select_related("check_row", "uploaded_by", "team")
         .defer("check_row__report")
@@ -61,7 +64,10 @@ def versions(team: Team) -> QuerySet[Agent]:
 
 
 def members(team: Team) -> QuerySet[Membership]:
-    """The members in the order they came, with `enrolment` (a key) and `roster_name`. One query."""
+    """Return the team's memberships in the order of joining. One query.
+
+    Each row is annotated with `enrolment` (a primary key) and `roster_name`.
+    """
     enrolled = Enrolment.objects.filter(course=team.course_id, user=OuterRef("user"))
     name = Trim(Concat("first_name", Value(" "), "last_name"))
     return team.memberships.select_related("user").annotate(
@@ -70,23 +76,26 @@ def members(team: Team) -> QuerySet[Membership]:
 
 
 def open_invitations(team: Team) -> QuerySet[Invitation]:
-    """What the team has sent and nobody has answered yet. One query."""
+    """Return the team's invitations that are unanswered and have not expired. One query."""
     return _open(Invitation.objects.filter(team=team)).select_related("invitee", "team", "mail")
 
 
 def invitations_for(
     user: User, held: int | None = None, course: AnyCourse = FIRST
 ) -> QuerySet[Invitation]:
-    """What `user` may answer. One query.
+    """Return the open invitations that `user` may answer. One query.
 
-    `held` is the key of an invitation by mail whose link they have opened.
+    `held` is the primary key of an emailed invitation whose link the user has opened.
     """
     found = Invitation.objects.filter(addressed_to(user, held), team__course=course)
     return _open(found).select_related("team", "invited_by")
 
 
 def addressed_to(user: User, held: int | None) -> Q:
-    """The invitations that `user` may answer, also those that are over."""
+    """Return a filter for the invitations addressed to `user`, including closed and expired ones.
+
+    `held` is the primary key of an emailed invitation whose link the user has opened.
+    """
     return Q(invitee=user) | Q(invitee=None, pk=held)
 
 
@@ -96,7 +105,7 @@ def _open(invitations: QuerySet[Invitation]) -> QuerySet[Invitation]:
 
 @dataclass(frozen=True)
 class TeamLine:
-    """A team as the instructor sees it: its people and its last version, if it has one."""
+    """A row in the instructor's list of teams: a team, its members and its newest submission."""
 
     team: Team
     people: list[Enrolment]
@@ -104,7 +113,7 @@ class TeamLine:
 
 
 def team_lines(teams: Iterable[Team]) -> list[TeamLine]:
-    """One line per given team, in their order. Two queries."""
+    """Return a `TeamRow` for each of `teams`, in the same order. Two queries."""
     teams = list(teams)
     members: dict[int, list[Enrolment]] = {team.pk: [] for team in teams}
     own = Membership.objects.filter(course=OuterRef("course"), user=OuterRef("user"))
@@ -120,7 +129,7 @@ def team_lines(teams: Iterable[Team]) -> list[TeamLine]:
 
 
 def teams_matching(words: str, course: AnyCourse = FIRST) -> QuerySet[Team]:
-    """Teams by part of their name or of a member's; all for an empty text."""
+    """Search a course's teams by team name or member name. An empty search returns all teams."""
     teams = Team.objects.filter(course=course, is_baseline=False).order_by("name_key")
     if not words:
         return teams
@@ -129,7 +138,9 @@ def teams_matching(words: str, course: AnyCourse = FIRST) -> QuerySet[Team]:
 
 
 def failed_checks(course: AnyCourse = FIRST) -> QuerySet[Check]:
-    """Checks that broke through a fault of ours and need somebody."""
+    """Return the checks that failed because of a server error and need an instructor's
+    attention.
+    """
     return (
         Check.objects.filter(state=WorkState.FAILED, agent__team__course=course)
         .select_related("agent__team")
@@ -139,7 +150,7 @@ def failed_checks(course: AnyCourse = FIRST) -> QuerySet[Check]:
 
 
 def check_counts() -> dict[str, int]:
-    """How many checks wait and run. One query."""
+    """Return the numbers of queued and running checks as "waiting" and "running". One query."""
     return Check.objects.aggregate(
         waiting=Count("pk", filter=Q(state=WorkState.QUEUED)),
         running=Count("pk", filter=Q(state=WorkState.RUNNING)),
@@ -147,5 +158,5 @@ def check_counts() -> dict[str, int]:
 
 
 def lock_team(pk: int) -> Team:
-    """The team with its row locked until the end of the transaction: one change at a time."""
+    """Return a team with its row locked until the end of the transaction, to serialise changes."""
     return Team.objects.select_for_update().get(pk=pk)

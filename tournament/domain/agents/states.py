@@ -1,4 +1,4 @@
-"""The states of agents and invitations, and which change may follow which."""
+"""The states of submissions and invitations, and the allowed transitions between them."""
 
 from __future__ import annotations
 

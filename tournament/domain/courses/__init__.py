@@ -1,1 +1,4 @@
-"""Courses, and who is what in them."""
+"""Courses, and the enrolments that give users a role in them.
+
+Start with `models.py`. `enrolment.py` has the rules for joining a course and changing roles.
+"""

@@ -1,4 +1,4 @@
-"""Getting into a course, and roles in it."""
+"""Enrolling users in a course and changing their roles."""
 
 from __future__ import annotations
 
@@ -21,7 +21,10 @@ ARCHIVED = "{} has been archived and is now read-only."
 
 
 def lock(course: AnyCourse, *, even_archived: bool = False) -> Course:
-    """Whoever changes people or teams of a course does this first. Raises Refusal."""
+    """Lock the course row and return it. Call this before changing a course's people or teams.
+
+    Raises Refusal if the course is archived, unless `even_archived` is true.
+    """
     row = Course.objects.select_for_update().get(pk=key_of(course))
     if row.archived_at and not even_archived:
         raise Refusal(ARCHIVED.format(row))
@@ -29,14 +32,17 @@ def lock(course: AnyCourse, *, even_archived: bool = False) -> Course:
 
 
 def into_the_only_course(*, instance: User, created: bool, raw: bool, **_: Any) -> None:
-    """Where one course runs a new account is in it, unless only its roster may be."""
+    """Enrol a new user automatically if the site has only one active course and anyone may join it.
+
+    This is a `post_save` receiver for `User`.
+    """
     courses = list(Course.objects.filter(archived_at=None)[:2]) if created and not raw else []
     if len(courses) == 1 and courses[0].anyone_joins:
         Enrolment.objects.create(course=courses[0], user=instance, role=instance.role)
 
 
 def why_not_in(course: Course, user: User) -> str:
-    """Why somebody can take no part in the course; "" if they can. One query."""
+    """Return the reason why `user` cannot take part in `course`, or "" if they can. One query."""
     known = course.enrolments.filter(user=user).first()
     if known and known.has_left:
         return f"You are no longer in {course}. Ask an instructor to add you back."
@@ -50,7 +56,7 @@ def why_not_in(course: Course, user: User) -> str:
 
 @transaction.atomic
 def enrol(*, course: Course, user: User) -> None:
-    """Lets somebody into a course by their own wish. Raises Refusal."""
+    """Enrol `user` in `course` at their own request. Raises Refusal if they may not join."""
     if why := why_not_in(lock(course), user):
         raise Refusal(why)
     Enrolment.objects.get_or_create(course=course, user=user)
@@ -58,9 +64,9 @@ def enrol(*, course: Course, user: User) -> None:
 
 @transaction.atomic
 def appoint(*, course: AnyCourse, user: User, role: str, by: User | None = None) -> None:
-    """Gives somebody a role, who is in the course from then on. Raises Refusal.
+    """Give `user` a role in `course`, enrolling them if necessary. Raises Refusal if not allowed.
 
-    `by` is None for the operator, who may do everything.
+    `by` is the user who makes the change, or None for the site's operator, who needs no permission.
     """
     course = lock(course, even_archived=by is None)
     User.objects.select_for_update().get(pk=user.pk)
@@ -74,7 +80,9 @@ def appoint(*, course: AnyCourse, user: User, role: str, by: User | None = None)
 
 
 def check_change(person: Enrolment, role: str, by: User | None) -> None:
-    """Raises Refusal unless the course keeps an owner, and only owners decide about owners."""
+    """Raise Refusal if a role change removes the last owner, or if a non-owner changes
+    the owners.
+    """
     owners = owners_of(person.course_id)
     if by and owners and by.pk not in owners and CourseRole.OWNER in (role, person.role):
         raise Refusal("Only an owner of the course can add or remove owners.")
@@ -85,13 +93,15 @@ def check_change(person: Enrolment, role: str, by: User | None) -> None:
 
 
 def owners_of(course: AnyCourse) -> set[int]:
-    """The keys of those who can sign in."""
+    """Return the user primary keys of the course's owners who have an active account."""
     owners = Enrolment.objects.filter(course=course, role=CourseRole.OWNER, user__is_active=True)
     return set(owners.values_list("user", flat=True))
 
 
 def mirror_role(user: User) -> None:
-    """`User.role` says whether somebody is an instructor or owner of any course."""
+    """Set `user.role` to instructor if the user teaches or owns any course, and otherwise to
+    student.
+    """
     teaches = user.enrolments.filter(role__in=TEACHING).exists()
     user.role = Role.INSTRUCTOR if teaches else Role.STUDENT
     user.save(update_fields=["role"])

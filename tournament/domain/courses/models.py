@@ -1,3 +1,5 @@
+"""Models for courses, enrolments and roster invitation emails."""
+
 from __future__ import annotations
 
 from typing import Any
@@ -12,7 +14,7 @@ from tournament.core.database.fields import ExactField
 from tournament.domain.accounts.names import same_name_key
 
 FIRST = 1
-"""The key of the course that every site has; programs that name no course mean this one."""
+"""Primary key of the course that every site has. It is the default if a caller names no course."""
 MAX_NAME = 60
 MAX_TEXT = 150
 ACCESS_RULES = ("anyone_joins", "students_choose_teams")
@@ -20,7 +22,7 @@ ACCESS_RULES = ("anyone_joins", "students_choose_teams")
 
 
 class CourseRole(models.TextChoices):
-    """Each may do what those before it may."""
+    """Roles in a course. Each role has all the permissions of the roles listed before it."""
 
     STUDENT = "student", "Student"
     ASSISTANT = "assistant", "Teaching assistant"
@@ -38,7 +40,7 @@ def role_with_article(role: str) -> str:
 
 
 class Course(models.Model):
-    """One class in one term. It is never deleted, and its address never changes."""
+    """One class in one term. A course is never deleted, and its URL never changes."""
 
     name = models.CharField(max_length=MAX_NAME)
     name_key = ExactField(max_length=240, unique=True, editable=False)
@@ -46,7 +48,7 @@ class Course(models.Model):
     anyone_joins = models.BooleanField(default=True)
     students_choose_teams = models.BooleanField(default=True)
     time_zone = models.CharField(max_length=60, blank=True, default="", db_default="")
-    # What the server lends each team in 24 hours, and how long a comparison may be.
+    # Practice limits: matches and comparisons per team in 24 hours, and matches per comparison.
     practice_matches = models.PositiveIntegerField(default=48, db_default=48)
     comparisons = models.PositiveIntegerField(default=0, db_default=0)
     comparison_matches = models.PositiveIntegerField(default=300, db_default=300)
@@ -67,7 +69,7 @@ class Course(models.Model):
 
     @property
     def zone(self) -> ZoneInfo:
-        """Its own time zone, else the site's."""
+        """The course's time zone, which defaults to the site's."""
         return ZoneInfo(self.time_zone or settings.TIME_ZONE)
 
     @property
@@ -76,7 +78,7 @@ class Course(models.Model):
 
 
 AnyCourse = Course | int
-"""A course, or its key."""
+"""A course or its primary key."""
 
 
 def key_of(course: AnyCourse) -> int:
@@ -84,10 +86,10 @@ def key_of(course: AnyCourse) -> int:
 
 
 class Enrolment(models.Model):
-    """One person in one course, and what its roster says of them.
+    """A person's enrolment in a course, with their details from the roster.
 
-    Until they come, `user` is a placeholder, which is in teams and tournaments for them. The row of
-    whoever has left stays, for their grades.
+    Until the person registers, `user` is a placeholder account that represents them in teams and
+    tournaments. The row is kept when the person leaves, because their grades refer to it.
     """
 
     course = models.ForeignKey(Course, on_delete=models.PROTECT, related_name="enrolments")
@@ -102,7 +104,7 @@ class Enrolment(models.Model):
     email = ExactField(max_length=254, blank=True, db_index=True)
     login = ExactField(max_length=MAX_TEXT, blank=True, db_index=True)
     number = models.CharField(max_length=MAX_TEXT, blank=True)
-    # As the last import had it: only when this changes does the next one move the person.
+    # The team named in the last roster import. The next import moves the person only if it changes.
     roster_team = models.CharField(max_length=MAX_TEXT, blank=True)
     token = ExactField(max_length=32, blank=True, db_index=True)
     invited_by = models.ForeignKey(
@@ -114,7 +116,7 @@ class Enrolment(models.Model):
         constraints = [models.UniqueConstraint(fields=["course", "user"], name="enrolled_once")]
 
     def __str__(self) -> str:
-        """What staff calls the person."""
+        """Return the name under which staff see this person."""
         known_by = self.email or self.login or self.number
         return self.full_name or (known_by if self.user.is_placeholder else self.user.username)
 
@@ -123,22 +125,22 @@ class Enrolment(models.Model):
 
     @property
     def full_name(self) -> str:
-        """By the roster, else by the account."""
+        """The person's full name from the roster, or else from their account."""
         return f"{self.first_name} {self.last_name}".strip() or self.user.get_full_name()
 
     @property
     def address(self) -> str:
-        """By the roster, else by the account."""
+        """The person's email address from the roster, or else from their account."""
         return self.email or self.user.address
 
     @property
     def link(self) -> str:
-        """Whoever opens it first can take this place."""
+        """The personal invitation URL. The first user who opens it can claim this roster entry."""
         return settings.SITE_URL + reverse("courses:join", args=[self.token])
 
 
 class InvitationMail(Mail):
-    """The latest invitation or reminder to somebody of a roster."""
+    """The latest invitation or reminder email to a person on the roster."""
 
     enrolment = models.OneToOneField(Enrolment, on_delete=models.CASCADE, related_name="mail")
     is_reminder = models.BooleanField(default=False)

@@ -1,3 +1,5 @@
+"""The model for layouts (maps) that instructors add to a course."""
+
 from __future__ import annotations
 
 from django.conf import settings
@@ -12,13 +14,15 @@ MAX_NAME = 40
 
 
 class CourseLayout(models.Model):
-    """A layout that an instructor added. Its text never changes: its name stands for one board."""
+    """A layout added by an instructor. Its text never changes, so a name always means
+    the same map.
+    """
 
     course = models.ForeignKey(
         Course, on_delete=models.PROTECT, default=FIRST, related_name="layouts"
     )
     name = models.CharField(max_length=MAX_NAME)
-    # Names that people, or the file systems of some computers, would take for the same.
+    # Prevents duplicate names that users, or some file systems, would treat as the same.
     name_key = ExactField(max_length=160, editable=False)
     text = models.TextField()
     retired = models.BooleanField(default=False)

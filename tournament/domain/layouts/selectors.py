@@ -1,4 +1,4 @@
-"""Which layouts there are, and where they are played on."""
+"""Queries for the available layouts and for the tournaments that use them."""
 
 from __future__ import annotations
 
@@ -16,9 +16,10 @@ from tournament.domain.tournaments.states import COMING_STATES, LIVE_STATES
 def offered_layouts(
     keep: Iterable[str] = (), *, retired: bool = False, course: AnyCourse = FIRST
 ) -> list[Layout]:
-    """What a tournament can choose: the course's own layouts first, then the shipped ones.
+    """Return the layouts that a tournament can use: the course's own, then the built-in ones.
 
-    Of the retired ones only those to `keep`, which it has already; all of them with `retired`.
+    Retired layouts are included only if `retired` is true or they are named in `keep`. Pass the
+    layouts that the tournament already uses as `keep`.
     """
     kept, own = set(keep), list(CourseLayout.objects.filter(course=course))
     chosen = [row.layout for row in own if retired or not row.retired or row.name in kept]
@@ -26,7 +27,9 @@ def offered_layouts(
 
 
 def shipped(own: Iterable[CourseLayout]) -> list[Layout]:
-    """The layouts that come with the game, without those whose names the course has taken."""
+    """Return the built-in layouts, except those that share a name with one of the
+    course's `own`.
+    """
     taken = {row.name for row in own}
     return [layout for layout in _of_the_game() if layout.name not in taken]
 
@@ -37,9 +40,9 @@ def _of_the_game() -> list[Layout]:
 
 
 def layouts_named(names: Iterable[str], course: AnyCourse = FIRST) -> list[Layout]:
-    """The boards of a tournament by their names; raises `LayoutError` if one is gone."""
+    """Return the layouts with the given names. Raises `LayoutError` if a layout does not exist."""
     wanted = list(names)
-    # The course's own come first: a name means the same, whatever later versions are shipped with.
+    # The course's layouts take precedence, so a later release cannot change what a name means.
     own = {
         row.name: row.layout for row in CourseLayout.objects.filter(course=course, name__in=wanted)
     }
@@ -47,9 +50,9 @@ def layouts_named(names: Iterable[str], course: AnyCourse = FIRST) -> list[Layou
 
 
 def layouts_ahead(course: AnyCourse = FIRST) -> list[Layout]:
-    """The boards of the tournaments that are played or prepared, the course's own first.
+    """Return the layouts of running and upcoming tournaments, with the course's own layouts first.
 
-    One that is gone is left out.
+    Layouts that no longer exist are skipped.
     """
     ahead = Tournament.objects.filter(
         course=course, state__in=(*LIVE_STATES, *COMING_STATES)
@@ -68,7 +71,7 @@ def layouts_ahead(course: AnyCourse = FIRST) -> list[Layout]:
 def tournaments_on(
     names: Iterable[str], *, drafts: bool = True, course: AnyCourse = FIRST
 ) -> dict[str, list[Tournament]]:
-    """The tournaments that have each of these layouts, the latest first. One query."""
+    """Map each layout name to the tournaments that use the layout, newest first. One query."""
     found: dict[str, list[Tournament]] = {name: [] for name in names}
     tournaments = Tournament.objects.filter(course=course).only(
         "name", "slug", "state", "layouts", "started_at"

@@ -1,4 +1,4 @@
-"""Adding a course's layouts, and taking them out of use."""
+"""Adding, retiring and deleting a course's own layouts."""
 
 from __future__ import annotations
 
@@ -13,20 +13,20 @@ from tournament.domain.layouts.models import MAX_NAME, CourseLayout
 from tournament.domain.layouts.selectors import offered_layouts, tournaments_on
 
 _NO_FILE_HAS = '/\\:*?"<>|,'
-"""In its name; a comma stands between names in lists."""
+"""Characters that are invalid in file names, and the comma, which separates names in lists."""
 
 
 class InUse(Exception):
-    """A tournament names this layout, so it must stay."""
+    """The layout cannot be deleted because a tournament uses it."""
 
 
 def clean_name(text: str, course: AnyCourse = FIRST) -> str:
-    """The name of a new layout; raises ValidationError with what to change."""
+    """Normalise the name of a new layout. Raises ValidationError if it is invalid or taken."""
     name = clean_title(text, longest=MAX_NAME)
-    odd = next((here for here in name if here in _NO_FILE_HAS), "")
-    if odd:
+    forbidden = next((char for char in name if char in _NO_FILE_HAS), "")
+    if forbidden:
         raise ValidationError(
-            f"The name cannot contain “{odd}”, because it is also used as a file name."
+            f"The name cannot contain “{forbidden}”, because it is also used as a file name."
         )
     if name.upper().startswith(RANDOM_PREFIX):
         raise ValidationError(
@@ -40,22 +40,26 @@ def clean_name(text: str, course: AnyCourse = FIRST) -> str:
 
 
 def refuse_twin(layout: Layout, course: AnyCourse = FIRST) -> None:
-    """Raises ValidationError if the same board is here under another name.
+    """Raise ValidationError if an identical layout already exists under another name.
 
-    A job is played on two boards, so a tournament on two names of one would need a third.
+    A job is played on two different layouts. A tournament that listed one layout under two names
+    would need a third.
     """
-    twin = next(
+    duplicate = next(
         (other.name for other in offered_layouts(retired=True, course=course) if other == layout),
         None,
     )
-    if twin is not None:
-        raise ValidationError(f"This layout already exists under the name {twin}.")
+    if duplicate is not None:
+        raise ValidationError(f"This layout already exists under the name {duplicate}.")
 
 
 def add_layout(
     *, name: str, layout: Layout, actor: User | None, course: AnyCourse = FIRST
 ) -> CourseLayout:
-    """Adds a board under a name that `clean_name` returned; raises ValidationError."""
+    """Add a layout to a course, under a name that `clean_name` has returned.
+
+    Raises ValidationError if the name is taken.
+    """
     try:
         with transaction.atomic():
             return CourseLayout.objects.create(
@@ -70,12 +74,15 @@ def add_layout(
 
 
 def retire(layout: CourseLayout, *, retired: bool = True) -> None:
-    """New tournaments cannot choose it any more, or can again; those that have it keep it."""
+    """Hide a layout from new tournaments, or offer it again if `retired` is false.
+
+    Tournaments that already use the layout keep it.
+    """
     CourseLayout.objects.filter(pk=layout.pk).update(retired=retired)
 
 
 def remove(layout: CourseLayout) -> None:
-    """Deletes a layout that no tournament has; raises InUse."""
+    """Delete a layout. Raises InUse if a tournament uses it."""
     if tournaments_on([layout.name], course=layout.course_id)[layout.name]:
         raise InUse(f"{layout} cannot be deleted, because a tournament uses it. Retire it instead.")
     CourseLayout.objects.filter(pk=layout.pk).delete()

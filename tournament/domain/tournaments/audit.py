@@ -1,4 +1,4 @@
-"""Writing down who did what; called inside the transaction that does it."""
+"""A tournament's activity log. Record each event in the transaction that performs the action."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from tournament.domain.accounts.models import User
 from tournament.domain.tournaments.models import AuditEvent, Job, Tournament
 
 MAX_SENTENCE = 500
-# A start that the site had to give up.
+# The action that is logged when the site could not start a tournament.
 GIVEN_UP = "no_start"
 
 
@@ -18,7 +18,7 @@ def record(
     actor: User | None = None,
     job: Job | None = None,
 ) -> AuditEvent:
-    """Adds one event. `actor` None means that the site did it by itself."""
+    """Add an event to the tournament's activity log. `actor` is None for an automatic action."""
     return AuditEvent.objects.create(
         tournament=tournament,
         action=action,

@@ -16,7 +16,7 @@ MINUTE = timedelta(minutes=1)
 GRACE = timedelta(minutes=1)
 """Delay between the end of a deadline and an automatic start, so that most uploads can finish."""
 MAX_YEARS = 5
-"""A date further away than this is taken for a typing error."""
+"""A date more than this many years away is treated as a typing error."""
 _NEAR = timedelta(days=180)
 
 
@@ -39,7 +39,7 @@ def is_open(deadline: datetime) -> bool:
 
 
 def common_deadline(tournament: Tournament) -> datetime | None:
-    """Return the deadline of teams without an extension: the start, if that came first."""
+    """Return the deadline for teams without an extension, or the tournament's start if earlier."""
     times = (tournament.submissions_close_at, tournament.start_asked_at, tournament.started_at)
     return min(filter(None, times), default=None)
 

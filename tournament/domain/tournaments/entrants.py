@@ -1,7 +1,7 @@
-"""The field of a tournament: which teams take part, with which version, and why not with another.
+"""A tournament's entrants: which teams take part, with which submission, and why.
 
-What counts is what was handed in and chosen on time: before submissions closed, and before somebody
-told the tournament to start. A team with an extension has a deadline of its own.
+Only submissions and choices made before the deadline, and before the start was requested, count. A
+team with an extension has its own deadline.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class Reason(StrEnum):
-    """Why a version does not play, to follow its number."""
+    """The reason why a submission does not play, worded to follow a version number such as "v4"."""
 
     WAITS = "is being checked"
     BROKEN = "could not be checked because of a server error"
@@ -42,7 +42,10 @@ AWAITED = (Reason.WAITS, Reason.BROKEN)
 
 
 class Version(NamedTuple):
-    """An agent as a plan needs it. Hundreds of them are counted; `agents_of` reads whole rows."""
+    """The few columns of an `Agent` that planning needs, cheap to load for hundreds of teams.
+
+    Use `agents_of` to load the full rows.
+    """
 
     pk: int
     team: int
@@ -53,7 +56,11 @@ class Version(NamedTuple):
 
 @dataclass(frozen=True)
 class Place:
-    """One team: the version that plays, if one does, and the one that might be expected instead."""
+    """A team that may enter a tournament, with the submission that will play (`agent`), if any.
+
+    `other` is a submission that the team might expect to play instead, and `reason` explains why it
+    does not.
+    """
 
     team: Team
     agent: Version | None
@@ -62,19 +69,26 @@ class Place:
 
     @property
     def is_awaited(self) -> bool:
-        """True while a version that was handed in on time has no verdict."""
+        """True while a submission that was made on time is still waiting for the result of its
+        check.
+        """
         return self.reason in AWAITED
 
     @property
     def why(self) -> str:
-        """What became of the other version: "v4 did not pass its check"; empty without one."""
+        """Text that explains why `other` does not play, such as "v4 did not pass its check".
+
+        Empty if there is nothing to explain.
+        """
         if self.other is None:
             return str(self.reason or "")
         return f"v{self.other.version} {self.reason}"
 
     @property
     def words(self) -> str:
-        """What its members read: "v3 will play (v4 was submitted after the deadline)"."""
+        """Status text for the team, such as "v3 will play (v4 was submitted after the
+        deadline)".
+        """
         plays = f"v{self.agent.version} will play" if self.agent else "your team will not take part"
         if self.other and self.is_awaited:
             return f"v{self.other.version} will play if it passes its check (otherwise {plays})"
@@ -83,20 +97,22 @@ class Place:
 
 
 def places_of(tournament: Tournament, team: Team | None = None) -> list[Place]:
-    """Every team that may take part, by name, or `team` alone if it may.
+    """Return an entrant for every eligible team, or only for `team` if given, sorted by name.
 
-    Five queries at most, and four for each later deadline.
+    Runs at most five queries, plus four for each extended deadline.
     """
     teams, extensions = _candidates(tournament), tournament.extensions.all()
     if team is not None:
         teams, extensions = teams.filter(pk=team.pk), extensions.filter(team=team)
     parts = _by_deadline(tournament, teams, extensions)
-    places = [place for part in parts for place in _places(*part)]
-    return sorted(places, key=lambda place: (place.team.name.casefold(), place.team.pk))
+    entrants = [entrant for part in parts for entrant in _places(*part)]
+    return sorted(entrants, key=lambda entrant: (entrant.team.name.casefold(), entrant.team.pk))
 
 
 def place_after(extension: Extension) -> Place:
-    """Of its team at its end, whenever the tournament began."""
+    """Return the team's entrant as of the end of its extension, even if the tournament
+    has started.
+    """
     extended = copy(extension.tournament)
     extended.submissions_close_at = extension.until
     extended.start_asked_at = extended.started_at = None
@@ -110,7 +126,10 @@ def may_take_part(tournament: Tournament, team: Team) -> bool:
 def _by_deadline(
     tournament: Tournament, teams: QuerySet[Team], extensions: Iterable[Extension]
 ) -> Iterator[tuple[Tournament, QuerySet[Team]]]:
-    """The teams that share a deadline, each time with the tournament as it is for them."""
+    """Group `teams` by deadline, and yield a (tournament, teams) pair for each group.
+
+    For a group with an extension, the tournament is a copy that has the extended deadline.
+    """
     closes = tournament.submissions_close_at
     later = {one.team_id: one.until for one in extensions if closes and one.until > closes}
     yield tournament, teams.exclude(pk__in=later) if later else teams
@@ -132,19 +151,21 @@ def _places(tournament: Tournament, teams: QuerySet[Team]) -> list[Place]:
 
 
 def agents_of(places: Iterable[Place]) -> list[Agent]:
-    """The versions that play, in the order of the places, each with its team. One query."""
-    keys = [place.agent.pk for place in places if place.agent]
+    """Return the `Agent` that plays for each entrant, in order and with its team
+    loaded. One query.
+    """
+    keys = [entrant.agent.pk for entrant in places if entrant.agent]
     rows = Agent.objects.select_related("team").in_bulk(keys)
     return [rows[key] for key in keys]
 
 
 def field_of(tournament: Tournament) -> list[Agent]:
-    """One agent per team, in order of the team names: each team's version that plays."""
+    """Return the submission that plays for each team in the tournament, ordered by team name."""
     return agents_of(places_of(tournament))
 
 
 def awaited(tournament: Tournament) -> list[Agent]:
-    """The versions without a verdict that the tournament would wait for, one a team."""
+    """Return the unchecked submissions that the tournament's start must wait for, one per team."""
     parts = _by_deadline(tournament, _candidates(tournament), tournament.extensions.all())
     agents = [agent for part in parts for agent in _awaited(*part)]
     return sorted(agents, key=lambda agent: (agent.team.name.casefold(), agent.team_id))
@@ -168,9 +189,9 @@ def _awaited(tournament: Tournament, teams: QuerySet[Team]) -> Iterable[Agent]:
 def _place(
     tournament: Tournament, team: Team, agent: Version | None, others: Iterable[AgentInTurn]
 ) -> Place:
-    """`others` are versions of which one might be expected to play, the newest first."""
+    """Build a team's entrant. `others` are submissions it might expect to play, newest first."""
     reasons = [(other, _reason(tournament, other, agent)) for other in others]
-    # What has no verdict can still change the field, so it goes before what cannot.
+    # A submission with a pending check can still change who plays, so it is reported first.
     reasons.sort(key=lambda pair: pair[1] not in AWAITED)
     if reasons:
         return Place(team, agent, *reasons[0])
@@ -178,7 +199,7 @@ def _place(
 
 
 def _reason(tournament: Tournament, agent: AgentInTurn, playing: Version | None) -> Reason:
-    """Why `agent` does not play, but `playing` or nothing."""
+    """Return the reason why `agent` does not play. `playing` is the version that does, if any."""
     closed = cutoff(tournament)
     if closed is not None and agent.uploaded_at > closed:
         return Reason.LATE
@@ -192,7 +213,7 @@ def _reason(tournament: Tournament, agent: AgentInTurn, playing: Version | None)
 
 
 def is_broken(agent: Agent) -> bool:
-    """True if its check needs a person: it broke through a fault of ours."""
+    """Return True if the submission's check failed with a server error and needs attention."""
     return bool(agent.check_row.state == WorkState.FAILED)
 
 
@@ -216,29 +237,29 @@ def _eligible(tournament: Tournament) -> QuerySet[Agent]:
     return agents if tournament.backend == Backend.NATIVE else agents.filter(native_only=False)
 
 
-# Without a check nobody will ever decide.
+# A submission without a check row would stay undecided permanently, so it is excluded.
 _UNDECIDED = Q(state=AgentState.CHECKING, check_row__isnull=False)
 
 
 def _others(
     tournament: Tournament, teams: QuerySet[Team], playing: Mapping[int, Version]
 ) -> Iterable[AgentInTurn]:
-    """What might be expected to play instead: the newest version of each team, the one it chose,
-    and all without a verdict.
+    """Return the submissions that teams might expect to play instead of those in `playing`.
 
-    Mostly the newest plays: hundreds of rows are read whole only where they say something new.
+    These are each team's newest version, its chosen version, and all versions with a pending check.
+    Usually the newest version plays, so full rows are loaded only for the exceptions.
     """
     same_team = Agent.objects.filter(team=OuterRef("team")).order_by("-version")
     newest = Q(version=Subquery(same_team.values("version")[:1])) & ~Q(state=AgentState.CHECKING)
     agents = Agent.objects.filter(team__in=teams.order_by().values("pk"))
     agents = active_version.by_turn(agents, cutoff(tournament))
     known = agents.filter(newest | _UNDECIDED | Q(pk=F("chosen")))
-    telling = [
+    relevant = [
         key
         for key, team, version, turn in known.values_list("pk", "team", "version", "turn")
         if team not in playing or version > playing[team].version or turn > playing[team].turn
     ]
-    if not telling:
+    if not relevant:
         return ()
-    found = agents.filter(pk__in=telling).order_by("-version")
+    found = agents.filter(pk__in=relevant).order_by("-version")
     return found.select_related("team", "check_row").defer("check_row__report")

@@ -1,7 +1,7 @@
-"""How long things will take, from how long they took.
+"""Estimates of a tournament's running time, based on the durations of earlier jobs.
 
-Estimates are sums of independent jobs: their spread grows with the root of the number of jobs,
-plus what the few measured jobs leave open about the mean.
+An estimate is a sum of independent jobs, so its spread grows with the square root of their number.
+The spread also includes the uncertainty of a mean that was measured on few jobs.
 """
 
 from __future__ import annotations
@@ -33,7 +33,9 @@ class Estimate:
 
 
 def workers() -> int:
-    """How many jobs are played side by side: what the master says, else what it would take."""
+    """Return the number of jobs that run in parallel: the master's workers, or else the
+    CPU count.
+    """
     from tournament.domain.tournaments.master_lease import current_master
 
     master = current_master()
@@ -43,7 +45,10 @@ def workers() -> int:
 def estimate_jobs(
     *, jobs: int, mean: float, deviation: float, measured: int, side_by_side: int
 ) -> Estimate:
-    """The time for `jobs` more jobs of `mean` ± `deviation` seconds, known from `measured` jobs."""
+    """Estimate the time needed for `jobs` more jobs, running `side_by_side` at a time.
+
+    Each job takes `mean` ± `deviation` seconds, according to a sample of `measured` jobs.
+    """
     if jobs <= 0:
         return Estimate(0.0, 0.0)
     lanes = max(1, min(side_by_side, jobs))
@@ -52,9 +57,9 @@ def estimate_jobs(
 
 
 def before_start(*, jobs: int, length: int) -> Estimate:
-    """The time for a tournament that has not begun: by seconds per move on this site so far.
+    """Estimate the duration of a tournament that has not started, from recent times per move.
 
-    Most matches end before their length, so this is rather too long than too short.
+    Most matches end before the move limit `length`, so the estimate tends to be too high.
     """
     recent = Match.objects.order_by("-pk").values("seconds", "moves")[:RECENT_MATCHES]
     seen = list(recent)
@@ -70,9 +75,9 @@ def before_start(*, jobs: int, length: int) -> Estimate:
 
 
 def remaining(tournament: Tournament, *, open_jobs: int, done: int) -> Estimate | None:
-    """The time until the last open job is done; None before anything was measured.
+    """Estimate the time until the last open job is done. Return None if no job has been timed yet.
 
-    `done` is how many jobs are: only when that changes are their times read again.
+    `done` is the number of finished jobs. Their durations are cached until that number changes.
     """
     times = remembered(f"times-{tournament.pk}", done, lambda: _times(tournament))
     if not times["measured"] or times["mean"] is None:

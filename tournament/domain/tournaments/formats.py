@@ -1,4 +1,7 @@
-"""How many jobs each system has, and round robins in an order that lets every team play early."""
+"""Tournament formats: the number of jobs that each needs, and round-robin scheduling.
+
+Round robins are ordered so that every team plays early.
+"""
 
 from __future__ import annotations
 
@@ -22,15 +25,19 @@ class System(models.TextChoices):
 
 @dataclass(frozen=True)
 class Schedule:
-    """Outside a round robin baselines are not paired: every team meets each of them once."""
+    """A tournament's format and its parameters.
+
+    In the Swiss and group formats, baselines are not paired like teams. Instead, every team meets
+    each baseline once.
+    """
 
     system: str = System.ROUND_ROBIN
     rounds: int = 1
     group_size: int = 10
-    finalists: int = 1  # of each group
+    finalists: int = 1  # per group
 
     def jobs(self, teams: int, baselines: int = 0) -> int:
-        """worst-case.js computes the same."""
+        """Return the total number of jobs. Keep this in sync with `worst-case.js`."""
         if self.system == System.ROUND_ROBIN:
             return job_count(teams + baselines, self.rounds)
         if self.system == System.SWISS:
@@ -41,7 +48,7 @@ class Schedule:
         return teams * baselines + sum(job_count(size, self.rounds) for size in (*sizes, final))
 
     def swiss_rounds(self, teams: int) -> int:
-        """No more than it takes until all have met."""
+        """Return the number of Swiss rounds, capped at the number in which all teams have met."""
         return min(self.rounds, teams - 1 + teams % 2)
 
     def groups(self, teams: int) -> int:
@@ -53,27 +60,30 @@ class Schedule:
 
 
 def job_count(teams: int, rounds: int) -> int:
-    """How many jobs `rounds` round robins of `teams` teams have."""
+    """Return the number of jobs in `rounds` round robins between `teams` teams."""
     return rounds * teams * (teams - 1) // 2
 
 
 def most_teams(rounds: int = 1) -> int:
-    """How many teams can meet each other so often in one tournament."""
+    """Return the maximum number of teams in a round-robin tournament with `rounds` rounds."""
     return Schedule(rounds=rounds).most_teams()
 
 
 def round_robin(teams: int, number: int) -> Iterator[Pairing]:
-    """Yields each pairing of `range(teams)` exactly once, as (first, second).
+    """Yield each pairing of `range(teams)` exactly once, as (first, second).
 
-    `number` is the round, from 1; every second round swaps first and second, so that over an even
-    number of rounds nobody is named first more often than their opponent.
+    `number` is the round, starting at 1. Even rounds swap the two teams, so over an even number of
+    rounds each team is first as often as its opponent.
     """
     for first, second in chain.from_iterable(legs(teams)):
         yield (first, second) if number % 2 else (second, first)
 
 
 def legs(teams: int) -> Iterator[list[Pairing]]:
-    """The circle method: one seat stays, the others move on by one after every leg."""
+    """Yield the legs of a round robin as lists of pairings, in which no team appears twice.
+
+    This is the circle method: one seat is fixed, and the others rotate after every leg.
+    """
     seats: list[int | None] = list(range(teams))
     if teams % 2:
         seats.append(None)

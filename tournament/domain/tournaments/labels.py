@@ -1,6 +1,6 @@
-"""Whose machines may play a tournament, in words; and whether anybody but the site does at all.
+"""Display text for tournaments: who computes them, match endings, faults and durations.
 
-Words for what tournaments have as codes and numbers.
+This module also determines which machines this site can send jobs to.
 """
 
 from __future__ import annotations
@@ -12,11 +12,11 @@ from tournament.domain.tournaments.estimate import Estimate
 from tournament.domain.tournaments.models import Backend, ComputedBy, Tournament
 
 TO_VOLUNTEERS = frozenset({"boinc", "fallback"})
-"""The interfaces of PyMW that hand jobs to volunteers' hosts."""
+"""The PyMW interfaces that send jobs to volunteers' hosts."""
 TO_PROJECT = "official"
-"""The one that hands them to a BOINC project of somebody else."""
+"""The PyMW interface that sends jobs to an external BOINC project."""
 STILL_PRIVATE = Q(series__next_at__isnull=False) | Q(extensions__outcome="") | ~Q(shown_until=None)
-"""Tournaments that have agents or results to keep from students even after their deadline."""
+"""Filter for tournaments whose code or results must stay private even after the deadline."""
 REASSIGNED = "reassign"
 """The action in the activity log when an instructor changes who may compute."""
 CHOICES = {
@@ -42,26 +42,33 @@ LEADS = {
 
 
 def volunteers_help() -> bool:
-    """Whether this site hands jobs to volunteers' hosts."""
+    """Return True if this site sends jobs to volunteers' hosts."""
     return settings.PYMW_INTERFACE in TO_VOLUNTEERS
 
 
 def to_project() -> bool:
-    """Whether this site hands jobs to the official BOINC project of somebody else."""
+    """Return True if this site sends jobs to an external BOINC project."""
     return settings.PYMW_INTERFACE == TO_PROJECT
 
 
 def choices_here() -> dict[str, str]:
-    """Who may compute a tournament here, in words, first what is usual; empty: only this server."""
-    if to_project():  # nothing leaves the server unless an instructor has read what that means
+    """Return the `ComputedBy` values that this site offers, with descriptions, default first.
+
+    The result is empty if only this server computes jobs.
+    """
+    if to_project():  # code leaves the server only if an instructor has read the warning
         return {one: CHOICES[one] for one in (ComputedBy.SERVER, ComputedBy.PROJECT)}
     if volunteers_help():
-        return {one: words for one, words in CHOICES.items() if one != ComputedBy.PROJECT}
+        return {one: text for one, text in CHOICES.items() if one != ComputedBy.PROJECT}
     return {}
 
 
 def who_computes(tournament: Tournament) -> ComputedBy:
-    """Who plays it here and now: natively, and where that is not offered, it is this server."""
+    """Return which machines actually compute the tournament under the current settings.
+
+    The answer is this server if the backend is not `wasm`, or if the site does not offer the
+    tournament's `computed_by` value.
+    """
     if tournament.backend == Backend.WASM and tournament.computed_by in choices_here():
         return ComputedBy(tournament.computed_by)
     return ComputedBy.SERVER
@@ -98,7 +105,7 @@ FAULTS = {
 
 
 def fault_words(kind: str) -> str:
-    """What an agent did, to follow its team's name."""
+    """Return a phrase for a kind of fault, such as "crashed", worded to follow a team's name."""
     return FAULTS.get(kind, kind.replace("_", " "))
 
 
@@ -107,7 +114,7 @@ def end_words(end: str) -> str:
 
 
 def duration(seconds: float) -> str:
-    """A duration in the unit a person would choose: 40 s, 6 min, 2 h 10 min."""
+    """Format a duration in a suitable unit, such as "40 s", "6 min" or "2 h 10 min"."""
     if seconds < 90:
         return f"{max(1, round(seconds))} s"
     minutes = round(seconds / 60)
@@ -118,10 +125,10 @@ def duration(seconds: float) -> str:
 
 
 def about(estimate: Estimate | None) -> str:
-    """An estimate as people say it, with its spread: about 6 min ± 1 min; empty without one."""
+    """Format an estimate as "about 6 min ± 1 min". Return "" if there is no estimate."""
     if estimate is None or estimate.seconds <= 0:
         return ""
-    words = f"about {duration(estimate.seconds)}"
+    text = f"about {duration(estimate.seconds)}"
     if estimate.spread >= 1 and estimate.spread >= estimate.seconds / 20:
-        words += f" ± {duration(estimate.spread)}"
-    return words
+        text += f" ± {duration(estimate.spread)}"
+    return text

@@ -1,4 +1,4 @@
-"""One master at a time: the seat is a row with a lease, taken, held and left."""
+"""The lease, stored in the `MasterSeat` row, that lets only one master process run at a time."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ LEASE = timedelta(seconds=30)
 
 
 class SeatTaken(Exception):
-    """Another master runs; `str()` says where, and what to do."""
+    """Another master holds the lease. The message names that process and says what to do."""
 
 
 def take(*, interface: str, workers: int) -> str:
-    """Takes the seat and returns the owner token that the master signs its jobs with.
+    """Acquire the master lease, and return the owner token that the master puts on its jobs.
 
-    Raises SeatTaken while another master lives: one on this host until its process is gone, one on
-    another host until its lease has run out.
+    Raises LeaseHeld if another master is alive. A master on this host counts as dead as soon as its
+    process exits. A master on another host counts as alive until its lease expires.
     """
     owner = lease_owner.new_owner()
     now = timezone.now()
@@ -40,13 +40,13 @@ def take(*, interface: str, workers: int) -> str:
 
 
 def hold(owner: str) -> bool:
-    """Renews the lease; False if somebody else has the seat now."""
+    """Renew the master lease. Return False if `owner` no longer holds it."""
     until = timezone.now() + LEASE
     return bool(MasterSeat.objects.filter(pk=1, owner=owner).update(lease_until=until))
 
 
 def leave(owner: str) -> None:
-    """Gives the seat back, if `owner` still has it."""
+    """Release the master lease if `owner` still holds it."""
     MasterSeat.objects.filter(pk=1, owner=owner).update(owner="", lease_until=None, workers=0)
 
 
@@ -57,7 +57,7 @@ def is_held(seat: MasterSeat) -> bool:
 
 
 def current_master() -> MasterSeat | None:
-    """The seat, if a living master sits in it. One query."""
+    """Return the lease row if a live master holds the lease, or else None. One query."""
     seat = MasterSeat.objects.filter(pk=MasterSeat.THE_SEAT).first()
     return seat if seat is not None and is_held(seat) else None
 

@@ -1,4 +1,4 @@
-"""What a job had come to before it was played again, and whether that was right."""
+"""The result that a job had before it was re-run, and its comparison with the new result."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ from tournament.domain.tournaments.states import JobState, JobWinner
 
 
 def former(job: Job) -> dict[str, Any] | None:
-    """What to remember of a job that is put back; what it has remembered, if it was not done."""
+    """Return the summary of a job's result that is stored in `Job.former` when it is requeued.
+
+    If the job is not done, return the summary that is already stored.
+    """
     if job.state != JobState.DONE:
         return job.former
     matches = job.matches.order_by("number")
@@ -25,7 +28,9 @@ def former(job: Job) -> dict[str, Any] | None:
 
 
 def compared(job: Job) -> str:
-    """How a done job compares with what it had come to before, as a sentence; "" if it had not."""
+    """Return a message comparing a re-run job's result with its previous one, or "" if
+    it had none.
+    """
     before = job.former
     if before is None:
         return ""

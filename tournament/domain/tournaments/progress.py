@@ -1,4 +1,4 @@
-"""How far tournaments are. Every open page asks for it again and again: it must stay cheap."""
+"""The progress of running tournaments. Every open page polls for it, so it must stay cheap."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ from tournament.domain.tournaments.states import JobState, TournamentState
 
 @dataclass(frozen=True)
 class Progress:
-    """How far a tournament is, in jobs; `share` runs from 0 to 1 and counts half-played jobs."""
+    """A tournament's job counts by state, and the estimated time remaining.
+
+    `share` is the completed fraction from 0 to 1, including partly played jobs.
+    """
 
     done: int = 0
     running: int = 0
@@ -27,7 +30,7 @@ class Progress:
 
     @property
     def total(self) -> int:
-        """All jobs that were or will be played."""
+        """The number of jobs that have been or will be played."""
         return self.done + self.running + self.waiting + self.undecided
 
     @property
@@ -49,28 +52,30 @@ class Progress:
 
 
 def progress(tournament: Tournament) -> Progress:
-    """How far the tournament is and how long the rest will take. At most four queries."""
+    """Return the tournament's job counts and estimated time remaining. At most four queries."""
     counts = _counts(tournament)
     if tournament.is_live:
         counts[JobState.WAITING] = counts.get(JobState.WAITING, 0) + tournament.unpaired
     running = counts.get(JobState.RUNNING, 0)
-    under_way = tournament.jobs.filter(state=JobState.RUNNING).aggregate(part=Sum("progress"))
+    in_progress = tournament.jobs.filter(state=JobState.RUNNING).aggregate(part=Sum("progress"))
     open_jobs = running + counts.get(JobState.WAITING, 0)
     done = counts.get(JobState.DONE, 0)
     over = done + counts.get(JobState.UNDECIDED, 0)
     live = tournament.state == TournamentState.RUNNING and open_jobs
     return Progress(
         **{state.value: counts.get(state, 0) for state in JobState},
-        share=(over + (under_way["part"] or 0)) / (over + open_jobs) if over + open_jobs else 0.0,
+        share=(over + (in_progress["part"] or 0)) / (over + open_jobs) if over + open_jobs else 0.0,
         estimate=remaining(tournament, open_jobs=open_jobs, done=done) if live else None,
     )
 
 
 def version_of(tournament: Tournament) -> str:
-    """Another word whenever a job began or ended, or somebody decided something. One query,
-    answered by indexes: pages ask every two seconds."""
+    """Return a cache version that changes when a job starts or ends, or an event is logged.
+
+    Pages poll for it every two seconds, so it is a single query that uses only indexes.
+    """
     moving = [tournament.jobs.filter(state=state) for state in (JobState.DONE, JobState.RUNNING)]
-    # Whatever else counts is an event, of which none is ever taken away.
+    # Every other relevant change logs an event, and events are never deleted.
     counts = [
         Subquery(rows.order_by().values("tournament").annotate(n=Count("pk")).values("n"))
         for rows in (tournament.events.all(), *moving)
@@ -86,7 +91,7 @@ def _counts(tournament: Tournament) -> dict[str, int]:
 
 @dataclass(frozen=True)
 class Strip:
-    """What the live strip says about the tournament that runs; numbers are matches."""
+    """Data for the banner that shows a running tournament. `done` and `total` count matches."""
 
     name: str
     url: str
@@ -96,7 +101,7 @@ class Strip:
 
 
 def live_strip(course: AnyCourse = FIRST) -> Strip | None:
-    """The tournament that is being played, the oldest of several. At most five queries."""
+    """Return the banner data for the course's oldest running tournament. At most five queries."""
     running = Tournament.objects.filter(state=TournamentState.RUNNING).order_by("started_at", "pk")
     tournament = running.filter(course=course).first()
     if tournament is None:

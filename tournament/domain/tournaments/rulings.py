@@ -1,4 +1,4 @@
-"""What a job comes to when an instructor has annulled or decided some of its matches."""
+"""Recalculation of a job's result after an instructor has annulled or overruled its matches."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _SCORES: dict[str, int] = {Ruling.RED: 1, Ruling.BLUE: -1, Ruling.DRAW: 0}
 
 
 def add_up(job: Job, matches: Sequence[Match]) -> None:
-    """Sets the FIELDS of the job, without saving it."""
+    """Set the job's `RESULT_FIELDS` from its matches and their rulings, without saving the job."""
     counted = [one for one in matches if one.ruling != Ruling.ANNULLED]
     outcome = job_outcome([_as_ruled(one) for one in counted])
     job.outcome = {0: JobWinner.FIRST, 1: JobWinner.SECOND, None: JobWinner.DRAW}[outcome["winner"]]
@@ -26,7 +26,7 @@ def add_up(job: Job, matches: Sequence[Match]) -> None:
 
 
 def carry_over(job: Job, matches: Sequence[Match]) -> None:
-    """For a job that was played again: a match that came out the same keeps its ruling."""
+    """Reapply the earlier rulings to those matches of a re-run job that came out identically."""
     before = (job.former or {}).get("rulings", {})
     for match in matches:
         if match.evidence_digest in before:
@@ -43,7 +43,10 @@ def _as_played(match: Match) -> dict[str, Any]:
 
 
 def _as_ruled(match: Match) -> dict[str, Any]:
-    """Decided against what was played, it is won by one point, as a forfeit is."""
+    """Return the match's result with its ruling applied.
+
+    An overturned match is won by one point, like a forfeit.
+    """
     if match.ruling in (Ruling.STANDS, match.winner):
         return _as_played(match)
     return {**_as_played(match), "winner": match.ruling, "score": _SCORES[match.ruling]}

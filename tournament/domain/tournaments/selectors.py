@@ -1,4 +1,7 @@
-"""Reading tournaments, jobs and how far they are; fixed numbers of queries."""
+"""Queries for tournaments, their jobs, and the problems that need an instructor's attention.
+
+The number of queries does not depend on the number of jobs.
+"""
 
 from __future__ import annotations
 
@@ -23,15 +26,19 @@ from tournament.domain.tournaments.states import (
 from tournament.domain.tournaments.visibility import not_hidden, shown, shown_of
 
 UNDER_WAY = (TournamentState.STARTING, TournamentState.RUNNING, TournamentState.PAUSED)
-# Out of so many tournaments of a team come its latest jobs.
+# Number of a team's most recent tournaments that are searched for its latest jobs.
 RECENT_TOURNAMENTS = 5
-# The events that stop a tournament or end that: by a person, or by the site itself.
+# Activity log actions that stop a tournament or get it going again, manually or automatically.
 HELD = "hold"
 TURNS = ("pause", "resume", HELD, "edit", "wait", "recall", GIVEN_UP)
 
 
 def visible_tournaments(*, drafts: bool, course: AnyCourse = FIRST) -> QuerySet[Tournament]:
-    """Tournaments with their number of teams, the latest first; drafts for instructors."""
+    """Return a course's tournaments, newest first, annotated with `team_count`.
+
+    Tournaments that have not started are included only if `drafts` is true, which is meant for
+    instructors.
+    """
     entries = Entry.objects.filter(tournament=OuterRef("pk")).order_by().values("tournament")
     number = Subquery(entries.annotate(number=Count("pk")).values("number"))
     found = Tournament.objects.filter(course=course).annotate(team_count=Coalesce(number, 0))
@@ -42,7 +49,10 @@ def visible_tournaments(*, drafts: bool, course: AnyCourse = FIRST) -> QuerySet[
 
 
 def jobs_of(tournament: Tournament, *, state: str = "", team: str = "") -> QuerySet[Job]:
-    """The jobs for a list, without their specs; of one state and one team (its slug) if given."""
+    """Return the tournament's visible jobs without their specs, for display in a list.
+
+    Pass `state` or a team's slug as `team` to filter the jobs.
+    """
     jobs = Job.objects.filter(shown_of(tournament)).defer("spec").order_by("pk")
     jobs = jobs.select_related("first__team", "second__team")
     if state:
@@ -53,7 +63,7 @@ def jobs_of(tournament: Tournament, *, state: str = "", team: str = "") -> Query
 
 
 def job_with_matches(pk: int) -> Job | None:
-    """One job with everything that its page shows, also faults and lost attempts. Four queries."""
+    """Return a job with its teams, matches, faults and failed attempts loaded. Four queries."""
     return (
         Job.objects.select_related("tournament", "first__team", "second__team")
         .select_related("first__agent", "second__agent")
@@ -68,7 +78,7 @@ def events_of(tournament: Tournament) -> QuerySet[AuditEvent]:
 
 
 def recent_jobs(team: Team, limit: int = 10) -> list[Job]:
-    """The team's latest done jobs, out of its latest tournaments. Four queries."""
+    """Return the team's latest finished jobs from its most recent tournaments. Four queries."""
     entries = Entry.objects.filter(not_hidden(), team=team, tournament__started_at__isnull=False)
     last = F("tournament__finished_at").desc(nulls_first=True)
     latest = list(entries.order_by(last, "-pk").values_list("pk", flat=True)[:RECENT_TOURNAMENTS])
@@ -86,9 +96,10 @@ def recent_jobs(team: Team, limit: int = 10) -> list[Job]:
 
 @dataclass(frozen=True)
 class Need:
-    """Something that waits for an instructor: a sentence, and where to go (may be empty).
+    """An item that needs an instructor's attention.
 
-    `advice` says what to do about it, and `link` is the label of `url`.
+    `sentence` describes the problem, and `advice` suggests a fix. `url` is an optional page to
+    visit, and `link` is its label.
     """
 
     sentence: str
@@ -98,7 +109,7 @@ class Need:
 
 
 def needs_of(tournament: Tournament, found: Progress) -> list[Need]:
-    """What the tournament needs from an instructor. At most three queries."""
+    """Return the instructor's to-do items for one tournament. At most three queries."""
     needs = _undecided(tournament, found.undecided) + _start_needs(tournament)
     if tournament.state in (TournamentState.PAUSED, TournamentState.DRAFT):
         held = _held(Tournament.objects.filter(pk=tournament.pk))
@@ -107,7 +118,7 @@ def needs_of(tournament: Tournament, found: Progress) -> list[Need]:
 
 
 def _start_needs(tournament: Tournament) -> list[Need]:
-    """Why a tournament that was told to start does not begin by itself. At most three queries."""
+    """Return a to-do item for each failed check that blocks the start. At most three queries."""
     if tournament.state != TournamentState.STARTING:
         return []
     return [
@@ -125,13 +136,16 @@ def _start_needs(tournament: Tournament) -> list[Need]:
 def _undecided(tournament: Tournament, jobs: int) -> list[Need]:
     if not jobs:
         return []
-    words = "1 pairing needs" if jobs == 1 else f"{jobs} pairings need"
+    subject = "1 pairing needs" if jobs == 1 else f"{jobs} pairings need"
     url = f"{tournament.get_absolute_url()}jobs/?state={JobState.UNDECIDED}"
-    return [Need(f"{words} your decision.", url)]
+    return [Need(f"{subject} your decision.", url)]
 
 
 def _held(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, str]]:
-    """What the site itself has paused, or could not start, with its reasons. One query."""
+    """Return (tournament, reason) pairs for tournaments that the site paused or could not start.
+
+    Runs one query.
+    """
     found = tournaments.filter(state__in=(TournamentState.PAUSED, TournamentState.DRAFT))
     events = AuditEvent.objects.filter(tournament=OuterRef("pk"), action__in=TURNS).order_by("-pk")
     last = {
@@ -144,11 +158,11 @@ def _held(tournaments: QuerySet[Tournament]) -> list[tuple[Tournament, str]]:
 
 
 def attention(course: AnyCourse = FIRST) -> list[Need]:
-    """What the tournaments of a course need from an instructor.
+    """Return the instructor's to-do items for all tournaments in a course.
 
-    A fixed number of queries, and at most three for each tournament that waits to start.
+    Runs a fixed number of queries, plus at most three for each tournament that is waiting to start.
     """
-    # Looked for among the few jobs in these states, not in every tournament there ever was.
+    # Start from the few undecided jobs instead of scanning every past tournament.
     undecided = Job.objects.filter(state=JobState.UNDECIDED).order_by()
     mine = undecided.filter(tournament=OuterRef("pk")).values("tournament")
     number = Subquery(mine.annotate(number=Count("pk")).values("number"))
@@ -171,15 +185,18 @@ def attention(course: AnyCourse = FIRST) -> list[Need]:
 
 
 def completed_tournaments() -> list[Tournament]:
-    """Live tournaments without an open job: the master finishes them. One query."""
+    """Return the live tournaments with no jobs left to play, for the master to finish.
+    One query.
+    """
     open_jobs = Job.objects.filter(tournament=OuterRef("pk"), state__in=OPEN_JOB_STATES)
     return list(Tournament.objects.filter(~Exists(open_jobs), state__in=LIVE_STATES, unpaired=0))
 
 
 def pinned_images(*, under_way: bool = False) -> defaultdict[str, list[str]]:
-    """The names of the tournaments by the image they are pinned to. Two queries.
+    """Map each runtime image's digest to the names of the tournaments pinned to it. Two queries.
 
-    All of them, or only those that are `under_way`, which cannot go on without it.
+    If `under_way` is true, include only tournaments in progress, which cannot continue without
+    their image.
     """
     found: defaultdict[str, list[str]] = defaultdict(list)
     rows = Tournament.objects.exclude(image="").order_by("-started_at")

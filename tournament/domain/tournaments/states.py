@@ -1,6 +1,6 @@
-"""The states of tournaments, entries and jobs, and which change may follow which.
+"""The states of tournaments, entries and jobs, and the allowed transitions between them.
 
-The tables are data: `transitions.move` is the only code that changes a state, and it asks them.
+The tables here are only data. `transitions.move` performs every state change and enforces them.
 """
 
 from __future__ import annotations
@@ -34,7 +34,9 @@ class JobState(models.TextChoices):
 
 
 class JobWinner(models.TextChoices):
-    """Who won a job, seen from its pairing; VOID = none of its matches could be played."""
+    """The outcome of a job for its two teams. VOID means that none of its matches could
+    be played.
+    """
 
     FIRST = "first", "First team won"
     SECOND = "second", "Second team won"
@@ -42,7 +44,7 @@ class JobWinner(models.TextChoices):
     VOID = "void", "Void"
 
 
-# A job that is in one of these states needs no machine any more.
+# A job in one of these states needs no more computing.
 FINAL_JOB_STATES = (JobState.DONE, JobState.UNDECIDED, JobState.CANCELLED)
 OPEN_JOB_STATES = (JobState.WAITING, JobState.RUNNING)
 LIVE_STATES = (TournamentState.RUNNING, TournamentState.PAUSED)
@@ -50,8 +52,8 @@ COMING_STATES = (TournamentState.DRAFT, TournamentState.STARTING)
 # Tournaments in these states have standings to show.
 STARTED_STATES = (*LIVE_STATES, TournamentState.FINISHED)
 
-# A tournament that was told to start waits for the checks of what was handed in before.
-# A finished tournament runs again when a job of it is put back into the queue.
+# After its start is requested, a tournament stays in STARTING until earlier submissions have been
+# checked. A finished tournament runs again if one of its jobs is requeued.
 TOURNAMENT_TRANSITIONS: Mapping[str, frozenset[str]] = {
     TournamentState.DRAFT: frozenset(
         {TournamentState.STARTING, TournamentState.RUNNING, TournamentState.CANCELLED}

@@ -1,4 +1,4 @@
-"""Tournaments as one team sees them: until when it can hand in, and which version plays where."""
+"""A team's view of its tournaments: its deadlines, and which submission plays in each."""
 
 from __future__ import annotations
 
@@ -17,25 +17,29 @@ from tournament.domain.tournaments.models import Entry, Extension, Tournament
 from tournament.domain.tournaments.selectors import UNDER_WAY
 from tournament.domain.tournaments.states import TournamentState
 
-# A draft whose deadline is so long past interests no team any more.
+# A draft tournament is not shown to teams once its deadline is this far in the past.
 FORGOTTEN = timedelta(days=30)
-# What is uploaded so soon after a deadline may have been meant for it.
+# An upload made within this time after a deadline may have been meant for that tournament.
 JUST_MISSED = timedelta(hours=6)
 
 
 @dataclass(frozen=True)
 class Cup:
-    """The team's `place` while that can change, then the version that it `played`."""
+    """One team's deadline and submission for one tournament.
+
+    `entrant` is set while the team's submission can still change. After that, `played` is the
+    number of the version that was entered.
+    """
 
     tournament: Tournament
     place: Place | None = None
     played: int | None = None
     extension: Extension | None = None
-    extended_until: datetime | None = None  # also of an extension that has ended
+    extended_until: datetime | None = None  # set even if the extension has ended
 
     @property
     def closes(self) -> datetime | None:
-        """The team's own deadline."""
+        """The team's deadline, including any extension."""
         if self.extension:
             return self.extension.until
         if self.tournament.submissions_close_at is None and self.extended_until is None:
@@ -44,7 +48,7 @@ class Cup:
 
     @property
     def is_open(self) -> bool:
-        """True while what the team hands in still counts."""
+        """True while a new submission from the team would still count for this tournament."""
         may_change = self.extension is not None or self.tournament.state == TournamentState.DRAFT
         return may_change and (self.closes is None or deadlines.is_open(self.closes))
 
@@ -59,26 +63,27 @@ class Cup:
 
 @dataclass(frozen=True)
 class Late:
-    """The tournament that a version `missed`, and the one in which it `plays`, if there is one."""
+    """The tournament that a late submission `missed`, and the one in which it `plays`, if any."""
 
     missed: Tournament
     plays: Tournament | None
 
 
 def cups_of(team: Team, newest: Agent | None) -> list[Cup]:
-    """The tournaments of which a team should know which version plays there, by their deadlines.
+    """Return the deadlines of the tournaments that are relevant to a team, earliest first.
 
-    They are drafts with a deadline, those that wait to start or for the team's extension, and those
-    that go without its `newest` version. One query, and four for each that can still change.
+    These are drafts with a deadline, tournaments that are waiting to start or for the team's
+    extension, and tournaments that run without the team's `newest` submission. Runs one query, plus
+    four for each tournament whose entrants can still change.
     """
     own = {"tournament": OuterRef("pk"), "team": team}
     now = timezone.now()
-    telling = Q(state=TournamentState.DRAFT, submissions_close_at__gt=now - FORGOTTEN)
-    telling |= Q(state__in=UNDER_WAY)
+    relevant = Q(state=TournamentState.DRAFT, submissions_close_at__gt=now - FORGOTTEN)
+    relevant |= Q(state__in=UNDER_WAY)
     if newest is not None and newest.uploaded_at > now - timedelta(days=1):
-        came = newest.uploaded_at
-        telling |= Q(submissions_close_at__range=(came - JUST_MISSED, came))
-        telling |= Q(extended_until__range=(came - JUST_MISSED, came))
+        uploaded_at = newest.uploaded_at
+        relevant |= Q(submissions_close_at__range=(uploaded_at - JUST_MISSED, uploaded_at))
+        relevant |= Q(extended_until__range=(uploaded_at - JUST_MISSED, uploaded_at))
     chosen = Exists(Tournament.teams.through.objects.filter(**own))
     found = (
         Tournament.objects.filter(course=team.course_id, course__archived_at=None)
@@ -88,16 +93,16 @@ def cups_of(team: Team, newest: Agent | None) -> list[Cup]:
             extended=Exists(deadlines.active_extensions().filter(**own)),
             extended_until=Subquery(Extension.objects.filter(**own).values("until")[:1]),
         )
-        .filter(telling & (Q(all_ready=True) | chosen) | Q(extended=True))
+        .filter(relevant & (Q(all_ready=True) | chosen) | Q(extended=True))
         .order_by("pk")
     )
-    cups = (
+    team_deadlines = (
         _extended(one, team)
         if one.extended
         else _cup(one, team, newest, one.played, one.extended_until)
         for one in found
     )
-    return sorted(filter(None, cups), key=lambda cup: cup.closes or now)
+    return sorted(filter(None, team_deadlines), key=lambda deadline: deadline.closes or now)
 
 
 def open_cups(course: Course, team: int | None) -> list[Cup]:
@@ -109,26 +114,31 @@ def open_cups(course: Course, team: int | None) -> list[Cup]:
     drafts = course.tournaments.filter(
         is_open_to_team, state=TournamentState.DRAFT, submissions_close_at__gte=since
     )
-    cups = {one.pk: Cup(one) for one in drafts}
+    team_deadlines = {one.pk: Cup(one) for one in drafts}
     if team:
         extensions = deadlines.active_extensions().filter(team=team, until__gte=since)
         extensions = extensions.exclude(tournament__state=TournamentState.CANCELLED)
         for one in extensions.select_related("tournament"):
-            cups[one.tournament_id] = Cup(one.tournament, extension=one)
-    return sorted(cups.values(), key=lambda cup: (cup.closes, cup.tournament.pk))
+            team_deadlines[one.tournament_id] = Cup(one.tournament, extension=one)
+    return sorted(
+        team_deadlines.values(), key=lambda deadline: (deadline.closes, deadline.tournament.pk)
+    )
 
 
 def too_late(cups: list[Cup], newest: Agent | None) -> Late | None:
-    """What the team is told if its newest version came after a deadline."""
+    """Return the tournament that the team's `newest` submission was too late for, if there is one.
+
+    The result also names the tournament in which that submission plays instead.
+    """
     if newest is None or newest.state == AgentState.REJECTED:
         return None
-    missed = [cup.tournament for cup in cups if cup.was_missed_by(newest)]
-    plays = next((cup.tournament for cup in cups if _takes(cup.place, newest)), None)
+    missed = [deadline.tournament for deadline in cups if deadline.was_missed_by(newest)]
+    plays = next((deadline.tournament for deadline in cups if _takes(deadline.place, newest)), None)
     return Late(missed[-1], plays) if missed else None
 
 
-def _takes(place: Place | None, agent: Agent) -> bool:
-    expected = (place.other if place.is_awaited else place.agent) if place else None
+def _takes(entrant: Place | None, agent: Agent) -> bool:
+    expected = (entrant.other if entrant.is_awaited else entrant.agent) if entrant else None
     return expected is not None and expected.pk == agent.pk
 
 
@@ -145,10 +155,10 @@ def _cup(
     extended_until: datetime | None,
 ) -> Cup | None:
     if tournament.started_at is None:
-        place = next(iter(places_of(tournament, team)), None)
-        return Cup(tournament, place) if place else None
+        entrant = next(iter(places_of(tournament, team)), None)
+        return Cup(tournament, entrant) if entrant else None
     if newest is None or played == newest.version:
         return None
-    cup = Cup(tournament, played=played, extended_until=extended_until)
-    handed_in = newest.uploaded_at <= tournament.started_at
-    return cup if played or handed_in or cup.was_missed_by(newest) else None
+    deadline = Cup(tournament, played=played, extended_until=extended_until)
+    was_submitted = newest.uploaded_at <= tournament.started_at
+    return deadline if played or was_submitted or deadline.was_missed_by(newest) else None

@@ -1,4 +1,4 @@
-"""The only code that changes the state of a tournament, an entry, a job or a practice."""
+"""State changes of tournaments, entries, jobs and practice runs. All of them go through here."""
 
 from __future__ import annotations
 
@@ -21,7 +21,9 @@ class Stateful(Protocol):
 
 
 class IllegalTransition(Exception):
-    """A change of state that the table does not allow. `str()` is a sentence for a person."""
+    """A state change that the model's `TRANSITIONS` table forbids. The message is meant
+    for users.
+    """
 
     def __init__(self, *, what: str, old: str, new: str) -> None:
         status = _STATUS_LABELS.get(old, old)
@@ -36,16 +38,17 @@ def may_move(row: Stateful, new: str) -> bool:
 
 
 def refuse_move(row: Stateful, new: str) -> None:
-    """Raises IllegalTransition unless the table allows the change."""
+    """Raise IllegalTransition unless `row` may change to the state `new`."""
     if not may_move(row, new):
         raise IllegalTransition(what=str(row), old=row.state, new=new)
 
 
 def move(row: Stateful, new: str, **fields: Any) -> None:
-    """Changes the state of `row` and saves it with the other `fields`, in one UPDATE.
+    """Change the state of `row`, and save it together with `fields` in one UPDATE.
 
-    The caller holds the row locked (`select_for_update`) in a transaction, so that the state the
-    table is asked about is the stored one. Raises IllegalTransition and changes nothing.
+    The caller must hold the row's lock (`select_for_update`), so that the transition is checked
+    against the stored state. If the transition is not allowed, raises IllegalTransition and changes
+    nothing.
     """
     refuse_move(row, new)
     row.state = new
@@ -55,7 +58,9 @@ def move(row: Stateful, new: str, **fields: Any) -> None:
 
 
 def move_all(rows: QuerySet[Any], olds: Iterable[str], new: str, **fields: Any) -> int:
-    """Changes every row of `rows` in one of the states `olds` in one UPDATE; returns how many."""
+    """Change all `rows` that are in one of `old_states` to `new` in one UPDATE. Return
+    the count.
+    """
     model = rows.model
     olds = list(olds)
     for old in olds:

@@ -1,7 +1,7 @@
-"""Which results everybody may see, as conditions of queries.
+"""Query filters that restrict results to those that are public.
 
-Whatever reads jobs, matches, faults or pictures for a page uses one of these. `way` leads from the
-rows that are asked for to their job, such as "match__job__".
+Every page that reads jobs, matches, faults or GIFs must use one of these filters. `prefix` is the
+lookup path from the queried model to its job, such as "match__job__".
 """
 
 from __future__ import annotations
@@ -14,17 +14,20 @@ from tournament.domain.tournaments.states import STARTED_STATES, TournamentState
 SETTLED = Q(
     Q(shown_until=None) | Q(finished_at__lte=F("shown_until")), state=TournamentState.FINISHED
 )
-"""Tournaments that are finished and withhold nothing: their totals are kept."""
+"""Filter for finished tournaments with no hidden results. Only these have stored totals."""
 
 
 def shown(way: str = "") -> Q:
-    """Jobs of any tournament whose results are public."""
+    """Return a filter for jobs, in any tournament, whose results are public."""
     until = f"{way}tournament__shown_until"
     return Q(**{until: None}) | Q(**{f"{way}finished_at__lte": F(until)})
 
 
 def shown_of(*tournaments: Tournament, way: str = "") -> Q:
-    """The jobs that these objects show; all of those that were asked for `in_full`."""
+    """Return a filter for the visible jobs of the given tournaments.
+
+    For a tournament object that came from `in_full()`, all jobs are visible.
+    """
     found = Q(**{f"{way}tournament__in": [one for one in tournaments if not one.cutoff]})
     for one in tournaments:
         if one.cutoff:
@@ -33,11 +36,14 @@ def shown_of(*tournaments: Tournament, way: str = "") -> Q:
 
 
 def not_hidden(way: str = "tournament__") -> Q:
-    """Tournaments that are public, or were frozen after they began; `way` leads to them."""
+    """Return a filter for tournaments that are public, or were frozen only after they started.
+
+    `prefix` is the lookup path from the queried model to the tournament.
+    """
     until = f"{way}shown_until"
     return Q(**{until: None}) | Q(**{f"{way}started_at__lte": F(until)})
 
 
 def unsettled() -> QuerySet[Tournament]:
-    """Those whose public results are in no totals: live ones, and frozen ones."""
+    """Return the live and frozen tournaments, whose public results are not in the stored totals."""
     return Tournament.objects.filter(not_hidden(""), ~SETTLED, state__in=STARTED_STATES)

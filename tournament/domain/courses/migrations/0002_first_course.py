@@ -1,4 +1,7 @@
-"""All that a site has becomes its first course. Its instructors were equals, so all own it."""
+"""Create the first course and enrol all existing users in it.
+
+Existing instructors had equal rights, so all of them become owners.
+"""
 
 from typing import Any
 

@@ -1,8 +1,8 @@
-"""Entries of former versions get their participants, as far as that is still known.
+"""Backfill the participants of existing tournament entries, as far as they can be inferred.
 
-A member of today was in the team since they joined. Whoever has left it was there when they
-uploaded a version, chose one or accepted an invitation, and until they are known to have been in
-another team.
+A current member has been in the team since joining it. A former member is assumed to have been in a
+team from the time they uploaded a submission, chose one or accepted an invitation, until they
+appear in another team.
 """
 
 from collections import defaultdict
@@ -22,7 +22,7 @@ def note_participants(apps: Any, schema_editor: object) -> None:
     seen = _seen(apps)
     started = Tournament.objects.select_for_update().filter(started_at__isnull=False)
     tournaments = list(started.order_by("pk"))
-    Participant.objects.all().delete()  # of an attempt that was broken off
+    Participant.objects.all().delete()  # left over from an interrupted run
     for tournament in tournaments:
         start = tournament.started_at
         entries = {entry.team_id: entry.pk for entry in tournament.entries.all()}
@@ -44,7 +44,7 @@ def note_participants(apps: Any, schema_editor: object) -> None:
 
 
 def _seen(apps: Any) -> dict[int, list[tuple[datetime, int]]]:
-    """When who was in which team, by person."""
+    """Map each user's primary key to (time, team primary key) pairs that show their membership."""
     seen: defaultdict[int, list[tuple[datetime, int]]] = defaultdict(list)
     for model, who, when, more in (
         ("Agent", "uploaded_by", "uploaded_at", {}),

@@ -1,4 +1,4 @@
-"""Names with other accents or emoji are other names on every database."""
+"""Make tournament names that differ only in accents or emoji distinct on every database."""
 
 from django.db import migrations
 

@@ -1,4 +1,8 @@
-"""Tournaments with their entries, jobs, matches and events, and the seat of the master."""
+"""Models for tournaments and their entries, jobs, matches and activity log.
+
+Start with `tournament.py`, then read `jobs.py` and `matches.py`. Import the models from this
+package.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who did what to a tournament."""
+"""The model for a tournament's activity log."""
 
 from __future__ import annotations
 
@@ -11,7 +11,9 @@ from tournament.domain.tournaments.models.tournament import Tournament
 
 
 class AuditEvent(models.Model):
-    """Who did what, when; rows are only ever added. No actor = the site itself."""
+    """An entry in a tournament's append-only activity log. `actor` is None for
+    automatic actions.
+    """
 
     tournament = models.ForeignKey(Tournament, on_delete=models.CASCADE, related_name="events")
     at = models.DateTimeField(default=timezone.now, editable=False)

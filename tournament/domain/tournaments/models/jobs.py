@@ -1,4 +1,4 @@
-"""Jobs, and the attempts at them that brought nothing."""
+"""Models for jobs and for failed attempts to compute them."""
 
 from __future__ import annotations
 
@@ -17,10 +17,10 @@ from tournament.domain.tournaments.states import (
 
 
 class Job(models.Model):
-    """One pairing of one round: three matches, played by one machine in one go.
+    """One pairing in one round: three matches that a single machine plays together.
 
-    `outcome`, the wins and `score` are seen from the first team; they are empty until the job is
-    done. The matches' first team is not always red: each match says which side it had.
+    `outcome` and `score` are from the first team's point of view. They and the win counts are empty
+    until the job is done. The first team is not always red, so each match records its side.
     """
 
     TRANSITIONS = JOB_TRANSITIONS
@@ -32,13 +32,15 @@ class Job(models.Model):
     second = models.ForeignKey(Entry, on_delete=models.PROTECT, related_name="jobs_as_second")
     state = models.CharField(max_length=10, choices=JobState.choices, default=JobState.WAITING)
     spec = models.JSONField()
-    # The first team makes up for a Swiss round; the second has had its own, and gets nothing.
+    # True if the first team is catching up on a Swiss round. The second team has already played
+    # that round and gets no points.
     one_sided = models.BooleanField(default=False)
-    # How often a machine got the job, and how often the machine or the engine failed it since
-    # somebody last decided that it should be played.
+    # `attempt` counts how often the job was given to a machine. `failures` counts machine or engine
+    # failures since the last decision to play the job.
     attempt = models.PositiveIntegerField(default=0)
     failures = models.PositiveSmallIntegerField(default=0)
-    # How often it was put back by a decision or a failure: what was computed before counts no more.
+    # Incremented when a decision or a failure requeues the job. Results of earlier generations are
+    # ignored.
     generation = models.PositiveIntegerField(default=0)
     reason = models.CharField(max_length=500, blank=True, default="")
     owner = models.CharField(max_length=200, blank=True, default="")
@@ -54,14 +56,14 @@ class Job(models.Model):
     second_wins = models.PositiveSmallIntegerField(default=0)
     score = models.IntegerField(default=0)
     representative = models.PositiveSmallIntegerField(null=True)
-    # Numbers of the hosts that agree on the result, this server among them if it confirmed it;
-    # empty: it was no matter of hosts, this server played it.
+    # IDs of the hosts that agree on the result, including this server if it confirmed the result.
+    # Empty if this server played the job without involving any hosts.
     hosts = models.JSONField(default=list, editable=False)
-    # What a job that is played again had come to (see `former`); None for all others.
+    # The previous result of a re-run job (see `previous_result.py`), or None for other jobs.
     former = models.JSONField(null=True, default=None, editable=False)
-    # Why an instructor decided that it counts for nobody; both teams read it. Empty: it counts.
+    # The instructor's reason for annulling the job, shown to both teams. Empty if the job counts.
     annulled = models.CharField(max_length=200, blank=True, default="")
-    # What each team's agent printed and where it failed: private, in the store.
+    # File store digests of each team's private output and tracebacks.
     first_logs = models.CharField(max_length=64, blank=True, default="")
     second_logs = models.CharField(max_length=64, blank=True, default="")
 
@@ -106,7 +108,10 @@ class Job(models.Model):
 
     @property
     def task_key(self) -> str:
-        """The key of this job's PyMW task: what is computed for it counts for this generation."""
+        """The key of this job's PyMW task.
+
+        It includes the generation, so stale results do not count.
+        """
         return f"{self.key}#{self.generation}"
 
     @property
@@ -115,12 +120,15 @@ class Job(models.Model):
 
     @property
     def counts(self) -> bool:
-        """False if it was annulled or a team of it was taken out; needs `first` and `second`."""
+        """False if the job was annulled or one of its teams was removed.
+
+        Loads `first` and `second`.
+        """
         return not self.annulled and self.first.is_active and self.second.is_active
 
 
 class Failure(models.Model):
-    """An attempt at a job that brought no result, through no agent's fault."""
+    """An attempt to compute a job that failed for a reason other than an agent's fault."""
 
     job = models.ForeignKey(Job, on_delete=models.CASCADE, related_name="lost_attempts")
     attempt = models.PositiveIntegerField()

@@ -1,4 +1,4 @@
-"""The seat of the master."""
+"""The model that stores the master process's lease."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from django.db.models import Q
 
 
 class MasterSeat(models.Model):
-    """The one chair a master process sits in: whoever holds its lease dispatches jobs."""
+    """The single row that stores the master's lease. Only the lease holder dispatches jobs."""
 
     THE_SEAT = 1
 

@@ -1,4 +1,4 @@
-"""The matches of jobs that are done, and what agents did wrong in them."""
+"""Models for the matches of finished jobs and for the agents' faults in them."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class Winner(models.TextChoices):
 
 
 class Ruling(models.TextChoices):
-    """As what an instructor lets a match count."""
+    """An instructor's decision on how a match counts."""
 
     STANDS = "", "The result stands"
     ANNULLED = "annulled", "The match is annulled"
@@ -34,7 +34,7 @@ class Ruling(models.TextChoices):
 
 
 class Match(models.Model):
-    """One match of a done job. `score` is red's view, with forfeits already counted in."""
+    """One match of a finished job. `score` is from red's point of view and includes forfeits."""
 
     job = models.ForeignKey(Job, on_delete=models.CASCADE, related_name="matches")
     number = models.PositiveSmallIntegerField()
@@ -47,12 +47,13 @@ class Match(models.Model):
     seconds = models.FloatField(default=0.0)
     digest = models.CharField(max_length=64)
     evidence_digest = models.CharField(max_length=64)
-    # The same for matches that went alike; empty for those that were written down without one.
+    # Equal for matches with identical moves. Empty for matches that were stored without one.
     fingerprint = models.CharField(max_length=16, blank=True, default="", db_default="")
     replay_sha256 = models.CharField(max_length=64)
-    # By side: {"total", "largest", "largest_move"}; None where time is not counted in fuel.
+    # Fuel used by each side: {"total", "largest", "largest_move"}. None if the backend does not
+    # measure fuel.
     fuel = models.JSONField(null=True, default=None)
-    # A ruling changes what the job comes to. The fields above stay what was played.
+    # A ruling changes the job's result. The fields above still describe the match as it was played.
     ruling = models.CharField(max_length=8, choices=Ruling, blank=True, default=Ruling.STANDS)
     reason = models.CharField(max_length=MAX_REASON, blank=True, default="")
 
@@ -74,7 +75,9 @@ class Match(models.Model):
         return reverse("replays:match", args=[self.pk])
 
     def ruling_words(self, ruling: str | None = None) -> str:
-        """Its ruling, or this one, with the names of its teams."""
+        """Return the label of `ruling`, by default this match's own, with the team
+        names filled in.
+        """
         label = Ruling(self.ruling if ruling is None else ruling).label
         return label.format(red=self.red.team, blue=self.blue.team)
 
@@ -88,7 +91,7 @@ class Match(models.Model):
 
 
 class Fault(models.Model):
-    """An agent's fault in a match: what the referee decided, never what the agent printed."""
+    """An agent's fault in a match, as recorded by the referee. It never contains agent output."""
 
     match = models.ForeignKey(Match, on_delete=models.CASCADE, related_name="faults")
     entry = models.ForeignKey(Entry, on_delete=models.CASCADE, related_name="faults")
@@ -96,7 +99,8 @@ class Fault(models.Model):
     agent = models.PositiveSmallIntegerField()
     move = models.PositiveIntegerField()
     kind = models.CharField(max_length=20, db_index=True)
-    # "late.py line 35": for its own team alone. Faults of one kind and place are one error.
+    # The source line, such as "late.py line 35", shown only to the agent's own team. Faults with
+    # the same kind and source line count as one error.
     place = models.CharField(max_length=MAX_PLACE, blank=True, default="")
 
     class Meta:

@@ -1,4 +1,4 @@
-"""The last sweep of each background queue."""
+"""The model that records the last sweep of each background queue."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from django.utils import timezone
 
 
 class QueueSweep(models.Model):
-    """When a worker last looked at the queue of one kind of work, and last found nothing due."""
+    """The times when a worker last swept one background queue, and last found nothing due in it."""
 
     kind = models.CharField(max_length=40, primary_key=True)
     swept_at = models.DateTimeField(default=timezone.now)

@@ -1,4 +1,4 @@
-"""Tournaments, and the teams that enter them."""
+"""Models for tournaments, their entries and participants, and deadline extensions."""
 
 from __future__ import annotations
 
@@ -32,11 +32,13 @@ MAX_ROUNDS = 10
 MAX_NAME = 60
 MAX_REASON = 200
 HIDDEN = datetime(2000, 1, 1, tzinfo=UTC)
-"""Results that are shown until then are not shown at all."""
+"""A `shown_until` value so far in the past that it hides all results."""
 
 
 class Backend(models.TextChoices):
-    """Where agents run; the results of one tournament all come from the same backend."""
+    """The environment in which agents run. All results of a tournament come from the
+    same backend.
+    """
 
     WASM = "wasm", "Sandbox"
     NATIVE = "native", "Native"
@@ -44,7 +46,7 @@ class Backend(models.TextChoices):
 
 
 class ComputedBy(models.TextChoices):
-    """Whose machines may play a tournament's jobs."""
+    """The machines that are allowed to compute a tournament's jobs."""
 
     SERVER = "server", "This server only"
     TRUSTED = "trusted", "Trusted hosts"
@@ -59,7 +61,10 @@ class RulesName(models.TextChoices):
 
 
 class Tournament(models.Model):
-    """Jobs between teams; everything that decides their results is fixed when it starts."""
+    """A competition between a course's teams.
+
+    Everything that affects results is fixed at the start.
+    """
 
     TRANSITIONS = TOURNAMENT_TRANSITIONS
 
@@ -67,7 +72,7 @@ class Tournament(models.Model):
         Course, on_delete=models.PROTECT, default=FIRST, related_name="tournaments"
     )
     name = models.CharField(max_length=MAX_NAME)
-    # Names that people would take for the same are the same (see accounts.names).
+    # Prevents duplicate names that look the same (see `accounts.names`).
     name_key = ExactField(max_length=160, editable=False)
     slug = models.SlugField(max_length=90, unique=True)
     state = models.CharField(
@@ -75,7 +80,8 @@ class Tournament(models.Model):
     )
     all_ready = models.BooleanField(default=True)
     teams = models.ManyToManyField("agents.Team", blank=True, related_name="+")
-    # With `all_ready`: the keys of the baselines that take part. None: all that are not retired.
+    # With `all_ready`, the primary keys of the baselines that take part. None means all baselines
+    # that are not retired.
     baselines = models.JSONField(null=True, blank=True, default=None)
     counts = models.BooleanField(default=True)
     rules = models.CharField(max_length=10, choices=RulesName.choices, default=RulesName.MODERN)
@@ -84,7 +90,8 @@ class Tournament(models.Model):
     computed_by = models.CharField(
         max_length=10, choices=ComputedBy.choices, default=ComputedBy.DEADLINE
     )
-    # What else decides a result, pinned at the start; empty where the backend has no such thing.
+    # Versions that also affect results, pinned at the start. Empty if the backend does not use
+    # them.
     image = models.CharField(max_length=64, blank=True, default="", editable=False)
     wasmtime = models.CharField(max_length=20, blank=True, default="", editable=False)
     engine_version = models.CharField(max_length=20, blank=True, default="", editable=False)
@@ -99,20 +106,22 @@ class Tournament(models.Model):
     system = models.CharField(max_length=12, choices=System, default=System.ROUND_ROBIN)
     group_size = models.PositiveSmallIntegerField(default=Schedule.group_size)
     finalists = models.PositiveSmallIntegerField(default=Schedule.finalists)
-    # About how many jobs are still to be paired; it does not finish before this is 0.
+    # Approximate number of jobs still to be paired. The tournament cannot finish until this is 0.
     unpaired = models.PositiveIntegerField(default=0, editable=False)
     submissions_close_at = models.DateTimeField(null=True, blank=True)
     starts_itself = models.BooleanField(default=False)
-    # The deadline that people were reminded of.
+    # The deadline for which reminders have already been sent.
     reminded_of = models.DateTimeField(null=True, editable=False)
     series = models.ForeignKey(
         "series.Series", on_delete=models.PROTECT, null=True, blank=True, related_name="nights"
     )
     night = models.DateField(null=True, blank=True)
-    # Jobs that end later are for the staff alone, until `public_at`. None: all are public.
+    # Jobs that finish after this time are visible only to staff until `public_at`. None means that
+    # all results are public.
     shown_until = models.DateTimeField(null=True, blank=True)
     public_at = models.DateTimeField(null=True, blank=True)
-    # The key of every match's seed: unknown until the end, so that nobody plays a match ahead.
+    # Every match's seed is derived from this secret. It is hidden until the end, so that nobody can
+    # play a match in advance.
     secret = models.CharField(max_length=64, editable=False)
     created_by = models.ForeignKey(
         settings.AUTH_USER_MODEL,
@@ -122,7 +131,8 @@ class Tournament(models.Model):
         related_name="+",
     )
     created_at = models.DateTimeField(default=timezone.now, editable=False)
-    # When somebody told it to start, if it had to wait for checks; later uploads do not count.
+    # The time when the start was requested, if it had to wait for checks. Later uploads do not
+    # count.
     start_asked_at = models.DateTimeField(null=True, editable=False)
     started_at = models.DateTimeField(null=True, editable=False)
     finished_at = models.DateTimeField(null=True, editable=False)
@@ -173,34 +183,41 @@ class Tournament(models.Model):
 
     @property
     def withholds(self) -> bool:
-        """True while it is hidden or frozen; one that ended before its freeze is not."""
+        """True while the results are hidden or frozen.
+
+        False if the tournament ended before its freeze.
+        """
         end = self.finished_at or timezone.now()
         return self.shown_until is not None and self.shown_until < end
 
     @property
     def is_hidden(self) -> bool:
-        """True if it withholds everything."""
+        """True if all of the tournament's results are hidden."""
         start = self.started_at or timezone.now()
         return self.shown_until is not None and self.shown_until < start
 
     @property
     def cutoff(self) -> datetime | None:
-        """What ended later is left out of all that is read through this object."""
+        """The time after which results are hidden when read through this object, or None if all
+        show.
+        """
         return self.shown_until if self.withholds and not self.shows_all else None
 
     def shows(self, moment: datetime | None) -> bool:
-        """Whether what happened then may be told; None is for what has not happened yet."""
+        """Return True if an event at `moment` may be shown. None stands for a future event."""
         return self.cutoff is None or (moment is not None and moment <= self.cutoff)
 
     def in_full(self) -> Tournament:
-        """The same with its hidden results: for the staff, and for pairing."""
+        """Return a copy of this tournament that also shows hidden results, for staff and for
+        pairing.
+        """
         whole = copy(self)
         whole.shows_all = True
         return whole
 
 
 class Entry(models.Model):
-    """A team's place in a tournament; it pins one version of the team's agent."""
+    """A team's entry in a tournament, pinned to one of the team's submissions."""
 
     TRANSITIONS = ENTRY_TRANSITIONS
 
@@ -211,11 +228,11 @@ class Entry(models.Model):
     state = models.CharField(max_length=12, choices=EntryState.choices, default=EntryState.ACTIVE)
     reason = models.CharField(max_length=MAX_REASON, blank=True, default="")
     group = models.PositiveSmallIntegerField(default=0)
-    # Both tell of results, which may be hidden, so both say since when they hold.
+    # These two fields reveal results that may be hidden, so both record when they took effect.
     in_final_since = models.DateTimeField(null=True)
-    byes = models.JSONField(default=list)  # [round, time in ISO] of those without an opponent
-    # Of a version that entered after the start. Its lots need a secret that nobody has seen, and
-    # it may need the numpy that the tournament's image lacks.
+    byes = models.JSONField(default=list)  # [round, ISO time] for each round with no opponent
+    # Set for a submission that entered after the start. Its random choices need a secret that
+    # nobody has seen, and it may need numpy, which the tournament's image may lack.
     secret = models.CharField(max_length=64, blank=True, default="", editable=False)
     image = models.CharField(max_length=64, blank=True, default="", editable=False)
 
@@ -240,13 +257,12 @@ class Entry(models.Model):
         self.byes.append([number, timezone.now().isoformat()])
 
     def byes_in(self, tournament: Tournament) -> list[int]:
-        """The rounds, as far as that object of its tournament shows them."""
+        """Return the rounds in which this entry had a bye, omitting any that `tournament` hides."""
         return [number for number, at in self.byes if tournament.shows(datetime.fromisoformat(at))]
 
 
 class Participant(models.Model):
-    """Somebody who was in the team when the tournament began; who comes or goes later changes
-    nothing in it."""
+    """A user who was in the team when the tournament started. Later team changes have no effect."""
 
     entry = models.ForeignKey(Entry, on_delete=models.CASCADE, related_name="participants")
     user = models.ForeignKey(
@@ -270,13 +286,14 @@ class Participant(models.Model):
 
 
 class Extension(models.Model):
-    """One team's own deadline. The reason is for that team and the staff."""
+    """An extended deadline for one team. The reason is visible only to that team and to staff."""
 
     tournament = models.ForeignKey(Tournament, on_delete=models.CASCADE, related_name="extensions")
     team = models.ForeignKey("agents.Team", on_delete=models.PROTECT, related_name="extensions")
     until = models.DateTimeField()
     reason = models.CharField(max_length=MAX_REASON)
-    # What came of it, as a sentence; empty until it has ended and the tournament has begun.
+    # A message about the result. Empty until the extension has ended and the tournament has
+    # started.
     outcome = models.CharField(max_length=500, blank=True, default="")
 
     class Meta:
