@@ -1,13 +1,7 @@
-"""The modules that student code imports: one implementation behind all spellings.
+"""The API that students' agents use, compatible with the Berkeley capture-the-flag contest.
 
-`game`, `util`, `captureAgents`, … (flat camelCase), `contest.capture_agents`, … (snake_case) and
-the hybrids are all names of the modules in `agent_api.modules`. Nothing is importable under those
-names until `importing.install()` is called, which only a team's child process does (or, for
-comparisons and tests, `importing.installed()` for a while).
-
-Rooms: `spelling`, `parameters` and `naming` pair the spellings; `counter`, `containers`,
-`sampling`, `directions`, `grid` (with `ways`), `boards`, `agent_states`, `state_data` (with `place`
-and `packing`), `game_state`, `distancer`, `capture_agent`, `reflex_agents`, `matches` hold the
-classes; `agent_rules` moves what the engine's core cannot; `facade` makes states for agents out of
-the core; `hooks` is what a driver calls on a loaded team.
+One implementation serves `captureAgents`, `contest.capture_agents` and all mixed forms. These names
+resolve to the modules in `modules/`, but only after `importing.install()` (in a team's child
+process) or inside `importing.installed()` (for comparisons and tests). Start reading at
+`capture_agent.py` and `game_state.py`. `hooks.py` is how the engine calls a loaded team.
 """

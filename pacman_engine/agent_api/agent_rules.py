@@ -1,7 +1,8 @@
-"""`capture.AgentRules`: the rules of one move, written on the states that students hold.
+"""`capture.AgentRules`: the rules of a single move, applied to the agent API's `GameState`.
 
-Slower than the engine's own `rules`, and used for what those cannot hold: positions between two
-cells, starts that were written to, agents put on walls. Both agree wherever both apply.
+This implementation is slower than `pacman_engine.rules`. It is used for states that the engine
+cannot represent: positions between two cells, modified start positions and agents placed on walls.
+The two implementations agree wherever both apply.
 """
 
 from __future__ import annotations
@@ -20,28 +21,30 @@ if TYPE_CHECKING:
     from pacman_engine.agent_api.grid import Cell
 
 COLLISION_TOLERANCE = 0.7
-_REACH = 0.9
-"""An agent eats what is on the nearest cell, when that is no farther than this."""
+_EATING_DISTANCE = 0.9
+"""Maximum distance from the nearest cell at which an agent eats the food or capsule on
+that cell.
+"""
 
 
 class AgentRules(BothSpellings):
-    """The rules of one move as static functions, which change the state they are given."""
+    """The rules of a single move, as static methods that modify the given state in place."""
 
     @staticmethod
     def getLegalActions(state: GameState, agentIndex: int) -> list[str]:
-        """The legal actions of an agent."""
+        """Return the legal actions of an agent."""
         return AgentRules.filterForAllowedActions(state.getLegalActions(agentIndex))
 
     @staticmethod
     def filterForAllowedActions(possibleActions: list[str]) -> list[str]:
-        """All of them."""
+        """Return `possibleActions` unchanged, because every possible action is allowed."""
         return possibleActions
 
     @staticmethod
     def applyAction(state: GameState, action: str, agentIndex: int) -> None:
-        """Step, change sides, bring dots home, eat.
+        """Move the agent, switch it between ghost and Pacman, score returned food and let it eat.
 
-        Exception("Illegal action …") for an illegal action.
+        Raises `Exception("Illegal action …")` if the action is illegal.
         """
         if action not in AgentRules.getLegalActions(state, agentIndex):
             raise Exception(f"Illegal action {action}")
@@ -53,19 +56,19 @@ class AgentRules(BothSpellings):
         eats = agent.isPacman
         if position == cell:
             eats = _arrive(state, agent, agentIndex)
-        if eats and manhattanDistance(cell, position) <= _REACH:
+        if eats and manhattanDistance(cell, position) <= _EATING_DISTANCE:
             AgentRules.consume(cell, state, state.isOnRedTeam(agentIndex))
 
     @staticmethod
     def consume(position: Cell, state: GameState, isRed: bool) -> None:
-        """Eat the dot and the enemy's capsule at a cell for a team."""
+        """Let a team eat the food and the opponent's capsule at `position`, if there are any."""
         x, y = position
         team, enemies = state.getRedTeamIndices(), state.getBlueTeamIndices()
         capsules = state.getBlueCapsules() if isRed else state.getRedCapsules()
         if not isRed:
             team, enemies = enemies, team
         if state.data.food[x][y]:
-            _credit([state.getAgentState(mate) for mate in team], position)
+            _credit_food([state.getAgentState(mate) for mate in team], position)
             state.data.food = state.data.food.copy()
             state.data.food[x][y] = False
             state.data._foodEaten = position
@@ -77,14 +80,19 @@ class AgentRules(BothSpellings):
 
     @staticmethod
     def decrementTimer(state: AgentState) -> None:
-        """One step of the scared timer; when it runs out the position becomes integers."""
+        """Count the scared timer down by one, and snap the agent to the nearest cell when it
+        expires.
+        """
         if state.scaredTimer == 1 and state.configuration is not None:
             state.configuration.pos = nearestPoint(state.configuration.pos)
         state.scaredTimer = max(0, state.scaredTimer - 1)
 
     @staticmethod
     def dumpFoodFromDeath(state: GameState, agentState: AgentState, agentIndex: int) -> None:
-        """Scatter the dots of a dying Pacman around; an Exception if it is none."""
+        """Scatter the food that a dying Pacman carries over the nearby cells.
+
+        Raises `Exception` if the agent is not a Pacman.
+        """
         if not agentState.isPacman:
             raise Exception("something is seriously wrong, this agent isnt a pacman!")
         if agentState.numCarrying:
@@ -93,19 +101,23 @@ class AgentRules(BothSpellings):
 
     @staticmethod
     def checkDeath(state: GameState, agentIndex: int) -> None:
-        """Collisions of the agent that moved with its enemies, in index order."""
+        """Resolve collisions between the agent that has just moved and its opponents, in index
+        order.
+        """
         mover = state.getAgentState(agentIndex)
         as_pacman = mover.isPacman
         red = state.isOnRedTeam(agentIndex)
         for index in state.getBlueTeamIndices() if red else state.getRedTeamIndices():
             other = state.getAgentState(index)
-            if bool(other.isPacman) != bool(as_pacman) and _meet(mover, other):
+            if bool(other.isPacman) != bool(as_pacman) and _collide(mover, other):
                 ghost, pacman = (other, mover) if as_pacman else (mover, other)
-                _fight(state, ghost, pacman, agentIndex)
+                _resolve_collision(state, ghost, pacman, agentIndex)
 
 
 def move_by_hand(state: GameState, agent: int, action: str) -> None:
-    """Everything that one move does, to the state itself."""
+    """Apply a complete move to `state` in place, using `AgentRules` instead of the
+    engine's rules.
+    """
     AgentRules.applyAction(state, action, agent)
     AgentRules.checkDeath(state, agent)
     AgentRules.decrementTimer(state.getAgentState(agent))
@@ -117,7 +129,11 @@ def move_by_hand(state: GameState, agent: int, action: str) -> None:
 
 
 def _arrive(state: GameState, agent: AgentState, index: int) -> bool:
-    """Change type and bring dots home; whether the agent may eat (the quirk of family A too)."""
+    """Update the agent's Pacman flag and score any food that it has carried home.
+
+    Return True if the agent may eat on this move. Under the `credits_own_food` rule, an agent that
+    has just scored may eat if agent 3 is a Pacman. This reproduces a quirk of the original contest.
+    """
     red = state.isOnRedTeam(index)
     agent.isPacman = red != state.isRed(agent.configuration)
     if agent.numCarrying <= 0 or agent.isPacman:
@@ -137,21 +153,21 @@ def _enough_returned(state: GameState) -> bool:
     return any(sum(state.getAgentState(i).numReturned for i in team) >= needed for team in teams)
 
 
-def _credit(team: list[AgentState], position: Cell) -> None:
+def _credit_food(team: list[AgentState], position: Cell) -> None:
     for agent in team:
         if agent.getPosition() == position:
             agent.numCarrying += 1
             return
 
 
-def _meet(mover: AgentState, other: AgentState) -> bool:
+def _collide(mover: AgentState, other: AgentState) -> bool:
     here, there = mover.getPosition(), other.getPosition()
     if here is None or there is None:
         return False
     return bool(manhattanDistance(there, here) <= COLLISION_TOLERANCE)
 
 
-def _fight(state: GameState, ghost: AgentState, pacman: AgentState, mover: int) -> None:
+def _resolve_collision(state: GameState, ghost: AgentState, pacman: AgentState, mover: int) -> None:
     victim = ghost if ghost.scaredTimer > 0 else pacman
     if victim is pacman:
         AgentRules.dumpFoodFromDeath(state, pacman, mover)
@@ -161,28 +177,32 @@ def _fight(state: GameState, ghost: AgentState, pacman: AgentState, mover: int) 
 
 
 def _scatter(state: GameState, victim: AgentState) -> list[Cell]:
-    """Put the victim's dots on good cells, breadth first; what was added, in order."""
-    room = _good_cells(state, victim)
+    """Drop the victim's food on free cells, breadth first, and return those cells in order.
+
+    Under the `keeps_all_added` rule, the list starts with the cells already filled during this
+    move.
+    """
+    free = _free_cells(state, victim)
     before = list(state.data._foodAdded or []) if state.data.rules.keeps_all_added else []
     added: list[Cell] = []
     state.data.food = food = state.data.food.copy()
     queue, seen = deque[Any]([victim.getPosition()]), set[Any]()
-    while len(added) < victim.numCarrying and room:
+    while len(added) < victim.numCarrying and free:
         popped = queue.popleft()
         if popped in seen:
             continue
         seen.add(popped)
         x, y = int(popped[0]), int(popped[1])
-        if (x, y) in room:
-            room.remove((x, y))
+        if (x, y) in free:
+            free.remove((x, y))
             food[x][y] = True
             added.append((x, y))
         queue.extend((x + dx, y + dy) for dx, dy in product((-1, 0, 1), repeat=2))
     return before + added
 
 
-def _good_cells(state: GameState, victim: AgentState) -> set[Cell]:
-    """The cells that can take a dot: free floor on the half where the victim is."""
+def _free_cells(state: GameState, victim: AgentState) -> set[Cell]:
+    """Return the empty floor cells on the half of the layout where the victim is."""
     layout, red = state.data.layout, state.isRed(victim.configuration)
     taken = {state.getAgentPosition(i) for i in range(state.getNumAgents())}
     taken.update(state.data.capsules)

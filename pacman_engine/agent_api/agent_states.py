@@ -1,4 +1,4 @@
-"""`game.Configuration` and `game.AgentState`: where an agent is, and how it is."""
+"""`game.Configuration` and `game.AgentState`: the position and status of one agent."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ Position = tuple[Any, Any]
 
 
 class Configuration(BothSpellings):
-    """A position and the direction last moved in; both can be written."""
+    """An agent's position and the direction of its last move. Both attributes are writable."""
 
     __slots__ = ("__dict__", "__weakref__", "direction", "pos")
 
@@ -20,20 +20,20 @@ class Configuration(BothSpellings):
         self.direction = direction
 
     def getPosition(self) -> Position:
-        """(x, y), integers at a start cell, floats after a move."""
+        """Return `(x, y)`. The coordinates are integers at the start and floats after a move."""
         return self.pos
 
     def getDirection(self) -> str:
-        """The direction last moved in, or Stop."""
+        """Return the direction of the agent's last move, or `Stop` if it has not moved."""
         return self.direction
 
     def isInteger(self) -> bool:
-        """Whether the position is a grid cell."""
+        """Return True if the position is exactly on a grid cell."""
         x, y = self.pos
         return bool(x == int(x) and y == int(y))
 
     def generateSuccessor(self, vector: Vector) -> Configuration:
-        """The configuration after a step; a zero step keeps the direction."""
+        """Return the configuration after moving by `vector`. A zero vector keeps the direction."""
         x, y = self.pos
         dx, dy = vector
         direction = Actions.vectorToDirection(vector)
@@ -54,7 +54,10 @@ class Configuration(BothSpellings):
 
 
 class AgentState(BothSpellings):
-    """One agent. `configuration` is None while the agent is unseen; all attributes are writable."""
+    """The state of one agent: its position, role, scared timer and food counts.
+
+    `configuration` is None while the agent is out of sight. All attributes are writable.
+    """
 
     __slots__ = (
         "__dict__",
@@ -78,16 +81,16 @@ class AgentState(BothSpellings):
         self.numReturned = 0
 
     def getPosition(self) -> Position | None:
-        """The position, None while unseen."""
+        """Return `(x, y)`, or None if the agent is out of sight."""
         configuration = self.configuration
         return None if configuration is None else configuration.pos
 
     def getDirection(self) -> str:
-        """The direction; AttributeError while unseen."""
+        """Return the agent's direction. Raises `AttributeError` if the agent is out of sight."""
         return self.configuration.getDirection()  # type: ignore[union-attr]
 
     def copy(self) -> AgentState:
-        """A new AgentState that shares the configuration."""
+        """Return a shallow copy that shares the `Configuration` objects with the original."""
         state = AgentState(self.start, self.isPacman)
         state.configuration = self.configuration
         state.scaredTimer = self.scaredTimer

@@ -1,8 +1,9 @@
-"""Two spellings of every name: camelCase (the classic contest) and snake_case (`contest`).
+"""Aliases that make every API name available in both camelCase and snake_case.
 
-Code in here is written in camelCase; the snake_case names are added by these helpers as second
-names of the same objects (functions with camelCase parameters get a twin with snake_case ones), so
-they cost nothing when called.
+The classic Berkeley contest uses camelCase, and its `contest` package variant uses snake_case. The
+agent API is written in camelCase, and these helpers bind the snake_case names to the same objects.
+A function with camelCase parameters is copied with snake_case parameters. No wrapper is involved,
+so calling an alias costs nothing extra.
 """
 
 from __future__ import annotations
@@ -18,19 +19,20 @@ _FRAMEWORK = __name__.rpartition(".")[0]
 
 
 def add_snake_names(namespace: MutableMapping[str, Any]) -> None:
-    """Give every camelCase name of a module a snake_case twin (for `globals()`)."""
+    """Add a snake_case alias for every camelCase name in a module's `globals()`."""
     for name in [name for name in namespace if is_camel(name)]:
         snake = snake_case(name)
         if snake not in namespace:
-            namespace[snake] = _twin(namespace[name], snake)
+            namespace[snake] = _alias_for(namespace[name], snake)
 
 
 class BothSpellings:
-    """Base of the classes that students use or derive from.
+    """Base class that gives agent API classes both camelCase and snake_case names.
 
-    In our own classes each camelCase method, property or slot gets its snake_case twin. Where a
-    student's subclass overrides one spelling, the other leads there too, unless the team speaks
-    that other one: then it is another method with a meaning of its own.
+    In the API's own classes, each camelCase method, property or slot gets a snake_case alias. If a
+    student's subclass overrides a method under one name, calls to the other name are forwarded to
+    the override. Forwarding applies only if the override is in the team's naming style. Otherwise
+    the override is treated as an unrelated method.
     """
 
     __slots__ = ()
@@ -40,40 +42,44 @@ class BothSpellings:
         super().__init_subclass__(**kwargs)
         if is_framework_class(cls):
             cls._partners = dict(cls._partners)
-            _name_twice(cls)
+            _add_aliases(cls)
         else:
             bridge_overrides(cls)
 
     def _spoken(self) -> Spelling | None:
-        """The spelling of the overrides that count, None = any."""
+        """Return the naming style whose overrides take effect, or None if both styles do."""
         return speaking()
 
 
 def is_framework_class(cls: type) -> bool:
-    """Whether a class is ours, not a student's."""
+    """Return True if the class belongs to the agent API and not to a student's code."""
     return cls.__module__.startswith(_FRAMEWORK)
 
 
-def _name_twice(cls: type[BothSpellings]) -> None:
+def _add_aliases(cls: type[BothSpellings]) -> None:
     for name in [name for name in vars(cls) if is_camel(name)]:
         snake = snake_case(name)
         if snake != name:
             cls._partners.update({name: snake, snake: name})
             if snake not in vars(cls):
-                setattr(cls, snake, _twin(vars(cls)[name], snake))
+                setattr(cls, snake, _alias_for(vars(cls)[name], snake))
     for name, value in list(vars(cls).items()):
         if isinstance(value, FunctionType) and not is_camel(name) and name not in cls._partners:
             setattr(cls, name, either_keyword(value))
 
 
-def _twin(value: Any, snake: str) -> Any:
+def _alias_for(value: Any, snake: str) -> Any:
     if isinstance(value, staticmethod):
-        return staticmethod(_twin(value.__func__, snake))
+        return staticmethod(_alias_for(value.__func__, snake))
     return snake_twin(value, snake) if isinstance(value, FunctionType) else value
 
 
 def bridge_overrides(cls: type[BothSpellings]) -> None:
-    """Where a student overrides one spelling, let the other lead there if it is the team's."""
+    """For each method that a student's class overrides, add a forwarder under its other name.
+
+    The forwarder calls the override only if the override is in the team's naming style, or if that
+    style is unknown. Otherwise it calls the inherited method.
+    """
     for name in [name for name in vars(cls) if name in cls._partners]:
         partner, value = cls._partners[name], vars(cls)[name]
         if partner not in vars(cls) and isinstance(value, (FunctionType, staticmethod)):

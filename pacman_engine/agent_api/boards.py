@@ -1,4 +1,6 @@
-"""`layout.Layout` as students know it, made of the engine's own `Layout` where there is one."""
+"""`layout.Layout`: the agent API's layout class, backed by an engine layout when one is
+available.
+"""
 
 from __future__ import annotations
 
@@ -13,8 +15,8 @@ from pacman_engine.agent_api.grid import Cell, Grid
 from pacman_engine.layout import Layout as CoreLayout
 
 
-def _part(name: str, make: Callable[[CoreLayout], Any]) -> Any:
-    """A part that is made when first looked at, and can be written to."""
+def _lazy_property(name: str, make: Callable[[CoreLayout], Any]) -> Any:
+    """Return a writable property whose value is built from the engine layout on first access."""
 
     def get(layout: Layout) -> Any:
         parts = layout._parts
@@ -29,10 +31,14 @@ def _part(name: str, make: Callable[[CoreLayout], Any]) -> Any:
 
 
 class Layout(BothSpellings):
-    """A board. `Layout(lines)`, top line first, or `Layout(name, lines)`.
+    """The walls, food, capsules and start positions of a map.
 
-    `walls` and `food` are Grids, `capsules` a list, `agentPositions` [(False, (x, y)), …] by agent
-    index, `layoutText` the lines, `totalFood` the number of dots, `numGhosts` the number of agents.
+    Create one with `Layout(lines)` or `Layout(name, lines)`, giving the top line first.
+
+    - `walls` and `food` are `Grid` objects, and `capsules` is a list of cells.
+    - `agentPositions` is `[(False, (x, y)), …]`, ordered by agent index.
+    - `layoutText` is the list of lines.
+    - `totalFood` is the amount of food, and `numGhosts` is the number of agents.
     """
 
     __slots__ = (
@@ -63,7 +69,7 @@ class Layout(BothSpellings):
 
     @classmethod
     def of(cls, core: CoreLayout) -> Layout:
-        """The student's view of an engine layout; its parts are made when first looked at."""
+        """Wrap an engine layout. The grids and lists are built on first access."""
         layout = cls.__new__(cls)
         layout._core = core
         layout._parts = {}
@@ -73,16 +79,18 @@ class Layout(BothSpellings):
         layout.layout_name = core.name
         return layout
 
-    food = _part("food", lambda core: Grid.from_bits(core.width, core.height, core.food))
-    capsules = _part("capsules", lambda core: list(core.capsules))
-    agentPositions = _part("agentPositions", lambda core: [(False, c) for c in core.starts])
-    layoutText = _part("layoutText", lambda core: core.text.split("\n"))
-    totalFood = _part("totalFood", lambda core: core.total_food)
-    numGhosts = _part("numGhosts", lambda core: len(core.starts))
+    food = _lazy_property("food", lambda core: Grid.from_bits(core.width, core.height, core.food))
+    capsules = _lazy_property("capsules", lambda core: list(core.capsules))
+    agentPositions = _lazy_property(
+        "agentPositions", lambda core: [(False, c) for c in core.starts]
+    )
+    layoutText = _lazy_property("layoutText", lambda core: core.text.split("\n"))
+    totalFood = _lazy_property("totalFood", lambda core: core.total_food)
+    numGhosts = _lazy_property("numGhosts", lambda core: len(core.starts))
 
     @property
     def walls(self) -> Grid:
-        """The walls; writing to the columns counts for the states on this board."""
+        """The grid of walls. Changes to the grid affect every game state that uses this layout."""
         if self._walls is None and self._core is not None:
             self._walls = Grid.from_bits(self.width, self.height, self._core.walls)
         return self._walls  # type: ignore[return-value]
@@ -116,31 +124,35 @@ class Layout(BothSpellings):
             agents.append((1, (x, y)))
 
     def core(self) -> CoreLayout:
-        """The engine's layout, with the walls as they are now."""
+        """Return the equivalent engine layout, including any changes made to the walls."""
         if self._core is None:
             self._core = CoreLayout(str(self.layout_name), list(self.layoutText))
         walls = self.walls.bits() if self.walls_exposed() else self._core.walls
         return self._core if walls == self._core.walls else _with_walls(self._core, walls)
 
     def walls_exposed(self) -> bool:
-        """Whether somebody holds the columns of the walls and may have written to them."""
+        """Return True if the columns of the wall grid have been accessed and may have been
+        modified.
+        """
         return self._walls is not None and self._walls.exposed
 
     def getNumGhosts(self) -> int:
-        """The number of agents."""
+        """Return the number of agents."""
         return int(self.numGhosts)
 
     def isWall(self, pos: Cell) -> bool:
-        """Whether (x, y) is a wall."""
+        """Return True if there is a wall at `pos`."""
         x, y = pos
         return bool(self.walls[x][y])
 
     def isVisibleFrom(self, ghostPos: Cell, pacPos: Cell, pacDirection: str) -> bool:
-        """AttributeError, as on the original, which has no table of what is visible."""
+        """Raise `AttributeError`, like the Berkeley contest, whose layouts have no visibility
+        table.
+        """
         raise AttributeError("'Layout' object has no attribute 'visibility'")
 
     def getRandomLegalPosition(self) -> Cell:
-        """A random floor cell."""
+        """Return a random cell that is not a wall."""
         while True:
             cell = random.choice(range(self.width)), random.choice(range(self.height))
             if not self.isWall(cell):
@@ -151,15 +163,15 @@ class Layout(BothSpellings):
         return [(1, 1), (1, top), (right, 1), (right, top)]
 
     def getRandomCorner(self) -> Cell:
-        """One of the four corners inside the border."""
+        """Return one of the four corner cells inside the outer wall, chosen at random."""
         return random.choice(self._corners())
 
     def getFurthestCorner(self, pacPos: Cell) -> Cell:
-        """The corner farthest from a position (Manhattan)."""
+        """Return the corner cell farthest from `pacPos` by Manhattan distance."""
         return max((manhattanDistance(cell, pacPos), cell) for cell in self._corners())[1]
 
     def deepCopy(self) -> Layout:
-        """A layout of its own, read again from the text."""
+        """Return an independent layout, rebuilt from the layout text."""
         if self._core is not None:
             return Layout.of(self._core)
         return Layout(self.layoutText[:])
@@ -175,7 +187,7 @@ class Layout(BothSpellings):
 
 
 def _with_walls(core: CoreLayout, walls: int) -> CoreLayout:
-    """A copy of the engine's layout with other walls."""
+    """Return a copy of the engine layout with its wall bitboard replaced by `walls`."""
     new = copy(core)
     vars(new).pop("legal", None)
     new.walls = walls

@@ -1,4 +1,4 @@
-"""`captureAgents.CaptureAgent`: what students derive their agents from."""
+"""`captureAgents.CaptureAgent`, the base class for students' agents, and related agent classes."""
 
 from __future__ import annotations
 
@@ -18,16 +18,19 @@ from pacman_engine.agent_api.naming_style import Spelling, is_camel, speaking
 
 
 class Agent(BothSpellings):
-    """The base of all agents: an index and an action."""
+    """Base class of all agents. An agent has an `index` and chooses its moves in `getAction`."""
 
     _spelling: Spelling | None = None
-    """The team's, set by its loader; None = that of the team whose code runs."""
+    """The team's naming style, set when the team is loaded. None means the running team's style."""
 
     def __init__(self, index: int = 0) -> None:
         self.index = index
 
     def getAction(self, state: Any) -> str:
-        """The action to take; leaves the process unless overridden."""
+        """Return the action to take.
+
+        Subclasses must override this method, or it raises `SystemExit`.
+        """
         raiseNotDefined()
 
     def _spoken(self) -> Spelling:
@@ -35,34 +38,35 @@ class Agent(BothSpellings):
 
 
 def spelling_of(agent: Agent) -> Spelling:
-    """The spelling of an agent's own methods.
+    """Return the naming style (camelCase or snake_case) of the agent's own methods.
 
-    What the loader said, unless the class has an action to offer only in the other spelling.
-    Without a loader it is judged by what the class overrides.
+    This is normally the style recorded when the team was loaded. The opposite style is returned if
+    the class implements `chooseAction` or `getAction` only in that style. If no style was recorded,
+    it is inferred from the methods that the class overrides.
     """
-    told = agent._spelling or speaking()
-    key = type(agent), told
-    if key not in _spellings:
+    declared = agent._spelling or speaking()
+    key = type(agent), declared
+    if key not in _style_cache:
         cls = type(agent)
-        _spellings[key] = _spelling_told(cls, told) if told else _spelling_found(cls)
-    return _spellings[key]
+        _style_cache[key] = _confirm_style(cls, declared) if declared else _infer_style(cls)
+    return _style_cache[key]
 
 
-_spellings: dict[tuple[type, Spelling | None], Spelling] = {}
+_style_cache: dict[tuple[type, Spelling | None], Spelling] = {}
 _ACTIONS = ("chooseAction", "getAction")
 
 
-def _spelling_told(cls: type, told: Spelling) -> Spelling:
-    if any(_has_action(cls, told.name_of(name)) for name in _ACTIONS):
-        return told
-    acts = any(_writes(cls, told.other.name_of(name)) for name in _ACTIONS)
-    return told.other if acts else told
+def _confirm_style(cls: type, declared: Spelling) -> Spelling:
+    if any(_has_action(cls, declared.name_of(name)) for name in _ACTIONS):
+        return declared
+    acts = any(_student_defines(cls, declared.other.name_of(name)) for name in _ACTIONS)
+    return declared.other if acts else declared
 
 
-def _spelling_found(cls: type) -> Spelling:
+def _infer_style(cls: type) -> Spelling:
     for names in ((*_ACTIONS, "registerInitialState"), _camel_names(cls)):
-        camel = any(_writes(cls, name) for name in names)
-        snake = any(_writes(cls, Spelling.SNAKE.name_of(name)) for name in names)
+        camel = any(_student_defines(cls, name) for name in names)
+        snake = any(_student_defines(cls, Spelling.SNAKE.name_of(name)) for name in names)
         if camel != snake:
             return Spelling.CAMEL if camel else Spelling.SNAKE
     return Spelling.CAMEL
@@ -72,37 +76,46 @@ def _camel_names(cls: type) -> tuple[str, ...]:
     return tuple(name for name in getattr(cls, "_partners", ()) if is_camel(name))
 
 
-def _writes(cls: type, name: str) -> bool:
-    """Whether a student's class defines the name itself."""
-    return any(_is_own(base, name) for base in cls.__mro__ if not is_framework_class(base))
+def _student_defines(cls: type, name: str) -> bool:
+    """Return True if a student's class in the MRO of `cls` defines `name` itself."""
+    return any(
+        _defines_directly(base, name) for base in cls.__mro__ if not is_framework_class(base)
+    )
 
 
-def _is_own(base: type, name: str) -> bool:
+def _defines_directly(base: type, name: str) -> bool:
     return name in vars(base) and not hasattr(vars(base)[name], "bridges")
 
 
 def _has_action(cls: type, name: str) -> bool:
-    """Whether the name leads to more than the stock method of `CaptureAgent` or `Agent`."""
-    owner = next((base for base in cls.__mro__ if _is_own(base, name)), object)
+    """Return True if the method `name` has an implementation outside `CaptureAgent` and `Agent`."""
+    owner = next((base for base in cls.__mro__ if _defines_directly(base, name)), object)
     return owner not in (object, Agent, CaptureAgent)
 
 
 def own(agent: Agent, camel: str) -> Callable[..., Any]:
-    """The agent's method in the spelling that its authors use."""
+    """Return the agent's bound method for a camelCase name, looked up in the agent's
+    naming style.
+    """
     method: Callable[..., Any] = getattr(agent, spelling_of(agent).name_of(camel))
     return method
 
 
 class CaptureAgent(Agent):
-    """An agent of a team. Override `chooseAction` (or `choose_action`).
+    """Base class for a team's agents. Override `chooseAction` (or `choose_action`).
 
-    `index` 0-3; `red` (None until registered); `agentsOnTeam`; `distancer`; `observationHistory`;
-    `timeForComputing`; `display` (None: there is no window here).
+    - `index` is the agent's index, from 0 to 3.
+    - `red` is True on the red team. It is None until `registerInitialState` has run.
+    - `agentsOnTeam` lists the indices passed to `registerTeam`.
+    - `distancer` computes maze distances.
+    - `observationHistory` lists the states that the agent has observed.
+    - `timeForComputing` is the value passed to the constructor.
+    - `display` is None, because matches run without a window.
     """
 
     red: bool | None
     observationHistory: list[GameState]
-    """All observations so far, the current one last."""
+    """All observations so far, oldest first."""
 
     def __init__(self, index: int, timeForComputing: float = 0.1) -> None:
         super().__init__(index)
@@ -115,7 +128,9 @@ class CaptureAgent(Agent):
 
     @property
     def observation_history(self) -> Any:
-        """The same as `observationHistory`, unless a classic team keeps something else here."""
+        """Alias of `observationHistory`, unless a camelCase team has assigned its own value to this
+        name.
+        """
         return vars(self).get("_other_history", self.observationHistory)
 
     @observation_history.setter
@@ -126,7 +141,9 @@ class CaptureAgent(Agent):
     # -- called by the game ---------------------------------------------------------------------
 
     def registerInitialState(self, gameState: GameState) -> None:
-        """Learn the team's side and prepare maze distances; called once before the first move."""
+        """Record the team's colour and prepare maze distances. Called once before the
+        first move.
+        """
         self.red = gameState.isOnRedTeam(self.index)
         if gameState.data.rules.registers_team:
             own(self, "registerTeam")(own(self, "getTeam")(gameState))
@@ -135,19 +152,22 @@ class CaptureAgent(Agent):
         self.display = getattr(sys.modules.get("__main__"), "_display", self.display)
 
     def registerTeam(self, agentsOnTeam: list[int]) -> None:
-        """Remember the indices of the team."""
+        """Store the indices of the team's agents in `agentsOnTeam`."""
         self.agentsOnTeam = agentsOnTeam
 
     def final(self, gameState: GameState) -> None:
-        """The game is over."""
+        """Clear the observation history. Called once when the match is over."""
         self.observationHistory = []
 
     def observationFunction(self, gameState: GameState) -> GameState:
-        """What the agent sees of a state."""
+        """Return the agent's observation of `gameState`, with out-of-sight opponents hidden."""
         return gameState.makeObservation(self.index)
 
     def getAction(self, gameState: GameState) -> str:
-        """Note the observation, then choose; between two cells go straight on."""
+        """Record the observation and return the result of `chooseAction`.
+
+        An agent that is between two cells continues straight on instead.
+        """
         self.observationHistory.append(gameState)
         pos: Any = gameState.getAgentState(self.index).getPosition()
         if pos != nearestPoint(pos):
@@ -156,62 +176,75 @@ class CaptureAgent(Agent):
         return action
 
     def chooseAction(self, gameState: GameState) -> str:
-        """One of `gameState.getLegalActions(self.index)`; to be overridden."""
+        """Return one of `gameState.getLegalActions(self.index)`.
+
+        Subclasses must override this method.
+        """
         raiseNotDefined()
 
-    # -- for the agent's own use ----------------------------------------------------------------
+    # -- helpers for agents ---------------------------------------------------------------------
 
     def getFood(self, gameState: GameState) -> Grid:
-        """The dots to eat: `getFood(state)[x][y]`, `.asList()`."""
+        """Return a `Grid` of the food that your team can eat.
+
+        Test a cell with `grid[x][y]`, or list the cells with `grid.asList()`.
+        """
         return gameState.getBlueFood() if self.red else gameState.getRedFood()
 
     def getFoodYouAreDefending(self, gameState: GameState) -> Grid:
-        """The dots that the enemy wants to eat."""
+        """Return a `Grid` of the food on your half, which the opponents try to eat."""
         return gameState.getRedFood() if self.red else gameState.getBlueFood()
 
     def getCapsules(self, gameState: GameState) -> list[Cell]:
-        """The capsules to eat."""
+        """Return the positions of the capsules that your team can eat."""
         return gameState.getBlueCapsules() if self.red else gameState.getRedCapsules()
 
     def getCapsulesYouAreDefending(self, gameState: GameState) -> list[Cell]:
-        """The capsules that the enemy wants to eat."""
+        """Return the positions of the capsules on your half, which the opponents try to eat."""
         return gameState.getRedCapsules() if self.red else gameState.getBlueCapsules()
 
     def getOpponents(self, gameState: GameState) -> list[int]:
-        """The indices of the other team."""
+        """Return the agent indices of the opposing team."""
         return gameState.getBlueTeamIndices() if self.red else gameState.getRedTeamIndices()
 
     def getTeam(self, gameState: GameState) -> list[int]:
-        """The indices of the own team, this agent's included."""
+        """Return the agent indices of your team, including this agent's index."""
         return gameState.getRedTeamIndices() if self.red else gameState.getBlueTeamIndices()
 
     def getScore(self, gameState: GameState) -> int:
-        """The score from the own team's view."""
+        """Return the score from your team's point of view. It is positive if your team is ahead."""
         return gameState.getScore() if self.red else gameState.getScore() * -1
 
     def getMazeDistance(self, pos1: Any, pos2: Any) -> Any:
-        """Steps of a shortest path between two positions."""
+        """Return the length of the shortest path between two positions."""
         distancer: Any = self.distancer
         try:
             return distancer._near[pos1][pos2]
         except (KeyError, TypeError, AttributeError):
-            pass  # the distancer may be another, or none
+            pass  # The agent may have replaced `distancer` or not set it up.
         return distancer.getDistance(pos1, pos2)
 
     def getPreviousObservation(self) -> GameState | None:
-        """The observation before the current one, None at the first; IndexError before it."""
+        """Return the observation from the agent's previous turn, or None on its first turn.
+
+        Raises `IndexError` if called before the first turn.
+        """
         if len(self.observationHistory) == 1:
             return None
         return self.observationHistory[-2]
 
     def getCurrentObservation(self) -> GameState:
-        """The latest observation; IndexError before the first."""
+        """Return the latest observation. Raises `IndexError` before the agent's first turn."""
         return self.observationHistory[-1]
 
-    # -- drawing: kept with the move, to be looked at after the match ---------------------------
+    # -- debug drawings, stored with the move and shown in the replay ---------------------------
 
     def displayDistributionsOverPositions(self, distributions: list[Counter | None]) -> None:
-        """Show where each agent may be: Counters over positions; `_distributions` keeps them."""
+        """Draw a probability distribution over positions for each agent.
+
+        `distributions` contains a `Counter` or None per agent index. Copies are stored in
+        `_distributions`.
+        """
         copies = []
         for distribution in distributions:
             if distribution is not None and not isinstance(distribution, Counter):
@@ -223,7 +256,11 @@ class CaptureAgent(Agent):
             self.display.updateDistributions(copies)
 
     def debugDraw(self, cells: Any, color: Any, clear: bool = False) -> None:
-        """Colour a cell, or a list of them: three numbers from 0 to 1. ``clear`` undoes others."""
+        """Colour a cell or a list of cells in the replay viewer.
+
+        `color` is `(red, green, blue)`, each from 0 to 1. If `clear` is true, previously coloured
+        cells are cleared first.
+        """
         if clear:
             debug_draw.clear()
         debug_draw.colour_cells(cells, color)
@@ -231,38 +268,38 @@ class CaptureAgent(Agent):
             self.display.debugDraw(cells if isinstance(cells, list) else [cells], color, clear)
 
     def debugClear(self) -> None:
-        """Undo `debugDraw`."""
+        """Clear all cells coloured with `debugDraw`."""
         debug_draw.clear()
         if self.display is not None and hasattr(self.display, "clearDebug"):
             self.display.clearDebug()
 
 
 class AgentFactory(BothSpellings):
-    """A maker of agents for one team (an older way of writing teams)."""
+    """Factory for the agents of one team. Older teams use it instead of `createTeam`."""
 
     def __init__(self, isRed: bool, **args: Any) -> None:
         self.isRed = isRed
 
     def getAgent(self, index: int) -> Agent:
-        """The agent of an index; to be overridden."""
+        """Return the agent for `index`. Subclasses must override this method."""
         raiseNotDefined()
 
 
 class RandomAgent(CaptureAgent):
-    """Any legal action."""
+    """An agent that plays a random legal action on every move."""
 
     def getAction(self, gameState: GameState) -> str:
-        """A random legal action."""
+        """Return a random legal action."""
         import random
 
         return random.choice(gameState.getLegalActions(self.index))
 
 
 class TimeoutAgent(Agent):
-    """Thinks for two seconds about every move, then goes anywhere; for trying time limits."""
+    """An agent that takes two seconds for each random move, for testing time limits."""
 
     def getAction(self, state: GameState) -> str:
-        """A random legal action, late."""
+        """Sleep for two seconds, then return a random legal action."""
         import random
         import time
 

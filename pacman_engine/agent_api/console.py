@@ -1,4 +1,4 @@
-"""The functions of `util` that print, stop or look names up."""
+"""The console and name look-up helpers of the students' `util` module."""
 
 from __future__ import annotations
 
@@ -9,7 +9,9 @@ from typing import Any, NoReturn, TextIO
 
 
 def raiseNotDefined() -> NoReturn:
-    """Say which method is missing and leave the process (SystemExit 1), as the original does."""
+    """Print which method is not implemented and raise `SystemExit(1)`, like the
+    Berkeley contest.
+    """
     frame = sys._getframe(1)
     name, file = frame.f_code.co_name, frame.f_code.co_filename
     print(f"*** Method not implemented: {name} at line {frame.f_lineno} of {file}")
@@ -17,15 +19,16 @@ def raiseNotDefined() -> NoReturn:
 
 
 def pause() -> None:
-    """Wait for the return key."""
+    """Wait for the user to press Enter."""
     print("<Press enter/return to continue>")
     input()
 
 
 def lookup(name: str, namespace: Mapping[str, Any]) -> Any:
-    """A dotted name in the modules of `namespace`, or a plain name in it or in one of them.
+    """Return the object called `name` from `namespace` or from a module in it.
 
-    Raises an Exception when there is none, or more than one.
+    A dotted name is read as `module.attribute`. A plain name is searched for in the namespace and
+    in all its modules, and `Exception` is raised unless there is exactly one match.
     """
     module_name, dot, attribute = name.rpartition(".")
     if dot:
@@ -39,26 +42,26 @@ def lookup(name: str, namespace: Mapping[str, Any]) -> Any:
 
 
 class WritableNull:
-    """A stream that swallows what is written to it."""
+    """A text stream that discards everything written to it."""
 
     def write(self, string: str) -> None:
-        """Drop the text."""
+        """Discard the text."""
 
     def flush(self) -> None:
-        """Nothing to do."""
+        """Do nothing, because no text is buffered."""
 
 
 _muted: list[TextIO] = []
 
 
 def mutePrint() -> None:
-    """Send standard output nowhere until `unmutePrint`."""
+    """Discard standard output until `unmutePrint` is called."""
     if not _muted:
         _muted.append(sys.stdout)
         sys.stdout = WritableNull()
 
 
 def unmutePrint() -> None:
-    """Undo `mutePrint`."""
+    """Restore standard output after `mutePrint`."""
     if _muted:
         sys.stdout = _muted.pop()

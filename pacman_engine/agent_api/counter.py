@@ -1,4 +1,4 @@
-"""`util.Counter`: a dictionary of numbers whose missing keys are 0."""
+"""`util.Counter`: a dictionary of numbers in which missing keys default to 0."""
 
 from __future__ import annotations
 
@@ -13,13 +13,15 @@ if sys.version_info >= (3, 14):
 
 
 class Counter(BothSpellings, dict[Any, Any]):
-    """A `dict` for feature vectors, weights and distributions.
+    """A `dict` of numbers for feature vectors, weights and probability distributions.
 
-    Reading a missing key with `[]` stores 0 under it and returns 0 (`get` does not).
+    Reading a missing key with `[]` stores 0 under that key and returns 0. `get()` does not add the
+    key.
     """
 
     if sys.version_info >= (3, 14):
-        # The same without a frame of Python: beliefs and features begin with missing keys.
+        # Equivalent to the method below, but avoids a Python call frame. This is a hot path,
+        # because belief distributions and feature vectors start out with every key missing.
         __missing__ = partial(dict.setdefault, Placeholder, Placeholder, 0)
     else:
 
@@ -28,26 +30,28 @@ class Counter(BothSpellings, dict[Any, Any]):
             return 0
 
     def incrementAll(self, keys: Iterable[Any], count: Any) -> None:
-        """Add `count` to every key."""
+        """Add `count` to the value of each key in `keys`."""
         for key in keys:
             self[key] += count
 
     def argMax(self) -> Any:
-        """The first key with the largest value, None if there is no key."""
+        """Return the first key with the largest value, or None if the counter is empty."""
         value: Any = super().get
         return max(self, key=value) if self else None
 
     def sortedKeys(self) -> list[Any]:
-        """The keys by value, largest first; equal values keep their order."""
+        """Return the keys sorted by value, largest first. Keys with equal values keep
+        their order.
+        """
         value: Any = super().get
         return sorted(self, key=value, reverse=True)
 
     def totalCount(self) -> Any:
-        """The sum of all values."""
+        """Return the sum of all values."""
         return sum(self.values())
 
     def normalize(self) -> None:
-        """Scale the values so that they add up to 1; nothing happens if they add up to 0."""
+        """Scale the values in place so that they sum to 1. Do nothing if they sum to 0."""
         total = float(self.totalCount())
         if total:
             self._scale(total)
@@ -62,11 +66,11 @@ class Counter(BothSpellings, dict[Any, Any]):
             self[key] = value
 
     def copy(self) -> Counter:
-        """A Counter with the same items."""
+        """Return a shallow copy as a `Counter`."""
         return Counter(self)
 
     def __mul__(self, other: Mapping[Any, Any]) -> Any:
-        """The dot product with a Counter or any dictionary."""
+        """Return the dot product with another `Counter` or dictionary."""
         shorter, longer = (other, self) if len(self) > len(other) else (self, other)
         total: Any = 0
         for key in shorter:
@@ -75,12 +79,12 @@ class Counter(BothSpellings, dict[Any, Any]):
         return total
 
     def __radd__(self, other: Mapping[Any, Any]) -> None:
-        """Add `other` into this Counter; returns None, as the original does."""
+        """Add `other` to this counter in place and return None, like the Berkeley contest."""
         for key, value in other.items():
             self[key] += value
 
     def __add__(self, other: Mapping[Any, Any]) -> Counter:
-        """A new Counter with the sums over the keys of both."""
+        """Return a new `Counter` with the sum for each key in either operand."""
         result = Counter(
             {key: value + other[key] if key in other else value for key, value in self.items()}
         )
@@ -88,7 +92,7 @@ class Counter(BothSpellings, dict[Any, Any]):
         return result
 
     def __sub__(self, other: Mapping[Any, Any]) -> Counter:
-        """A new Counter with the differences over the keys of both."""
+        """Return a new `Counter` with the difference for each key in either operand."""
         result = Counter(
             {key: value - other[key] if key in other else value for key, value in self.items()}
         )

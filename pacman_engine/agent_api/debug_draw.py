@@ -1,9 +1,13 @@
-"""What agents draw, as short texts for whoever runs them: there is no window here.
+"""Encoding of agents' debug drawings as short text commands, since matches have no window.
 
-A text is ``clear;``, ``cells`` with a colour and where it goes (``cells ff8000 3.4 3.5;``) or
-``distributions`` with a part for each agent (``distributions |1kl/3A||;``). A part has the rows of
-the board from y = 0 on, with a slash between them: a number is so many cells without the agent, a
-letter a cell where it is with the probability of that letter in `LEVELS`.
+Each command is passed to the `note` callback. There are three commands:
+
+- `clear;` removes all cell colours.
+- `cells ff8000 3.4 3.5;` gives a hex colour and the `x.y` cells to paint.
+- `distributions |1kl/3A||;` has one `|`-separated field per agent.
+
+A `distributions` field lists the rows from y = 0 upwards, separated by slashes. A number skips that
+many cells. A letter marks one cell with the corresponding probability in `LEVELS`.
 """
 
 from __future__ import annotations
@@ -14,34 +18,36 @@ from typing import Any
 
 LETTERS = "zyxwvutsrqponmlkjihgfedcbaZYXWVUTSRQPONMLKJIHGFEDCBA"
 LEVELS = tuple(0.85 ** (len(LETTERS) - 1 - number) for number in range(len(LETTERS)))
-"""The probability that each of `LETTERS` is, within a tenth of it: from 1 in 4000 to 1."""
+"""The probability that each letter in `LETTERS` encodes, from about 1/4000 to 1,
+accurate to 10%.
+"""
 _BOUNDS = tuple(level * 0.92 for level in LEVELS)
-_MOST_CELLS = 1_000
-_SIDE = 64  # no board is wider or higher
+_MAX_CELLS = 1_000
+_MAX_SIDE = 64  # The maximum width and height of a layout.
 _AGENTS = 4
-_Place = tuple[int, int]
+_Cell = tuple[int, int]
 
 
-def _nobody(text: str) -> None:
-    """Nobody wants to know."""
+def _discard(text: str) -> None:
+    """Discard a drawing command. This is the default callback."""
 
 
-note: Callable[[str], None] = _nobody
-"""Set by whoever runs the team."""
+note: Callable[[str], None] = _discard
+"""Callback that receives each drawing command. The team's runner replaces it."""
 
 
 def clear() -> None:
-    """All cells lose their colours."""
+    """Emit the command that removes all cell colours."""
     note("clear;")
 
 
 def colour_cells(cells: Any, colour: Any) -> None:
-    """Give one cell, or each of a list of them, a colour: three numbers from 0 to 1.
+    """Emit the command that colours a cell or a list of cells. `colour` is RGB, each from 0 to 1.
 
-    What is no cell or no colour is left out: an agent that draws nonsense plays on.
+    Invalid cells and colours are ignored, so a bad drawing call does not crash the agent.
     """
     try:
-        places = [place for place in map(_place, _listed(cells)) if place is not None]
+        places = [place for place in map(_parse_cell, _as_cell_list(cells)) if place is not None]
         shade = "".join(f"{round(255 * min(max(float(part), 0.0), 1.0)):02x}" for part in colour)
     except Exception:
         return
@@ -50,46 +56,52 @@ def colour_cells(cells: Any, colour: Any) -> None:
 
 
 def show_distributions(distributions: Iterable[Mapping[Any, Any] | None]) -> None:
-    """Show where each agent may be: by its index, weights by position, or None."""
-    note(f"distributions {'|'.join(map(_rows, list(distributions)[:_AGENTS]))};")
+    """Emit the command that shows a probability distribution over positions for each agent.
+
+    `distributions` contains, per agent index, a mapping from position to weight, or None.
+    """
+    note(f"distributions {'|'.join(map(_encode_distribution, list(distributions)[:_AGENTS]))};")
 
 
-def _listed(cells: Any) -> Any:
-    if isinstance(cells, list | tuple | set | frozenset) and _place(cells) is None:
-        return list(cells)[:_MOST_CELLS]
+def _as_cell_list(cells: Any) -> Any:
+    if isinstance(cells, list | tuple | set | frozenset) and _parse_cell(cells) is None:
+        return list(cells)[:_MAX_CELLS]
     return [cells]
 
 
-def _place(cell: Any) -> _Place | None:
+def _parse_cell(cell: Any) -> _Cell | None:
     try:
         x, y = cell
         place = int(x), int(y)
     except Exception:
         return None
-    return place if 0 <= place[0] < _SIDE and 0 <= place[1] < _SIDE else None
+    return place if 0 <= place[0] < _MAX_SIDE and 0 <= place[1] < _MAX_SIDE else None
 
 
-def _rows(weights: Mapping[Any, Any] | None) -> str:
+def _encode_distribution(weights: Mapping[Any, Any] | None) -> str:
     try:
-        return _text_of(_known(weights or {}))
+        return _encode_rows(_quantise(weights or {}))
     except Exception:
         return ""
 
 
-def _known(weights: Mapping[Any, Any]) -> list[tuple[int, int, int]]:
-    """(y, x, level) of all places where somebody may be, in order; level 0 is next to never."""
+def _quantise(weights: Mapping[Any, Any]) -> list[tuple[int, int, int]]:
+    """Return a sorted list of `(y, x, level)` for every position with a positive weight.
+
+    `level` is 1 plus the index into `LEVELS`, or 0 if the probability is too small to show.
+    """
     found = [(int(y), int(x), weight) for (x, y), weight in weights.items() if weight > 0]
     total = sum([weight for _, _, weight in found])
     return sorted([(y, x, bisect(_BOUNDS, weight / total)) for y, x, weight in found])
 
 
-def _text_of(known: list[tuple[int, int, int]]) -> str:
+def _encode_rows(known: list[tuple[int, int, int]]) -> str:
     text, row, column = "", 0, 0
     for y, x, level in known:
-        if y != row and 0 <= y < _SIDE:
+        if y != row and 0 <= y < _MAX_SIDE:
             text += "/" * (y - row)
             row, column = y, 0
-        if level and y == row and column <= x < _SIDE:
+        if level and y == row and column <= x < _MAX_SIDE:
             text += f"{x - column}{LETTERS[level - 1]}" if x > column else LETTERS[level - 1]
             column = x + 1
     return text

@@ -1,4 +1,4 @@
-"""`game.Directions` and `game.Actions`: names of moves and their arithmetic."""
+"""`game.Directions` and `game.Actions`: the names of the actions, and helpers for moving."""
 
 from __future__ import annotations
 
@@ -16,7 +16,10 @@ _FULL_SPEED = 1.0
 
 
 class Directions:
-    """The five actions are plain strings; the tables turn one into another."""
+    """The five actions as plain strings.
+
+    `LEFT`, `RIGHT` and `REVERSE` map each direction to the direction after that turn.
+    """
 
     NORTH = "North"
     SOUTH = "South"
@@ -30,7 +33,7 @@ class Directions:
 
 
 class Actions(BothSpellings):
-    """Static helpers on actions and vectors."""
+    """Static helpers for working with actions and movement vectors."""
 
     _directions: dict[str, tuple[int, int]] = {
         Directions.NORTH: (0, 1),
@@ -47,12 +50,15 @@ class Actions(BothSpellings):
 
     @staticmethod
     def reverseDirection(action: Any) -> Any:
-        """The opposite direction; Stop and unknown actions come back unchanged."""
+        """Return the opposite direction. `Stop` and unknown actions are returned unchanged."""
         return Directions.REVERSE.get(action, action)
 
     @staticmethod
     def vectorToDirection(vector: Vector) -> str:
-        """The direction of (dx, dy); the vertical part decides first."""
+        """Return the direction of the vector `(dx, dy)`.
+
+        A non-zero `dy` takes precedence over `dx`.
+        """
         dx, dy = vector
         if dy:
             return Directions.NORTH if dy > 0 else Directions.SOUTH
@@ -62,7 +68,10 @@ class Actions(BothSpellings):
 
     @staticmethod
     def directionToVector(direction: str, speed: float = _FULL_SPEED) -> Vector:
-        """The (dx, dy) of a direction as floats; KeyError for an unknown one."""
+        """Return the vector `(dx, dy)` for a direction, scaled by `speed`.
+
+        Raises `KeyError` for an unknown direction.
+        """
         if speed is _FULL_SPEED:
             return Actions._vectors[direction]
         dx, dy = Actions._directions[direction]
@@ -70,7 +79,10 @@ class Actions(BothSpellings):
 
     @staticmethod
     def getPossibleActions(config: Configuration, walls: Grid) -> list[str]:
-        """The actions that lead to no wall; between two cells only straight on."""
+        """Return the actions that do not lead into a wall.
+
+        An agent that is between two cells can only continue straight on.
+        """
         way = walls.way(config.pos) if type(walls) is Grid else None
         if way is not None:
             return way[2][:]
@@ -88,7 +100,7 @@ class Actions(BothSpellings):
 
     @staticmethod
     def getLegalNeighbors(position: Vector, walls: Grid) -> list[tuple[int, int]]:
-        """The open cells next to a position, North, South, East, West, and the cell itself last."""
+        """Return the open cells North, South, East and West of `position`, then the cell itself."""
         way = walls.way(position) if type(walls) is Grid else None
         if way is not None:
             return way[3][:]
@@ -103,7 +115,7 @@ class Actions(BothSpellings):
 
     @staticmethod
     def getSuccessor(position: Vector, action: str) -> Vector:
-        """The position after an action, as floats."""
+        """Return the position reached by taking `action` from `position`, as floats."""
         dx, dy = Actions._vectors[action]
         x, y = position
         return x + dx, y + dy

@@ -1,4 +1,4 @@
-"""`distanceCalculator`: maze distances as agents ask for them."""
+"""The maze distance classes and functions of the students' `distanceCalculator` module."""
 
 from __future__ import annotations
 
@@ -13,15 +13,19 @@ Position = tuple[Any, Any]
 PairDistances = dict[tuple[Position, Position], int]
 
 NO_DISTANCE = 100000
-"""What the module function `getDistanceOnGrid` says of an unknown pair."""
+"""The distance that the function `getDistanceOnGrid` returns for an unknown pair of cells."""
 
 
-def _rows_of(layout: Layout) -> MazeDistances:
+def _maze_distances_of(layout: Layout) -> MazeDistances:
     return distances_of(layout.walls.bits(), layout.width, layout.height)
 
 
 class Distancer(BothSpellings):
-    """Distances on one board: Manhattan until `getMazeDistances()` was called, then by the maze."""
+    """Distance look-ups for one layout.
+
+    Distances are Manhattan distances until `getMazeDistances()` is called, and shortest-path
+    distances afterwards.
+    """
 
     def __init__(self, layout: Layout, default: int = 10000) -> None:
         self.default = default
@@ -37,27 +41,33 @@ class Distancer(BothSpellings):
             self._near = self._rows if self._asked_directly() else {}
 
     def _asked_directly(self) -> bool:
-        """Whether agents may look into `_near`, past `getDistance`: not if that is a student's."""
+        """Return True if `getDistance` is not overridden, so callers may read `_near` directly
+        instead.
+        """
         return getattr(self.getDistance, "__func__", None) is Distancer.getDistance
 
     def getMazeDistances(self) -> None:
-        """Switch to maze distances (shared by all Distancers of the process on these walls)."""
+        """Switch from Manhattan distances to maze distances.
+
+        All distancers in the process with the same walls share one distance table.
+        """
         self.dc.run()
 
     def use(self, rows: MazeDistances) -> None:
-        """Switch to these distances."""
+        """Use `rows` as the table of maze distances."""
         self._rows, self._pairs = rows, None
         self._ready = True
 
     def isReadyForMazeDistance(self) -> bool:
-        """Whether `getDistance` gives maze distances."""
+        """Return True if `getDistance` returns maze distances and not Manhattan distances."""
         return self._ready
 
     @property
     def _distances(self) -> PairDistances | None:
-        """{(p1, p2): distance} for every ordered pair of floor cells, None before the switch.
+        """The dict `{(cell1, cell2): distance}` for every ordered pair of floor cells.
 
-        Once asked for, or set, it is where the distances come from.
+        The value is None until maze distances are enabled. Once this property has been read or set,
+        all look-ups use the dict.
         """
         if self._pairs is None and isinstance(self._rows, MazeDistances):
             self._distances = _pairs(self._rows)
@@ -69,9 +79,10 @@ class Distancer(BothSpellings):
         self._ready = pairs is not None
 
     def getDistance(self, pos1: Position, pos2: Position) -> Any:
-        """Steps of a shortest path; an int between cells, a float from or to half positions.
+        """Return the length of the shortest path between two positions.
 
-        Raises an Exception for cells that are no floor.
+        The result is an int, or a float if either position is between cells. Raises `Exception` for
+        a position that is not on the floor.
         """
         try:
             return self._rows[pos1][pos2]
@@ -91,7 +102,10 @@ class Distancer(BothSpellings):
         return min(self.default, *between)
 
     def getDistanceOnGrid(self, pos1: Position, pos2: Position) -> int:
-        """The maze distance of two cells; an Exception if one is no floor."""
+        """Return the maze distance between two cells.
+
+        Raises `Exception` unless both are floor cells.
+        """
         try:
             return self._rows[pos1][pos2] if self._pairs is None else self._pairs[pos1, pos2]
         except KeyError:
@@ -99,7 +113,7 @@ class Distancer(BothSpellings):
 
 
 class DistanceCalculator(BothSpellings):
-    """What a Distancer computes with (`distancer.dc`)."""
+    """The helper that computes maze distances for a `Distancer`, available as `distancer.dc`."""
 
     def __init__(self, layout: Layout, distancer: Distancer, default: int = 10000) -> None:
         self.layout = layout
@@ -107,8 +121,8 @@ class DistanceCalculator(BothSpellings):
         self.default = default
 
     def run(self) -> None:
-        """Give the distancer its maze distances."""
-        self.distancer.use(_rows_of(self.layout))
+        """Compute the layout's maze distances and pass them to the distancer."""
+        self.distancer.use(_maze_distances_of(self.layout))
 
 
 def _pairs(rows: MazeDistances) -> PairDistances:
@@ -117,23 +131,25 @@ def _pairs(rows: MazeDistances) -> PairDistances:
 
 
 def computeDistances(layout: Layout) -> PairDistances:
-    """{(p1, p2): distance} for every ordered pair of floor cells."""
-    return _pairs(_rows_of(layout))
+    """Return `{(cell1, cell2): distance}` for every ordered pair of floor cells."""
+    return _pairs(_maze_distances_of(layout))
 
 
 def getDistanceOnGrid(distances: PairDistances, pos1: Position, pos2: Position) -> int:
-    """The entry of a pair in `computeDistances()`, 100000 if there is none."""
+    """Look up two cells in a result of `computeDistances()`. Return 100000 if the pair
+    is missing.
+    """
     return distances.get((pos1, pos2), NO_DISTANCE)
 
 
 def isInt(pos: Position) -> bool:
-    """Whether both coordinates are whole numbers."""
+    """Return True if both coordinates are whole numbers."""
     x, y = pos
     return bool(x == int(x) and y == int(y))
 
 
 def getGrids2D(pos: Position) -> list[tuple[tuple[int, int], float]]:
-    """The cells around a position with their distance to it."""
+    """Return `(cell, Manhattan distance)` for each of the up to four cells that surround `pos`."""
     x, y = pos
     return [
         ((cell_x, cell_y), snap_x + snap_y)
@@ -143,7 +159,9 @@ def getGrids2D(pos: Position) -> list[tuple[tuple[int, int], float]]:
 
 
 def getGrids1D(x: float) -> list[tuple[int, float]]:
-    """The whole numbers around x with their distance to it."""
+    """Return `(integer, distance to x)` for the integers on either side of `x`, or for `x` if
+    whole.
+    """
     whole = int(x)
     if x == whole:
         return [(whole, 0)]

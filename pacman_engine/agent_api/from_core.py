@@ -1,7 +1,8 @@
-"""From the engine's core to the states that agents get.
+"""Conversion from the engine's states to the `GameState` objects that agents receive.
 
-`full_state` for `registerInitialState` (and for everything in identity mode), `observed_state` for
-moves. Both hand out states that share nothing writable with the core.
+`observed_state` is used for moves. `full_state` is used for `registerInitialState`, and for every
+call in identity mode (see `pacman_engine.shared_rng`). The returned states share no mutable data
+with the engine.
 """
 
 from __future__ import annotations
@@ -18,17 +19,16 @@ __all__ = ["full_state", "observed_state"]
 
 
 def full_state(state: State) -> GameState:
-    """The true state, everybody visible; `getAgentDistances()` is []."""
+    """Return a `GameState` in which every agent is visible and `getAgentDistances()` is empty."""
     return state_of(state)
 
 
 def observed_state(observation: Observation) -> GameState:
-    """An observation cut by the referee: unseen enemies have no configuration.
+    """Return the `GameState` for an observation from the referee.
 
-    As in every copy, nothing is over and the score has not just changed.
-
-    Its `makeObservation` for the same agent gives a copy, so that agents with an
-    `observationFunction` of their own work unchanged, without learning more.
+    Out-of-sight opponents have no configuration. As in any copied state, `isOver()` is false and
+    `scoreChange` is 0. Calling `makeObservation` for the same agent returns a copy, so a custom
+    `observationFunction` works unchanged and gains no extra information.
     """
     state = state_of(observation.state)
     state.agentDistances = list(observation.distances)

@@ -1,4 +1,4 @@
-"""`capture`'s constants and halves of the board, for agents that look rules up in code."""
+"""The rule constants and half-board helpers of the students' `capture` module."""
 
 from __future__ import annotations
 
@@ -14,7 +14,9 @@ SCARED_TIME = core_rules.SCARED_TIME
 
 
 def halfGrid(grid: Grid, red: bool) -> Grid:
-    """A new Grid with only the cells of red's half (or blue's)."""
+    """Return a new `Grid` with only the cells on the red half, or on the blue half if `red` is
+    false.
+    """
     column = (1 << grid.height) - 1
     half = grid.width // 2
     columns = range(half) if red else range(half, grid.width)
@@ -23,6 +25,6 @@ def halfGrid(grid: Grid, red: bool) -> Grid:
 
 
 def halfList(l: list[Cell], grid: Grid, red: bool) -> list[Cell]:  # noqa: E741 (its public name)
-    """The cells on red's half (or blue's), in their order."""
+    """Return the cells of `l` on the red half, or on the blue half if `red` is false, in order."""
     half = grid.width // 2
     return [(x, y) for x, y in l if (x < half) == bool(red)]

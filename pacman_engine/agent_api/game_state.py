@@ -1,4 +1,4 @@
-"""`capture.GameState`: the state that agents look at and simulate with."""
+"""`capture.GameState`: the state that agents inspect and use to simulate moves."""
 
 from __future__ import annotations
 
@@ -26,15 +26,16 @@ _UNSEEN = "'NoneType' object has no attribute 'pos'"
 
 
 def noisyDistance(pos1: Cell, pos2: Cell) -> int:
-    """The Manhattan distance plus noise of -6..6 (one `random.choice`)."""
+    """Return the Manhattan distance plus random noise from -6 to 6. Calls `random.choice` once."""
     return int(manhattanDistance(pos1, pos2) + random.choice(SONAR_NOISE_VALUES))
 
 
 class GameState(BothSpellings):
-    """A position of the game as agents see it.
+    """A snapshot of the game as an agent sees it.
 
-    Successors never change their parent. States compare by positions, timers, food, capsules and
-    score; they can be hashed, printed, copied and pickled, and take extra attributes.
+    Generating a successor never changes the parent state. Two states are equal if their positions,
+    timers, food, capsules and score are equal. States can be hashed, printed, copied and pickled,
+    and they accept extra attributes.
     """
 
     __slots__ = (
@@ -70,7 +71,7 @@ class GameState(BothSpellings):
         self.agentDistances = other.agentDistances
 
     def initialize(self, layout: Layout, numAgents: int) -> None:
-        """Start a game on a board of one's own."""
+        """Set this state to the start of a new game on `layout`."""
         self.data.initialize(layout, numAgents)
         self._set_teams([self.isRed(cell) for _, cell in layout.agentPositions])
 
@@ -82,9 +83,10 @@ class GameState(BothSpellings):
     # -- moves ----------------------------------------------------------------------------------
 
     def getLegalActions(self, agentIndex: int = 0) -> list[str]:
-        """A fresh list in the order North, South, East, West, Stop.
+        """Return a new list of the agent's legal actions, in the order North, South, East, West,
+        Stop.
 
-        AttributeError for an unseen agent.
+        Raises `AttributeError` if the agent is out of sight.
         """
         data = self.data
         place = data._place
@@ -103,9 +105,10 @@ class GameState(BothSpellings):
         return way[2][:]
 
     def generateSuccessor(self, agentIndex: int, action: str) -> GameState:
-        """The state after the action.
+        """Return the state after the given agent takes `action`.
 
-        Exception("Illegal action …") for an illegal one, AttributeError for an unseen agent.
+        Raises `Exception("Illegal action …")` if the action is illegal, and `AttributeError` if the
+        agent is out of sight.
         """
         data = self.data
         core = data.synced()
@@ -135,7 +138,9 @@ class GameState(BothSpellings):
         return new
 
     def _with_written_walls(self, core: State, index: int) -> State:
-        """The same state on the student's walls, where these differ around the agent."""
+        """Return the engine state, with the student's modified walls if they affect the agent's
+        moves.
+        """
         if not core.agents[index].visible:
             return core
         agent, layout = core.agents[index], core.layout
@@ -149,13 +154,13 @@ class GameState(BothSpellings):
     # -- agents ---------------------------------------------------------------------------------
 
     def getAgentState(self, index: int) -> AgentState:
-        """The live AgentState; what is written to it counts in later moves."""
+        """Return the agent's `AgentState`. It is not a copy, so changes affect successor states."""
         data = self.data
         view = None if data._views is None else data._views[index]
         return data.new_view(index) if view is None else view
 
     def getAgentPosition(self, index: int) -> Cell | None:
-        """(x, y) as integers, None while unseen."""
+        """Return the agent's `(x, y)` as integers, or None if the agent is out of sight."""
         data = self.data
         view = None if data._views is None else data._views[index]
         if view is None:
@@ -168,27 +173,27 @@ class GameState(BothSpellings):
         return int(pos[0]), int(pos[1])
 
     def getInitialAgentPosition(self, agentIndex: int) -> Cell:
-        """The start cell."""
+        """Return the cell where the agent starts."""
         return self.data._core.layout.starts[agentIndex]
 
     def getNumAgents(self) -> int:
-        """4."""
+        """Return the number of agents, which is 4."""
         return len(self.data._core.agents)
 
     def getRedTeamIndices(self) -> list[int]:
-        """[0, 2], a fresh list."""
+        """Return the red team's agent indices, `[0, 2]`, as a new list."""
         return self.redTeam[:]
 
     def getBlueTeamIndices(self) -> list[int]:
-        """[1, 3], a fresh list."""
+        """Return the blue team's agent indices, `[1, 3]`, as a new list."""
         return self.blueTeam[:]
 
     def isOnRedTeam(self, agentIndex: int) -> bool:
-        """Whether the agent plays for red."""
+        """Return True if the agent is on the red team."""
         return self.teams[agentIndex]
 
     def isRed(self, configOrPos: Any) -> bool:
-        """Whether a position (or an object with `.pos`) is on red's half."""
+        """Return True if a position, or an object with a `pos` attribute, is on the red half."""
         x = configOrPos[0] if isinstance(configOrPos, tuple) else configOrPos.pos[0]
         core = self.data._core
         width = core.layout.width
@@ -197,62 +202,68 @@ class GameState(BothSpellings):
     # -- distances ------------------------------------------------------------------------------
 
     def getAgentDistances(self) -> list[int]:
-        """The noisy distances of this observation by agent index; [] where there are none."""
+        """Return the noisy distance to each agent, by index.
+
+        The list is empty if none were observed.
+        """
         return self.agentDistances
 
     @staticmethod
     def getDistanceProb(trueDistance: int, noisyDistance: int) -> float:
-        """The probability of a noisy distance given the true one: 1/13 within 6 steps, else 0."""
+        """Return the probability of observing `noisyDistance` given `trueDistance`.
+
+        The probability is 1/13 if the two differ by at most 6, and 0 otherwise.
+        """
         return _PROBABILITY if noisyDistance - trueDistance in _NOISES else 0
 
     # -- the board ------------------------------------------------------------------------------
 
     def getScore(self) -> int:
-        """Red's score minus blue's."""
+        """Return the red team's score minus the blue team's score."""
         return self.data._core.score
 
     def getRedFood(self) -> Grid:
-        """The dots on red's half, which red defends; a new Grid."""
+        """Return a new `Grid` of the food on the red half, which the red team defends."""
         data = self.data
         layout = data._core.layout
         bits = data._core.food if data._food is None else data._food.bits()
         return Grid.from_bits(layout.width, layout.height, bits & layout.red_cells)
 
     def getBlueFood(self) -> Grid:
-        """The dots on blue's half, which blue defends; a new Grid."""
+        """Return a new `Grid` of the food on the blue half, which the blue team defends."""
         data = self.data
         layout = data._core.layout
         bits = data._core.food if data._food is None else data._food.bits()
         return Grid.from_bits(layout.width, layout.height, bits & layout.blue_cells)
 
     def getRedCapsules(self) -> list[Cell]:
-        """The capsules that red defends; a new list."""
+        """Return a new list of the capsules that the red team defends."""
         last = self._last_red_column()
         return [cell for cell in self.data.capsules if cell[0] <= last]
 
     def getBlueCapsules(self) -> list[Cell]:
-        """The capsules that blue defends; a new list."""
+        """Return a new list of the capsules that the blue team defends."""
         last = self._last_red_column()
         return [cell for cell in self.data.capsules if cell[0] > last]
 
     def _last_red_column(self) -> int:
-        """The last column whose capsules are red's."""
+        """Return the highest x coordinate at which a capsule belongs to the red team."""
         core = self.data._core
         half = core.layout.width // 2
         return half if core.rules.middle_capsule_is_red else half - 1
 
     def getCapsules(self) -> list[Cell]:
-        """All capsules; the live list."""
+        """Return the positions of all capsules. The list is not a copy."""
         return self.data.capsules
 
     def getWalls(self) -> Grid:
-        """The walls of the board; the live Grid."""
+        """Return the layout's `Grid` of walls. The grid is not a copy."""
         board = self.data._place.board
         walls = None if board is None else board._walls
         return self.data.layout.walls if walls is None else walls
 
     def hasFood(self, x: int, y: int) -> bool:
-        """Whether there is a dot at (x, y)."""
+        """Return True if there is food at `(x, y)`."""
         data = self.data
         layout = data._core.layout
         if data._food is None and type(x) is type(y) is int and x >= 0 <= y < layout.height:
@@ -262,7 +273,7 @@ class GameState(BothSpellings):
         return data.food[x][y]  # type: ignore[no-any-return]
 
     def hasWall(self, x: int, y: int) -> bool:
-        """Whether (x, y) is a wall."""
+        """Return True if there is a wall at `(x, y)`."""
         place = self.data._place
         walls = None if place.board is None else place.board._walls
         if walls is None or walls._columns is None:
@@ -270,13 +281,13 @@ class GameState(BothSpellings):
         return walls._columns[x][y]  # type: ignore[no-any-return]
 
     def isOver(self) -> bool:
-        """True only in the successor whose return decided the game."""
+        """Return True if the move that produced this state ended the game by bringing food home."""
         return self.data._core.over
 
     # -- copies and observations ----------------------------------------------------------------
 
     def deepCopy(self) -> GameState:
-        """A state of its own."""
+        """Return an independent copy of this state."""
         state = GameState.__new__(GameState)
         state.data = self.data.deepCopy()
         state._delivered_to = self._delivered_to
@@ -287,11 +298,11 @@ class GameState(BothSpellings):
         return state
 
     def makeObservation(self, index: int) -> GameState:
-        """What agent `index` would see here: enemies out of sight removed, noisy distances.
+        """Return this state as agent `index` sees it, with hidden opponents and noisy distances.
 
-        Draws four times from `random`. An observation that the referee delivered to this very
-        agent comes back as a copy, with its distances; other observations with unseen agents
-        raise TypeError, as on the original.
+        The noise takes four values from `random`. If the referee delivered this state to the same
+        agent, a copy with the existing distances is returned instead. Any other state with
+        out-of-sight agents raises `TypeError`, as in the Berkeley contest.
         """
         state = self.deepCopy()
         if self._delivered_to == index:
@@ -337,8 +348,8 @@ class GameState(BothSpellings):
 
 
 def state_of(core: State, place: Place | None = None) -> GameState:
-    """The agents' view of a core state, without distances."""
-    # Written out, because every move of every agent begins here.
+    """Wrap an engine state in a `GameState` that has no noisy distances."""
+    # Bypass `__init__` for speed, because this runs on every move of every agent.
     state = GameState.__new__(GameState)
     state._delivered_to = None
     state.data = GameStateData.of(core, place or Place(core.layout), owned=False)

@@ -1,7 +1,7 @@
-"""`game.Grid`: a board of booleans, kept as one integer until somebody looks at its columns.
+"""`game.Grid`: a two-dimensional array of booleans, stored as a bitboard until it is indexed.
 
-Bit `x * height + y` of the integer is cell (x, y). As soon as a column is handed out it may be
-written to, so from then on the columns are the truth.
+Bit `x * height + y` of the bitboard is cell (x, y). Agent code can modify any column that it has
+accessed, so the column lists are authoritative from the first access onwards.
 """
 
 from __future__ import annotations
@@ -15,15 +15,15 @@ from pacman_engine.layout import bit_numbers, numbered_cells
 
 Cell = tuple[int, int]
 CELLS_PER_INT = 30
-_MEMO_LIMIT = 4096
+_MAX_CACHE_SIZE = 4096
 _cells_memo: dict[tuple[int, int], list[Cell]] = {}
 
 
 def cells_of(bits: int, width: int, height: int) -> list[Cell]:
-    """A fresh list of the set cells, x first and y inside it, ascending."""
+    """Return a new list of the cells set in the bitboard, sorted by x and then y."""
     known = _cells_memo.get((bits, height))
     if known is None:
-        if len(_cells_memo) >= _MEMO_LIMIT:
+        if len(_cells_memo) >= _MAX_CACHE_SIZE:
             _cells_memo.clear()
         cells = numbered_cells(width, height)
         known = _cells_memo[bits, height] = [cells[number] for number in bit_numbers(bits)]
@@ -31,24 +31,29 @@ def cells_of(bits: int, width: int, height: int) -> list[Cell]:
 
 
 def columns_of(bits: int, width: int, height: int) -> list[list[bool]]:
-    """Fresh columns of booleans."""
-    return [column[:] for column in _kept_columns(bits, width, height)]
+    """Expand a bitboard into new lists of booleans, one list per column."""
+    return [column[:] for column in _cached_columns(bits, width, height)]
 
 
 @lru_cache(maxsize=256)
-def _kept_columns(bits: int, width: int, height: int) -> list[list[bool]]:
-    """For reading only: these columns are never handed out."""
+def _cached_columns(bits: int, width: int, height: int) -> list[list[bool]]:
+    """Return cached columns for a bitboard. The lists must not be modified or passed to
+    agent code.
+    """
     full = (1 << height) - 1
     return [_column(bits >> x * height & full, height) for x in range(width)]
 
 
-@lru_cache(maxsize=_MEMO_LIMIT)
+@lru_cache(maxsize=_MAX_CACHE_SIZE)
 def _column(bits: int, height: int) -> list[bool]:
     return [bool(bits >> y & 1) for y in range(height)]
 
 
 class Grid(BothSpellings):
-    """`grid[x][y]`, x to the right and y up; made of booleans, but cells can be set to anything."""
+    """A two-dimensional array indexed as `grid[x][y]`, with x pointing right and y pointing up.
+
+    Cells start as booleans but can be set to any value.
+    """
 
     __slots__ = ("__dict__", "__weakref__", "_bits", "_columns", "_ways", "height", "width")
     CELLS_PER_INT = CELLS_PER_INT
@@ -67,14 +72,14 @@ class Grid(BothSpellings):
         self._bits = ((1 << width * height) - 1) if initialValue else 0
         self._columns: list[Any] | None = None
         self._ways: Ways | None = None
-        if type(initialValue) is not bool:  # 0 and 1 are welcome, and stay what they are
+        if type(initialValue) is not bool:  # 0 and 1 are accepted and stay integers.
             self._columns = [[initialValue] * height for _ in range(width)]
         if bitRepresentation:
             self._bits = _unpacked(bitRepresentation, width * height)
 
     @classmethod
     def from_bits(cls, width: int, height: int, bits: int) -> Grid:
-        """A grid whose set cells are the bits."""
+        """Return a grid in which cell `(x, y)` is true if bit `x * height + y` of `bits` is set."""
         grid = cls.__new__(cls)
         grid.width = width
         grid.height = height
@@ -84,7 +89,7 @@ class Grid(BothSpellings):
 
     @property
     def data(self) -> list[Any]:
-        """The columns; writing to them writes to the grid."""
+        """The list of columns. Changing a column changes the grid."""
         if self._columns is None:
             self._columns = columns_of(self._bits, self.width, self.height)
         return self._columns
@@ -95,17 +100,17 @@ class Grid(BothSpellings):
 
     @property
     def exposed(self) -> bool:
-        """Whether columns were handed out, so that anybody may have written to them."""
+        """True if the column lists have been created, so agent code may have modified them."""
         return self._columns is not None
 
     def _untouched(self) -> bool:
-        """Whether the integer still says what the columns say."""
+        """Return True if the cached bitboard still matches the column lists."""
         if self._columns is None:
             return True
-        return _kept_columns(self._bits, self.width, self.height) == self._columns
+        return _cached_columns(self._bits, self.width, self.height) == self._columns
 
     def bits(self) -> int:
-        """The cells that are true, as an integer."""
+        """Return the true cells as a bitboard, in which bit `x * height + y` is cell `(x, y)`."""
         if self._columns is not None and not self._untouched():
             self._bits = sum(
                 1 << x * self.height + y
@@ -116,9 +121,10 @@ class Grid(BothSpellings):
         return self._bits
 
     def way(self, position: Any) -> Way | None:
-        """What is open around a cell, of a grid of walls as it is now.
+        """Return the cached `Neighbourhood` of a cell, treating this grid as the walls.
 
-        None where no table knows it: between cells, at the border, where somebody wrote.
+        Return None if the cache does not apply: between cells, on the border, or next to a modified
+        cell.
         """
         ways = self._ways
         if ways is None:
@@ -161,31 +167,31 @@ class Grid(BothSpellings):
         return hash(self.bits())
 
     def copy(self) -> Grid:
-        """A grid of its own with the same cells."""
+        """Return an independent copy of the grid."""
         grid = Grid.from_bits(self.width, self.height, self._bits)
         if self._columns is not None:
             grid._columns = [column[:] for column in self._columns]
         return grid
 
     def deepCopy(self) -> Grid:
-        """The same as `copy`."""
+        """Return an independent copy of the grid, exactly like `copy`."""
         return self.copy()
 
     def shallowCopy(self) -> Grid:
-        """A grid that shares its columns with this one."""
+        """Return a grid that shares its columns with this grid."""
         grid = Grid.from_bits(self.width, self.height, self._bits)
         grid._columns = self.data
         return grid
 
     def count(self, item: Any = True) -> int:
-        """How many cells equal `item`."""
+        """Return the number of cells that equal `item`."""
         if item in (True, False) and self._untouched():
             number = self._bits.bit_count()
             return number if item else self.width * self.height - number
         return sum(column.count(item) for column in self.data)
 
     def asList(self, key: Any = True) -> list[Cell]:
-        """The cells that equal `key`, x first and y inside it, ascending; a fresh list."""
+        """Return a new list of the `(x, y)` cells that equal `key`, sorted by x and then y."""
         if self._columns is None or self._untouched():
             if key is True:
                 return cells_of(self._bits, self.width, self.height)
@@ -200,7 +206,10 @@ class Grid(BothSpellings):
         ]
 
     def packBits(self) -> tuple[int, ...]:
-        """(width, height, integers of 30 cells each); `reconstituteGrid` undoes it."""
+        """Return `(width, height, *chunks)`, where each chunk is an integer that encodes 30 cells.
+
+        `reconstituteGrid` converts the tuple back into a grid.
+        """
         bits, size = self.bits(), self.width * self.height
         chunks = range(0, size, CELLS_PER_INT)
         return self.width, self.height, *(_reversed_chunk(bits >> start) for start in chunks)
@@ -219,7 +228,9 @@ def _rebuilt(
 
 
 def _reversed_chunk(bits: int) -> int:
-    """The first cell of a chunk is its highest bit, as on the original."""
+    """Reverse the lowest 30 bits, because the Berkeley format puts the first cell in the highest
+    bit.
+    """
     return sum(1 << CELLS_PER_INT - 1 - n for n in range(CELLS_PER_INT) if bits >> n & 1)
 
 
@@ -231,7 +242,10 @@ def _unpacked(packed: tuple[int, ...], size: int) -> int:
 
 
 def reconstituteGrid(bitRep: Any) -> Any:
-    """The grid of `packBits()`; anything that is no tuple comes back unchanged."""
+    """Rebuild a grid from the result of `packBits()`.
+
+    A value that is not a tuple is returned as is.
+    """
     if not isinstance(bitRep, tuple):
         return bitRep
     width, height = bitRep[:2]

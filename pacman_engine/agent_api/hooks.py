@@ -1,6 +1,6 @@
-"""What a driver calls on a loaded team: every hook in the spelling that the team uses.
+"""Creation of a team's agents, and calls to their methods in the team's naming style.
 
-Exceptions of student code pass through unchanged, SystemExit too.
+Exceptions from student code, including `SystemExit`, propagate unchanged.
 """
 
 from __future__ import annotations
@@ -16,11 +16,15 @@ _FACTORIES = {Spelling.CAMEL: "createTeam", Spelling.SNAKE: "create_team"}
 
 
 class NoTeam(Exception):
-    """The module defines no factory, or the factory did not return two agents."""
+    """The team's module has no `createTeam` function, or that function did not return
+    two agents.
+    """
 
 
 class HookedAgent:
-    """One agent of a team: `start` once, `act` for every move, `final` at the end."""
+    """Adapter for a student's agent. Call `start` once, `act` for each move and `final`
+    at the end.
+    """
 
     def __init__(self, agent: Any, spelling: Spelling) -> None:
         self.agent = agent
@@ -29,18 +33,21 @@ class HookedAgent:
             agent._spelling = spelling
 
     def start(self, state: GameState) -> None:
-        """`registerInitialState` with the true state, if the agent has it."""
+        """Call the agent's `registerInitialState`, if defined, with the fully visible state."""
         self._tell("registerInitialState", state)
 
     def act(self, state: GameState) -> Any:
-        """Whatever the agent's `getAction` returns, unchecked, after its `observationFunction`."""
+        """Call the agent's `observationFunction` and `getAction`, and return the unvalidated
+        action.
+        """
         with spoken(self.spelling):
             return self._hook("getAction")(self._observed(state))
 
     def observe(self, state: GameState) -> GameState:
-        """The agent's view of a state: that of its `observationFunction`, if it has one.
+        """Return the state after applying the agent's `observationFunction`, if it has one.
 
-        The stock function leaves an observation that the referee cut as it is.
+        The default `observationFunction` is skipped for a state that the referee has already
+        filtered.
         """
         with spoken(self.spelling):
             return self._observed(state)
@@ -55,7 +62,7 @@ class HookedAgent:
         return seen
 
     def final(self, state: GameState) -> None:
-        """`final` with the last state, if the agent has it."""
+        """Call the agent's `final` method, if defined, with the last state."""
         self._tell("final", state)
 
     def _hook(self, camel: str) -> Any:
@@ -74,10 +81,10 @@ class HookedAgent:
 def make_team(
     module: Any, first: int, second: int, is_red: bool, options: Mapping[str, Any] | None = None
 ) -> list[HookedAgent]:
-    """The two agents of a loaded team module, made by its `createTeam` or `create_team`.
+    """Call the team module's `createTeam` or `create_team` and return the two wrapped agents.
 
-    `options` are passed on as keywords. Raises `NoTeam` when there is no such function or when it
-    does not return two agents.
+    `options` are passed as keyword arguments. Raises `NoTeam` if the function is missing or does
+    not return two agents.
     """
     spelling = team_spelling(module)
     name = _FACTORIES[spelling]
@@ -90,9 +97,10 @@ def make_team(
 
 
 def team_spelling(module: Any) -> Spelling:
-    """The spelling of the factory that the module defines itself (or at least imports).
+    """Return the team's naming style, depending on whether it has `createTeam` or `create_team`.
 
-    Raises `NoTeam` when it has neither.
+    A function defined in the module takes precedence over an imported one. Raises `NoTeam` if the
+    module has neither function.
     """
     present = [spelling for spelling, name in _FACTORIES.items() if hasattr(module, name)]
     if not present:

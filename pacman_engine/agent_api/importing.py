@@ -1,7 +1,8 @@
-"""Makes the contest's module names importable: in a team's child for good, elsewhere for a while.
+"""Import hook that provides the Berkeley contest's modules (`util`, `game`, `capture`, …).
 
-Every spelling of a module is the same module object, so classes imported under different names are
-the same classes. Our modules win over files of the same name that a team brings along.
+The hook is installed permanently in a team's child process and temporarily elsewhere. All names for
+a module resolve to the same module object, so classes imported under different names are identical.
+These modules take precedence over a team's own files with the same names.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from importlib.abc import Loader
 else:
-    Loader = object  # importlib.abc takes 15 ms to import, and a loader need not derive from it
+    Loader = object  # `importlib.abc` takes 15 ms to import, and subclassing is optional.
 
 _MODULES = {
     "util": ["util"],
@@ -34,16 +35,21 @@ _MODULES = {
     "maze_generator": ["mazeGenerator"],
 }
 _PACKAGE = "contest"
-_HOME = f"{__name__.rpartition('.')[0]}.modules"
+_MODULES_PACKAGE = f"{__name__.rpartition('.')[0]}.modules"
 
 FLAT_NAMES: dict[str, str] = {
-    name: f"{_HOME}.{module}" for module, names in _MODULES.items() for name in [module, *names]
+    name: f"{_MODULES_PACKAGE}.{module}"
+    for module, names in _MODULES.items()
+    for name in [module, *names]
 }
-"""Student's module name -> our module."""
+"""Map from the name that a student imports to the full name of the module that implements it."""
 
 
 def names_of(module: str) -> list[str]:
-    """What students may call one of our modules, names in `contest` first; else nothing."""
+    """Return the names under which students can import `module`, with the `contest.` names first.
+
+    The list is empty if `module` is not an agent API module.
+    """
     flat = [name for name, home in FLAT_NAMES.items() if home == module]
     return [*(f"{_PACKAGE}.{name}" for name in flat), *flat]
 
@@ -52,12 +58,12 @@ _ALL_NAMES = [_PACKAGE, *FLAT_NAMES, *(f"{_PACKAGE}.{name}" for name in FLAT_NAM
 
 
 class StudentModules(Loader):
-    """A finder and loader for the contest's names: flat, and inside the package `contest`."""
+    """Finder and loader for the agent API modules, at top level and in the `contest` package."""
 
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Ours, or None so that the search goes on."""
+        """Return a spec for an agent API module, or None to leave the name to the other finders."""
         if fullname == _PACKAGE:
             return ModuleSpec(fullname, self, is_package=True)
         if fullname.removeprefix(f"{_PACKAGE}.") in FLAT_NAMES:
@@ -65,19 +71,23 @@ class StudentModules(Loader):
         return None
 
     def create_module(self, spec: ModuleSpec) -> ModuleType | None:
-        """The one module behind the name (the empty package `contest` is made new)."""
+        """Return a placeholder for the shared module, or None to create an empty
+        `contest` package.
+        """
         if spec.name == _PACKAGE:
             return None
-        return _TwinModule(spec.name, FLAT_NAMES[spec.name.removeprefix(f"{_PACKAGE}.")])
+        return _PlaceholderModule(spec.name, FLAT_NAMES[spec.name.removeprefix(f"{_PACKAGE}.")])
 
     def exec_module(self, module: ModuleType) -> None:
-        """Put the shared module itself under the name."""
-        if isinstance(module, _TwinModule):
+        """Replace the placeholder in `sys.modules` with the shared module."""
+        if isinstance(module, _PlaceholderModule):
             sys.modules[module.__name__] = importlib.import_module(module.source)
 
 
-class _TwinModule(ModuleType):
-    """A place holder during the import; `sys.modules` then holds the shared module."""
+class _PlaceholderModule(ModuleType):
+    """Placeholder module that is replaced in `sys.modules` by the shared module during
+    the import.
+    """
 
     def __init__(self, name: str, source: str) -> None:
         super().__init__(name)
@@ -85,31 +95,33 @@ class _TwinModule(ModuleType):
 
 
 def install() -> None:
-    """Make the names importable in this process; calling it again changes nothing."""
+    """Make the agent API modules importable in this process. Idempotent."""
     if not any(isinstance(finder, StudentModules) for finder in sys.meta_path):
         sys.meta_path.insert(0, StudentModules())
 
 
 def uninstall() -> None:
-    """Undo `install` and forget the imported names."""
+    """Remove the import hook, and remove the agent API's module names from `sys.modules`."""
     sys.meta_path[:] = [f for f in sys.meta_path if not isinstance(f, StudentModules)]
-    _take_names()
+    _pop_modules()
 
 
-def _take_names() -> dict[str, ModuleType]:
-    """Remove the contest's names from `sys.modules`; returns what was under them."""
+def _pop_modules() -> dict[str, ModuleType]:
+    """Remove the agent API's module names from `sys.modules` and return the removed entries."""
     return {name: sys.modules.pop(name) for name in _ALL_NAMES if name in sys.modules}
 
 
 @contextmanager
 def installed() -> Iterator[None]:
-    """The names are importable inside the `with`, and what they hid is back after it."""
-    outside = any(isinstance(finder, StudentModules) for finder in sys.meta_path)
-    hidden = {} if outside else _take_names()
+    """Make the agent API modules importable in a `with` block, then restore any
+    shadowed modules.
+    """
+    already_installed = any(isinstance(finder, StudentModules) for finder in sys.meta_path)
+    hidden = {} if already_installed else _pop_modules()
     install()
     try:
         yield
     finally:
-        if not outside:
+        if not already_installed:
             uninstall()
             sys.modules.update(hidden)

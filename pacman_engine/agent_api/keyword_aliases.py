@@ -1,4 +1,7 @@
-"""The parameters of our functions in both spellings, at no cost for calls by position."""
+"""Support for both camelCase and snake_case keyword arguments in agent API functions.
+
+Calls with positional arguments are not slowed down.
+"""
 
 from __future__ import annotations
 
@@ -11,14 +14,17 @@ Result = TypeVar("Result")
 
 
 def by_word(name: str) -> str:
-    """`gameState` -> `game_state`: parameters know no exceptions to the rule."""
+    """Convert a camelCase name to snake_case by the regular rule (`gameState` to `game_state`).
+
+    Unlike function names, parameter names have no irregular forms.
+    """
     return "".join("_" + char.lower() if char.isupper() else char for char in name)
 
 
 def snake_twin(function: FunctionType, name: str) -> FunctionType:
-    """The same function under another name, its parameters in snake_case.
+    """Return a copy of `function` called `name`, with its parameters renamed to snake_case.
 
-    The function itself where it has no camelCase parameters.
+    A function without camelCase parameters is returned unchanged.
     """
     code = function.__code__
     parameters = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
@@ -41,7 +47,10 @@ def snake_twin(function: FunctionType, name: str) -> FunctionType:
 
 
 def either_keyword(function: Callable[..., Result]) -> Callable[..., Result]:
-    """A function that takes its keywords in either spelling; itself if they agree."""
+    """Wrap `function` so that it accepts its keyword arguments in camelCase or snake_case.
+
+    A function without camelCase parameters is returned unchanged.
+    """
     code = function.__code__
     parameters = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
     camel = {by_word(name): name for name in parameters if name != by_word(name)}

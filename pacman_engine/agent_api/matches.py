@@ -1,4 +1,4 @@
-"""`game.Game` and the start of games in `capture`, for agents that play games in their heads."""
+"""`game.Game` and `capture.CaptureRules`, for agents that simulate whole games themselves."""
 
 from __future__ import annotations
 
@@ -13,10 +13,11 @@ from pacman_engine.agent_api.naming_style import Spelling, speaking
 
 
 class Game(BothSpellings):
-    """A game among agents of one's own: `Game(agents, display, rules)`, a `state`, then `run()`.
+    """A simulated game between the given agents.
 
-    Without clocks, and whatever an agent raises goes through. `moveHistory` holds
-    (agent, action) pairs.
+    Create it with `Game(agents, display, rules)`, set `state`, then call `run()`. There are no time
+    limits, and exceptions from agents propagate. `moveHistory` contains `(agent index, action)`
+    pairs.
     """
 
     def __init__(
@@ -42,19 +43,19 @@ class Game(BothSpellings):
         self.state: GameState = GameState()
 
     def getProgress(self) -> float:
-        """The share of the game that is over, by its rules."""
+        """Return the fraction of the game that has been played, from 0 to 1."""
         return 1.0 if self.gameOver else float(self.rules.getProgress(self))
 
     def run(self) -> None:
-        """Play until the state says that it is over, or the moves are made."""
+        """Play until the state is over or `length` moves have been made."""
         for agent in self.agents:
-            _tell(agent, "registerInitialState", self.state.deepCopy())
+            _call_if_defined(agent, "registerInitialState", self.state.deepCopy())
         index = self.startingIndex
         while not self.gameOver:
             self._move(index)
             index = (index + 1) % len(self.agents)
         for agent in self.agents:
-            _tell(agent, "final", self.state)
+            _call_if_defined(agent, "final", self.state)
 
     def _move(self, index: int) -> None:
         agent, seen = self.agents[index], self.state.deepCopy()
@@ -71,39 +72,39 @@ def _name(camel: str) -> str:
     return (speaking() or Spelling.CAMEL).name_of(camel)
 
 
-def _tell(agent: Any, camel: str, state: GameState) -> None:
+def _call_if_defined(agent: Any, camel: str, state: GameState) -> None:
     if hasattr(agent, _name(camel)):
         getattr(agent, _name(camel))(state)
 
 
 class CaptureRules(BothSpellings):
-    """The limits of a game, and its start."""
+    """The time limits of the Berkeley contest, and a factory for simulated games."""
 
     def __init__(self, quiet: bool = False) -> None:
         self.quiet = quiet
 
     def getMaxTotalTime(self, agentIndex: int = 0) -> int:
-        """Seconds of thinking per agent and game."""
+        """Return the total computing time allowed per agent and game, in seconds."""
         return 900
 
     def getMaxStartupTime(self, agentIndex: int = 0) -> int:
-        """Seconds for `registerInitialState`."""
+        """Return the time limit for `registerInitialState`, in seconds."""
         return 15
 
     def getMoveWarningTime(self, agentIndex: int = 0) -> int:
-        """A slower move is a warning."""
+        """Return the number of seconds that a move may take before it earns a warning."""
         return 1
 
     def getMoveTimeout(self, agentIndex: int = 0) -> int:
-        """A slower move loses the game."""
+        """Return the number of seconds that a move may take before it forfeits the game."""
         return 3
 
     def getMaxTimeWarnings(self, agentIndex: int = 0) -> int:
-        """One more warning loses the game."""
+        """Return the number of time warnings allowed. One more warning forfeits the game."""
         return 2
 
     def getProgress(self, game: Any) -> float:
-        """The share of the moves that were made."""
+        """Return the fraction of the game's moves that have been made."""
         return float(game.numMoves) / float(game.length)
 
     def newGame(
@@ -115,7 +116,10 @@ class CaptureRules(BothSpellings):
         muteAgents: bool = False,
         catchExceptions: bool = False,
     ) -> Game:
-        """A game on a layout, everybody at the start; agent 0 or 1 begins (one random draw)."""
+        """Return a new `Game` on `layout`, with all agents at their start positions.
+
+        One call to `random.randint` decides whether agent 0 or agent 1 moves first.
+        """
         state = GameState()
         state.initialize(layout, len(agents))
         state.data.timeleft = length
@@ -126,13 +130,13 @@ class CaptureRules(BothSpellings):
 
 
 def randomLayout(seed: int | None = None) -> str:
-    """The text of a maze, the same for the same seed."""
-    from pacman_engine.mazes import generate_maze  # late: few ask, and it takes its time
+    """Return the layout text of a generated maze. The same seed always gives the same maze."""
+    from pacman_engine.mazes import generate_maze  # Slow to import and rarely needed.
 
     return generate_maze(seed or 0)
 
 
-def _outside(name: str) -> NoReturn:
+def _raise_unsupported(name: str) -> NoReturn:
     raise NotImplementedError(
         f"capture.{name} starts games from the command line, so an agent cannot call it. To play "
         "a match on your own computer, run: python -m pacman_engine play"
@@ -140,20 +144,20 @@ def _outside(name: str) -> NoReturn:
 
 
 def readCommand(argv: list[str]) -> NoReturn:
-    """Not for agents."""
-    _outside("readCommand")
+    """Raise `NotImplementedError`, because agents cannot use the contest's command line."""
+    _raise_unsupported("readCommand")
 
 
 def runGames(*arguments: Any, **options: Any) -> NoReturn:
-    """Not for agents."""
-    _outside("runGames")
+    """Raise `NotImplementedError`, because agents cannot use the contest's command line."""
+    _raise_unsupported("runGames")
 
 
 def loadAgents(*arguments: Any, **options: Any) -> NoReturn:
-    """Not for agents."""
-    _outside("loadAgents")
+    """Raise `NotImplementedError`, because agents cannot use the contest's command line."""
+    _raise_unsupported("loadAgents")
 
 
 def replayGame(*arguments: Any, **options: Any) -> NoReturn:
-    """Not for agents."""
-    _outside("replayGame")
+    """Raise `NotImplementedError`, because agents cannot use the contest's command line."""
+    _raise_unsupported("replayGame")

@@ -1,4 +1,4 @@
-"""The two spellings of a name, and which of them the running team speaks."""
+"""Conversion of API names to snake_case, and tracking of the running team's naming style."""
 
 from __future__ import annotations
 
@@ -16,56 +16,65 @@ _IRREGULAR = {
     "halfGrid": "make_half_grid",
     "halfList": "half_list",
 }
-_KEPT = frozenset({"_directionsAsList", "agentsOnTeam", "timeForComputing", "priorityFunction"})
+_ALWAYS_CAMEL = frozenset(
+    {"_directionsAsList", "agentsOnTeam", "timeForComputing", "priorityFunction"}
+)
 
 
 def is_camel(name: str) -> bool:
-    """Whether the name is a camelCase one (`getFood`, `_foodEaten`), not `Counter` or `SIGHT`."""
+    """Return True for a camelCase name such as `getFood` or `_foodEaten`, but not `Counter` or
+    `SIGHT`.
+    """
     bare = name.lstrip("_")
     return bare[:1].islower() and bare != bare.lower() and "_" not in bare
 
 
 @lru_cache(maxsize=2048)
 def snake_case(name: str) -> str:
-    """The `contest` spelling of a camelCase name; other names come back unchanged."""
+    """Return the snake_case name that the `contest` package uses for a camelCase name.
+
+    Other names are returned unchanged.
+    """
     if name in _IRREGULAR:
         return _IRREGULAR[name]
-    if name in _KEPT or not is_camel(name):
+    if name in _ALWAYS_CAMEL or not is_camel(name):
         return name
     return by_word(name)
 
 
 class Spelling(Enum):
-    """Which of two spellings an agent's own methods are called by."""
+    """The naming style of a team's methods: camelCase or snake_case."""
 
     CAMEL = "camelCase"
     SNAKE = "snake_case"
 
-    __hash__ = object.__hash__  # that of enums is slow, and every call of a hook asks for it
+    __hash__ = object.__hash__  # Enum's hash is slow, and every call to an agent needs it.
 
     def name_of(self, camel: str) -> str:
-        """A camelCase name in this spelling."""
+        """Convert a camelCase name to this naming style."""
         return camel if self is Spelling.CAMEL else snake_case(camel)
 
     @property
     def other(self) -> Spelling:
-        """The other spelling."""
+        """The opposite naming style."""
         return Spelling.SNAKE if self is Spelling.CAMEL else Spelling.CAMEL
 
 
-_speakers: list[Spelling] = []
+_active_styles: list[Spelling] = []
 
 
 def speaking() -> Spelling | None:
-    """The spelling of the team whose code is running, None outside any call of a hook."""
-    return _speakers[-1] if _speakers else None
+    """Return the naming style of the team whose code is running, or None if no team's code is
+    running.
+    """
+    return _active_styles[-1] if _active_styles else None
 
 
 @contextmanager
 def spoken(spelling: Spelling) -> Iterator[None]:
-    """Inside the `with`, code of a team of this spelling runs."""
-    _speakers.append(spelling)
+    """Make `spelling` the active naming style while a team's code runs in the `with` block."""
+    _active_styles.append(spelling)
     try:
         yield
     finally:
-        _speakers.pop()
+        _active_styles.pop()

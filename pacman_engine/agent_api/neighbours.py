@@ -1,4 +1,4 @@
-"""What is open around each cell of a board: tables behind legal actions and neighbours."""
+"""Cached tables of the legal actions and open neighbours of each cell in a layout."""
 
 from __future__ import annotations
 
@@ -8,18 +8,23 @@ from typing import Any
 from pacman_engine.layout import STEPS, Cell, numbered_cells
 
 Way = tuple[Cell, tuple[bool, ...], list[str], list[Cell]]
-"""A cell; whether there is a wall North, South, East, West of it and on it; the actions and the
-cells, itself last, that are open. The lists are to be copied before they are handed out."""
+"""The tuple `(cell, wall flags, legal actions, open cells)` for one cell.
+
+The wall flags and open cells are in the order North, South, East, West, the cell itself. Copy the
+lists before passing them to agent code.
+"""
 
 
 UNKNOWN_WAY = (LookupError, TypeError, ValueError, ArithmeticError)
-"""What a look-up raises for what is no cell inside the border: students ask with anything."""
+"""Exceptions that a `NeighbourTable` look-up can raise, since students may pass any value as a
+cell.
+"""
 
 
 class Ways(dict[Any, Way]):
-    """The way of each cell inside the border, made when first asked for; KeyError for all others.
+    """Map from each cell inside the outer wall to its `Neighbourhood`, computed on first access.
 
-    Positions as floats find the same.
+    Whole-number float coordinates find the same entry. Any other position raises `KeyError`.
     """
 
     def __init__(self, walls: int, width: int, height: int) -> None:
@@ -42,5 +47,5 @@ class Ways(dict[Any, Way]):
 
 @lru_cache(maxsize=16)
 def ways_of(walls: int, width: int, height: int) -> Ways:
-    """The ways of a board by its walls (bitboard), shared within the process."""
+    """Return the neighbour table for a bitboard of walls. Tables are cached per process."""
     return Ways(walls, width, height)

@@ -1,4 +1,4 @@
-"""The board of an observation and its successors, with tables of it that are made once."""
+"""Layout data and cached look-up tables shared by an observed game state and its successors."""
 
 from __future__ import annotations
 
@@ -15,9 +15,11 @@ from pacman_engine.layout import Layout as CoreLayout
 
 
 class Place:
-    """The board of one observation and its successors: the core's, and the student's view of it.
+    """The layout shared by an observed game state and all its successors.
 
-    `cells[x][y]` is that cell, None for an agent that is not seen; `floats` has the same as floats.
+    `core` is the engine layout, and `board` is the agent API's `Layout`, created on demand.
+    `cells[x][y]` is the cached tuple `(x, y)`, or None for the coordinates of a hidden agent.
+    `floats` holds the same tuples as floats.
     """
 
     __slots__ = ("board", "cells", "columns", "core", "floats", "starts", "ways")
@@ -29,7 +31,9 @@ class Place:
         self.board: Layout | None = None
 
     def fresh(self) -> Place:
-        """The same board, of which nobody has seen anything yet."""
+        """Return a copy that shares the read-only tables but no objects that agent code
+        can modify.
+        """
         new = Place.__new__(Place)
         new.core, new.columns, new.ways = self.core, self.columns, self.ways
         new.cells, new.floats = self.cells, self.floats
@@ -40,18 +44,23 @@ class Place:
         return _place_again, (self.core, self.board, self.starts)
 
     def layout(self) -> Layout:
-        """The student's layout; one object for an observation and all its successors."""
+        """Return the agent API's `Layout`, which a state shares with all its successors."""
         if self.board is None:
             self.board = Layout.of(self.core)
         return self.board
 
     def make_starts(self) -> list[Configuration]:
-        """Where the agents start: the same objects for an observation and all its successors."""
+        """Create and store the agents' start configurations, which a state shares with its
+        successors.
+        """
         self.starts = [Configuration(cell, Directions.STOP) for cell in self.core.starts]
         return self.starts
 
     def way(self, position: Any) -> Way | None:
-        """What is open around a position, as `Grid.way` says it, by the student's walls if any."""
+        """Return the `Neighbourhood` of a position, or None if the cached table does not apply.
+
+        Changes that agent code has made to the walls are detected as in `Grid.way`.
+        """
         if self.board is not None:
             walls = self.board._walls
             if walls is not None and walls._columns is not None:
@@ -62,7 +71,7 @@ class Place:
             return None
 
     def written_walls(self) -> Grid | None:
-        """The walls, if somebody may have written to them."""
+        """Return the wall grid if agent code may have modified it, otherwise None."""
         if self.board is not None and self.board.walls_exposed():
             return self.board.walls
         return None
@@ -81,13 +90,16 @@ _Tables = tuple[list[list[bool]], Ways, list[list[Cell | None]], list[list[tuple
 
 @lru_cache(maxsize=16)
 def _tables(core: CoreLayout) -> _Tables:
-    """For reading only: none of these is ever handed out."""
+    """Return the cached wall columns, neighbour table, integer cells and float cells of a layout.
+
+    The tables must not be modified or passed to agent code.
+    """
     width, height = core.width, core.height
     numbered: list[Any] = numbered_cells(width, height)
     columns = [numbered[x * height : (x + 1) * height] for x in range(width)]
     return (
         columns_of(core.walls, width, height),
         ways_of(core.walls, width, height),
-        [*columns, [None] * height],  # who is not seen is at (-1, -1)
+        [*columns, [None] * height],  # A hidden agent is at (-1, -1).
         [[(x + 0.0, y + 0.0) for x, y in column] for column in columns],
     )

@@ -1,4 +1,4 @@
-"""`baselineTeam`: the classic pair of reflex agents, one that eats and one that guards."""
+"""`baselineTeam`: the Berkeley contest's two reflex agents, one attacker and one defender."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ DOTS_TO_LEAVE = 2
 
 
 class ReflexCaptureAgent(CaptureAgent):
-    """Takes the action whose successor scores best: features times weights.
+    """An agent that takes the action with the highest weighted sum of features.
 
-    With two dots or fewer left to eat it goes home instead.
+    When at most two pieces of food are left to eat, it heads back to its start position instead.
     """
 
     def registerInitialState(self, gameState: GameState) -> None:
-        """Remember the start position."""
+        """Store the start position in `self.start`, then do the usual set-up."""
         self.start: Any = gameState.getAgentPosition(self.index)
         CaptureAgent.registerInitialState(self, gameState)
 
     def chooseAction(self, gameState: GameState) -> str:
-        """A random one of the best actions, or the first that leads home."""
+        """Return a best-scoring action at random, or head home if almost no food is left."""
         actions = gameState.getLegalActions(self.index)
         values = [self.evaluate(gameState, action) for action in actions]
         best = max(values)
@@ -44,7 +44,9 @@ class ReflexCaptureAgent(CaptureAgent):
         return actions[distances.index(min(distances))]
 
     def getSuccessor(self, gameState: GameState, action: str) -> GameState:
-        """The next state in which the agent stands on a cell."""
+        """Return the state after `action`, repeating the action if the agent ends up
+        between cells.
+        """
         successor = gameState.generateSuccessor(self.index, action)
         position: Any = successor.getAgentState(self.index).getPosition()
         if position != nearestPoint(position):
@@ -52,28 +54,30 @@ class ReflexCaptureAgent(CaptureAgent):
         return successor
 
     def evaluate(self, gameState: GameState, action: str) -> Any:
-        """Features times weights of an action."""
+        """Return the dot product of the action's features and weights."""
         features = own(self, "getFeatures")(gameState, action)
         weights = own(self, "getWeights")(gameState, action)
         return features * weights
 
     def getFeatures(self, gameState: GameState, action: str) -> Counter:
-        """The score of the successor."""
+        """Return the features of an action. The only default feature is the resulting score."""
         features = Counter()
         successor = own(self, "getSuccessor")(gameState, action)
         features["successorScore"] = own(self, "getScore")(successor)
         return features
 
     def getWeights(self, gameState: GameState, action: str) -> dict[str, float]:
-        """The weight of each feature."""
+        """Return the weight of each feature, by feature name."""
         return {"successorScore": 1.0}
 
 
 class OffensiveReflexAgent(ReflexCaptureAgent):
-    """Goes to the nearest dot."""
+    """A reflex agent that heads for the nearest food."""
 
     def getFeatures(self, gameState: GameState, action: str) -> Counter:
-        """How many dots are left, and how far the nearest is."""
+        """Return the negated amount of food left and the distance to the nearest food after
+        `action`.
+        """
         features = Counter()
         successor = own(self, "getSuccessor")(gameState, action)
         dots = own(self, "getFood")(successor).asList()
@@ -85,15 +89,19 @@ class OffensiveReflexAgent(ReflexCaptureAgent):
         return features
 
     def getWeights(self, gameState: GameState, action: str) -> dict[str, float]:
-        """The weight of each feature."""
+        """Return the weight of each feature, by feature name."""
         return {"successorScore": 100, "distanceToFood": -1}
 
 
 class DefensiveReflexAgent(ReflexCaptureAgent):
-    """Stays at home and goes to the nearest invader in sight."""
+    """A reflex agent that stays on its own half and chases the nearest visible invader."""
 
     def getFeatures(self, gameState: GameState, action: str) -> Counter:
-        """Whether at home, invaders and their distance, standing still, turning back."""
+        """Return the defensive features of an action.
+
+        They describe whether the agent stays on its own half, the number of visible invaders, the
+        distance to the nearest invader, and whether the action stops or reverses.
+        """
         features = Counter()
         successor = own(self, "getSuccessor")(gameState, action)
         mine = successor.getAgentState(self.index)
@@ -108,14 +116,14 @@ class DefensiveReflexAgent(ReflexCaptureAgent):
 
     def _add_invaders(self, features: Counter, successor: GameState, position: Any) -> None:
         enemies = [successor.getAgentState(i) for i in own(self, "getOpponents")(successor)]
-        places = [e.getPosition() for e in enemies if e.isPacman and e.getPosition() is not None]
-        features["numInvaders"] = len(places)
-        if places:
+        positions = [e.getPosition() for e in enemies if e.isPacman and e.getPosition() is not None]
+        features["numInvaders"] = len(positions)
+        if positions:
             distance = own(self, "getMazeDistance")
-            features["invaderDistance"] = min(distance(position, place) for place in places)
+            features["invaderDistance"] = min(distance(position, place) for place in positions)
 
     def getWeights(self, gameState: GameState, action: str) -> dict[str, float]:
-        """The weight of each feature."""
+        """Return the weight of each feature, by feature name."""
         return {
             "numInvaders": -1000,
             "onDefense": 100,
@@ -133,5 +141,5 @@ def createTeam(
     second: str = "DefensiveReflexAgent",
     **options: Any,
 ) -> list[Any]:
-    """The two agents; `first` and `second` name classes of this module."""
+    """Return the team's two agents. `first` and `second` are names of classes in this module."""
     return [globals()[first](firstIndex), globals()[second](secondIndex)]

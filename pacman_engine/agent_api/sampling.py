@@ -1,4 +1,7 @@
-"""The functions of `util` that deal with chance. Each draws exactly as often as the original."""
+"""The probability and sampling helpers of the students' `util` module.
+
+Each function consumes exactly as many random numbers as its counterpart in the Berkeley contest.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,9 @@ from pacman_engine.agent_api.keyword_aliases import either_keyword
 
 @either_keyword
 def normalize(vectorOrCounter: Any) -> Any:
-    """The same list or Counter scaled to a sum of 1; the argument itself if its sum is 0."""
+    """Return a copy of a list or `Counter` scaled to sum to 1, or the argument itself if it sums to
+    0.
+    """
     if isinstance(vectorOrCounter, Counter):
         total = float(vectorOrCounter.totalCount())
         if total == 0:
@@ -23,20 +28,20 @@ def normalize(vectorOrCounter: Any) -> Any:
 
 
 def sample(distribution: Any, values: Sequence[Any] | None = None) -> Any:
-    """One value by its probability (one random draw).
+    """Return one value sampled from a distribution, using one random number.
 
-    `distribution` is a Counter or dictionary (its items are sorted by key first), or a list of
-    probabilities for `values`.
+    `distribution` is either a `Counter` or dictionary, whose items are sorted by key first, or a
+    list of probabilities for `values`.
     """
     distribution, values = _split(distribution, values)
     if sum(distribution) != 1:
         distribution = normalize(distribution)
-    choice, place = random.random(), 0
+    choice, index = random.random(), 0
     total = distribution[0]
     while choice > total:
-        place += 1
-        total += distribution[place]
-    return values[place]
+        index += 1
+        total += distribution[index]
+    return values[index]
 
 
 def _split(distribution: Any, values: Sequence[Any] | None) -> tuple[list[Any], Sequence[Any]]:
@@ -47,38 +52,42 @@ def _split(distribution: Any, values: Sequence[Any] | None) -> tuple[list[Any], 
 
 
 def sampleFromCounter(ctr: Counter) -> Any:
-    """One key of the Counter by its share (one random draw)."""
+    """Return a random key of the `Counter`, weighted by its value. Uses one random number."""
     return sample(ctr)
 
 
 def nSample(distribution: list[float], values: Sequence[Any], n: int) -> list[Any]:
-    """`n` values by their probability, in the order of `values` (n random draws)."""
+    """Return `n` samples from a distribution, ordered as in `values`. Uses `n` random numbers."""
     if sum(distribution) != 1:
         distribution = normalize(distribution)
     draws = sorted(random.random() for _ in range(n))
     samples: list[Any] = []
-    place, total = 0, distribution[0]
+    index, total = 0, distribution[0]
     while len(samples) < n:
         if draws[len(samples)] < total:
-            samples.append(values[place])
+            samples.append(values[index])
         else:
-            place += 1
-            total += distribution[place]
+            index += 1
+            total += distribution[index]
     return samples
 
 
 def getProbability(value: Any, distribution: Iterable[float], values: Iterable[Any]) -> float:
-    """The probability of `value` when `distribution` belongs to `values`."""
+    """Return the probability of `value`, where `distribution` lists the probabilities
+    of `values`.
+    """
     return sum((p for p, known in zip(distribution, values, strict=False) if known == value), 0.0)
 
 
 def flipCoin(p: float) -> bool:
-    """True with probability p (one random draw)."""
+    """Return True with probability `p`. Uses one random number."""
     return random.random() < p
 
 
 def chooseFromDistribution(distribution: Any) -> Any:
-    """One element of a Counter, a dictionary or a list of (probability, element) pairs."""
+    """Sample one element from a `Counter`, a dictionary or a list of `(probability, element)`
+    pairs.
+    """
     if isinstance(distribution, dict):
         return sample(distribution)
     draw, base = random.random(), 0.0

@@ -1,8 +1,8 @@
-"""`game.GameStateData`: what `state.data` shows of the engine's core state, and what it accepts.
+"""`game.GameStateData`: the readable and writable view of an engine state that is `state.data`.
 
-The core state is the truth until somebody looks at a part that can be written to (an AgentState,
-the food grid, the list of capsules). Such parts are made when first asked for, and before the next
-move (`synced`) whatever was written to them goes back into the core.
+The engine state is authoritative until agent code accesses a mutable part (an `AgentState`, the
+food grid or the capsule list). These parts are created on first access. Before the next move,
+`synced` copies any changes to them back into the engine state.
 """
 
 from __future__ import annotations
@@ -24,9 +24,11 @@ from pacman_engine.state import AgentState as CoreAgent
 
 
 class GameStateData(BothSpellings):
-    """`food`, `capsules`, `agentStates`, `layout`, `score`, `timeleft` and the last move's events.
+    """The contents of a game state, available as `state.data`.
 
-    `GameStateData(other)` copies; `GameStateData()` is empty until `initialize`.
+    It has the attributes `food`, `capsules`, `agentStates`, `layout`, `score` and `timeleft`, and
+    records the events of the last move. `GameStateData(other)` makes a copy. `GameStateData()` is
+    empty until `initialize` is called.
     """
 
     __slots__ = (
@@ -43,7 +45,10 @@ class GameStateData(BothSpellings):
     )
 
     _odd: bool
-    """Whether somebody wrote what the core cannot hold: then moves are made by `AgentRules`."""
+    """True if agent code has set values that the engine cannot represent.
+
+    Moves then use `AgentRules`.
+    """
     _core: State
     _capsules: list[Cell] | None
     _food: Grid | None
@@ -57,9 +62,11 @@ class GameStateData(BothSpellings):
 
     @classmethod
     def of(cls, core: State, place: Place, owned: bool) -> GameStateData:
-        """The data of a core state; `owned` says that nobody else holds that state."""
+        """Wrap an engine state. Unless `owned` is true, the state is copied before it
+        is modified.
+        """
         data = cls.__new__(cls)
-        data._core = core  # `_take`, written out: every successor needs one
+        data._core = core  # `_take` is inlined for speed, since every successor runs this.
         data._owned = owned
         data._place = place
         data._views = data._food = data._capsules = None
@@ -79,7 +86,7 @@ class GameStateData(BothSpellings):
             self._odd = True
 
     def initialize(self, layout: Layout, numGhostAgents: int, rules: Rules = MODERN) -> None:
-        """The start of a game on a board; `timeleft` is 0 until it is set."""
+        """Set up the start of a game on `layout`. `timeleft` is 0 until the caller sets it."""
         core = layout.core()
         self._take(State.initial(core, rules, 0), Place(core), owned=True)
         self._place.board = layout
@@ -123,7 +130,7 @@ class GameStateData(BothSpellings):
 
     @property
     def food(self) -> Grid:
-        """All dots, both halves."""
+        """The `Grid` of all food on both halves."""
         if self._food is None:
             layout = self._core.layout
             self._food = Grid.from_bits(layout.width, layout.height, self._core.food)
@@ -135,7 +142,7 @@ class GameStateData(BothSpellings):
 
     @property
     def capsules(self) -> list[Cell]:
-        """All capsules; the live list."""
+        """The positions of all capsules. Changing the list changes the state."""
         if self._capsules is None:
             self._capsules = list(self._core.capsules)
         return self._capsules
@@ -146,7 +153,7 @@ class GameStateData(BothSpellings):
 
     @property
     def agentStates(self) -> list[AgentState]:
-        """The four agents; the live list of live objects."""
+        """The four `AgentState` objects. Changing the list or its items changes the state."""
         views = self._views = self._views or [None] * AGENTS
         for index, view in enumerate(views):
             if view is None:
@@ -159,12 +166,12 @@ class GameStateData(BothSpellings):
 
     @property
     def rules(self) -> Rules:
-        """The rules of the game."""
+        """The rule set that this game uses."""
         return self._core.rules
 
     @property
     def layout(self) -> Layout:
-        """The board."""
+        """The `Layout` on which the game is played."""
         return self._place.layout()
 
     @layout.setter
@@ -172,15 +179,18 @@ class GameStateData(BothSpellings):
         self._place = Place(layout.core())
         self._place.board = layout
 
-    # -- between views and core ---------------------------------------------------------------
+    # -- synchronisation with the engine state ------------------------------------------------
 
     def view(self, index: int) -> AgentState:
-        """The live AgentState of one agent."""
+        """Return the mutable `AgentState` of an agent, creating it on first access."""
         view = None if self._views is None else self._views[index]
         return self.new_view(index) if view is None else view
 
     def new_view(self, index: int) -> AgentState:
-        """Make that of an agent not yet looked at. For speed: simulations do it all the time."""
+        """Create and cache the `AgentState` of an agent that does not have one yet.
+
+        This is optimised for speed, because agents that simulate moves call it constantly.
+        """
         views = self._views
         if views is None:
             views = self._views = [None] * AGENTS
@@ -208,7 +218,9 @@ class GameStateData(BothSpellings):
         return self._core
 
     def synced(self) -> State:
-        """The core state with everything written to the parts."""
+        """Copy changes to the agent states, food and capsules into the engine state,
+        and return it.
+        """
         if self._views is not None:
             self._sync_agents(self._views)
         if self._food is not None and self._food.bits() != self._core.food:
@@ -226,7 +238,7 @@ class GameStateData(BothSpellings):
                 self._odd = self._odd or is_odd(view, index, self._core)
 
     def hide(self, index: int) -> None:
-        """Take an agent out of sight."""
+        """Mark an agent as out of sight."""
         view = None if self._views is None else self._views[index]
         if view is not None:
             view.configuration = None
@@ -234,16 +246,18 @@ class GameStateData(BothSpellings):
         agents[index] = agents[index].hidden()
 
     def settle(self) -> None:
-        """After moves by hand: whether the core can go on alone."""
+        """Recheck whether the engine can represent this state, after a move made by
+        `AgentRules`.
+        """
         core = self.synced()
         self._odd = any(is_odd(view, i, core) for i, view in enumerate(self.agentStates))
 
     # -- copies, comparison, text -------------------------------------------------------------
 
     def deepCopy(self) -> GameStateData:
-        """Data of its own, on the walls of the layout's text.
+        """Return an independent copy that has the layout's original walls.
 
-        The win flag and the score change are reset, as on the original.
+        The win flag and the score change are reset, as in the Berkeley contest.
         """
         data = self._isolated()
         if data._core.over or data._core.score_change:
@@ -260,11 +274,13 @@ class GameStateData(BothSpellings):
         return data
 
     def copyAgentStates(self, agentStates: list[AgentState]) -> list[AgentState]:
-        """Copies of agent states."""
+        """Return a list with a copy of each agent state."""
         return [state.copy() for state in agentStates]
 
     def key(self) -> Hashable:
-        """What equality looks at: positions, directions, timers, food, capsules, score."""
+        """Return the value used for equality: positions, directions, timers, food, capsules and
+        score.
+        """
         core = self.synced()
         return core.food, core.capsules, core.score, self._agents_key(core)
 

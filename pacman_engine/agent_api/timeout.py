@@ -1,4 +1,4 @@
-"""`util.TimeoutFunction`: run a function under an alarm clock of whole seconds."""
+"""`util.TimeoutFunction`: a wrapper that limits a function's run time, in whole seconds."""
 
 from __future__ import annotations
 
@@ -9,13 +9,13 @@ from typing import Any
 
 
 class TimeoutFunctionException(Exception):
-    """The function took too long."""
+    """Raised when a function wrapped in `TimeoutFunction` exceeds its time limit."""
 
 
 class TimeoutFunction:
-    """Call it like the function; raises `TimeoutFunctionException` after `timeout` seconds.
+    """A callable wrapper that raises `TimeoutFunctionException` after `timeout` seconds.
 
-    Where there is no alarm clock (no SIGALRM, or not in the main thread) there is no limit.
+    No limit applies if the platform has no `SIGALRM` or the call is not in the main thread.
     """
 
     def __init__(self, function: Callable[..., Any], timeout: float) -> None:

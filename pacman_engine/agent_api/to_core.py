@@ -1,4 +1,4 @@
-"""Between the AgentStates that students hold and the engine's own."""
+"""Conversion of `AgentState` objects, which agent code can modify, back to the engine's format."""
 
 from __future__ import annotations
 
@@ -9,17 +9,20 @@ from pacman_engine.state import AgentState as CoreAgent
 from pacman_engine.state import State
 
 HIDDEN = -1
-"""Both coordinates of an agent that is not seen."""
+"""The x and y coordinate of an agent that is out of sight."""
 
 
 def says_the_same(view: AgentState, known: CoreAgent, start: Cell) -> bool:
-    """Whether nothing was written to a view. Quick, as every simulated move asks it."""
-    place = view.configuration
-    if place is None:
+    """Return True if the `AgentState` still matches the engine's agent and start cell.
+
+    This must be fast, because it runs on every simulated move.
+    """
+    configuration = view.configuration
+    if configuration is None:
         x, y, direction, is_float = known[0], known[1], known[2], known[7]
     else:
-        x, y = place.pos
-        direction, is_float = place.direction, type(x) is float
+        x, y = configuration.pos
+        direction, is_float = configuration.direction, type(x) is float
     return view.start.pos == start and known == (
         x,
         y,
@@ -29,12 +32,12 @@ def says_the_same(view: AgentState, known: CoreAgent, start: Cell) -> bool:
         view.numCarrying,
         view.numReturned,
         is_float,
-        place is not None,
+        configuration is not None,
     )
 
 
 def packed(view: AgentState, known: CoreAgent) -> CoreAgent:
-    """The core's agent for a view that was written to."""
+    """Convert a modified `AgentState` to the engine's representation of an agent."""
     configuration = view.configuration
     if configuration is None:
         x = y = HIDDEN
@@ -57,10 +60,11 @@ def packed(view: AgentState, known: CoreAgent) -> CoreAgent:
 
 
 def is_odd(view: AgentState, index: int, core: State) -> bool:
-    """Whether the core cannot move an agent exactly as the original would.
+    """Return True if the engine cannot move this agent exactly as the Berkeley contest would.
 
-    It stands between two cells, on a wall or off the board, its start was written to, or it is
-    a ghost on the start cell of an enemy (who may then die twice in one move).
+    That is the case if the agent is between two cells, on a wall or outside the layout, or if its
+    start position was changed. It is also the case for a ghost on an opponent's start cell, because
+    the opponent could then die twice in one move.
     """
     starts = core.layout.starts
     if view.start.pos != starts[index]:

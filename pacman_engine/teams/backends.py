@@ -1,4 +1,4 @@
-"""Choosing where teams run, and saying why they cannot."""
+"""Selection of the backend that runs a team's code, with checks that the backend is available."""
 
 from __future__ import annotations
 
@@ -21,14 +21,16 @@ PERMISSION = "ALLOW_LIGHT_ISOLATION"
 
 
 def require_backend(name: str) -> None:
-    """Raise `BackendUnavailable`, saying what is missing, unless teams can run in ``name`` here."""
+    """Raise `BackendUnavailable`, naming the missing requirement, if this machine cannot use a
+    backend.
+    """
     if name not in BACKENDS:
         raise BackendUnavailable(f"Unknown backend {name!r}. Choose one of: {', '.join(BACKENDS)}.")
     _REQUIRE.get(name, _require_nothing)()
 
 
 def _require_nothing() -> None:
-    """In this very process everything is there."""
+    """Do nothing, because the in-process backend has no requirements."""
 
 
 def _require_wasm() -> None:
@@ -67,19 +69,20 @@ _REQUIRE = {"wasm": _require_wasm, "native": _require_native, "process": _requir
 
 
 def opener(backend: str, archive: TeamArchive, image: Image | None = None) -> Opener:
-    """How to open ``archive`` as a team in ``backend``; raises `BackendUnavailable`.
+    """Return a function that takes a `TeamSetup` and starts the team in `archive` on `backend`.
 
-    ``image`` is for ``wasm``; without one it is that of this engine, built if it is missing.
+    `image` is used only by the `wasm` backend. It defaults to this engine's runtime image, which is
+    built if it is missing. Raises `BackendUnavailable` if the backend cannot be used.
     """
     require_backend(backend)
     if backend == "wasm":
-        return _isolated(archive, image)
+        return _wasm_opener(archive, image)
     team = _team_class(backend)
     return lambda setup: team(archive, setup)
 
 
 def _team_class(backend: str) -> Callable[[TeamArchive, TeamSetup], Team]:
-    """Imported late: jails are for Unix only."""
+    """Return the `Team` class for a backend. Imports are deferred because the jail is Unix-only."""
     if backend == "none":
         from pacman_engine.teams.runners.inprocess import InProcessTeam
 
@@ -90,7 +93,7 @@ def _team_class(backend: str) -> Callable[[TeamArchive, TeamSetup], Team]:
     return partial(JailedTeam, layers=LAYERS if backend == "native" else layers_here())
 
 
-def _isolated(archive: TeamArchive, image: Image | None) -> Opener:
+def _wasm_opener(archive: TeamArchive, image: Image | None) -> Opener:
     from pacman_engine.runtime import ImageError, current_image
     from pacman_engine.teams.runners.wasm import IsolatedOpener
 

@@ -1,4 +1,4 @@
-"""Teams of our own for checks: one that stands still, and one that watches a real one."""
+"""Helper teams for checking an upload: an idle opponent, and a wrapper that records time usage."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pacman_engine.teams.interface import Missing, Output, Team, TeamFault, Team
 
 
 class Bystander:
-    """A team whose agents stand still; see ``driver.Team``."""
+    """A `Team` whose agents never move. All its calls take zero seconds."""
 
     def __init__(self, setup: TeamSetup) -> None:
         self.setup = setup
@@ -21,47 +21,43 @@ class Bystander:
 
     @property
     def fuel(self) -> None:
-        """It runs in no sandbox."""
+        """Always None, because this team does not run in a sandbox."""
 
     def ready(self) -> None:
-        """Nothing to wait for."""
+        """Return immediately, because an idle team needs no start-up."""
 
     def load(self, seconds: float) -> float:
-        """Nothing to import."""
         return 0.0
 
     def create(self, seconds: float) -> float:
-        """Nothing to make."""
         return 0.0
 
     def start(self, agent: int, state: State, seconds: float) -> float:
-        """Nothing to prepare."""
         return 0.0
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
-        """Stand still."""
         return "Stop", 0.0
 
     def final(self, agent: int, state: State, seconds: float) -> float:
-        """Nothing to learn."""
         return 0.0
 
     def close(self) -> None:
-        """Nothing to end."""
+        """Do nothing, because an idle team holds no resources."""
 
     def output(self) -> Output:
-        """It says nothing."""
         return Output()
 
 
 @dataclass
 class Account:
-    """What a team has taken, in the seconds of its backend.
+    """The time that a team has used during a check, in seconds as measured by its backend.
 
-    ``startup`` is by agent, load and createTeam charged to the first; ``moves`` has
-    (agent, seconds) of every answer in its order; ``calls`` sums up by kind of call. ``spared`` are
-    the imports that failed and cost it nothing. ``doubt`` is a fault in ``final`` after a match
-    that was cut short: in a whole one there may be none.
+    - `startup` maps each agent to its start-up time. Loading and `createTeam` count for the first
+      agent.
+    - `moves` lists `(agent, seconds)` for each move, in order.
+    - `calls` maps each kind of call to its total time.
+    - `spared` lists the failed imports that were tolerated.
+    - `doubt` is a fault in `final` after a shortened match, which may not occur in a full match.
     """
 
     startup: dict[int, float] = field(default_factory=dict)
@@ -72,18 +68,18 @@ class Account:
     doubt: TeamFault | None = None
 
     def start(self, agent: int, seconds: float) -> None:
-        """Charge a step of an agent's start-up."""
+        """Add `seconds` to the agent's start-up time."""
         self.startup[agent] = self.startup.get(agent, 0.0) + seconds
 
     def call(self, name: str, seconds: float) -> None:
-        """Charge a call of this kind."""
+        """Add `seconds` to the total for the kind of call `name`."""
         self.calls[name] = self.calls.get(name, 0.0) + seconds
 
 
 class Watched:
-    """A real team whose calls are written down in an ``account``; see ``driver.Team``.
+    """A `Team` wrapper that records the duration and faults of each call in `account`.
 
-    ``reached(call, account)`` is told when load and create are done.
+    `reached(call, account)` is called after `load` and after `create` have finished.
     """
 
     def __init__(
@@ -100,26 +96,26 @@ class Watched:
 
     @property
     def fuel(self) -> int | None:
-        """The fuel of all its calls so far, where time is fuel."""
+        """The fuel that the team has used so far, or None if the backend does not measure fuel."""
         return self._team.fuel
 
     @property
     def spared(self) -> tuple[Missing, ...]:
-        """The imports that failed while it was loaded, and cost it nothing."""
+        """The imports that failed while the team was loading and were tolerated."""
         return self._team.spared
 
     def ready(self) -> None:
-        """Wait until the team can be asked."""
+        """Wait until the team can accept calls."""
         self._team.ready()
 
     def load(self, seconds: float) -> float:
-        """Import the team's file."""
+        """Import the team's main file and record the time taken."""
         taken = self._begin("load", self._team.load, seconds)
         self.account.spared = self._team.spared
         return taken
 
     def create(self, seconds: float) -> float:
-        """Call its createTeam or create_team."""
+        """Call the team's `createTeam` or `create_team` and record the time taken."""
         return self._begin("create", self._team.create, seconds)
 
     def _begin(self, name: str, call: Callable[[float], float], seconds: float) -> float:
@@ -131,7 +127,7 @@ class Watched:
         return taken
 
     def start(self, agent: int, state: State, seconds: float) -> float:
-        """Call ``agent``'s registerInitialState."""
+        """Call the agent's `registerInitialState` and record the time taken."""
         with self._noting("start"):
             taken = self._team.start(agent, state, seconds)
         self.account.start(agent, taken)
@@ -139,7 +135,7 @@ class Watched:
         return taken
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
-        """Ask ``agent`` for an action."""
+        """Return the agent's action and the seconds taken, and record the time."""
         with self._noting("act"):
             action, taken = self._team.act(agent, observation, seconds)
         self.account.moves.append((agent, taken))
@@ -147,7 +143,11 @@ class Watched:
         return action, taken
 
     def final(self, agent: int, state: State, seconds: float) -> float:
-        """Tell ``agent`` how it ended; where it was cut short, as no match is, no fault counts."""
+        """Call the agent's `final` method and return the seconds taken.
+
+        If the match was cut short, a fault is stored in `account.doubt` instead of being raised,
+        because real matches are never cut short.
+        """
         if self.account.doubt is not None:
             return 0.0
         try:
@@ -170,16 +170,19 @@ class Watched:
             raise
 
     def close(self) -> None:
-        """End the team."""
+        """Stop the wrapped team."""
         self._team.close()
 
     def output(self) -> Output:
-        """What the team has printed so far."""
+        """Return the output that the team has printed so far."""
         return self._team.output()
 
 
 class Watching:
-    """Opens teams with a watch on them; ``account`` is what they took."""
+    """A team factory that wraps each team in a `RecordingTeam`.
+
+    The times are collected in `account`.
+    """
 
     def __init__(
         self,
@@ -192,7 +195,7 @@ class Watching:
 
     @property
     def needs_guest_thread(self) -> bool:
-        """Whether the team must be played in a guest thread, as its opener says."""
+        """True if the wrapped factory requires its teams to run in a dedicated sandbox thread."""
         return bool(getattr(self._open_team, "needs_guest_thread", False))
 
     def __call__(self, setup: TeamSetup) -> Team:

@@ -1,4 +1,4 @@
-"""What the referee asks of a team, wherever the team runs."""
+"""The `Team` protocol that the referee uses with every backend, and its data and error types."""
 
 from __future__ import annotations
 
@@ -14,15 +14,20 @@ from pacman_engine.state import State
 
 
 class BackendUnavailable(Exception):
-    """Teams cannot be run in this way here; the text says which layer is missing and what to do."""
+    """The backend cannot run teams on this machine. The message names what is missing
+    and the fix.
+    """
 
 
 class HostFault(Exception):
-    """This machine failed, not a team: the match has no result and is to be played again."""
+    """A failure of the machine and not of a team. The match has no result and must be re-run."""
 
 
 class Frame(TypedDict):
-    """One line of a traceback; ``own`` marks the student's files, with paths as in the archive."""
+    """One frame of a traceback.
+
+    `own` is True for the student's files, whose paths are relative to the team's archive.
+    """
 
     file: str
     line: int
@@ -32,9 +37,10 @@ class Frame(TypedDict):
 
 
 class Missing(TypedDict):
-    """A module that is not there, where the team imports it, and the first line that uses it.
+    """A module that the team imports but that is not available.
 
-    ``used_in`` is "" and ``used_line`` 0 if nothing does.
+    `file` and `line` locate the import. `used_in` and `used_line` locate the first use of the
+    module, and are "" and 0 if the module is never used.
     """
 
     module: str
@@ -45,14 +51,16 @@ class Missing(TypedDict):
 
 
 class TeamFault(Exception):
-    """A team did what it may not. ``seconds`` is what the call had taken.
+    """An error or rule violation by a team, which forfeits the match.
 
-    ``error`` is the name of the exception's class, ``module`` the name of a module that could
-    not be imported; both are empty where they do not apply. ``missing`` are all modules that the
-    team needs and that are not there, if it failed for one.
+    - `seconds` is the time that the failed call had taken.
+    - `error` is the exception's class name, or empty if there was no exception.
+    - `module` is the name of a module that could not be imported, or empty.
+    - `missing` lists all required modules that are unavailable, if a failed import caused the
+      fault.
 
-    The referee's side adds context for hints: the submission's ``files``, its ``main`` file, and
-    the version of ``python`` that ran it, which is None in the sandbox.
+    The referee's process adds context for hints: the submission's `files`, its `main` file, and the
+    `python` version that ran it (None in the sandbox).
     """
 
     def __init__(
@@ -80,17 +88,18 @@ class TeamFault(Exception):
 
     @property
     def is_syntax_error(self) -> bool:
-        """True if some source code did not compile."""
+        """True if the fault is a failure to compile source code."""
         return self.error in ("SyntaxError", "IndentationError", "TabError")
 
 
 @dataclass(frozen=True)
 class TeamSetup:
-    """What a team is told before it is loaded.
+    """The match settings that a team receives before it is loaded.
 
-    ``options`` are passed to createTeam as keywords; ``random_key`` seeds the team's ``random``.
-    ``seconds`` is more than both agents may take together in the whole match. ``patient`` says that
-    time in which the machine lets the team wait is not counted; else there is a hard deadline.
+    `options` are passed to `createTeam` as keyword arguments, and `random_key` seeds the team's
+    `random` module. `seconds` is an upper bound on the time that both agents may use in the whole
+    match. If `patient` is true, time that the team spends waiting for a busy machine is not
+    counted. Otherwise the deadline is strict.
     """
 
     red: bool
@@ -109,10 +118,10 @@ class TeamSetup:
 
 
 class CallOutput(TypedDict):
-    """What a team printed and drew in one call; ``truncated`` if not all of it is here.
+    """The text that a team printed and the debug drawings that it made during one call.
 
-    ``call`` is the name of a method of `Team`, ``move`` the number of moves made before it.
-    ``drawn`` is for `drawings.read_drawing`.
+    `call` is the name of a `Team` method, and `move` is the number of moves made before the call.
+    Parse `drawn` with `debug_draw.read_drawing`. `truncated` is True if some output was dropped.
     """
 
     call: str
@@ -126,9 +135,9 @@ class CallOutput(TypedDict):
 
 @dataclass(frozen=True)
 class Output:
-    """What a team printed, head and tail of it if ``truncated``.
+    """Everything that a team printed. If `truncated` is true, only the start and end are included.
 
-    ``calls`` are those in which it printed or drew something, in their order.
+    `calls` lists, in order, the calls in which the team printed or drew something.
     """
 
     stdout: str = ""
@@ -138,40 +147,41 @@ class Output:
 
 
 class Team(Protocol):
-    """One team in one match. Every call takes at most ``seconds`` (where that can be enforced).
+    """One team playing one match, on any backend.
 
-    Each returns the seconds it took and raises ``TeamFault`` when the team is at fault,
-    ``HostFault`` when the machine is. After a fault only ``close`` and ``output`` may be called.
+    Each call is limited to `seconds`, if the backend can enforce that, and returns the seconds that
+    it took. A call raises `TeamFault` if the team failed and `HostFault` if the machine failed.
+    After a fault, only `close` and `output` may be called.
     """
 
     @property
     def fuel(self) -> int | None:
-        """The fuel of all its calls so far; None where time is not counted in fuel."""
+        """The fuel that the team has used so far, or None if the backend does not measure fuel."""
 
     @property
     def spared(self) -> tuple[Missing, ...]:
-        """The imports that failed while it was loaded, and cost it nothing: no code uses them."""
+        """The imports that failed during loading but were tolerated because no code uses them."""
 
     def ready(self) -> None:
-        """Wait until it can be asked. That takes time of the machine, not of the team."""
+        """Wait until the team can accept calls. The wait does not count towards its time limits."""
 
     def load(self, seconds: float) -> float:
-        """Import the team's file."""
+        """Import the team's main file."""
 
     def create(self, seconds: float) -> float:
-        """Call its createTeam or create_team."""
+        """Call the team's `createTeam` or `create_team`."""
 
     def start(self, agent: int, state: State, seconds: float) -> float:
-        """Call ``agent``'s registerInitialState with the whole initial state."""
+        """Call the agent's `registerInitialState` with the fully visible initial state."""
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
-        """Ask ``agent`` for an action; any short string may come back."""
+        """Return the agent's action and the seconds taken. The action may be any short string."""
 
     def final(self, agent: int, state: State, seconds: float) -> float:
-        """Tell ``agent`` how the match ended."""
+        """Call the agent's `final` method with the last state of the match."""
 
     def close(self) -> None:
-        """End the team and everything it started; may be called twice."""
+        """Stop the team and everything that it started. Safe to call more than once."""
 
     def output(self) -> Output:
-        """What the team has printed so far."""
+        """Return the output that the team has printed so far."""

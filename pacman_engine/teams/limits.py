@@ -1,4 +1,4 @@
-"""How long a team may think."""
+"""The time limits that apply to a team's agents during a match."""
 
 from __future__ import annotations
 
@@ -10,11 +10,13 @@ MAX_SECONDS = 36_000.0
 
 @dataclass(frozen=True)
 class TimeLimits:
-    """Seconds. ``startup`` is per agent, load and createTeam charged to the first.
+    """Time limits for each agent, in seconds.
 
-    A move above ``warning`` seconds earns a warning, the ``warnings``-th forfeits; one above
-    ``move`` forfeits at once; ``total`` is the sum of one agent's moves; ``final`` bounds each
-    call of the hook after the end.
+    - `startup` limits an agent's start-up. Loading and `createTeam` count for the first agent.
+    - `move` limits a single move. A slower move forfeits the match immediately.
+    - A move slower than `warning` earns a warning. Warning number `warnings` forfeits the match.
+    - `total` limits the sum of an agent's moves.
+    - `final` limits each call of the agent's `final` method.
     """
 
     startup: float = 15.0
@@ -37,17 +39,23 @@ class TimeLimits:
 
     @property
     def team(self) -> float:
-        """Seconds that both agents of a team may take together, in the whole match."""
+        """The maximum number of seconds that both agents of a team can use in a whole match."""
         return 2 * (self.startup + self.total + self.move + self.final)
 
     def document(self) -> dict[str, float]:
-        """The limits as plain JSON, all of them: the same text for 3 and 3.0 seconds."""
+        """Return all limits as a JSON-compatible dict.
+
+        Times are floats, so 3 and 3.0 serialise alike.
+        """
         seconds = {name: float(value) for name, value in asdict(self).items()}
         return {**seconds, "warnings": self.warnings}
 
     @classmethod
     def parse(cls, document: Mapping[str, object]) -> TimeLimits:
-        """The limits in ``document``; missing ones have their default, unknown ones are errors."""
+        """Build limits from a dict, using defaults for missing keys.
+
+        Unknown keys raise `ValueError`.
+        """
         unknown = set(document) - {field.name for field in fields(cls)}
         if unknown:
             raise ValueError(f"Unknown limit: {', '.join(sorted(map(str, unknown)))}.")

@@ -1,4 +1,4 @@
-"""`baselineTeam`: the stock pair of reflex agents."""
+"""The `baselineTeam` module that agents import: the standard pair of reflex agents."""
 # ruff: noqa: F401 (what it gathers is what it offers)
 
 import random

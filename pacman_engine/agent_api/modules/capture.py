@@ -1,4 +1,4 @@
-"""`capture`: the game state and the rules of the game."""
+"""The `capture` module that agents import: the game state and the rules of the game."""
 # ruff: noqa: F401 (what it gathers is what it offers)
 
 import random

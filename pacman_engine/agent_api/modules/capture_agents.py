@@ -1,4 +1,4 @@
-"""`captureAgents`: the base class of students' agents."""
+"""The `captureAgents` module that agents import: the base classes for students' agents."""
 # ruff: noqa: F401 (what it gathers is what it offers)
 
 from pacman_engine.agent_api.aliases import add_snake_names

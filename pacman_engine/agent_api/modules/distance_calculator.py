@@ -1,4 +1,4 @@
-"""`distanceCalculator`: maze distances."""
+"""The `distanceCalculator` module that agents import: shortest-path distances in a layout."""
 # ruff: noqa: F401 (what it gathers is what it offers)
 
 import sys

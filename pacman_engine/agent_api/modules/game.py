@@ -1,4 +1,6 @@
-"""`game`: directions, grids, agent states; everything of `util` is visible here as well."""
+"""The `game` module that agents import: directions, grids, agent states and everything
+in `util`.
+"""
 # ruff: noqa: F401 (what it gathers is what it offers)
 
 import os

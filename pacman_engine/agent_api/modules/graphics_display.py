@@ -1,4 +1,6 @@
-"""`captureGraphicsDisplay`, `graphicsDisplay`: importable; nothing is drawn and tkinter unused."""
+"""Stub of `captureGraphicsDisplay` and `graphicsDisplay` that draws nothing and needs
+no tkinter.
+"""
 
 from __future__ import annotations
 
@@ -9,27 +11,27 @@ from pacman_engine.agent_api.modules.text_display import NullGraphics
 
 
 class PacmanGraphics(NullGraphics):
-    """The window of the original; here it draws nothing."""
+    """Stub of the Berkeley contest's game window. It draws nothing."""
 
     def __init__(self, *options: Any, **more: Any) -> None:
         self.currentState: Any = None
 
     def debugDraw(self, cells: Any, color: Any, clear: bool = False) -> None:
-        """Nothing."""
+        """Do nothing, because there is no window to draw in."""
 
     def clearDebug(self) -> None:
-        """Nothing."""
+        """Do nothing, because there is no window to clear."""
 
     def drawExpandedCells(self, cells: Any) -> None:
-        """Nothing."""
+        """Do nothing, because there is no window to draw in."""
 
 
 class FirstPersonPacmanGraphics(PacmanGraphics):
-    """Another window that draws nothing."""
+    """Stub of the Berkeley contest's first-person game window. It draws nothing."""
 
 
 def add(x: Any, y: Any) -> Any:
-    """The sum of two vectors."""
+    """Return the sum of the two-dimensional vectors `x` and `y`."""
     return x[0] + y[0], x[1] + y[1]
 
 

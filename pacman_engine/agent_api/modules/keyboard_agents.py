@@ -1,4 +1,4 @@
-"""`keyboardAgents`: importable; there is no keyboard in a tournament, so they stand still."""
+"""Stub of the `keyboardAgents` module. Tournaments have no keyboard, so these agents never move."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pacman_engine.agent_api.directions import Directions
 
 
 class KeyboardAgent(Agent):
-    """Stops, as nobody presses a key."""
+    """Stub of the keyboard-controlled agent. It never moves."""
 
     WEST_KEY, EAST_KEY, NORTH_KEY, SOUTH_KEY, STOP_KEY = "a", "d", "w", "s", "q"
 
@@ -20,12 +20,12 @@ class KeyboardAgent(Agent):
         self.keys: list[str] = []
 
     def getAction(self, state: Any) -> str:
-        """Stop."""
+        """Always return `Stop`."""
         return Directions.STOP
 
 
 class KeyboardAgent2(KeyboardAgent):
-    """The second player's keys."""
+    """Stub of the second player's keyboard-controlled agent. It never moves."""
 
     WEST_KEY, EAST_KEY, NORTH_KEY, SOUTH_KEY, STOP_KEY = "j", "l", "i", "k", "u"
 

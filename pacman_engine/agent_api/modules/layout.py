@@ -1,4 +1,4 @@
-"""`layout`: boards. Its name is the contest's."""
+"""The `layout` module that agents import: the `Layout` class and functions that load layouts."""
 # ruff: noqa: F401 (what it gathers is what it offers)
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ VISIBILITY_MATRIX_CACHE: dict[str, object] = {}
 
 
 def getLayout(name: str, back: int = 2) -> Layout | None:
-    """A shipped layout by name, or a `.lay` file; None if there is neither."""
+    """Load a built-in layout by name, or else a `.lay` file. Return None if neither exists."""
     try:
         return Layout.of(load_layout(name.removesuffix(".lay")))
     except LayoutError:
@@ -23,7 +23,7 @@ def getLayout(name: str, back: int = 2) -> Layout | None:
 
 
 def tryToLoad(fullname: str) -> Layout | None:
-    """The layout in a file, None if there is no such file."""
+    """Load a layout from a file. Return None if the file cannot be opened."""
     try:
         with open(fullname, encoding="utf-8-sig") as file:
             return Layout([line.strip() for line in file])

@@ -1,4 +1,6 @@
-"""`mazeGenerator`: seeded mazes (the engine's own, not the original's)."""
+"""The `mazeGenerator` module that agents import. It uses this engine's generator, not
+Berkeley's.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +11,7 @@ from pacman_engine.agent_api.aliases import add_snake_names
 
 
 def generateMaze(seed: int | None = None) -> str:
-    """The text of a maze; the same for the same seed, a random one for none."""
+    """Return the layout text of the maze for `seed`, or of a random maze if no seed is given."""
     return mazes.generate_maze(seed or random.randint(1, 10000))
 
 

@@ -1,4 +1,4 @@
-"""`textDisplay`: displays that show nothing, or print states."""
+"""The `textDisplay` module that agents import: displays that print game states or show nothing."""
 
 from __future__ import annotations
 
@@ -13,34 +13,34 @@ QUIET = False
 
 
 class NullGraphics(BothSpellings):
-    """Shows nothing."""
+    """A display that ignores all updates."""
 
     def initialize(self, state: Any, isBlue: bool = False) -> None:
-        """Nothing."""
+        """Ignore the start of a game."""
 
     def update(self, state: Any) -> None:
-        """Nothing."""
+        """Ignore the new state."""
 
     def checkNullDisplay(self) -> bool:
-        """True: this is no display."""
+        """Return True, because this display shows nothing."""
         return True
 
     def pause(self) -> None:
-        """Nothing."""
+        """Return immediately without pausing."""
 
     def draw(self, state: Any) -> None:
         """Print the state."""
         print(state)
 
     def updateDistributions(self, dist: Any) -> None:
-        """Nothing."""
+        """Ignore the agents' position distributions."""
 
     def finish(self) -> None:
-        """Nothing."""
+        """Ignore the end of a game."""
 
 
 class PacmanGraphics(NullGraphics):
-    """Prints every state."""
+    """A display that prints every state as text."""
 
     def __init__(self, speed: float | None = None) -> None:
         self.speed = speed
@@ -50,7 +50,7 @@ class PacmanGraphics(NullGraphics):
         self.draw(state)
 
     def checkNullDisplay(self) -> bool:
-        """False."""
+        """Return False, because this display produces output."""
         return False
 
 

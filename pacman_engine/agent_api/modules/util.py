@@ -1,4 +1,6 @@
-"""`util`: containers, Counters, chance. Its name is the contest's."""
+"""The `util` module that agents import: containers, `Counter`, and sampling and
+geometry helpers.
+"""
 # ruff: noqa: F401 (what it gathers is what it offers)
 
 from __future__ import annotations
@@ -47,7 +49,7 @@ from pacman_engine.agent_api.timeout import TimeoutFunction, TimeoutFunctionExce
 
 
 class FixedRandom:
-    """`random`: a generator that starts the same way every time."""
+    """An object whose `random` attribute is a random number generator with a fixed seed."""
 
     def __init__(self) -> None:
         self.random = random.Random("a fixed start")

@@ -1,8 +1,8 @@
-"""Packages that agents of courses import besides the standard library."""
+"""Names of the third-party packages that students' agents commonly import."""
 
 from __future__ import annotations
 
-# A misspelt name is in no such list.
+# Used to distinguish a real package from a misspelt module name.
 COMMON_PACKAGES = frozenset(
     {"numpy", "scipy", "pandas", "sklearn", "skimage", "sympy", "networkx", "joblib", "numba"}
     | {"torch", "torchvision", "tensorflow", "keras", "jax", "xgboost", "lightgbm", "gym"}

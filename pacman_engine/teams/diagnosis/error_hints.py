@@ -1,4 +1,4 @@
-"""Hints that can be chosen from the message of an exception alone."""
+"""Hints for students that are selected by matching an exception's message against patterns."""
 
 from __future__ import annotations
 

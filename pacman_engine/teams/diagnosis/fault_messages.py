@@ -111,5 +111,8 @@ def readable_fault(fault: Mapping[str, Any]) -> dict[str, Any]: ...
 @overload
 def readable_fault(fault: None) -> None: ...
 def readable_fault(fault: Mapping[str, Any] | None) -> dict[str, Any] | None:
-    """Return a copy of a log's fault with a readable message. Do not use it for job results."""
+    """Return a copy of a match log's fault with a readable message.
+
+    Do not use this for job results.
+    """
     return None if fault is None else {**fault, "message": readable_message(fault["message"])}

@@ -129,8 +129,8 @@ _BY_SUFFIX = {f"{code}]": code for code in HintCode}
 def format_hint(hint: Hint) -> str:
     """Return the string to store. A long text is shortened so that the code always fits."""
     suffix = f" [{hint.code}]"
-    room = MAX_HINT - len(suffix)
-    text = hint.text if len(hint.text) <= room else f"{hint.text[: room - 1]}…"
+    max_length = MAX_HINT - len(suffix)
+    text = hint.text if len(hint.text) <= max_length else f"{hint.text[: max_length - 1]}…"
     return text + suffix
 
 

@@ -1,4 +1,7 @@
-"""Hints for the commonest faults of real agents, in words for their authors."""
+"""Selection of a hint that tells a student how to fix the fault that their agent caused.
+
+`hint_for` tries the rules in `_RULES` in order and uses the first match.
+"""
 
 from __future__ import annotations
 
@@ -95,16 +98,18 @@ _MIXED_INDENTATION = Hint(
 _COMPILING = ("source_to_code", "exec_module", "_call_with_frames_removed", "_table")
 _MANY_FRAMES = 30
 _LOADS = re.compile(r"\bloads?\(|Unpickler")
-_NOT_SAVED_HERE = re.compile(
+_MISSING_PICKLED_CLASS = re.compile(
     r"Can't get attribute '(\w+)' on <module|module '__main__' has no attribute '(\w+)'"
 )
-_OF_MODULE = re.compile(
+_MISSING_MODULE_ATTRIBUTE = re.compile(
     r"module '(\w+)' has no attribute '\w+'|cannot import name '\w+' from '(\w+)'"
 )
 
 
 def hint_for(fault: TeamFault) -> str:
-    """Return advice that ends with its code, or an empty string if there is none."""
+    """Return the advice for a fault, ending with its hint code, or an empty string if there is
+    none.
+    """
     for rule in _RULES:
         if hint := rule(fault):
             return format_hint(hint)
@@ -112,7 +117,7 @@ def hint_for(fault: TeamFault) -> str:
 
 
 def _debugger(fault: TeamFault) -> Hint | None:
-    # Nobody types a command, so the debugger ends the agent.
+    # The debugger gets no input in a match, so it terminates the agent.
     last = next((frame["code"] for frame in reversed(fault.traceback) if frame["own"]), "")
     return BREAKPOINT if re.search(r"\b(breakpoint|set_trace)\(", last) else None
 
@@ -136,12 +141,12 @@ def _memory(fault: TeamFault) -> Hint | None:
     return _TOO_DEEP if len(fault.traceback) >= _MANY_FRAMES else None
 
 
-def _saved_elsewhere(fault: TeamFault) -> Hint | None:
-    """A pickle names modules and classes that are not there, or not by this name."""
+def _pickle_hint(fault: TeamFault) -> Hint | None:
+    """Return a hint if a pickle file is damaged or refers to a missing module or class."""
     last = next((frame["code"] for frame in reversed(fault.traceback) if frame["own"]), "")
     if "\r" in fault.module or (fault.error == "ValueError" and "pickle.load" in last):
         return DAMAGED_PICKLE
-    found = _NOT_SAVED_HERE.search(fault.message)
+    found = _MISSING_PICKLED_CLASS.search(fault.message)
     if found:
         return _pickle_needs(found[1] or found[2])
     if fault.error == "ModuleNotFoundError" and not fault.missing and _LOADS.search(last):
@@ -157,9 +162,12 @@ def _pickle_needs(name: str) -> Hint:
     )
 
 
-def _namesake(fault: TeamFault) -> Hint | None:
-    """A module of the library lacks a name: a file of the team may be meant."""
-    found = _OF_MODULE.search(fault.message)
+def _stdlib_name_clash(fault: TeamFault) -> Hint | None:
+    """Return a hint if a standard library module lacks a name.
+
+    The student may have meant to import their own file with the same name as that module.
+    """
+    found = _MISSING_MODULE_ATTRIBUTE.search(fault.message)
     module = (found[1] or found[2]) if found else ""
     if module not in sys.stdlib_module_names:
         return None
@@ -209,6 +217,6 @@ def _by_kind(fault: TeamFault) -> Hint | None:
 
 _RULES = (
     *(action_hint, _debugger, other_framework_hint, newer_python_hint, pasted_hint),
-    *(_mixed_indentation, removed_hint, python2_hint, _memory, _saved_elsewhere, missing_hint),
-    *(_parameters, error_hint, _namesake, _missing_name, _by_time, _by_kind),
+    *(_mixed_indentation, removed_hint, python2_hint, _memory, _pickle_hint, missing_hint),
+    *(_parameters, error_hint, _stdlib_name_clash, _missing_name, _by_time, _by_kind),
 )

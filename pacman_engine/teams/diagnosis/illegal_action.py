@@ -1,4 +1,4 @@
-"""What is wrong with something that an agent returned and that is no legal action."""
+"""Hints for agents whose `chooseAction` returned something other than a legal action."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ _SYNONYMS = {
     "stay": "Stop",
     "pass": "Stop",
 }
-# How what was returned begins, if it is no text.
-_OTHER_THINGS = (
+# Patterns for the start of the returned value's description, if the value is not a string.
+_NON_STRING_HINTS = (
     (
         r"None \(",
         Hint(
@@ -75,13 +75,13 @@ def action_hint(fault: TeamFault) -> Hint | None:
     if fault.kind is not FaultKind.ILLEGAL:
         return None
     given = fault.message.removeprefix("Illegal action ")
-    for beginning, hint in _OTHER_THINGS:
+    for beginning, hint in _NON_STRING_HINTS:
         if re.match(beginning, given):
             return hint
     if given in DIRECTIONS:
         wall = f"Your agent tried to move {given}, but a wall is in the way."
         return Hint(HintCode.ACTION_BLOCKED, f"{wall} {_LEGAL}")
-    meant = _meant(given)
+    meant = _closest_action(given)
     if not meant:
         return Hint(HintCode.ILLEGAL_ACTION, _LEGAL)
     spaces = ", with no spaces" if given != given.strip() else ""
@@ -92,9 +92,9 @@ def action_hint(fault: TeamFault) -> Hint | None:
     )
 
 
-def _meant(given: str) -> str:
-    """The action that somebody had in mind who wrote ``given``; "" if there is none."""
-    from difflib import get_close_matches  # only a fault is worth its import
+def _closest_action(given: str) -> str:
+    """Return the action that the student probably meant by `given`, or "" if none is similar."""
+    from difflib import get_close_matches  # Imported only after a fault, to save start-up time.
 
     word = given.strip(" \t\r\n'\"").rpartition(".")[2].lower()
     names = {name.lower(): name for name in DIRECTIONS}

@@ -1,4 +1,4 @@
-"""Words about modules that a team imports and that are not there."""
+"""Messages and hints about modules that a team imports but that are not available."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _AVAILABLE = (
     "Agents can import their own files, the game's modules and most of Python's standard library."
 )
 _OWN_FILE = "If the module is your own code, put it next to your main file in the zip."
-_TABLES = (
+_TRAINING_ONLY = (
     "If you need the module only for training or plotting, import it inside the function that "
     "uses it. Save trained weights and tables in files that json or numpy can read. You can also "
     "ask your instructor whether your course runs native tournaments, which can have more "
@@ -27,12 +27,12 @@ _NUMPY = (
 )
 _NO_SCREEN = "Agents run without a screen, so remove the code that opens windows or draws graphics."
 _NO_NETWORK = "Agents have no network access, so remove the code that needs it."
-_NO_COMPUTER = (
+_NEEDS_FULL_OS = (
     "This part of Python needs a full operating system, which the sandbox does not have. Remove "
     "the code that uses it."
 )
-_OF_SCREENS = frozenset({"tkinter", "Tkinter", "turtle", "idlelib", "curses", "pygame", "pyglet"})
-_OF_NETWORKS = frozenset(
+_GUI_MODULES = frozenset({"tkinter", "Tkinter", "turtle", "idlelib", "curses", "pygame", "pyglet"})
+_NETWORK_MODULES = frozenset(
     {"http", "httplib", "urllib", "urllib2", "ssl", "ftplib", "smtplib", "xmlrpc", "webbrowser"}
     | {"requests", "telnetlib", "socketserver", "wandb"}
 )
@@ -43,34 +43,43 @@ _REMOVED = {
     "distutils": "shutil and sysconfig",
     "pipes": "shlex and subprocess",
 }
-_OFTEN = ("random", "math", "time", "collections", "itertools", "functools", "heapq", "typing")
+_COMMON_STDLIB_MODULES = (
+    "random",
+    "math",
+    "time",
+    "collections",
+    "itertools",
+    "functools",
+    "heapq",
+    "typing",
+)
 
 
 def missing_hint(fault: TeamFault) -> Hint | None:
     """Name the missing modules and give advice for each, if the fault is a failed import."""
     if fault.error != "ModuleNotFoundError" or not fault.module:
         return None
-    found = fault.missing or (_only(fault.module),)
-    names = [f"{each['module']}{_where(each)}" for each in found]
-    sentences = [f"{_listed(names)} {'is' if len(names) == 1 else 'are'} not available."]
+    found = fault.missing or (_without_location(fault.module),)
+    names = [f"{each['module']}{_location_text(each)}" for each in found]
+    sentences = [f"{_join_with_and(names)} {'is' if len(names) == 1 else 'are'} not available."]
     advice: dict[str, list[str]] = {}
     for each in found:
         advice.setdefault(_advice(each["module"]), []).append(each["module"])
-    for sentence, modules in advice.items():
-        sentences.append(sentence if len(advice) == 1 else f"For {_listed(modules)}: {sentence}")
+    for text, modules in advice.items():
+        sentences.append(text if len(advice) == 1 else f"For {_join_with_and(modules)}: {text}")
     code = HintCode.MISSING_NUMPY if _NUMPY in advice else HintCode.MISSING_MODULE
     return Hint(code, " ".join([*sentences, _AVAILABLE]))
 
 
 def idle_imports(spared: Iterable[Missing]) -> str:
-    """A sentence on imports that failed and cost nothing; "" if there are none."""
+    """Return a note about failed imports that were tolerated, or "" if there are none."""
     lines: dict[str, list[str]] = {}
     for each in spared:
         places = lines.setdefault(each["module"], [])
         places += {f"{each['file']}, line {each['line']}"} - set(places)
     if not lines:
         return ""
-    names = _listed([f"{module} ({'; '.join(places)})" for module, places in lines.items()])
+    names = _join_with_and([f"{module} ({'; '.join(places)})" for module, places in lines.items()])
     verb, them = ("is", "it") if len(lines) == 1 else ("are", "them")
     return (
         f"{names} {verb} not available here. Your agent can still play, because no code that runs "
@@ -79,7 +88,7 @@ def idle_imports(spared: Iterable[Missing]) -> str:
 
 
 def lacks_in_sandbox(modules: list[str]) -> str:
-    """Where a team can play that lacks only these modules, as a sentence."""
+    """Return a message explaining where a submission can play if the sandbox lacks `modules`."""
     if modules == ["numpy"]:
         return (
             "This submission needs numpy, but this runtime image was built without it. The "
@@ -87,15 +96,15 @@ def lacks_in_sandbox(modules: list[str]) -> str:
         )
     return (
         "This submission can play only in native tournaments, because the sandbox does not have "
-        f"{_listed(modules)}. Native tournaments use the server's own Python instead."
+        f"{_join_with_and(modules)}. Native tournaments use the server's own Python instead."
     )
 
 
-def _only(module: str) -> Missing:
+def _without_location(module: str) -> Missing:
     return Missing(module=module, file="", line=0, used_in="", used_line=0)
 
 
-def _where(each: Missing) -> str:
+def _location_text(each: Missing) -> str:
     if not each["line"]:
         return ""
     place = f"{each['file']}, line {each['line']}"
@@ -106,7 +115,7 @@ def _where(each: Missing) -> str:
     return f" ({place}; used in {used})"
 
 
-def _listed(names: list[str]) -> str:
+def _join_with_and(names: list[str]) -> str:
     return " and ".join(filter(None, (", ".join(names[:-1]), names[-1])))
 
 
@@ -114,19 +123,24 @@ def _advice(module: str) -> str:
     package = module.partition(".")[0]
     if package == "numpy":
         return _NUMPY
-    for modules, sentence in ((_OF_SCREENS, _NO_SCREEN), (_OF_NETWORKS, _NO_NETWORK)):
+    for modules, text in ((_GUI_MODULES, _NO_SCREEN), (_NETWORK_MODULES, _NO_NETWORK)):
         if package in modules:
-            return sentence
+            return text
     if package in COMMON_PACKAGES:
-        return _TABLES
+        return _TRAINING_ONLY
     if package in _REMOVED:
         return f"This module has been removed from Python. Try {_REMOVED[package]} instead."
     if renamed(package):
         return renamed(package)
     if package in sys.stdlib_module_names and module == package:
-        return _NO_COMPUTER
-    from difflib import get_close_matches  # only a fault is worth its import
+        return _NEEDS_FULL_OS
+    from difflib import get_close_matches  # Imported only after a fault, to save start-up time.
 
-    known = [*FLAT_NAMES, *(f"contest.{name}" for name in FLAT_NAMES), *COMMON_PACKAGES, *_OFTEN]
+    known = [
+        *FLAT_NAMES,
+        *(f"contest.{name}" for name in FLAT_NAMES),
+        *COMMON_PACKAGES,
+        *_COMMON_STDLIB_MODULES,
+    ]
     meant = get_close_matches(module, known, 1, 0.8)
     return f"Did you mean {meant[0]}? {_OWN_FILE}" if meant else _OWN_FILE

@@ -1,4 +1,6 @@
-"""Modules that the sandbox lacks and that a native Python may have."""
+"""Detection of submissions that need modules which only a native Python installation
+can provide.
+"""
 
 from __future__ import annotations
 
@@ -12,33 +14,39 @@ from pacman_engine.teams.upload.archive import TeamArchive
 
 
 def native_modules(fault: TeamFault | None, archive: TeamArchive) -> list[str]:
-    """The modules for whose sake a team could play natively only; none if it is not about that.
+    """Return the missing packages that restrict a team to native tournaments, or [] for other
+    faults.
 
-    All that it lacks are modules that are no files of the team, and exist elsewhere: in Python's
-    library, among what an operator has installed here, or among the common packages.
+    Every missing package must exist outside the sandbox: in the standard library, installed on this
+    machine, or in `COMMON_PACKAGES`. None may be one of the team's own files.
     """
     if fault is None or fault.error != "ModuleNotFoundError" or not fault.module:
         return []
     missing = [fault.module, *(each["module"] for each in fault.missing)]
     names = list(dict.fromkeys(module.partition(".")[0] for module in missing))
-    return names if all(_is_elsewhere(name, archive) for name in names) else []
+    return names if all(_exists_natively(name, archive) for name in names) else []
 
 
-def _is_elsewhere(name: str, archive: TeamArchive) -> bool:
+def _exists_natively(name: str, archive: TeamArchive) -> bool:
     if not name.isidentifier() or _is_own(name, archive):
         return False
     return name in COMMON_PACKAGES or name in sys.stdlib_module_names or _is_installed(name)
 
 
 def imports(archive: TeamArchive, package: str) -> bool:
-    """Whether a file of the team has a line that imports a package, be it needed or not."""
+    """Return True if any Python file in the archive imports `package`, even if the import is
+    unused.
+    """
     line = rb"^[ \t]*(?:from[ \t]+|import[ \t]+(?:[^#\n]*,[ \t]*)?)%s\b" % package.encode()
     pattern = re.compile(line, re.MULTILINE)
     return any(pattern.search(data) for name, data in archive.files.items() if name.endswith(".py"))
 
 
 def may_use(archive: TeamArchive, package: str) -> bool:
-    """Whether a file of the team names a package, or is no text: then it may hold its data."""
+    """Return True if any file in the archive mentions `package` or is binary.
+
+    A binary file counts because it may contain data that needs the package.
+    """
     files = archive.files.values()
     return any(package.encode() in data or b"\0" in data for data in files)
 
@@ -49,5 +57,5 @@ def _is_own(name: str, archive: TeamArchive) -> bool:
 
 
 def _is_installed(name: str) -> bool:
-    # Finding a module on the top level runs nothing of it.
+    # Finding a top-level module does not execute any of its code.
     return PathFinder.find_spec(name) is not None

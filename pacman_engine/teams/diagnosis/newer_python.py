@@ -14,7 +14,7 @@ SANDBOX_PYTHON = (3, 14)
 
 
 class _Feature(NamedTuple):
-    minor: int  # of the first Python 3 that has it
+    minor: int  # The first Python 3 minor version with this feature.
     name: str
     workaround: str
 
@@ -105,7 +105,7 @@ def _features(fault: TeamFault) -> Iterator[_Feature]:
         for minor, names in _LIBRARY.items():
             if name in names:
                 yield _Feature(minor, name, "rewrite the line")
-    yield from (feature for words, feature in _MESSAGES.items() if words in fault.message)
+    yield from (feature for text, feature in _MESSAGES.items() if text in fault.message)
 
 
 def _is_annotation(name: str, code: str) -> bool:

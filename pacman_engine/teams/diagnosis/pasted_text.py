@@ -45,7 +45,7 @@ _INVISIBLE = (
 )
 
 _STATEMENT = r"(?:(?:def|class|import|from|return|if|elif|else|for|while|try)\b|self\.|[\w.]+ = )"
-# These can cause an error in another line, so the whole file is searched for them.
+# These markers can cause an error on another line, so the whole file is searched for them.
 _MARKERS = (
     (r"```|~~~(?:python3?|py)?$", _FENCE),
     (r"(?:<{7}|={7}|>{7}|\|{7})(?: |$)", _CONFLICT),
@@ -77,7 +77,7 @@ _LIKE_KEYWORDS = frozenset({*map(str.lower, keyword.kwlist), "print", "exec", "m
 
 
 def pasted_hint(fault: TeamFault) -> Hint | None:
-    """Name the pasted text that caused a fault, if there is any."""
+    """Return a hint that identifies pasted text as the cause of the fault, or None."""
     text = _describe(fault)
     return Hint(HintCode.PASTED_TEXT, text) if text else None
 
@@ -166,7 +166,7 @@ def _is_prose(line: str) -> bool:
         return pairs > 1 or (pairs > 0 and text.endswith(_SENTENCE_ENDS))
     if len(words) == 1:
         is_heading = text[:-1].isalpha() and text.endswith(("!", "?", ":"))
-        return is_heading or not letters[0].isupper()  # a script without case or spaces
+        return is_heading or not letters[0].isupper()  # a writing system without case
     return pairs > 0 or (words[0].rstrip(",").isalpha() and text.endswith((*_SENTENCE_ENDS, ":")))
 
 

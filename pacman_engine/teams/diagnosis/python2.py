@@ -1,7 +1,7 @@
 """Detection of Python 2 code, and hints that give its Python 3 form.
 
-A file is called Python 2 only for syntax that Python 2 accepts and Python 3 rejects. If the file
-compiles, the hint is about the single name or call that failed.
+A file is reported as Python 2 only if it has syntax that Python 2 accepts and Python 3 rejects. If
+the file compiles, the hint is about the single name or call that failed.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _ADVICE = (
     "Then check every division, because / now always gives a float."
 )
 _KEYWORD = rf"(?:{'|'.join(keyword.kwlist)})\b"
-# `except X, e:` is not here: Python 3.14 compiles it, with another meaning.
+# `except X, e:` is omitted because Python 3.14 compiles it, with a different meaning.
 _STATEMENT = re.compile(
     r"^[ \t]*+(?:exec[ \t]++[\"']|raise[ \t]++\w++[ \t]*+,"
     # Two names in a row are a sentence, such as "print the result".
@@ -33,7 +33,7 @@ _MESSAGES = {
     "call to 'print'": "write `print(x)` instead of `print x`",
     "call to 'exec'": 'write `exec("code")` instead of `exec "code"`',
 }
-# Patterns for a line without its strings and comments, and the Python 3 form.
+# Pairs of a pattern, matched against a line without strings and comments, and the Python 3 form.
 _SYNTAX = (
     (_EXCEPT, _EXCEPT_FORM),
     (r'\braise\s+(?:[\w.]+|"")\s*,', "write `raise X(text)` instead of `raise X, text`"),
@@ -94,7 +94,7 @@ _IN_MODULES = {
 _NO_NAME = re.compile(r"^NameError: name '(\w+)' is not defined")
 _NO_ATTRIBUTE = re.compile(r"(?:module '(\w+)' )?has no attribute '(\w+)'")
 _NO_IMPORT = re.compile(r"cannot import name '(\w+)' from '(\w+)'")
-_RUNNING = (
+_RUNTIME_ERRORS = (
     (
         r"'(dict_keys|dict_values|dict_items|map|filter|zip)' object is not subscriptable"
         r"|object of type '(map|filter|zip)' has no len"
@@ -139,18 +139,18 @@ def _first_statement(text: str) -> int:
 
 
 def python2_hint(fault: TeamFault) -> Hint | None:
-    """Give the Python 3 form of the code that failed, if there is one."""
+    """Return a hint with the Python 3 form of the Python 2 code that failed, or None."""
     code = without_literals(fault.traceback[-1]["code"]) if fault.traceback else ""
     if fault.is_syntax_error:
         form = _in_python_3(_syntax(fault.message, code))
         text = f"This is Python 2 code, but agents run on Python 3. {form} {_ADVICE}"
         return Hint(HintCode.PYTHON_2_SYNTAX, text) if form else None
-    form = _in_python_3(_name(fault.message, code) or _running(fault.message))
+    form = _in_python_3(_name(fault.message, code) or _runtime_advice(fault.message))
     return Hint(HintCode.CHANGED_IN_PYTHON_3, form) if form else None
 
 
 def renamed(module: str) -> str:
-    """Give the current name of a module that Python 3 renamed, or an empty string."""
+    """Return advice that gives the Python 3 name of a renamed module, or an empty string."""
     new = _MODULES.get(module)
     return _in_python_3(f"use {new} instead of the {module} module") if new else ""
 
@@ -160,10 +160,10 @@ def _in_python_3(form: str) -> str:
 
 
 def _syntax(message: str, code: str) -> str:
-    for words, form in _MESSAGES.items():
-        if words in message:
+    for text, form in _MESSAGES.items():
+        if text in message:
             return form
-    # A more specific message, such as one about a bracket, has another cause.
+    # A more specific message, such as an unmatched bracket, points to a different cause.
     if not re.search(r"SyntaxError: invalid (?!char|non-)|parenthesized|prefixes", message):
         return ""
     return next((form for pattern, form in _SYNTAX if re.search(pattern, code)), "")
@@ -185,5 +185,5 @@ def _name(message: str, code: str) -> str:
     return f"use {new} instead of {name}" if new else ""
 
 
-def _running(message: str) -> str:
-    return next((form for pattern, form in _RUNNING if re.search(pattern, message)), "")
+def _runtime_advice(message: str) -> str:
+    return next((form for pattern, form in _RUNTIME_ERRORS if re.search(pattern, message)), "")

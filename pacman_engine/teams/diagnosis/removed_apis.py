@@ -1,4 +1,6 @@
-"""Recognises what Python 3 has given up since, in the fault of a team, and says what to use."""
+"""Hints for agents that use functions or attributes which have been removed from Python
+or numpy.
+"""
 
 from __future__ import annotations
 
@@ -8,11 +10,11 @@ import re
 from pacman_engine.teams.diagnosis.hint_codes import Hint, HintCode
 from pacman_engine.teams.interface import TeamFault
 
-_OF_MODULE = re.compile(
+_MISSING_MODULE_ATTRIBUTE = re.compile(
     r"module '(?P<module>[\w.]+)' has no attribute '(?P<name>\w+)'"
     r"|cannot import name '(?P<name2>\w+)' from '(?P<module2>[\w.]+)'"
 )
-_OF_OBJECT = re.compile(r"'([\w.]+)' object has no attribute '(\w+)'")
+_MISSING_OBJECT_ATTRIBUTE = re.compile(r"'([\w.]+)' object has no attribute '(\w+)'")
 _NO_NAME = re.compile(r"^NameError: name '(\w+)' is not defined")
 _IN_MODULES = {
     "time.clock": "time.perf_counter() or time.time()",
@@ -39,7 +41,7 @@ _IN_MODULES = {
         for name in ("upper", "lower", "split", "replace", "strip", "find", "count")
     },
 }
-# Attribute -> whose it was, and what to use.
+# Attribute name -> (pattern for the types that had it, replacement).
 _IN_OBJECTS = {
     "isAlive": (r"Thread|Timer|_?\w*Thread", "is_alive()"),
     "tostring": (r"array\.array|numpy\.ndarray", "tobytes()"),
@@ -62,24 +64,27 @@ _SHUFFLE = re.compile(r"shuffle\(\) takes 2 positional arguments but 3")
 
 
 def removed_hint(fault: TeamFault) -> Hint | None:
-    """Name the replacement for a feature that has been removed from Python."""
+    """Return a hint that names the replacement for a removed Python feature, or None."""
     if _SHUFFLE.search(fault.message):
         text = "random.shuffle now takes only the list. Remove the second argument."
         return Hint(HintCode.REMOVED_FROM_PYTHON, text)
-    for name, instead in _found(fault.message):
+    for name, instead in _missing_names(fault.message):
         if instead:
             text = f"{name} no longer exists. Instead, use {instead}."
             return Hint(HintCode.REMOVED_FROM_PYTHON, text)
     return None
 
 
-def _found(message: str) -> list[tuple[str, str]]:
-    """The names that a message says are missing, and what to use for them, if that is known."""
+def _missing_names(message: str) -> list[tuple[str, str]]:
+    """Return `(name, replacement)` for each name that the error message reports as missing.
+
+    The replacement is an empty string if none is known.
+    """
     found = []
-    if match := _OF_MODULE.search(message):
+    if match := _MISSING_MODULE_ATTRIBUTE.search(message):
         name = f"{match['module'] or match['module2']}.{match['name'] or match['name2']}"
         found.append((name, _IN_MODULES.get(name, "")))
-    if match := _OF_OBJECT.search(message):
+    if match := _MISSING_OBJECT_ATTRIBUTE.search(message):
         owner, instead = _IN_OBJECTS.get(match[2], ("", ""))
         found.append(
             (f"The attribute .{match[2]}", instead if re.fullmatch(owner, match[1]) else "")

@@ -1,4 +1,4 @@
-"""An exception of a team, as short plain data that its authors can use."""
+"""Conversion of an exception in a team's code to a short, JSON-compatible report for students."""
 
 from __future__ import annotations
 
@@ -17,11 +17,13 @@ from pacman_engine.teams.loader.stub_module import REFUSING
 
 MAX_MESSAGE = 2_000
 MAX_CODE = 200
-_FIRST, _LAST = 10, 20
+_HEAD_FRAMES, _TAIL_FRAMES = 10, 20
 _OUR_MODULE = re.compile(r"pacman_engine(?:\.\w+)+")
-_PLACE = re.compile(r" \((?:[^()]*[/\\][^()]*|unknown location)\)$")
-_MEANT = re.compile(r"\. Did you mean: '\w+'\?(?=\n)")
-_GROWING = re.compile(r"unsupported operand type\(s\) for \+=?: '(.*)' and 'str'$", re.DOTALL)
+_PATH_SUFFIX = re.compile(r" \((?:[^()]*[/\\][^()]*|unknown location)\)$")
+_SUGGESTION = re.compile(r"\. Did you mean: '\w+'\?(?=\n)")
+_STR_CONCAT_ERROR = re.compile(
+    r"unsupported operand type\(s\) for \+=?: '(.*)' and 'str'$", re.DOTALL
+)
 _NO_MEMORY = "the agent ran out of memory."
 OUT_OF_MEMORY: dict[str, Any] = {
     "error": "MemoryError",
@@ -32,39 +34,46 @@ OUT_OF_MEMORY: dict[str, Any] = {
 
 
 def describe(error: BaseException, folder: str) -> dict[str, Any]:
-    """``error`` (class name), ``message``, ``module`` (that could not be imported), ``traceback``.
+    """Return a dict that describes an exception raised by the team whose files are in `folder`.
 
-    Of the frames outside ``folder`` only a last one is kept: where the exception came out of the
-    framework or the library. An exception that raises when it is looked at is told in one line.
+    The keys are `error` (the class name), `message`, `module` (a module that could not be imported)
+    and `traceback`. Frames outside `folder` are dropped, except for the innermost frame, which
+    shows where the framework or library raised. If inspecting the exception itself raises, a
+    generic one-line message is returned.
     """
     try:
         return _described(error, folder)
     except MemoryError:
         return OUT_OF_MEMORY
-    except BaseException:  # the exception's own methods may raise anything, SystemExit too
+    except BaseException:  # The exception's methods may raise anything, even SystemExit.
         message = "The agent raised an exception whose details could not be read."
         return {"error": "", "message": message, "module": "", "traceback": []}
 
 
 def _described(error: BaseException, folder: str) -> dict[str, Any]:
-    # Libraries have kinds of their own, and lack of memory is told apart by the name.
-    lacks_memory = isinstance(error, MemoryError) or _hides_memory(error)
+    # Libraries define MemoryError subclasses, but out-of-memory faults are recognised by class
+    # name.
+    lacks_memory = isinstance(error, MemoryError) or _is_disguised_memory_error(error)
     name = "MemoryError" if lacks_memory else type(error).__name__
     frames = _frames(error, folder)
     line = next((frame["code"] for frame in reversed(frames) if frame["own"]), "")
-    text = _as_written(_text(error), line)
+    text = _with_student_module_names(_text(error), line)
     if isinstance(error, ImportError):
-        text = _PLACE.sub("", text)
+        text = _PATH_SUFFIX.sub("", text)
     return {
         "error": name[:100],
         "message": f"{name}: {text}" if text else name,
-        "module": _as_written(str(getattr(error, "name", None) or ""), line)[:100],
+        "module": _with_student_module_names(str(getattr(error, "name", None) or ""), line)[:100],
         "traceback": frames,
     }
 
 
-def _as_written(text: str, line: str) -> str:
-    """The text with our modules called as in the student's ``line``, or as they are imported."""
+def _with_student_module_names(text: str, line: str) -> str:
+    """Replace internal module paths in `text` with the names that students know, such as `util`.
+
+    The name used in the student's source `line` is preferred, followed by any name that has been
+    imported.
+    """
 
     def name(found: re.Match[str]) -> str:
         names = names_of(found[0])
@@ -79,33 +88,36 @@ def _text(error: BaseException) -> str:
         text = error.msg if isinstance(error, SyntaxError) else str(error)
     except Exception:
         return "(the exception's message could not be read)"
-    if (not text and isinstance(error, MemoryError)) or _hides_memory(error):
+    if (not text and isinstance(error, MemoryError)) or _is_disguised_memory_error(error):
         return _NO_MEMORY
     if isinstance(error, (AttributeError, ImportError, NameError)):
-        told = traceback.TracebackException.from_exception(error, lookup_lines=False, compact=True)
-        text += "".join(_MEANT.findall("".join(told.format_exception_only()))[-1:])
+        formatted = traceback.TracebackException.from_exception(
+            error, lookup_lines=False, compact=True
+        )
+        text += "".join(_SUGGESTION.findall("".join(formatted.format_exception_only()))[-1:])
     return text if len(text) <= MAX_MESSAGE else text[:MAX_MESSAGE] + "…"
 
 
-def _hides_memory(error: BaseException) -> bool:
-    """Whether something else is raised where there was no memory.
+def _is_disguised_memory_error(error: BaseException) -> bool:
+    """Return True if an exception of another type was really caused by running out of memory.
 
-    When a text cannot grow, Python says of what type the text was after it is gone: of any or none.
-    Other functions fail "without setting an exception".
+    If string concatenation runs out of memory, Python raises a `TypeError` that reads the type name
+    of the freed string, so the name is arbitrary. Other functions fail with "without setting an
+    exception".
     """
     if isinstance(error, OSError):
         return error.errno == errno.ENOMEM
     if isinstance(error, zlib.error):
         return "Error -4 " in str(error)
     if type(error) is SystemError:
-        text = str(error)  # exec and eval fail like that if the code is none of Python's
+        text = str(error)  # exec and eval also fail this way on invalid bytecode.
         return "without setting an exception" in text and not re.search(r"\b(exec|eval)>", text)
-    found = _GROWING.match(str(error)) if type(error) is TypeError else None
+    found = _STR_CONCAT_ERROR.match(str(error)) if type(error) is TypeError else None
     return found is not None and not _is_class(found[1].rpartition(".")[2])
 
 
 def _is_class(name: str) -> bool:
-    name_of = vars(type)["__name__"].__get__  # whatever a team's metaclass makes of the attribute
+    name_of = vars(type)["__name__"].__get__  # Bypasses any `__name__` on a team's metaclass.
     waiting: list[type] = [object]
     while waiting:
         each = waiting.pop()
@@ -124,22 +136,28 @@ def _frames(error: BaseException, folder: str) -> list[Frame]:
     frames = [_frame(s.filename, s.lineno or 0, s.name, folder) for s in summary]
     kept = [f for f in frames[:-1] if f["own"]] + frames[-1:]
     if isinstance(error, SyntaxError) and error.filename:
-        place = _frame(error.filename, error.lineno or 0, "", folder)
-        place["code"] = (error.text or "").strip()[:MAX_CODE]
-        kept = [f for f in kept if f["own"]] + [place]
+        location = _frame(error.filename, error.lineno or 0, "", folder)
+        location["code"] = (error.text or "").strip()[:MAX_CODE]
+        kept = [f for f in kept if f["own"]] + [location]
     for frame, found in zip(frames, summary, strict=True):
         if frame["own"]:
             frame["code"] = (found.line or "")[:MAX_CODE]
-    return kept if len(kept) <= _FIRST + _LAST else kept[:_FIRST] + kept[-_LAST:]
+    return (
+        kept
+        if len(kept) <= _HEAD_FRAMES + _TAIL_FRAMES
+        else kept[:_HEAD_FRAMES] + kept[-_TAIL_FRAMES:]
+    )
 
 
 def _frame(filename: str, line: int, function: str, folder: str) -> Frame:
     own = filename.startswith(folder + os.sep)
-    shown = _name_in(folder, filename) if own else os.path.basename(filename)
-    return {"file": shown[:200], "line": line, "function": function[:100], "code": "", "own": own}
+    name = _name_in(folder, filename) if own else os.path.basename(filename)
+    return {"file": name[:200], "line": line, "function": function[:100], "code": "", "own": own}
 
 
 @lru_cache
 def _name_in(folder: str, filename: str) -> str:
-    """The name in the archive, also of a file that was found through a link."""
+    """Return a file's path relative to `folder`, resolving symlinks to get its name in
+    the archive.
+    """
     return os.path.relpath(os.path.realpath(filename), folder)

@@ -1,6 +1,7 @@
-"""Large tables in a source, such as what an agent has learnt, written down as Python.
+"""Importing source files that contain very large literals, such as an agent's learned weights.
 
-To compile a literal takes a hundred times its size in memory, so it is compiled piece by piece.
+Compiling a literal takes about a hundred times its size in memory, so large literals are compiled
+in chunks.
 """
 
 from __future__ import annotations
@@ -16,9 +17,9 @@ from types import CodeType, ModuleType
 from typing import Any
 
 LARGE = 200_000
-_PIECE = 50_000
+_CHUNK_SIZE = 50_000
 _NAME = "__tables__"
-# `Q = {` or `Q = Counter({` at the beginning of a line: whatever it names is global.
+# Matches `Q = {` or `Q = Counter({` at the start of a line, so any names in the literal are global.
 _TABLE = re.compile(r"^[\w.]+[ \t]*(?::[^=\n]*)?=[ \t]*(?:[\w.]+\([ \t]*)*(?=[\[({])", re.MULTILINE)
 _TOKEN = re.compile(
     r"#[^\n]*|'''.*?'''|\"\"\".*?\"\"\"|'(?:[^'\\\n]|\\.)*'|\"(?:[^\"\\\n]|\\.)*\"|[\[\](){},]",
@@ -27,16 +28,18 @@ _TOKEN = re.compile(
 
 
 class Table:
-    """A literal in pieces, each of which is a smaller one; called where the literal stood."""
+    """A large literal split into separately compiled chunks. Calling the object builds
+    the value.
+    """
 
     def __init__(self, bracket: str, pieces: list[CodeType]) -> None:
         self._bracket = bracket
         self._pieces = pieces
 
     def __call__(self, names: dict[str, Any]) -> Any:
-        """The whole value, made with the names of the file."""
+        """Evaluate the chunks with the module globals `names` and return the combined value."""
         first, *others = self._pieces
-        whole = eval(first, names)  # noqa: S307 - it is the team's own code, in its own place
+        whole = eval(first, names)  # noqa: S307 - the team's own code, in its own module
         add = whole.extend if isinstance(whole, list) else whole.update
         for piece in others:
             add(eval(piece, names))  # noqa: S307
@@ -44,16 +47,16 @@ class Table:
 
 
 def without_tables(source: str) -> tuple[str, list[tuple[str, list[str]]]]:
-    """The source, line for line, with a call in the place of each large literal.
+    """Replace each large literal in `source` with a call, preserving line numbers.
 
-    Beside it these literals: the bracket that each began with, and its pieces.
+    Return the new source and a list of `(opening bracket, chunks of source text)`, one per literal.
     """
     kept: list[str] = []
     found: list[tuple[str, list[str]]] = []
     end = 0
     for match in _TABLE.finditer(source) if len(source) > LARGE else ():
         begin = match.end()
-        cuts = _cuts(source, begin) if begin >= end else []
+        cuts = _split_offsets(source, begin) if begin >= end else []
         if len(cuts) < 3 or cuts[-1] - begin < LARGE:
             continue
         lines = "\n" * source.count("\n", begin, cuts[-1])
@@ -64,8 +67,12 @@ def without_tables(source: str) -> tuple[str, list[tuple[str, list[str]]]]:
     return "".join([*kept, source[end:]]), found
 
 
-def _cuts(source: str, begin: int) -> list[int]:
-    """The bracket at ``begin``, some of the commas directly in it, and the one that closes it."""
+def _split_offsets(source: str, begin: int) -> list[int]:
+    """Return the offsets at which to split the literal that opens at `begin`, or [] if it never
+    closes.
+
+    The offsets are the opening bracket, some top-level commas and the closing bracket.
+    """
     cuts, depth = [begin], 0
     for token in _TOKEN.finditer(source, begin):
         mark = token[0]
@@ -75,21 +82,23 @@ def _cuts(source: str, begin: int) -> list[int]:
             depth -= 1
             if not depth:
                 return [*cuts, token.start()]
-        elif mark == "," and depth == 1 and token.start() - cuts[-1] > _PIECE:
+        elif mark == "," and depth == 1 and token.start() - cuts[-1] > _CHUNK_SIZE:
             cuts.append(token.start())
     return []
 
 
 class TableLoader(SourceFileLoader):
-    """Runs a file whose large literals are compiled in pieces."""
+    """A source file loader that compiles large literals in chunks."""
 
     def exec_module(self, module: ModuleType) -> None:
-        """As everywhere, but for the memory that it takes."""
+        """Execute the module as `SourceFileLoader` would, but with less memory for
+        large literals.
+        """
         source = decode_source(self.get_data(self.path))
         try:
             short, found = without_tables(source)
             tables = [self._table(*each) for each in found]
-        except SyntaxError:  # a comma inside, as in `lambda a, b:`, is no place to cut
+        except SyntaxError:  # Split at a bad comma, as in `lambda a, b:`.
             short, tables = source, []
         vars(module)[_NAME] = tables
         exec(compile(short, self.path, "exec", dont_inherit=True), vars(module))  # noqa: S102
@@ -101,7 +110,7 @@ class TableLoader(SourceFileLoader):
 
 
 class TableFinder:
-    """Finds modules as `PathFinder` does, and has `TableLoader` run large sources of the team."""
+    """A finder that works like `PathFinder` but assigns `TableLoader` to the team's large files."""
 
     def __init__(self, top: str) -> None:
         self._top = top + os.sep
@@ -109,7 +118,9 @@ class TableFinder:
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """The module, if it is a file."""
+        """Return the spec from `PathFinder`, with the loader replaced for a large file
+        of the team.
+        """
         spec = PathFinder.find_spec(fullname, path, target)
         if spec is not None and (spec.origin or "").startswith(self._top):
             spec.loader = loader_of(fullname, str(spec.origin)) or spec.loader
@@ -117,15 +128,17 @@ class TableFinder:
 
 
 def loader_of(name: str, path: str) -> TableLoader | None:
-    """A loader for a source, if it is so large that it needs one."""
+    """Return a `TableLoader` if `path` is a large Python file, otherwise None."""
     large = path.endswith(".py") and os.path.getsize(path) > LARGE
     return TableLoader(name, path) if large else None
 
 
 def install(top: str) -> None:
-    """Let the large sources below ``top`` be imported, if there are any."""
+    """Add a `TableFinder` to `sys.meta_path` if the directory `top` contains a large
+    Python file.
+    """
     found = (os.path.join(folder, name) for folder, _, names in os.walk(top) for name in names)
     if any(loader_of("", path) for path in found):
         finders = sys.meta_path
-        place = finders.index(PathFinder) if PathFinder in finders else len(finders)
-        finders.insert(place, TableFinder(top))
+        index = finders.index(PathFinder) if PathFinder in finders else len(finders)
+        finders.insert(index, TableFinder(top))

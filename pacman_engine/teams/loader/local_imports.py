@@ -1,8 +1,10 @@
-"""`import` in the files of a team, where Python would give them something else than at home.
+"""An `__import__` replacement that makes a team's imports work as they do on the student's
+computer.
 
-A file beside the main one may have the name of a module of the library or of the contest. Those
-come first, for nothing may change under the library and the game; but if the team's files want what
-only their own one has, they get that. And `from .plans import x` works in files of no package.
+A team's file may have the same name as a standard library or agent API module. The standard module
+normally wins, because the library and the game must not be affected by an upload. But if the team's
+code uses a name that only its own file defines, the team's imports resolve to that file. Relative
+imports such as `from .plans import x` also work in files outside a package.
 """
 
 from __future__ import annotations
@@ -35,9 +37,12 @@ _METHOD = re.compile(r"^[ \t]+def[ \t]+([^\W_]\w*)", re.MULTILINE)
 
 
 class OwnImports:
-    """Stands for `__import__`; ``main`` is the path of the main file, somewhere below ``top``.
+    """Replacement for `__import__` that handles name clashes and relative imports in a team's
+    files.
 
-    To be made while nothing of the team is on `sys.path`: then what can be imported is known.
+    `main` is the path of the main file, under the team's root directory `top`. Create the instance
+    before adding the team to `sys.path`, so that it can determine which modules exist without the
+    team.
     """
 
     def __init__(self, top: str, main: str) -> None:
@@ -52,7 +57,9 @@ class OwnImports:
         self._packages = dict(self._find_packages())
 
     def install(self) -> None:
-        """Take the place of `__import__`, if the team has a use for that."""
+        """Replace `builtins.__import__`, but only if the team has name clashes or
+        relative imports.
+        """
         if (
             self._wanted
             or self._packages
@@ -68,7 +75,9 @@ class OwnImports:
         fromlist: Sequence[str] | None = (),
         level: int = 0,
     ) -> Any:
-        """As `__import__`."""
+        """Import a module like `__import__`, with special handling for imports in the
+        team's files.
+        """
         file = str((globals or {}).get("__file__") or "")
         if globals is not None and file.startswith(self._top):
             package = str(globals.get("__package__") or "")
@@ -83,7 +92,7 @@ class OwnImports:
         return self._real(name, globals, locals, fromlist or (), level)
 
     def _beside(self, name: str, fromlist: Sequence[str]) -> ModuleType:
-        """What a relative import means in a file that lies loose in a folder."""
+        """Resolve a relative import in a file that is not part of a package."""
         if name:
             known = name in self._namesakes
             found = self._own(name) if known else self._real(name, None, None, fromlist or ("",))
@@ -98,28 +107,31 @@ class OwnImports:
         return folder
 
     def _own(self, name: str) -> ModuleType:
-        """The team's own module, in which there is all that the known one has too."""
+        """Return the team's module that shadows the standard module `name`.
+
+        Attributes that the team's module lacks fall back to the standard module.
+        """
         if name not in self._made:
-            known = _known(name)
+            known = _standard_module(name)
             try:
                 self._made[name] = self._run(name, known)
-            except Exception:  # a copy for another Python, perhaps: then there is the known one
+            except Exception:  # Perhaps written for another Python version.
                 self._made[name] = known
         return self._made[name]
 
     def _run(self, name: str, known: ModuleType) -> ModuleType:
-        path, title = self._namesakes[name], f"team_{name.rpartition('.')[2]}"
-        spec = spec_from_file_location(title, path, loader=loader_of(title, path))
+        path, module_name = self._namesakes[name], f"team_{name.rpartition('.')[2]}"
+        spec = spec_from_file_location(module_name, path, loader=loader_of(module_name, path))
         if spec is None or spec.loader is None:
             return known
         module = module_from_spec(spec)
-        sys.modules[title] = module
+        sys.modules[module_name] = module
         try:
             spec.loader.exec_module(module)
         except BaseException:
-            del sys.modules[title]
+            del sys.modules[module_name]
             raise
-        if name.removeprefix(_CONTEST) in FLAT_NAMES:  # of these the game has its own
+        if name.removeprefix(_CONTEST) in FLAT_NAMES:  # The game's own definitions take priority.
             larger = self._enlarged(_text(path), known)
             for each, value in vars(known).items():
                 if not each.startswith("__") and each not in larger:
@@ -128,35 +140,44 @@ class OwnImports:
         return module
 
     def _is_in_package(self, name: str, fromlist: Sequence[str]) -> bool:
-        """Whether something is meant that lies in a folder with the name of a known module."""
+        """Return True if the import targets a module in a team folder named like a
+        standard module.
+        """
         first, _, rest = name.partition(".")
         inside = [rest.partition(".")[0]] if rest else fromlist
         folder = self._packages.get(first)
         return folder is not None and any(_is_module(folder, each) for each in inside)
 
     def _open_package(self, name: str) -> None:
-        """Make such a folder a package, which has also what the known module has."""
-        title, folder = f"team_{name}", self._packages[name]
-        if title in sys.modules:
+        """Import the team's folder `name` as the package `team_<name>`.
+
+        Missing attributes fall back to the standard module of the same name.
+        """
+        module_name, folder = f"team_{name}", self._packages[name]
+        if module_name in sys.modules:
             return
         init = os.path.join(folder, "__init__.py")
-        spec = spec_from_file_location(title, init, submodule_search_locations=[folder])
+        spec = spec_from_file_location(module_name, init, submodule_search_locations=[folder])
         if spec is None or spec.loader is None:
             return
-        module = sys.modules[title] = module_from_spec(spec)
-        vars(module)["__getattr__"] = partial(getattr, _known(name))
+        module = sys.modules[module_name] = module_from_spec(spec)
+        vars(module)["__getattr__"] = partial(getattr, _standard_module(name))
         if os.path.exists(init):
             spec.loader.exec_module(module)
 
     def _find_packages(self) -> Iterator[tuple[str, str]]:
-        """The own folders with modules in them that have the name of a known module."""
+        """Yield `(name, path)` for each team folder of Python files that is named like a standard
+        module.
+        """
         for path in sorted({os.path.dirname(path) for path in self._sources}):
             folder, name = os.path.split(path)
             if folder in self._folders and f"{name}." != _CONTEST and self._is_known(name):
                 yield name, path
 
     def _find_namesakes(self) -> Iterator[tuple[str, str]]:
-        """The own files with the names of modules that there are without the team."""
+        """Yield `(module name, path)` for each team file that is named like a module available
+        without it.
+        """
         for folder in reversed(self._folders):
             for prefix in ("", _CONTEST):
                 for path in _modules(os.path.join(folder, prefix.rstrip("."))):
@@ -171,19 +192,28 @@ class OwnImports:
         return spec is not None and not str(spec.origin).startswith(self._top)
 
     def _wants(self, name: str, path: str) -> bool:
-        """Whether code that the main file leads to asks for what only the own file has."""
+        """Return True if the team's code uses a name that its file `path` has but the module `name`
+        lacks.
+
+        Only files that the main file imports, directly or indirectly, are searched.
+        """
         asked = {each for file, text in self._reached.items() if file != path
                  for each in names_taken(name, text)}  # fmt: skip
         if not asked:
             return False
-        text, known = _text(path), _known(name)
+        text, known = _text(path), _standard_module(name)
         defined = {each for pair in _DEFINED.findall(text) for each in pair}
         return any(not hasattr(known, each) for each in asked & defined) or bool(
             asked & self._enlarged(text, known)
         )
 
     def _enlarged(self, text: str, known: ModuleType) -> set[str]:
-        """The classes of a file that have methods, called somewhere, which the known ones lack."""
+        """Return the names of the classes in source `text` that extend their namesakes in module
+        `known`.
+
+        A class counts if it defines a method that the team's code uses and that the standard class
+        lacks.
+        """
         used = set(re.findall(r"\.(\w+)", "\n".join(self._reached.values())))
         found = set()
         for block in re.split(r"^(?=class\b)", text, flags=re.MULTILINE)[1:]:
@@ -196,7 +226,7 @@ class OwnImports:
 
     @cached_property
     def _reached(self) -> dict[str, str]:
-        """The text of the main file and of those that it leads to, by their paths."""
+        """The source text of the main file and every team file that it imports, keyed by path."""
         by_name = {os.path.basename(path)[:-3]: path for path in self._sources}
         found: dict[str, str] = {}
         waiting = [self._main]
@@ -211,7 +241,9 @@ class OwnImports:
 
 
 def names_taken(module: str, text: str) -> set[str]:
-    """The names that a file takes out of a module."""
+    """Return the names that the source `text` imports from `module` or accesses as its
+    attributes.
+    """
     names: set[str] = set()
     called: set[str] = set()
     for source, what, modules in _IMPORT.findall(text):
@@ -238,7 +270,7 @@ def _modules(folder: str) -> list[str]:
     return [os.path.join(folder, name) for name in names if name.endswith(".py")]
 
 
-def _known(name: str) -> ModuleType:
+def _standard_module(name: str) -> ModuleType:
     return import_module(FLAT_NAMES.get(name.removeprefix(_CONTEST), name))
 
 

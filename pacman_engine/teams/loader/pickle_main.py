@@ -1,6 +1,7 @@
-"""Names in files of data, such as pickles, that were saved by another program of the team.
+"""Support for unpickling classes that a student's training script defined in `__main__`.
 
-A program that is run at home calls its own classes `__main__.QTable`, and so does what it saves.
+A script that is run directly pickles its own classes under names like `__main__.QTable`. In a
+match, that script is not `__main__`.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from pacman_engine.teams.loader.root_package import contents
 
 
 class SavedByMain(ModuleType):
-    """Stands for `__main__`, and has what any file of the team has."""
+    """A replacement for the `__main__` module that looks up missing names in the team's files."""
 
     def __init__(self, top: str) -> None:
         super().__init__("__main__")

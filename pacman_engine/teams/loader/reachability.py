@@ -1,8 +1,8 @@
-"""Which code of a team can ever run in a match, told from its syntax.
+"""Static analysis of which parts of a team's code can run during a match.
 
-A function that no running code names is called by nobody. The contest calls methods of agents by
-their names, and libraries call those of classes that derive from theirs. Code that puts names of
-functions together, as `getattr(self, "on_" + event)` does, is taken to call all of them.
+A function is unreachable if no reachable code mentions its name. There are two exceptions: the game
+calls agents' methods by name, and libraries call the methods of classes that derive from theirs.
+Code that computes names, as in `getattr(self, "on_" + event)`, is assumed to call every function.
 """
 
 from __future__ import annotations
@@ -22,28 +22,30 @@ _LOOKS_UP_NAMES = frozenset({"globals", "locals", "vars", "__dict__"})
 
 
 def strip(trees: Sequence[ast.Module]) -> None:
-    """Take out of all files of a team what never runs, and what only annotates."""
+    """Remove unreachable code and type annotations from the syntax trees of a team's files, in
+    place.
+    """
     for tree in trees:
         _strip_file(tree)
-    calls = _Calls()
+    calls = _CallGraph()
     for tree in trees:
         calls.read(tree)
     for node in calls.idle():
         if isinstance(node, ast.ClassDef):
             node.bases, node.keywords = [], []
         else:
-            node.body = [_nothing(node)]
+            node.body = [_pass_statement(node)]
 
 
-def _nothing(where: ast.stmt) -> ast.stmt:
+def _pass_statement(where: ast.stmt) -> ast.stmt:
     return ast.copy_location(ast.Pass(), where)
 
 
 def _strip_file(tree: ast.Module) -> None:
-    false = {"TYPE_CHECKING", *_switched_off(tree)}
+    false = {"TYPE_CHECKING", *_false_constants(tree)}
     for node in ast.walk(tree):
-        if isinstance(node, ast.If) and _never_holds(node.test, false):
-            node.body = [_nothing(node)]
+        if isinstance(node, ast.If) and _is_always_false(node.test, false):
+            node.body = [_pass_statement(node)]
         elif isinstance(node, Function):
             node.returns = None
         elif isinstance(node, ast.arg):
@@ -52,8 +54,10 @@ def _strip_file(tree: ast.Module) -> None:
             node.annotation = ast.copy_location(ast.Constant(None), node.annotation)
 
 
-def _switched_off(tree: ast.Module) -> Iterator[str]:
-    """The names that a file sets once and for all to something like False: `DEBUG = False`."""
+def _false_constants(tree: ast.Module) -> Iterator[str]:
+    """Yield the module-level names that are assigned only once, to a falsy constant
+    (`DEBUG = False`).
+    """
     stored = [
         node.id
         for node in ast.walk(tree)
@@ -66,7 +70,7 @@ def _switched_off(tree: ast.Module) -> Iterator[str]:
                     yield name
 
 
-def _never_holds(test: ast.expr, false: set[str]) -> bool:
+def _is_always_false(test: ast.expr, false: set[str]) -> bool:
     match test:
         case ast.Constant(value=value):
             return not value
@@ -75,7 +79,7 @@ def _never_holds(test: ast.expr, false: set[str]) -> bool:
         case ast.Attribute(attr=name):
             return name == "TYPE_CHECKING"
         case ast.BoolOp(op=ast.And(), values=values):
-            return any(_never_holds(value, false) for value in values)
+            return any(_is_always_false(value, false) for value in values)
         case ast.Compare(left=ast.Name(id="__name__"), ops=[ast.Eq()], comparators=[other]):
             return isinstance(other, ast.Constant) and other.value == "__main__"
     return False
@@ -83,15 +87,17 @@ def _never_holds(test: ast.expr, false: set[str]) -> bool:
 
 @dataclass(eq=False)
 class _Block:
-    """A function, or a class with its methods; ``owner`` is the class that a method is in."""
+    """A function or class definition. For a method, `owner` is the enclosing class."""
 
     node: Function | ast.ClassDef
     owner: _Block | None
     runs: bool = False
 
 
-class _Calls:
-    """Follows the names in code that runs to the functions and classes that have them."""
+class _CallGraph:
+    """A name-based call graph that finds the functions and classes which reachable code
+    refers to.
+    """
 
     def __init__(self) -> None:
         self._named: set[str] = set()
@@ -99,11 +105,13 @@ class _Calls:
         self._blocks: list[_Block] = []
 
     def read(self, tree: ast.Module) -> None:
-        """Take in what runs when a file is loaded."""
+        """Scan the code that runs when a file is imported."""
         self._take_in(tree, None)
 
     def idle(self) -> list[Function | ast.ClassDef]:
-        """The functions and classes that are never called, once all files are read."""
+        """Return the unreachable functions and classes. Call this after `read` has seen
+        every file.
+        """
         while found := [block for block in self._blocks if not block.runs and self._runs(block)]:
             for block in found:
                 block.runs = True
@@ -141,7 +149,7 @@ class _Calls:
             if isinstance(node, Function | ast.ClassDef):
                 block = _Block(node, owner)
                 self._blocks.append(block)
-                if isinstance(node, Function):  # its body runs when it is called
+                if isinstance(node, Function):  # The body runs only when it is called.
                     inside = [part for part in inside if part not in node.body]
                 owner = block if isinstance(node, ast.ClassDef) else None
             waiting += [(part, owner) for part in inside]
@@ -161,14 +169,14 @@ class _Calls:
 
 @cache
 def _agents() -> frozenset[str]:
-    """The agents of the contest that others derive from."""
+    """Return the names of the classes in `baselineTeam`, which students' agents derive from."""
     stock = vars(import_module(FLAT_NAMES["baselineTeam"]))
     return frozenset(name for name, value in stock.items() if isinstance(value, type))
 
 
 @cache
 def _hooks() -> frozenset[str]:
-    """What the contest's own code calls of an agent, in both spellings."""
+    """Return the names, in both naming styles, of the agent methods that the game may call."""
     stock = vars(import_module(FLAT_NAMES["baselineTeam"]))
     return frozenset(
         name

@@ -1,6 +1,6 @@
-"""What a team imports and needs, told from the syntax of its main file and of those it leads to.
+"""Static analysis of which imports a team really uses, starting from its main file.
 
-Where that is not clear an import is taken to be needed.
+When in doubt, an import is treated as required.
 """
 
 from __future__ import annotations
@@ -19,7 +19,10 @@ from pacman_engine.teams.loader.source_scan import STAR, Import, Source
 
 
 class Needs:
-    """The imports of the team whose file ``main`` lies below ``top``."""
+    """The imports of a team and their uses.
+
+    `main` is the main file's path under the directory `top`.
+    """
 
     def __init__(self, top: str, main: str) -> None:
         self._top = top
@@ -27,11 +30,11 @@ class Needs:
 
     @cached_property
     def imports(self) -> list[Import]:
-        """All imports in code that can run, those of the main file first."""
+        """All imports in reachable code, starting with the main file's imports."""
         return [each for source in self._sources.values() for each in source.imports]
 
     def use_of(self, each: Import) -> tuple[str, int] | None:
-        """The file and line that use what an import brings; None if nothing does."""
+        """Return the `(file, line)` where an imported name is used, or None if it is unused."""
         home = self._sources[each.file]
         line = self._use_of_all(home) if each.name == STAR else home.use_of(each)
         if line:
@@ -42,7 +45,11 @@ class Needs:
         return None
 
     def _use_of_all(self, source: Source) -> int:
-        """The first line that reads a name that is nobody's: an `import *` may have brought it."""
+        """Return the first line that reads a name which may come from an `import *`, or 0.
+
+        These are the names that are not defined in the file, built in, or exported by a known
+        module.
+        """
         known = source.sets | set(dir(builtins)) | {"__file__", "__path__"}
         for each in source.imports:
             if each.name == STAR:
@@ -58,7 +65,9 @@ class Needs:
 
     @cached_property
     def _taken(self) -> dict[str, dict[str, int]]:
-        """Of every file the names that it takes out of other files of the team, and where."""
+        """For each file, the names that it uses from the team's other files, mapped to line
+        numbers.
+        """
         return {file: self._taken_by(source) for file, source in self._sources.items()}
 
     def _taken_by(self, source: Source) -> dict[str, int]:
@@ -75,7 +84,9 @@ class Needs:
 
     @cached_property
     def _sources(self) -> dict[str, Source]:
-        """The main file and those that it leads to, by their paths."""
+        """The main file and every team file that it imports directly or indirectly,
+        keyed by path.
+        """
         trees: dict[str, ast.Module] = {}
         waiting = [self._main]
         while waiting:
@@ -92,12 +103,14 @@ class Needs:
             source = opened.read()
         try:
             return ast.parse(source)
-        except (SyntaxError, ValueError):  # whoever imports it will be told
+        except (SyntaxError, ValueError):  # The error is reported when the file is imported.
             return ast.Module([], [])
 
     @cached_property
     def _modules(self) -> dict[str, str]:
-        """Every Python file below ``top``, by its path without its ending."""
+        """The relative path of each Python file under `top`, keyed by its module path
+        (`dir/name`).
+        """
         found = {}
         for folder, _, names in os.walk(self._top):
             for name in sorted(names):
@@ -108,7 +121,7 @@ class Needs:
         return found
 
     def _files_of(self, each: Import) -> list[str]:
-        """The own files that an import runs."""
+        """Return the team's own files that an import statement executes."""
         name = each.module.removeprefix("contest.")
         if name in FLAT_NAMES or name.partition(".")[0] in sys.stdlib_module_names:
             return []
@@ -117,7 +130,9 @@ class Needs:
         return [file for path in paths for file in self._files_at(path, each.file)]
 
     def _files_at(self, path: str, importer: str) -> Iterator[str]:
-        """The nearest file of that path, else all that can be meant by it."""
+        """Yield the file at module path `path` nearest to `importer`, or else every file that might
+        match.
+        """
         for folder in (os.path.dirname(importer), os.path.dirname(self._main), ""):
             file = self._modules.get(f"{folder}/{path}".lstrip("/"))
             if file is not None:

@@ -1,7 +1,8 @@
-"""The name of the folder that lay around an upload.
+"""Support for imports that use the name of the folder from which an upload was zipped.
 
-An archive holds what was in that folder, not its name. Yet files import each other by it: if a
-``from team.plans import Plan`` finds no ``team``, and ``plans.py`` is there, the folder was `team`.
+A stored archive has that folder's contents but not its name, yet files may import each other
+through it. If `from team.plans import Plan` finds no `team` and `plans.py` exists, the folder is
+assumed to have been called `team`.
 """
 
 from __future__ import annotations
@@ -20,7 +21,9 @@ _INIT = "__init__.py"
 
 
 class WrapperFinder:
-    """Finds ``top`` under the name that the files below it have for it."""
+    """A finder that imports the team's root directory `top` under the package name that its files
+    use.
+    """
 
     def __init__(self, top: str) -> None:
         self._top = top
@@ -28,9 +31,13 @@ class WrapperFinder:
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """The folder as a package, if that is its name. Asked when nobody else knows the module."""
+        """Return a package spec for the root directory if the team's files refer to it as
+        `fullname`.
+
+        This finder runs only after the standard finders have failed.
+        """
         known = path is not None or fullname in COMMON_PACKAGES or not fullname.isidentifier()
-        if known or not _is_called(self._top, fullname):
+        if known or not _is_root_name(self._top, fullname):
             return None
         init = os.path.join(self._top, _INIT)
         if os.path.exists(init):
@@ -40,10 +47,11 @@ class WrapperFinder:
         return spec
 
 
-def _is_called(top: str, name: str) -> bool:
-    """Whether the files import something from ``name``, and all of that is in ``top``.
+def _is_root_name(top: str, name: str) -> bool:
+    """Return True if the team imports from package `name` and everything imported exists in `top`.
 
-    Data that was saved at home names its classes by the modules that they were in.
+    If no source file imports from the package, data files are searched too, because pickles refer
+    to classes by module path.
     """
     word = re.compile(rb"\b%s\b" % re.escape(name.encode()))
     wanted = {part for code in sources(top) if word.search(code) for part in _imported(name, code)}
@@ -51,11 +59,11 @@ def _is_called(top: str, name: str) -> bool:
         saved = re.compile(rb"%s\.(\w+)" % re.escape(name.encode()))
         data = (content for path, content in contents(top) if not path.endswith(".py"))
         wanted = {part.decode() for content in data for part in saved.findall(content)}
-    return bool(wanted) and wanted <= _offered(top)
+    return bool(wanted) and wanted <= _importable_names(top)
 
 
-def _offered(top: str) -> set[str]:
-    """What can be imported from the folder: its modules, and all that its __init__.py speaks of."""
+def _importable_names(top: str) -> set[str]:
+    """Return the names importable from `top`: its entries and every word in its `__init__.py`."""
     names = {name.removesuffix(".py") for name in os.listdir(top)}
     if _INIT[:-3] in names:
         with open(os.path.join(top, _INIT), encoding="utf-8", errors="replace") as file:
@@ -64,7 +72,7 @@ def _offered(top: str) -> set[str]:
 
 
 def _imported(package: str, code: bytes) -> Iterator[str]:
-    """The names behind the first dot of all that a file imports from a package."""
+    """Yield the name that follows `package.` in each import in the source `code`."""
     try:
         nodes = list(ast.walk(ast.parse(code)))
     except (SyntaxError, ValueError, RecursionError):
@@ -82,12 +90,14 @@ def _imported(package: str, code: bytes) -> Iterator[str]:
 
 
 def sources(top: str) -> Iterator[bytes]:
-    """The content of every Python file below ``top``."""
+    """Yield the contents of every Python file under the directory `top`."""
     return (source for _, source in contents(top, ".py"))
 
 
 def contents(top: str, ending: str = "") -> Iterator[tuple[str, bytes]]:
-    """Every file below ``top`` with this ending, by its path from there."""
+    """Yield `(relative path, contents)` for every file under `top` whose name ends with
+    `ending`.
+    """
     for folder, _, names in os.walk(top):
         for name in sorted(names):
             if name.endswith(ending):

@@ -1,8 +1,8 @@
-"""Where a team finds itself: the folder that it works in, and what it can import from where.
+"""Set-up of a team's working directory, import path and import hooks.
 
-It works in the folder of its main file, as it does at home, and that folder is the first on its
-path; yet the modules of the contest and of the library win over files of the same name, unless only
-these have what the team wants (see `own_imports`).
+As on the student's computer, the main file's folder is the working directory and comes first on
+`sys.path`. However, standard library and agent API modules take precedence over team files with the
+same name, unless the team needs something that only its own file defines (see `local_imports`).
 """
 
 from __future__ import annotations
@@ -26,16 +26,17 @@ _FIRST_PART = re.compile(rb"[\"'](?:\./)?([^\"'/\n]+)")
 
 
 def settle(top: str, main: str, link: Link) -> None:
-    """Make the folder of ``main``, a file below ``top``, the one to work in and to import from.
+    """Make the main file's folder the working directory and prepare imports from it. Idempotent.
 
-    ``link(target, path)`` makes a symbolic link. Doing it again changes nothing.
+    `main` is relative to the team's root directory `top`. `link(target, path)` must create a
+    symbolic link.
     """
     here = os.path.dirname(os.path.join(top, main))
     os.chdir(here)
     if here in sys.path:
         return
     if here != top:
-        _link_what_is_named(top, here, link)
+        _link_top_level_paths(top, here, link)
     _link_longer_paths(top, here, link)
     _find_library_first()
     OwnImports(top, os.path.join(top, main)).install()
@@ -45,8 +46,10 @@ def settle(top: str, main: str, link: Link) -> None:
     sys.path[:0] = dict.fromkeys((here, top))
 
 
-def _link_what_is_named(top: str, here: str, link: Link) -> None:
-    """Let paths that the team's code gives from the top of the archive lead there from ``here``."""
+def _link_top_level_paths(top: str, here: str, link: Link) -> None:
+    """Create symlinks in `here` so that paths which the code gives relative to `top`
+    still resolve.
+    """
     named = {name for source in sources(top) for name in _FIRST_PART.findall(source)}
     for name in sorted(os.listdir(top)):
         if os.fsencode(name) in named:
@@ -54,10 +57,12 @@ def _link_what_is_named(top: str, here: str, link: Link) -> None:
 
 
 def _link_longer_paths(top: str, here: str, link: Link) -> None:
-    """Let paths that begin further up than the archive, or are those of Windows, lead to files."""
-    there_are = {os.fsencode(name) for _, _, names in os.walk(top) for name in names}
+    """Create symlinks so that Windows paths, and paths with extra leading folders, find their
+    files.
+    """
+    filenames = {os.fsencode(name) for _, _, names in os.walk(top) for name in names}
     named = {found for source in sources(top) for found in _PATH.findall(source)}
-    for name in sorted(os.fsdecode(way) for way, last in named if last in there_are):
+    for name in sorted(os.fsdecode(literal) for literal, last in named if last in filenames):
         name = name.replace("\\\\", "\\")
         parts = [part for part in re.split(r"[/\\]", name) if part]
         path = os.path.join(here, name)
@@ -65,31 +70,38 @@ def _link_longer_paths(top: str, here: str, link: Link) -> None:
             continue
         tails = (os.path.join(*parts[cut:]) for cut in range(len(parts)))
         files = (os.path.join(folder, tail) for tail in tails for folder in (here, top))
-        there = next(filter(os.path.isfile, files), "")
-        if there:
+        target = next(filter(os.path.isfile, files), "")
+        if target:
             os.makedirs(os.path.dirname(path), exist_ok=True)
-            link(os.path.relpath(there, os.path.dirname(path)), path)
+            link(os.path.relpath(target, os.path.dirname(path)), path)
 
 
-def _link(there: str, path: str, link: Link) -> None:
-    """Let ``path`` lead to ``there``; where both are folders, to all that the first one lacks."""
+def _link(target: str, path: str, link: Link) -> None:
+    """Create a symlink at `path` to `target`.
+
+    If both are directories, link each missing entry instead.
+    """
     if not os.path.lexists(path):
-        link(os.path.relpath(there, os.path.dirname(path)), path)
-    elif os.path.isdir(there) and os.path.isdir(path):
-        for name in sorted(os.listdir(there)):
-            _link(os.path.join(there, name), os.path.join(path, name), link)
+        link(os.path.relpath(target, os.path.dirname(path)), path)
+    elif os.path.isdir(target) and os.path.isdir(path):
+        for name in sorted(os.listdir(target)):
+            _link(os.path.join(target, name), os.path.join(path, name), link)
 
 
 def _find_library_first() -> None:
-    """Before anything of the team is on the path: see `LibraryFinder`."""
+    """Install a `LibraryFinder`. This must run before the team's folders are added to
+    `sys.path`.
+    """
     if sys.path:
         finders = sys.meta_path
-        place = finders.index(PathFinder) if PathFinder in finders else len(finders)
-        finders.insert(place, LibraryFinder(sys.path[:]))
+        index = finders.index(PathFinder) if PathFinder in finders else len(finders)
+        finders.insert(index, LibraryFinder(sys.path[:]))
 
 
 class LibraryFinder:
-    """Finds modules on ``path`` before others are looked for, so that no upload replaces them."""
+    """A finder that searches the original `sys.path` first, so an upload cannot replace the
+    library.
+    """
 
     def __init__(self, path: list[str]) -> None:
         self._path = path
@@ -97,6 +109,8 @@ class LibraryFinder:
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """The module, if it is no part of a package; a folder without modules is none."""
+        """Return the spec of a top-level library module, or None. Namespace packages
+        are ignored.
+        """
         spec = PathFinder.find_spec(fullname, self._path) if path is None else None
         return spec if spec is not None and spec.loader is not None else None

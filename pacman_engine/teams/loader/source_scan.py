@@ -1,4 +1,4 @@
-"""One file of a team, told from its syntax: what it imports, and which of its names it reads."""
+"""Static analysis of one Python file of a team: its imports and the global names that it uses."""
 
 from __future__ import annotations
 
@@ -15,10 +15,11 @@ STAR = "*"
 
 @dataclass(frozen=True)
 class Import:
-    """One name that a line imports: ``name`` from ``module``, or the ``module`` itself.
+    """One imported name: `name` from `module`, or `module` itself if `name` is empty.
 
-    ``bound`` is what the code calls it, in ``scope`` if not in the whole file. If it stands in a
-    `try`, the agent ``expects`` that it may fail; under an `if` it is not ``certain``.
+    `bound` is the name that the import binds. `scope` is the enclosing function or class, or None
+    at module level. `expects` is True if the import is guarded by `try` or `suppress`, so the agent
+    expects that it may fail. `certain` is False if the import is under an `if`.
     """
 
     file: str
@@ -31,13 +32,15 @@ class Import:
     certain: bool
 
     def brings(self, module: str) -> bool:
-        """Whether it imports this module, or something out of it."""
+        """Return True if this imports `module` or something inside it."""
         path = (f"{self.module}.{self.name}" if self.name else self.module).lstrip(".")
         return f"{path}.".startswith(f"{module}.")
 
 
 class Source:
-    """A file, of which `live_code.strip` has left what can run."""
+    """The syntax tree of one file, usually after `reachability.strip` has removed
+    unreachable code.
+    """
 
     def __init__(self, file: str, tree: ast.Module) -> None:
         self.file = file
@@ -50,7 +53,7 @@ class Source:
 
     @cached_property
     def reads(self) -> dict[str, int]:
-        """Each name of the whole file that code reads, and the first line that does."""
+        """Each global name that the file reads, mapped to the first line that reads it."""
         lines: dict[str, int] = {}
         for name, line in _names(self._code, "LOAD_"):
             lines[name] = min(line, lines.get(name, line))
@@ -58,18 +61,18 @@ class Source:
 
     @cached_property
     def sets(self) -> set[str]:
-        """Each name of the whole file, but for those that it has by `import *`."""
+        """The global names that the file assigns, excluding names from `import *`."""
         return {name for name, _ in _names(self._code, "STORE_")}
 
     def use_of(self, each: Import) -> int:
-        """The first line that uses a name that this file imports; 0 if none does."""
+        """Return the first line in this file that uses an imported name, or 0 if it is unused."""
         if each.scope is None:
             return self.reads.get(each.bound, 0)
         return min(_lines_inside(each.scope, each.bound), default=0)
 
 
 def _lines_inside(scope: Scope, name: str) -> Iterator[int]:
-    """The lines of a function or class that read a name, or share it with others."""
+    """Yield the lines in a function or class that read `name` or declare it `global`."""
     for node in ast.walk(scope):
         match node:
             case ast.Name(id=found, ctx=ast.Load()) | ast.Attribute(attr=found):
@@ -79,16 +82,20 @@ def _lines_inside(scope: Scope, name: str) -> Iterator[int]:
                 yield node.lineno
 
 
-def _names(code: CodeType, what: str) -> Iterator[tuple[str, int]]:
-    """The names that are no variables of a function, and the lines, where code does ``what``."""
-    wanted = {f"{what}{kind}" for kind in ("NAME", "GLOBAL", "FROM_DICT_OR_GLOBALS")}
+def _names(code: CodeType, opcode_prefix: str) -> Iterator[tuple[str, int]]:
+    """Yield `(name, line)` for each access to a non-local name in `code` and its nested code
+    objects.
+
+    `opcode_prefix` is "LOAD_" for reads or "STORE_" for assignments.
+    """
+    wanted = {f"{opcode_prefix}{kind}" for kind in ("NAME", "GLOBAL", "FROM_DICT_OR_GLOBALS")}
     for instruction in dis.get_instructions(code):
         if instruction.opname in wanted:
-            place = instruction.positions
-            yield instruction.argval, (place and place.lineno) or code.co_firstlineno
+            position = instruction.positions
+            yield instruction.argval, (position and position.lineno) or code.co_firstlineno
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
-            yield from _names(constant, what)
+            yield from _names(constant, opcode_prefix)
 
 
 def _imports(file: str, tree: ast.Module) -> Iterator[Import]:

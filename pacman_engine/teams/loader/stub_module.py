@@ -1,4 +1,4 @@
-"""What stands in for a module that is not there and that nobody needs."""
+"""A stub for modules that a team imports but never uses and that are not available."""
 
 from __future__ import annotations
 
@@ -7,10 +7,11 @@ from typing import Any, NoReturn
 
 
 class Unavailable(ModuleType):
-    """A module that is not there, or a part of one.
+    """A placeholder for an unavailable module or one of its attributes.
 
-    It can be imported from, stand in annotations and be derived from, as code that never runs has
-    it. Whatever is done with it besides raises the ModuleNotFoundError of its import.
+    It supports the uses that appear around unreachable code: importing names from it, annotations
+    and subclassing. Any other use raises the `ModuleNotFoundError` that the import would have
+    raised.
     """
 
     def __init__(self, name: str) -> None:
@@ -44,7 +45,7 @@ def _refuse(part: ModuleType, *arguments: object, **options: object) -> NoReturn
 
 
 REFUSING = _refuse.__code__.co_filename
-"""Where the lines are that no traceback needs to show."""
+"""The path of this file, whose frames are removed from the tracebacks shown to students."""
 _USES = (
     *("call", "bool", "len", "iter", "next", "contains", "enter", "exit", "instancecheck"),
     *("subclasscheck", "setitem", "delitem", "int", "float", "index", "lt", "le", "gt", "ge"),

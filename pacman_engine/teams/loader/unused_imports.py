@@ -1,4 +1,6 @@
-"""Imports of modules that are not there: whoever does not need them is spared their failure."""
+"""Tolerance for failed imports: a missing module is replaced by a stub if the team
+never uses it.
+"""
 
 from __future__ import annotations
 
@@ -19,14 +21,16 @@ from pacman_engine.teams.loader.stub_module import Unavailable
 if TYPE_CHECKING:
     from importlib.abc import Loader
 else:
-    Loader = object  # see `agent_api.importing`
+    Loader = object  # Avoids the slow import of `importlib.abc`.
 
-_MOST = 20
+_MAX_REPORTED = 20
 _NO_NAME = re.compile(r"^cannot import name '(\w+)'")
 
 
 class SparingFinder(Loader):
-    """Finds an `Unavailable` for a module that is not there, if the team can do without it."""
+    """A finder and loader that supplies a `StubModule` for a missing module which the team never
+    uses.
+    """
 
     def __init__(self, top: str, main: str) -> None:
         self._top = top
@@ -36,23 +40,31 @@ class SparingFinder(Loader):
     def find_spec(
         self, fullname: str, path: Sequence[str] | None = None, target: ModuleType | None = None
     ) -> ModuleSpec | None:
-        """Asked when nobody else knows the module."""
+        """Return a stub's spec if the module is unused or inside a stub.
+
+        Runs after all other finders.
+        """
         within = isinstance(sys.modules.get(fullname.rpartition(".")[0]), Unavailable)
         if within or self._can_do_without([fullname]):
             return ModuleSpec(fullname, self, is_package=True)
         return None
 
     def stand_in_for_name(self, module: str, name: str) -> bool:
-        """Let a module have a name that it lacks, if the team can do without it.
+        """Stub out a name that `module` lacks if the team never uses it, and return True on
+        success.
 
-        Where a module has no such name, `from` looks for a module of the whole name.
+        The stub is stored in `sys.modules` as `module.name`, where `from module import name` looks
+        as a fallback.
         """
         whole = f"{module}.{name}"
         written = [f"{each}.{name}" for each in names_of(module) or [module]]
         return self._replace(whole, written)
 
     def stand_in_for_incomplete(self, error: ImportError) -> bool:
-        """The same for a module of this machine that lacks another one, as turtle may tkinter."""
+        """Stub out an unused installed module whose own import failed, and return True on success.
+
+        For example, `turtle` fails to import on a machine without `tkinter`.
+        """
         own, step = os.path.join(os.path.realpath(self._top), ""), error.__traceback__
         while step is not None:
             code, name = step.tb_frame.f_code, step.tb_frame.f_globals.get("__name__", "")
@@ -69,32 +81,35 @@ class SparingFinder(Loader):
         return True
 
     def create_module(self, spec: ModuleSpec) -> ModuleType:
-        """The stand-in."""
+        """Return a new stub module for the spec."""
         return self._stand_in(spec.name)
 
     def _stand_in(self, name: str) -> Unavailable:
         module = Unavailable(name)
-        # A file of the team's own: others in this process must not find it.
+        # Mark the stub as a team file, so that other teams in this process do not see it.
         module.__file__ = os.path.join(self._top, name)
         return module
 
     def exec_module(self, module: ModuleType) -> None:
-        """There is nothing to run."""
+        """Do nothing, because a stub has no code to run."""
 
     def _can_do_without(self, names: list[str]) -> bool:
-        """Whether no code uses what the team imports by these names of a thing, or expects that it
-        may be missing."""
+        """Return True if the team imports a module under any of `names` but never uses it.
+
+        Return False if an import is guarded by `try`, because the team then handles the failure
+        itself. Tolerated imports are recorded in `spared`.
+        """
         try:
             found = [(n, each) for n in names for each in self._needs.imports if each.brings(n)]
             if not found or any(each.expects or self._needs.use_of(each) for _, each in found):
                 return False
-        except (SyntaxError, ValueError, RecursionError):  # it cannot be followed, or not be run
+        except (SyntaxError, ValueError, RecursionError):  # The code cannot be analysed or run.
             return False
         self.spared += [_missing(name, each) for name, each in found]
         return True
 
     def missing(self, module: str) -> list[Missing]:
-        """All modules that the team needs and that are not there, ``module`` first."""
+        """Return all unavailable modules that the team needs, starting with `module`."""
         found: dict[str, Missing] = {}
         for each in sorted(self._needs.imports, key=lambda each: not each.brings(module)):
             name = missing_part(each.module)
@@ -110,14 +125,14 @@ def _missing(module: str, each: Import, use: tuple[str, int] | None = None) -> M
 
 
 def missing_part(module: str) -> str:
-    """The first package on the way to a module that is not there, or itself; "" if it is there.
+    """Return the shortest prefix of a dotted module name that cannot be found, or "" if all exist.
 
-    Nothing is imported for that.
+    Nothing is imported.
     """
     path: Sequence[str] | None = None
     name = ""
     for part in module.split("."):
-        if name and path is None:  # no package
+        if name and path is None:  # The parent is not a package.
             return f"{name}.{part}"
         name = f"{name}.{part}".lstrip(".")
         known = sys.modules.get(name)
@@ -138,28 +153,32 @@ def _finder() -> SparingFinder | None:
 
 
 def spared() -> list[Missing]:
-    """The imports that have failed so far and cost nothing."""
+    """Return the failed imports that have been tolerated so far."""
     finder = _finder()
-    return finder.spared[:_MOST] if finder else []
+    return finder.spared[:_MAX_REPORTED] if finder else []
 
 
 def can_go_on(error: ImportError) -> bool:
-    """Whether a team that failed for what a module lacks can now be loaded without that."""
+    """Try to stub out the cause of an `ImportError`, and return True if loading should
+    be retried.
+    """
     finder, found = _finder(), _NO_NAME.search(str(error))
     if finder is None or not error.name:
         return False
     if found is not None:
         return finder.stand_in_for_name(error.name, found[1])
-    # What is in an image is whole.
+    # The modules in a runtime image have all their dependencies.
     return sys.platform != "wasi" and finder.stand_in_for_incomplete(error)
 
 
 def missing(error: BaseException) -> list[Missing]:
-    """The modules that the team lacks, if it failed because of one."""
+    """Return the modules that the team needs but lacks, or [] if `error` is not a
+    missing module.
+    """
     finder = _finder()
     try:
         if finder is None or not isinstance(error, ModuleNotFoundError) or not error.name:
             return []
-        return finder.missing(error.name)[:_MOST]
-    except Exception:  # by now the team may have changed anything
+        return finder.missing(error.name)[:_MAX_REPORTED]
+    except Exception:  # The team's code may have changed anything by this point.
         return []

@@ -1,7 +1,7 @@
-"""A team in this very process: the backend ``none``, for our own code and for tests only.
+"""The `none` backend, which runs a team in the current process. For trusted code and tests only.
 
-Nothing isolates it and nothing can interrupt it; limits are only noticed afterwards. Its random
-numbers are its own, so that a team plays exactly as in a process of its own.
+The team is not isolated and cannot be interrupted, so time limits are checked only after a call
+returns. Each team has its own random state, so it plays exactly as it would in a separate process.
 """
 
 from __future__ import annotations
@@ -22,8 +22,8 @@ from pymw_bridge.interpreter.guest.streams import text_stream
 from pymw_bridge.interpreter.native import workdir
 
 
-class _ContestNames:
-    """The contest's module names, importable while any team of this process is open."""
+class _AgentApiRefCount:
+    """Reference count that keeps the agent API importable while any in-process team is open."""
 
     def __init__(self) -> None:
         self._users = 0
@@ -40,11 +40,11 @@ class _ContestNames:
             self._stack.close()
 
 
-_names = _ContestNames()
+_names = _AgentApiRefCount()
 
 
 class InProcessTeam(CallingTeam):
-    """A team in this process; see ``driver.Team``."""
+    """A `Team` that runs in the current process without isolation."""
 
     def __init__(self, archive: TeamArchive, setup: TeamSetup) -> None:
         super().__init__(setup, archive.main, archive.files)
@@ -57,7 +57,10 @@ class InProcessTeam(CallingTeam):
         self._stdout, self._stderr = text_stream(1, self._write), text_stream(2, self._write)
 
     def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
-        """Carry out the request at once; too slow is only known afterwards."""
+        """Execute the request directly and return `(reply, seconds)`.
+
+        Timeouts are raised afterwards.
+        """
         began = monotonic()
         with self._at_home():
             reply = self._guest.reply(request)
@@ -70,7 +73,9 @@ class InProcessTeam(CallingTeam):
 
     @contextlib.contextmanager
     def _at_home(self) -> Iterator[None]:
-        """Make the process look as the team's own would, and put it back."""
+        """Switch to the team's process state, random state and output streams for the
+        `with` block.
+        """
         outside, note = random.getstate(), debug_draw.note
         random.setstate(self._random)
         debug_draw.note = lambda text: self._write(3, text)
@@ -90,7 +95,7 @@ class InProcessTeam(CallingTeam):
         self._output.outputs.keep(stream, text.encode("latin-1"))
 
     def close(self) -> None:
-        """Remove the team's folder."""
+        """Delete the team's working directory."""
         if self._folder.exists():
             workdir.clear(self._folder)
             _names.leave()

@@ -1,9 +1,11 @@
-"""A team in a jailed process: the backends ``native`` and ``process``.
+"""The `native` and `process` backends, which run a team in a jailed child process.
 
-For ``native`` bubblewrap, Landlock, a list of allowed system calls and limits are all there, or
-nothing runs: for servers whose operators trust them with it. For ``process``, which is light
-isolation, it is whatever of them this machine has. Agents are fast and may use packages that the
-operator has installed, but time is processor time, so no two machines need agree on a result.
+`native` requires every isolation layer: bubblewrap, Landlock, a system call allowlist and resource
+limits. It is meant for servers whose operators trust those layers. `process` offers light
+isolation, using whichever layers the machine has.
+
+Agents run fast and can use packages that the operator has installed. However, time is measured as
+CPU time, so results may differ between machines.
 """
 
 from __future__ import annotations
@@ -29,16 +31,16 @@ from pymw_bridge.interpreter.native.process import NotIsolated, NotStarted, Prog
 PACKAGES = "NATIVE_PACKAGES"
 _ENGINE = Path(__file__).resolve().parents[2]
 _PROGRAM = Program("pacman_engine.teams.runners.native_guest", (_ENGINE,))
-# The system's limit is only for a process that nobody watches any more: a team must never meet it.
+# Margin on the OS CPU limit, which exists to stop orphaned processes. A team must never reach it.
 _SPARE_SECONDS = 120
 
 
 class JailedTeam(CallingTeam):
-    """A team in a `Cell` of these ``layers``; see ``driver.Team``.
+    """A `Team` that runs in a jailed child process with the given isolation `layers`.
 
-    Opening does not wait for the process, so that two teams start side by side: that it could not
-    be started or isolated (HostFault, BackendUnavailable) is known at the first call. Raises what
-    `packages_folder` does.
+    The constructor does not wait for the process, so both teams can start in parallel. A failure to
+    start (`HostFault`) or to isolate (`BackendUnavailable`) is raised by the first call. The
+    constructor raises `BackendUnavailable` if `NATIVE_PACKAGES` is not a folder.
     """
 
     def __init__(
@@ -66,7 +68,10 @@ class JailedTeam(CallingTeam):
             raise _not_isolated(error) from error
 
     def ready(self) -> None:
-        """Wait until the process has shut itself in; HostFault or BackendUnavailable if not."""
+        """Wait until the process has sandboxed itself.
+
+        Raises `HostFault` if it did not start, or `BackendUnavailable` if it could not be isolated.
+        """
         try:
             self.cell.ready()
         except NotStarted as error:
@@ -75,7 +80,7 @@ class JailedTeam(CallingTeam):
             raise _not_isolated(error) from error
 
     def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
-        """Send a request and wait for its reply, for ``seconds`` at most."""
+        """Send a request, wait at most `seconds`, and return `(reply, seconds taken)`."""
         if self._late:
             raise HostFault("A team's process has not yet answered the previous request.")
         self.ready()
@@ -93,7 +98,9 @@ class JailedTeam(CallingTeam):
             raise self._fault(request[0], error, self.cell.seconds) from error
 
     def _fault(self, call: str, error: Exception, taken: float) -> TeamFault:
-        """The fault of a process that went wrong; raises HostFault if that is not its doing."""
+        """Return the `TeamFault` for a failed process, or raise `HostFault` if the team is not to
+        blame.
+        """
         if isinstance(error, TooFull):
             return call_fault(call, FaultKind.MEMORY, str(error), taken)
         if isinstance(error, BadFrame):
@@ -107,25 +114,25 @@ class JailedTeam(CallingTeam):
                 taken,
             )
         if code == -signal.SIGKILL and "seccomp" in self.cell.layers:
-            # It could not have done that itself: the system or somebody killed it.
+            # seccomp stops the team from sending SIGKILL, so the signal came from outside.
             raise HostFault(
                 "A team's process was killed by another program. The machine may be out of memory."
             )
-        return call_fault(call, FaultKind.EXIT, _ending(code), taken)
+        return call_fault(call, FaultKind.EXIT, _exit_message(code), taken)
 
     def close(self) -> None:
-        """End the process."""
+        """Stop the team's process."""
         self.cell.close()
 
 
 def _not_isolated(error: NotIsolated) -> BackendUnavailable:
-    """That a wall is missing, to those who chose the backend."""
+    """Convert an isolation failure into an error for the user who chose the backend."""
     return BackendUnavailable(
         f"A team's process could not be isolated: {error}. Use the wasm backend instead."
     )
 
 
-def _ending(code: int) -> str:
+def _exit_message(code: int) -> str:
     if code >= 0:
         return f"The agent's process exited with code {code}."
     try:
@@ -136,7 +143,7 @@ def _ending(code: int) -> str:
 
 
 def require_native() -> None:
-    """Raise `BackendUnavailable`, naming every missing layer, unless the jail is complete here."""
+    """Raise `BackendUnavailable`, naming the missing isolation layers, unless all are available."""
     packages_folder()
     missing = "; and ".join(missing_layers().values())
     if missing:
@@ -147,9 +154,10 @@ def require_native() -> None:
 
 
 def packages_folder() -> Path | None:
-    """The folder in $NATIVE_PACKAGES, whose packages jailed agents can import; None for none.
+    """Return the `NATIVE_PACKAGES` folder, whose packages jailed agents can import, or None if
+    unset.
 
-    Raises BackendUnavailable if there is no such folder.
+    Raises `BackendUnavailable` if the environment variable does not name a folder.
     """
     text = os.environ.get(PACKAGES, "")
     if not text:

@@ -1,4 +1,4 @@
-"""The program of a team's process: a `Guest`, for the program `inside` the jail to serve."""
+"""Entry point of a team's jailed child process, used by the `native` and `process` backends."""
 
 from __future__ import annotations
 
@@ -14,7 +14,10 @@ OUT_OF_MEMORY = {"fault": tracebacks.OUT_OF_MEMORY}
 
 
 def prepare(folder: str, note: Callable[[str], None]) -> Callable[[list[Any]], dict[str, Any]]:
-    """Import all that agents may, while our own files can still be read."""
+    """Import the agent API and return the function that handles the referee's requests.
+
+    This runs before the jail is closed, while the engine's files are still readable.
+    """
     debug_draw.note = note
     importing.install()
     for module in set(importing.FLAT_NAMES.values()):

@@ -1,4 +1,4 @@
-"""What a team prints and draws, by the call in which it did, within limits however much it is."""
+"""Capture of a team's printed output and debug drawings, grouped by call and limited in size."""
 
 from __future__ import annotations
 
@@ -10,36 +10,36 @@ from pacman_engine.teams.interface import CallOutput, Output
 from pymw_bridge.interpreter.output_buffer import Captured, Outputs
 
 OUTPUT_BYTES = 64_000
-"""Of a stream so much is kept at the beginning and at the end: of the match, and of each call."""
+"""Bytes kept from the start and from the end of each stream, both per match and per call."""
 NOTES_BYTES = 8_000
 ROOM = 1_000_000
-"""Most characters of JSON that the output of a team in a match may take, by call."""
-_CALLS_BESIDE_MOVES = 6
+"""Maximum JSON characters for the per-call output of one team in one match."""
+_NON_MOVE_CALLS = 6
 
 
 class OutputByCall:
-    """Files the ``outputs`` of a team under its calls.
+    """Collector that assigns a team's output to the call during which it was produced.
 
-    Half of the `ROOM` is there from the beginning, the rest comes in equal parts with the calls.
-    Each stream of a call gets a quarter of what is there at most, so that a flood leaves room for
-    whatever comes later.
+    Half of `CAPACITY` is available from the start, and the other half is released in equal parts
+    with each call. Each stream of a call may use at most a quarter of the available space, so one
+    very noisy call leaves space for later calls.
     """
 
     def __init__(self, length: int) -> None:
         self.outputs = Outputs(OUTPUT_BYTES, NOTES_BYTES)
         self._calls: list[CallOutput] = []
         self._room = ROOM // 2
-        self._more = ROOM // 2 // (length // 2 + _CALLS_BESIDE_MOVES)
+        self._more = ROOM // 2 // (length // 2 + _NON_MOVE_CALLS)
         self._now = ("load", 0, 0)
 
     def begin(self, call: str, agent: int, move: int) -> None:
-        """What comes from now on belongs to this call."""
+        """Finish the previous call's output and attribute further output to the given call."""
         self._file()
         self._now = (call, agent, move)
         self._room += self._more
 
     def so_far(self) -> Output:
-        """All that has come."""
+        """Return all output captured so far."""
         self._file()
         stdout, stderr = self.outputs.stdout, self.outputs.stderr
         truncated = stdout.truncated or stderr.truncated
@@ -53,8 +53,12 @@ class OutputByCall:
         for stream in streams:
             stream.next_part()
         call, agent, move = self._now
-        most = self._room // 4
-        printed, errors, drawn = _fitting(stdout, most), _fitting(stderr, most), _drawn(notes, most)
+        max_size = self._room // 4
+        printed, errors, drawn = (
+            _truncate_to_fit(stdout, max_size),
+            _truncate_to_fit(stderr, max_size),
+            _drawn(notes, max_size),
+        )
         found: CallOutput = {
             "call": call,
             "agent": agent,
@@ -70,29 +74,31 @@ class OutputByCall:
 
 @dataclass(frozen=True)
 class _Kept:
-    """What is kept of a stream of a call."""
+    """The text retained from one stream during one call."""
 
     text: str
     truncated: bool
 
     @property
     def cost(self) -> int:
-        """What the text takes in a document."""
+        """The length of the text when encoded as JSON, without the quotes."""
         return len(json.dumps(self.text)) - 2
 
 
-def _fitting(stream: Captured, most: int) -> _Kept:
-    limit = OUTPUT_BYTES if stream.size <= most else most // 2
+def _truncate_to_fit(stream: Captured, max_size: int) -> _Kept:
+    limit = OUTPUT_BYTES if stream.size <= max_size else max_size // 2
     while True:
         kept = _Kept(stream.text(limit), stream.size > 2 * limit)
-        if kept.cost <= most:
+        if kept.cost <= max_size:
             return kept
         if not limit:
             return _Kept("", truncated=True)
         limit //= 2
 
 
-def _drawn(notes: Captured, most: int) -> _Kept:
-    """What was drawn, all or nothing: half a picture would be a wrong one."""
+def _drawn(notes: Captured, max_size: int) -> _Kept:
+    """Return a call's debug drawings, or none if they do not fit. A partial drawing
+    would mislead.
+    """
     kept = _Kept(merged(notes.text()), notes.truncated)
-    return kept if kept.cost <= most else _Kept("", truncated=True)
+    return kept if kept.cost <= max_size else _Kept("", truncated=True)

@@ -1,4 +1,4 @@
-"""What a team takes for granted of its process, when several teams share one."""
+"""Per-team copies of process-wide state, for running several teams in one process."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ from types import ModuleType
 
 
 class Home:
-    """The folder, the path and the modules of one team, while another shares the process.
+    """The working directory, import path, import hooks and modules of one team in a shared process.
 
-    Two equal teams have one home, so that the modules beside their main file exist once, as in
-    the original's only folder. The names that agents import must be installed.
+    Two identical teams share one instance, so their helper modules are loaded only once, as in the
+    Berkeley contest's single folder. The agent API's import hook must already be installed.
     """
 
     def __init__(self, folder: Path) -> None:
@@ -29,7 +29,9 @@ class Home:
 
     @contextlib.contextmanager
     def entered(self) -> Iterator[None]:
-        """Make the process look as the team's own would, and put it back."""
+        """Switch the process to this team's state for the `with` block, then restore the previous
+        state.
+        """
         outside, path, finders = os.getcwd(), sys.path[:], sys.meta_path[:]
         importing, main = builtins.__import__, sys.modules["__main__"]
         os.chdir(self._here)
@@ -57,11 +59,11 @@ class Home:
         return {
             name: module
             for name, module in sys.modules.items()
-            if f"{_place_of(module)}{os.sep}".startswith(home)
+            if f"{_module_location(module)}{os.sep}".startswith(home)
         }
 
 
-def _place_of(module: ModuleType) -> str:
-    """The file of a module, or the folder of a package without one."""
+def _module_location(module: ModuleType) -> str:
+    """Return a module's file path, or its directory if it is a package without a file."""
     folders = list(getattr(module, "__path__", None) or [""])
     return str(getattr(module, "__file__", None) or folders[0])

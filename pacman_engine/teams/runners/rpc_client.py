@@ -1,6 +1,6 @@
-"""The calls of a team as requests and replies, whatever carries them.
+"""The referee's side of the request and reply protocol for teams, independent of the transport.
 
-Reading what a team's process answers. It may answer anything.
+Replies come from untrusted code, so every field is validated and limited in size.
 """
 
 from __future__ import annotations
@@ -25,7 +25,9 @@ _FRAME_TEXTS = {"file": 200, "function": 100, "code": 200}
 
 
 def action_in(reply: Any) -> str | None:
-    """The action in a reply, or None if it holds none."""
+    """Return the action in a team's reply, or None if the reply has no string of
+    acceptable length.
+    """
     action = reply.get("ok")
     if not isinstance(action, str) or len(action) > MAX_ACTION:
         return None
@@ -33,22 +35,26 @@ def action_in(reply: Any) -> str | None:
 
 
 def fault_in(reply: Any, kind: FaultKind, seconds: float) -> TeamFault | None:
-    """The fault that a reply tells of, or is; None for a good one."""
+    """Return the `TeamFault` for an error reply or a malformed reply, or None for a successful
+    reply.
+    """
     if isinstance(reply, dict) and set(reply) == {"ok"}:
         return None
     try:
         return _read_fault(reply, kind, seconds)
     except (TypeError, KeyError, ValueError, AttributeError):
-        odd = kind if kind is FaultKind.FINAL else FaultKind.REPLY
-        return TeamFault(odd, "It sent a reply that the referee cannot read.", seconds=seconds)
+        malformed_kind = kind if kind is FaultKind.FINAL else FaultKind.REPLY
+        return TeamFault(
+            malformed_kind, "It sent a reply that the referee cannot read.", seconds=seconds
+        )
 
 
 def _read_fault(reply: Any, kind: FaultKind, seconds: float) -> TeamFault:
-    told = reply["fault"]
-    texts = {name: _text(told[name], limit) for name, limit in _TEXTS.items()}
+    fault = reply["fault"]
+    texts = {name: _text(fault[name], limit) for name, limit in _TEXTS.items()}
     if texts["error"] == "MemoryError" and kind is not FaultKind.FINAL:
         kind = FaultKind.MEMORY
-    frames = told["traceback"]
+    frames = fault["traceback"]
     if not isinstance(frames, list) or len(frames) > _MAX_FRAMES:
         raise ValueError("too many frames")
     return TeamFault(
@@ -57,22 +63,25 @@ def _read_fault(reply: Any, kind: FaultKind, seconds: float) -> TeamFault:
         error=texts["error"],
         module=texts["module"],
         traceback=tuple(_frame(frame) for frame in frames),
-        missing=missing_in(told.get("missing")),
+        missing=missing_in(fault.get("missing")),
         seconds=seconds,
     )
 
 
 def missing_in(told: Any) -> tuple[Missing, ...]:
-    """The missing modules that a reply tells of; none if it cannot be read, or is an old one."""
+    """Parse a reply's list of missing modules.
+
+    Return () if it is malformed or, in old images, absent.
+    """
     try:
         return tuple(_missing(each) for each in told[:MAX_MISSING])
     except (TypeError, KeyError, ValueError, AttributeError):
         return ()
 
 
-def _missing(told: Any) -> Missing:
-    texts = {name: _text(told[name], 200) for name in ("module", "file", "used_in")}
-    line, used = _line(told["line"]), _line(told["used_line"])
+def _missing(entry: Any) -> Missing:
+    texts = {name: _text(entry[name], 200) for name in ("module", "file", "used_in")}
+    line, used = _line(entry["line"]), _line(entry["used_line"])
     return Missing(
         module=texts["module"],
         file=texts["file"],
@@ -85,7 +94,7 @@ def _missing(told: Any) -> Missing:
 def _text(value: Any, limit: int) -> str:
     if not isinstance(value, str):
         raise TypeError("no text")
-    # Lone surrogates cannot be stored or shown.
+    # Replace lone surrogates, which cannot be stored or displayed.
     return value[:limit].encode("utf-8", "replace").decode("utf-8")
 
 
@@ -126,7 +135,7 @@ _NAMES = {
 
 
 class CallingTeam(ABC):
-    """A ``driver.Team`` that turns each call into one request and reads one reply."""
+    """Base class for a `Team` that turns each call into one request and one reply."""
 
     _python: tuple[int, int] | None = sys.version_info[:2]
 
@@ -141,51 +150,60 @@ class CallingTeam(ABC):
 
     @property
     def fuel(self) -> int | None:
-        """The fuel of all its calls so far: not counted, unless a subclass does."""
+        """The fuel used so far. This is None unless a subclass measures fuel."""
         return None
 
     @property
     def spared(self) -> tuple[Missing, ...]:
-        """The imports that failed while it was loaded, and cost it nothing."""
+        """The imports that failed while the team was loading and were tolerated."""
         return self._spared
 
     @abstractmethod
     def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
-        """Carry a request and bring back the reply and the seconds it took; TeamFault if none."""
+        """Send a request and return `(reply, seconds taken)`.
+
+        Raises `TeamFault` if there is no reply.
+        """
 
     def ready(self) -> None:
-        """Wait until the team can be asked: at once, unless a subclass has to start something."""
+        """Wait until the team can accept calls. Returns immediately unless a subclass
+        overrides it.
+        """
         return
 
     @abstractmethod
     def close(self) -> None:
-        """End the team and everything it started; may be called twice."""
+        """Stop the team and everything that it started. Safe to call more than once."""
 
     def output(self) -> Output:
-        """What the team has printed so far."""
+        """Return the output that the team has printed so far."""
         return self._output.so_far()
 
     def load(self, seconds: float) -> float:
-        """Import the team's file."""
+        """Import the team's main file and return the seconds taken."""
         return self._load([], seconds)
 
-    def _load(self, more: list[Any], seconds: float) -> float:
-        """Import the file, with what a subclass has to say besides."""
-        request = ["load", setup_message(self._setup, self._main), *more]
+    def _load(self, extra_arguments: list[Any], seconds: float) -> float:
+        """Send the `load` request with a subclass's `extra_arguments`, and return the seconds
+        taken.
+        """
+        request = ["load", setup_message(self._setup, self._main), *extra_arguments]
         reply, taken = self._call(request, seconds)
         self._spared = missing_in(reply["ok"])
         return taken
 
     def create(self, seconds: float) -> float:
-        """Call its createTeam or create_team."""
+        """Call the team's `createTeam` or `create_team` and return the seconds taken."""
         return self._call(["create"], seconds)[1]
 
     def start(self, agent: int, state: State, seconds: float) -> float:
-        """Call ``agent``'s registerInitialState with the whole initial state."""
+        """Call the agent's `registerInitialState` with the full state and return the
+        seconds taken.
+        """
         return self._call(["start", agent, state_message(state)], seconds, state)[1]
 
     def act(self, agent: int, observation: Observation, seconds: float) -> tuple[str, float]:
-        """Ask ``agent`` for an action; any short string may come back."""
+        """Return the agent's action and the seconds taken. The action may be any short string."""
         request = ["act", agent, observation_message(observation)]
         reply, taken = self._call(request, seconds, observation.state)
         action = action_in(reply)
@@ -194,13 +212,18 @@ class CallingTeam(ABC):
         return action, taken
 
     def final(self, agent: int, state: State, seconds: float) -> float:
-        """Tell ``agent`` how the match ended."""
+        """Call the agent's `final` method with the last state and return the seconds taken."""
         return self._call(["final", agent, state_message(state)], seconds, state)[1]
 
     def _call(
         self, request: list[Any], seconds: float, state: State | None = None
     ) -> tuple[Any, float]:
-        """Ask, with the state that an agent's call is about, and raise the fault in a reply."""
+        """Send a request and return `(reply, seconds taken)`, raising any fault that the reply
+        reports.
+
+        Pass `state` for calls to a single agent, so that output is attributed to the right agent
+        and move.
+        """
         agent = self._setup.agents[0] if state is None else request[1]
         moves = 0 if state is None else self._setup.length - state.timeleft
         self._output.begin(request[0], agent, moves)
@@ -213,25 +236,25 @@ class CallingTeam(ABC):
 
 
 def setup_message(setup: TeamSetup, main: str) -> dict[str, Any]:
-    """What a team is told before it is loaded, as plain JSON."""
+    """Return the match settings for a team's `load` request as a JSON-compatible dict."""
     return {
         "main": main,
         "red": setup.red,
         "layout": setup.layout.text,
         "layout_name": setup.layout.name,
         "rules": setup.rules.name,
-        # In this order wherever they come from: a store of documents may keep another.
+        # Sorted so that the order does not depend on how the options were stored.
         "options": dict(sorted(setup.options.items())),
         "random_key": setup.random_key,
     }
 
 
 def call_fault(call: str, kind: FaultKind, message: str, seconds: float) -> TeamFault:
-    """A fault in one of the calls; after the end of the match all faults are of kind FINAL."""
+    """Return a `TeamFault` for a call. A fault in the `final` call always has the kind `FINAL`."""
     return TeamFault(FaultKind.FINAL if call == "final" else kind, message, seconds=seconds)
 
 
 def too_slow(call: str, limit: float, seconds: float) -> TeamFault:
-    """The fault of a call that was not done after ``limit`` seconds."""
+    """Return the `TeamFault` for a call that did not finish within `limit` seconds."""
     kind = FaultKind.MOVE_TIME if call == "act" else KIND_OF_CALL[call]
     return call_fault(call, kind, f"{_NAMES[call]} was not done after {limit:.1f} s.", seconds)

@@ -1,4 +1,6 @@
-"""The side of a team that runs its code: carries out the referee's requests, one by one."""
+"""The team's side of the protocol, which runs student code in response to the referee's
+requests.
+"""
 
 from __future__ import annotations
 
@@ -23,16 +25,18 @@ from pacman_engine.teams.runners.wire import Message, read_observation, read_sta
 
 MAX_SHOWN = 80
 RESERVE = 3 * 1024 * 1024
-"""Bytes that a team cannot use up: with them it is told that it has used up all others.
+"""Bytes set aside and freed after an error, so that running out of memory can still be reported.
 
-CPython asks for a whole MiB when it needs room for something small.
+CPython allocates a whole MiB even when it needs space for a small object.
 """
 
 
 class Guest:
-    """One team, loaded from ``folder``. The names that agents import must be installed.
+    """Handler for the referee's requests to one team, whose files are in `folder`.
 
-    ``link`` makes symbolic links, as `os.symlink` does.
+    A request named `x` is dispatched to the method `_x`, so those method names are part of the
+    protocol. The agent API's import hook must already be installed. `link` creates symbolic links,
+    like `os.symlink`.
     """
 
     def __init__(self, folder: str, link: search_path.Link = os.symlink) -> None:
@@ -41,9 +45,10 @@ class Guest:
         self.reserve = bytearray()
 
     def reply(self, request: list[Any]) -> dict[str, Any]:
-        """Carry out a request: ``{"ok": result}``, or ``{"fault": description}``.
+        """Execute a request and return `{"ok": result}` or `{"fault": description}`.
 
-        Whatever the team raises is its fault, SystemExit and KeyboardInterrupt too.
+        Any exception from the team counts as its fault, including `SystemExit` and
+        `KeyboardInterrupt`.
         """
         call, *arguments = request
         try:
@@ -53,7 +58,7 @@ class Guest:
             fault = describe(error, self.folder)
             return {"fault": {**fault, "missing": unused_imports.missing(error)}}
         finally:
-            _hand_over_output()
+            _flush_output()
 
     def _load(self, setup: Mapping[str, Any]) -> list[Missing]:
         self.reserve = bytearray(RESERVE)
@@ -96,7 +101,10 @@ class Guest:
 
 
 def seed_all(key: str) -> None:
-    """Let the match decide what agents draw: an image brings its numpy with a state of its own."""
+    """Seed `random`, and `numpy.random` if it is loaded, from the match's random key.
+
+    numpy needs reseeding because a runtime image contains the random state from when it was built.
+    """
     random.seed(key)
     if "numpy.random" in sys.modules:
         arrays: Any = sys.modules["numpy.random"]
@@ -104,24 +112,28 @@ def seed_all(key: str) -> None:
         random.seed(key)
 
 
-def _hand_over_output() -> None:
-    """Lines without an end belong to the call that printed them."""
+def _flush_output() -> None:
+    """Flush stdout and stderr, so that an unfinished line is attributed to the call that printed
+    it.
+    """
     for stream in (sys.stdout, sys.stderr):
         try:
             stream.flush()
-        except BaseException:  # noqa: S112 - the team may have put anything there
+        except BaseException:  # noqa: S112 - the team may have replaced the stream
             continue
 
 
 def shown_action(action: object) -> str:
-    """What an agent returned as text; only a plain string can come out as a legal action."""
+    """Convert an agent's return value to short text. Only a string can yield a legal action."""
     if isinstance(action, str):
         return str(action)[:MAX_SHOWN]
     return f"{action!r:.{MAX_SHOWN}} ({type(action).__name__})"
 
 
 def load_module(folder: str, main: str, link: search_path.Link = os.symlink) -> ModuleType:
-    """Run the team's main file as a module under its own name, in the folder where it lies."""
+    """Import the team's main file under its own module name, with its folder as working
+    directory.
+    """
     search_path.settle(folder, main, link)
     path = os.path.join(folder, main)
     name = os.path.splitext(os.path.basename(path))[0]
@@ -131,7 +143,7 @@ def load_module(folder: str, main: str, link: search_path.Link = os.symlink) -> 
     if spec is None or spec.loader is None:
         raise ImportError(f"{main} could not be loaded")
     module = module_from_spec(spec)
-    # Its folder may have the same name, and others may import from that.
+    # The file's folder may have the same name, and other files may import it as a package.
     module.__path__ = [os.path.dirname(path)]
     sys.modules[name] = module
     try:

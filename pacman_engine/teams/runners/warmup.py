@@ -1,7 +1,8 @@
-"""A few moves while an image is built, so that little in a match happens for the first time.
+"""Short warm-up matches that are played while a runtime image is built.
 
-The interpreter has then seen which types go where, and its caches are filled; that stays in the
-image. Nothing of the team that played, or of its boards, does.
+They let the interpreter specialise its bytecode and fill its caches, and the image keeps that
+state, so real matches run less code for the first time. Nothing from the warm-up team or its
+layouts remains in the image.
 """
 
 from __future__ import annotations
@@ -21,16 +22,18 @@ from pacman_engine.teams.runners.wire import observation_message, state_message
 MOVES = 60
 MAIN = "rehearsal.py"
 TEAM = b"from baselineTeam import createTeam\n"
-_BOARDS = ("RANDOM1", "RANDOM2")  # mazes: what is remembered of them makes no real board faster
+_BOARDS = ("RANDOM1", "RANDOM2")  # Generated mazes, so cached data favours no real layout.
 
 
 def rehearse(folder: str) -> None:
-    """Let the baseline, which lies in ``folder``, play itself through the guest of real teams."""
-    lots, finders = random.getstate(), sys.meta_path[:]
+    """Play the baseline team in `folder` against itself, through the same code path as
+    real teams.
+    """
+    random_state, finders = random.getstate(), sys.meta_path[:]
     for name in _BOARDS:
         for rules in (CLASSIC, MODERN):
             _play(folder, load_layout(name), rules)
-    random.setstate(lots)
+    random.setstate(random_state)
     distances_of.cache_clear()
     sys.modules.pop(MAIN.removesuffix(".py"))
     sys.path[:], sys.meta_path[:] = [], finders

@@ -1,6 +1,7 @@
-"""A team inside an interpreter that it cannot leave: the backend ``wasm``.
+"""The `wasm` backend, which runs a team in a sandboxed WebAssembly build of Python.
 
-Its time is fuel: the same on every machine, whoever else uses the machine, however fast it is.
+Time is measured in fuel (an instruction count), so it does not depend on the machine's speed or
+load.
 """
 
 from __future__ import annotations
@@ -31,7 +32,7 @@ REPLY_CHARACTERS = 64_000
 
 
 class IsolatedTeam(CallingTeam):
-    """A team in a guest of its own; see ``driver.Team``. Needs a guest thread to run in."""
+    """A `Team` that runs in its own WebAssembly sandbox. It must be used from a guest thread."""
 
     _python = None
 
@@ -46,10 +47,10 @@ class IsolatedTeam(CallingTeam):
             raise HostFault(f"The sandbox could not be started: {error}") from error
 
     def _born(self, image: Image) -> Guest:
-        """A guest as the image's version of the engine had it."""
+        """Start a sandboxed guest with the settings of the engine version that built `image`."""
         version = VERSIONS.get(version_of(image))
         if version is None:
-            raise _foreign(image)
+            raise _incompatible_image(image)
         self._version = version
         guest = Guest(
             image,
@@ -58,26 +59,28 @@ class IsolatedTeam(CallingTeam):
             memory=version.memory,
             metering=version.metering,
         )
-        # Which protocol it speaks is heard before anybody else can answer for it.
+        # Check the protocol version before any team code can fake the reply.
         if guest.call('["hello"]', FUEL_PER_SECOND) != f'{{"ok": {version.protocol}}}':
             guest.close()
-            raise _foreign(image)
+            raise _incompatible_image(image)
         return guest
 
     @property
     def fuel(self) -> int:
-        """Fuel of all its calls so far."""
+        """The fuel that the team has used so far."""
         return self._guest.fuel
 
     def load(self, seconds: float) -> float:
-        """Bring the archive, and import the team's file."""
-        # By name: zips and folders of the same content may list it in different orders.
+        """Send the team's files to the sandbox, import the main file, and return the
+        seconds taken.
+        """
+        # Sorted by name, because a zip and a folder with the same files may list them differently.
         content = sorted(self._archive.files.items())
         files = {name: base64.b64encode(data).decode() for name, data in content}
         return self._load([files], seconds)
 
     def ask(self, request: list[Any], seconds: float) -> tuple[Any, float]:
-        """Carry out a request with as much fuel as ``seconds`` are worth."""
+        """Execute a request with `seconds` worth of fuel, and return `(reply, seconds taken)`."""
         call = request[0]
         before = self._guest.fuel
         try:
@@ -106,11 +109,11 @@ class IsolatedTeam(CallingTeam):
         return call_fault(call, FaultKind.EXIT, str(error), 0)
 
     def close(self) -> None:
-        """End the guest."""
+        """Shut down the team's sandbox."""
         self._guest.close()
 
 
-def _foreign(image: Image) -> ImageError:
+def _incompatible_image(image: Image) -> ImageError:
     return ImageError(
         f"The runtime image {image.sha256[:12]} was built for a different version of the engine. "
         "Install the engine from the site that the image came from."
@@ -123,7 +126,7 @@ def _text(request: list[Any]) -> str:
 
 @dataclass(frozen=True)
 class IsolatedOpener:
-    """Opens an archive as a team in guests of an image."""
+    """A team factory that runs `archive` in a new WebAssembly sandbox created from `image`."""
 
     image: Image
     archive: TeamArchive

@@ -1,6 +1,6 @@
-"""A team's side inside a runtime image: reads the archive, then answers the referee.
+"""The code inside a runtime image that receives a team's files and handles the referee's requests.
 
-Imported while an image is built, so that all that agents import is there before any agent is.
+This module is imported while the image is built, so the agent API is loaded before any agent.
 """
 
 from __future__ import annotations
@@ -39,7 +39,10 @@ _files: list[_Files] = []
 
 
 def prepare(machine: _Machine) -> None:
-    """Import all that agents may; called while the image is built, before there is a machine."""
+    """Import the agent API and mount the built-in layouts.
+
+    This is called while the image is built, before the sandbox's simulated `machine` is installed.
+    """
     importing.install()
     debug_draw.note = machine.note
     for module in set(importing.FLAT_NAMES.values()):
@@ -51,7 +54,10 @@ def prepare(machine: _Machine) -> None:
 
 
 def rehearse(machine: _Machine) -> None:
-    """Play a little on the machine that is now installed."""
+    """Play the warm-up matches.
+
+    This is called after the sandbox's simulated `machine` is installed.
+    """
     path = f"{HOME}/{warmup.MAIN}"
     machine.files.mount(path, warmup.TEAM)
     warmup.rehearse(HOME)
@@ -59,9 +65,10 @@ def rehearse(machine: _Machine) -> None:
 
 
 def answer(request: str) -> str:
-    """Carry out one request; see ``Guest.reply``.
+    """Execute one JSON request and return the JSON reply, as described in `TeamServer.reply`.
 
-    ``load`` also brings the team's files; ``hello`` asks for the protocol, before there is a team.
+    A `load` request also carries the team's files. A `hello` request returns the protocol version
+    and is sent before the team is loaded.
     """
     try:
         call: list[Any] = json.loads(request)

@@ -1,10 +1,8 @@
-"""Game states and observations as short texts, for a team's sandbox.
+"""Compact text encoding of the game states and observations that are sent to a team's sandbox.
 
-Only what the rules let an agent see is written: of an enemy out of sight neither the position
-nor the direction leaves the referee.
-
-A text has its parts between semicolons. Most parts are the same as the move before, so what is
-written and read of them is remembered.
+A message contains only what the rules let the agent see. The position and direction of an
+out-of-sight opponent never leave the referee. Fields are separated by semicolons. Most fields do
+not change between moves, so their encoding and decoding are cached.
 """
 
 from __future__ import annotations
@@ -17,7 +15,10 @@ from pacman_engine.rules import Rules
 from pacman_engine.state import DIRECTIONS, AgentState, State
 
 PROTOCOL = 3
-"""Changes with whatever referee and guest say to each other: an image speaks one of them."""
+"""Version of the protocol between referee and sandbox. Increase it whenever a message changes.
+
+Each runtime image supports exactly one version.
+"""
 
 Message = str
 _LastMove = tuple[Cell | None, tuple[Cell, ...], Cell | None, int, int | None, bool]
@@ -26,7 +27,9 @@ _REMEMBERED = 512
 
 
 def state_message(state: State) -> Message:
-    """A state as text: dots, capsules, score, moves to come, the four agents, the last move."""
+    """Encode a state as text: food, capsules, score, moves left, the four agents and
+    the last move.
+    """
     return ";".join(
         (
             f"{state.food:x}",
@@ -47,17 +50,17 @@ def state_message(state: State) -> Message:
 
 
 def read_state(message: Message, layout: Layout, rules: Rules) -> State:
-    """The state in a message of ``state_message``."""
+    """Decode a state that was encoded by `state_message`."""
     return _state(message.split(";"), layout, rules)
 
 
 def observation_message(observation: Observation) -> Message:
-    """An observation as text: its state, its noisy distances."""
+    """Encode an observation as text: its state, followed by the noisy distances."""
     return f"{state_message(observation.state)};{','.join(map(str, observation.distances))}"
 
 
 def read_observation(message: Message, agent: int, layout: Layout, rules: Rules) -> Observation:
-    """The observation in a message of ``observation_message``."""
+    """Decode an observation that was encoded by `observation_message`."""
     *parts, distances = message.split(";")
     seen = tuple(map(int, distances.split(",")))
     return Observation(_state(parts, layout, rules), agent, seen)
@@ -84,7 +87,7 @@ def _state(parts: list[str], layout: Layout, rules: Rules) -> State:
     return state
 
 
-# -- agents: x, y, direction, Pacman, scared, carrying, returned, whether it prints as floats
+# -- agents: x, y, direction, is Pacman, scared timer, carrying, returned, position is float
 
 
 @lru_cache(maxsize=_REMEMBERED)
@@ -104,7 +107,7 @@ def _read_agent(text: str) -> AgentState:
     return AgentState(x, y, heading, bool(pacman), scared, carrying, returned, bool(real), x >= 0)
 
 
-# -- cells: x.y, with blanks between them
+# -- cells: x.y, separated by spaces
 
 
 @lru_cache(maxsize=_REMEMBERED)
@@ -122,7 +125,7 @@ def _read_cell(text: str) -> Cell:
     return int(x), int(y)
 
 
-# -- the last move: dot and capsule eaten, dots added, change of score, who moved, whether it won
+# -- last move: food eaten, capsule eaten, food added, score change, agent moved, game over
 
 
 @lru_cache(maxsize=_REMEMBERED)

@@ -1,4 +1,8 @@
-"""What teams write, looked at before they are closed: files end with a match, but not at home."""
+"""Retrieval of the files that a team wrote during a match, just before the team is closed.
+
+These files are deleted after a match, whereas students are used to them persisting on their own
+computer.
+"""
 
 from __future__ import annotations
 
@@ -15,15 +19,15 @@ from pacman_engine.teams.upload.errors import ArchiveError
 from pacman_engine.teams.upload.safe_paths import check_name
 
 MAX_BYTES = 16_000_000
-_DEPTH = 8
-_SECONDS = 3.0
-_LISTED = 5
+_MAX_DEPTH = 8
+_REQUEST_TIMEOUT = 3.0
+_MAX_LISTED = 5
 Open = Callable[[TeamSetup], Team]
 Visit = Callable[[CallingTeam], None]
 
 
 class Visiting:
-    """Opens teams that are visited before they are closed."""
+    """A team factory wrapper that calls `visit(team)` on each team just before it is closed."""
 
     def __init__(self, open_team: Open, visit: Visit) -> None:
         self._open_team = open_team
@@ -31,14 +35,14 @@ class Visiting:
 
     @property
     def needs_guest_thread(self) -> bool:
-        """Whether the team must be played in a guest thread, as its opener says."""
+        """True if the wrapped factory requires its teams to run in a dedicated sandbox thread."""
         return bool(getattr(self._open_team, "needs_guest_thread", False))
 
     def __call__(self, setup: TeamSetup) -> Team:
-        return cast(Team, _Visited(self._open_team(setup), self._visit))
+        return cast(Team, _BeforeCloseTeam(self._open_team(setup), self._visit))
 
 
-class _Visited:
+class _BeforeCloseTeam:
     def __init__(self, team: Team, visit: Visit) -> None:
         self._team = team
         self._visit: Visit | None = visit
@@ -56,20 +60,24 @@ class _Visited:
 
 
 def names_written(team: CallingTeam, archive: TeamArchive) -> list[str]:
-    """The files that a team has made or changed; none if it cannot be asked any more."""
+    """Return the paths of the files that a team created or changed, or [] if it no
+    longer responds.
+    """
     known = {name: digest(data) for name, data in archive.files.items()}
-    found = _asked(team, ["written", known])
+    found = _try_request(team, ["written", known])
     names = found[:MOST] if isinstance(found, list) else []
-    return [name for name in names if isinstance(name, str) and _is_plain(name)]
+    return [name for name in names if isinstance(name, str) and _is_safe_path(name)]
 
 
 def files_written(team: CallingTeam, archive: TeamArchive) -> dict[str, bytes]:
-    """The files that a team has made or changed, up to a limit of their size."""
+    """Return the contents of the files that a team created or changed, by path, up to
+    `MAX_BYTES`.
+    """
     found: dict[str, bytes] = {}
     left = MAX_BYTES
     for name in names_written(team, archive):
         data = bytearray()
-        while left >= 0 and (part := _asked(team, ["piece", name, len(data)])):
+        while left >= 0 and (part := _try_request(team, ["piece", name, len(data)])):
             data += base64.b64decode(str(part))
             left -= len(str(part))
         if left >= 0:
@@ -77,25 +85,30 @@ def files_written(team: CallingTeam, archive: TeamArchive) -> dict[str, bytes]:
     return found
 
 
-def _asked(team: CallingTeam, request: list[Any]) -> Any:
+def _try_request(team: CallingTeam, request: list[Any]) -> Any:
     try:
-        reply, _ = team.ask(request, _SECONDS)
+        reply, _ = team.ask(request, _REQUEST_TIMEOUT)
     except (TeamFault, HostFault):
         return None
     return reply.get("ok") if isinstance(reply, dict) else None
 
 
-def _is_plain(name: str) -> bool:
-    """Whether any system can have the file, and it is none that programs look for by themselves."""
+def _is_safe_path(name: str) -> bool:
+    """Return True if the path is valid on every operating system and has no hidden component.
+
+    Hidden files are excluded because programs may load them automatically.
+    """
     try:
-        check_name(name, _DEPTH)
+        check_name(name, _MAX_DEPTH)
     except ArchiveError:
         return False
     return not any(part.startswith(".") for part in name.split("/"))
 
 
 def telling_of_files(open_team: Open, archive: TeamArchive, tell: Callable[[str], None]) -> Open:
-    """An opener that tells, in a sentence, which files a team wrote that end with the match."""
+    """Wrap a team factory so that `notify` receives a hint if a team writes files that will be
+    lost.
+    """
 
     def visit(team: CallingTeam) -> None:
         names = names_written(team, archive)
@@ -111,6 +124,8 @@ def telling_of_files(open_team: Open, archive: TeamArchive, tell: Callable[[str]
 
 
 def listed(names: list[str]) -> str:
-    """Some names of files, and how many more there are."""
-    more = len(names) - _LISTED
-    return ", ".join(names[:_LISTED]) + (f" and {more} more" if more > 0 else "")
+    """Return the first few file names, comma-separated, followed by the number of
+    remaining names.
+    """
+    more = len(names) - _MAX_LISTED
+    return ", ".join(names[:_MAX_LISTED]) + (f" and {more} more" if more > 0 else "")

@@ -1,4 +1,4 @@
-"""What a team has written into its folder: its own side looks, piece by piece, when it is asked."""
+"""Functions that run in a team's sandbox to list and read the files that the team has written."""
 
 from __future__ import annotations
 
@@ -8,21 +8,23 @@ import os
 from collections.abc import Mapping
 
 PIECE = 45_000
-"""Bytes of a file in one reply."""
+"""Maximum bytes of a file sent in one reply."""
 MOST = 200
-"""Files that are told of."""
+"""Maximum number of changed files that are reported."""
 
 
 def changed(top: str, known: Mapping[str, str]) -> list[str]:
-    """The files below ``top``, by path, whose SHA-256 is not the known one."""
+    """Return the relative paths of the files under `top` whose SHA-256 differs from that in
+    `known`.
+    """
     found = []
     for folder, folders, names in os.walk(top):
         folders[:] = sorted(name for name in folders if name != "__pycache__")
         for name in sorted(names):
             path = os.path.join(folder, name)
-            shown = os.path.relpath(path, top).replace(os.sep, "/")
-            if not os.path.islink(path) and _digest(path) != known.get(shown):
-                found.append(shown)
+            relative = os.path.relpath(path, top).replace(os.sep, "/")
+            if not os.path.islink(path) and _digest(path) != known.get(relative):
+                found.append(relative)
     return found[:MOST]
 
 
@@ -32,12 +34,12 @@ def _digest(path: str) -> str:
 
 
 def digest(data: bytes) -> str:
-    """The SHA-256 of a file's content."""
+    """Return the SHA-256 hex digest of `data`."""
     return hashlib.sha256(data).hexdigest()
 
 
 def piece(top: str, path: str, start: int) -> str:
-    """A part of a file in base64; an empty text at its end."""
+    """Return the base64-encoded chunk of a file at offset `start`, or "" at the end of the file."""
     with open(os.path.join(top, path), "rb") as file:
         file.seek(start)
         return base64.b64encode(file.read(PIECE)).decode()

@@ -1,4 +1,4 @@
-"""A team as people bring it: an upload, a folder, a file, or the name of one of ours."""
+"""Reading a team from an uploaded file, a local folder or file, or a built-in team's name."""
 
 from __future__ import annotations
 
@@ -33,21 +33,23 @@ __all__ = [
 
 _MODULE_NAME = re.compile(r"[A-Za-z_]\w*\.py", re.ASCII)
 _SOURCE = re.compile(r"\.pyw?(\.txt)?$", re.IGNORECASE)
-_STORED_IN_1980 = bytes((0, 0, 0, 0, 0x21, 0))  # how the first file of a canonical zip is packed
+_STORED_IN_1980 = bytes((0, 0, 0, 0, 0x21, 0))  # A canonical zip's first method, time and date.
 _ZIP = (b"PK\x03\x04", b"PK\x05\x06")
 _NOTEBOOK = (
     "is a Jupyter notebook, not a Python file. Export it with File > Save and Export Notebook As "
     "> Executable Script, name the result myTeam.py, and submit that file."
 )
-_OTHER_PACKERS = {b"Rar!": "RAR", b"7z\xbc\xaf": "7z", b"\xfd7zX": "xz", b"BZh": "bzip2"}
+_UNSUPPORTED_ARCHIVES = {b"Rar!": "RAR", b"7z\xbc\xaf": "7z", b"\xfd7zX": "xz", b"BZh": "bzip2"}
 
 
 def read_upload(
     data: bytes, filename: str, limits: Limits | None = None, main: str = ""
 ) -> TeamArchive:
-    """The team in an uploaded Python file, zip or tar; ``main`` is the file that is to play.
+    """Return the team in an uploaded Python file, zip or tar.
 
-    ArchiveError, with a sentence for its author, if the content is not what it should be.
+    `main` optionally names the main file.
+
+    Raises `ArchiveError`, with a message for the student, if the upload is not acceptable.
     """
     limits = limits or Limits()
     if not data:
@@ -65,12 +67,14 @@ def read_upload(
     if _SOURCE.search(filename):
         name = _module_name(_SOURCE.sub(".py", filename))
         return _team([Member(name, len(data), lambda: data)], limits)
-    raise _wrong_kind(data, filename)
+    raise _unsupported_file_error(data, filename)
 
 
-def _wrong_kind(data: bytes, filename: str) -> ArchiveError:
+def _unsupported_file_error(data: bytes, filename: str) -> ArchiveError:
     suffix = Path(filename).suffix.lower()
-    packer = next((name for head, name in _OTHER_PACKERS.items() if data.startswith(head)), "")
+    packer = next(
+        (name for head, name in _UNSUPPORTED_ARCHIVES.items() if data.startswith(head)), ""
+    )
     if packer:
         return ArchiveError(
             "kind",
@@ -104,14 +108,18 @@ def _module_name(filename: str) -> str:
 
 
 def _kept(data: bytes, limits: Limits, main: str) -> TeamArchive | None:
-    """The team in a canonical zip, such as a site gives back: it stays the same team."""
+    """Return the team if `data` is a canonical zip, otherwise None.
+
+    The files are left unchanged, so a submission downloaded from the site keeps its identity when
+    it is uploaded again.
+    """
     if data[8:14] != _STORED_IN_1980:
         return None
     try:
         team = parse_archive(data)
     except ArchiveError:
         return None
-    contents(cleaned(members(data, limits)), limits)  # for what it refuses
+    contents(cleaned(members(data, limits)), limits)  # Called only for its validation.
     return TeamArchive(team.files, named_file(team.files, main)) if main else team
 
 
@@ -120,39 +128,48 @@ def _team(found: list[Member], limits: Limits, main: str = "") -> TeamArchive:
     try:
         files, notes = contents(found, limits)
     except ArchiveError as refusal:
-        files, notes, main = _needed(found, limits, main, refusal)
+        files, notes, main = _trim_to_needed(found, limits, main, refusal)
     if not any(name.endswith(".py") for name in files):
-        raise _no_python(found)
-    files, faults = _readable(files, notes)
+        raise _no_python_error(found)
+    files, faults = _normalise_sources(files, notes)
     try:
-        plays = named_file(files, main) if main else playing_file(files)
+        main_path = named_file(files, main) if main else playing_file(files)
     except ArchiveError as error:
         if error.choices or not faults:
             raise
         raise next(iter(faults.values())) from error
-    if plays in faults:
-        raise faults[plays]
+    if main_path in faults:
+        raise faults[main_path]
     notes += [fault.sentence for fault in faults.values()]
-    return TeamArchive(files, plays, tuple(notes))
+    return TeamArchive(files, main_path, tuple(notes))
 
 
-def _needed(
+def _trim_to_needed(
     found: list[Member], limits: Limits, main: str, refusal: ArchiveError
 ) -> tuple[dict[str, bytes], list[str], str]:
-    """What the agent needs of files that are refused as a whole, with notes, and what plays."""
-    plays, sources = trim.playing(found, limits, main, refusal)
-    for selection in trim.selections(found, plays, sources, limits):
+    """Reduce a rejected upload to the files that its agent needs.
+
+    Return `(files by path, notes for the student, main file)`.
+    """
+    main_path, sources = trim.playing(found, limits, main, refusal)
+    for selection in trim.selections(found, main_path, sources, limits):
         try:
             files, notes = contents(selection, limits)
         except ArchiveError as error:
             refusal_of_needed = error
         else:
-            return files, [trim.left_out(plays, len(files), len(found), refusal), *notes], plays
+            return (
+                files,
+                [trim.left_out(main_path, len(files), len(found), refusal), *notes],
+                main_path,
+            )
     raise refusal_of_needed
 
 
-def _no_python(found: list[Member]) -> ArchiveError:
-    """The refusal of files without a source, going by where it may be."""
+def _no_python_error(found: list[Member]) -> ArchiveError:
+    """Return the error for an upload without a `.py` file, pointing out any notebook or nested
+    archive.
+    """
     for member in found:
         if member.path.lower().endswith(".ipynb"):
             return ArchiveError("notebook", f"{shown(member.path)} {_NOTEBOOK}")
@@ -168,10 +185,13 @@ def _no_python(found: list[Member]) -> ArchiveError:
     return ArchiveError("no_python", "The upload contains no .py file. Add your myTeam.py.")
 
 
-def _readable(
+def _normalise_sources(
     files: Mapping[str, bytes], notes: list[str]
 ) -> tuple[dict[str, bytes], dict[str, ArchiveError]]:
-    """The files with all sources as the sandbox reads them, and why it cannot read some."""
+    """Convert all Python files to an encoding that the sandbox can read, adding remarks to `notes`.
+
+    Return `(files by path, errors by path)`. The errors are for files that could not be converted.
+    """
     read = dict(files)
     faults = {}
     for name in sorted(files):
@@ -186,13 +206,16 @@ def _readable(
 
 
 def read_files(folder: Path, limits: Limits | None = None, main: str = "") -> TeamArchive:
-    """The team in a folder, by the rules for uploads."""
+    """Return the team in a local folder, applying the same rules as for uploads."""
     limits = limits or Limits()
     return _team(_members_of(folder, limits), limits, main)
 
 
 def _members_of(folder: Path, limits: Limits) -> list[Member]:
-    """All files in it but junk, sorted; gives up early in a folder that is no team's."""
+    """Return the files under `folder`, sorted by path, skipping junk folders such as `.git`.
+
+    Raises `ArchiveError` early if the folder has far too many entries to be a team.
+    """
     found: list[Member] = []
     seen = 0
     for here, folders, names in os.walk(folder):
@@ -219,20 +242,23 @@ def _member(path: Path, name: str, limits: Limits) -> Member:
 
 
 def _read(path: Path, limit: int) -> bytes:
-    """The file's content; of one that is too large only a byte more than ``limit``."""
+    """Return a file's contents, reading at most `limit + 1` bytes so that oversize can
+    be detected.
+    """
     with path.open("rb") as file:
         return file.read(limit + 1)
 
 
 def our_team(name: str) -> TeamArchive:
-    """One of ours, whatever lies under that name in the current folder."""
+    """Return the built-in team called `name`, ignoring any local file or folder with that name."""
     return find_team(str(team_path(name)))
 
 
 def find_team(text: str, main: str = "") -> TeamArchive:
-    """The team that a user means: a folder, a zip, a ``.py`` file or the name of one of ours.
+    """Return the team that `text` refers to: a folder, a zip, a `.py` file or a built-in team's
+    name.
 
-    ``main`` is the file of it that is to play, if that has to be said.
+    `main` selects the main file if the choice is ambiguous.
     """
     path = Path(text)
     if text in team_names() and not path.exists():

@@ -1,4 +1,4 @@
-"""A team as a handful of files, and the canonical zip in which it is kept and travels."""
+"""`TeamArchive`, a team's files in memory, and the canonical zip used to store and transfer it."""
 
 from __future__ import annotations
 
@@ -22,9 +22,10 @@ _LIMITS = Limits(upload_bytes=50_000_000, unpacked_bytes=50_000_000, files=5000,
 
 @dataclass(frozen=True)
 class TeamArchive:
-    """The files of a team (path with forward slashes → content) and the one that makes it.
+    """A team's files and the path of its main file, which defines `createTeam`.
 
-    ``remarks`` are sentences for its author about how it was read.
+    `files` maps each path, with forward slashes, to its contents. `remarks` are messages for the
+    student about how the upload was read.
     """
 
     files: Mapping[str, bytes]
@@ -32,9 +33,10 @@ class TeamArchive:
     remarks: tuple[str, ...] = field(default=(), compare=False)
 
     def to_zip(self) -> bytes:
-        """The canonical zip: sorted, fixed times, stored; the same bytes on every machine.
+        """Return the canonical zip, whose bytes are identical on every machine.
 
-        Its comment names the main file, unless `main_file` finds it without.
+        Entries are sorted, uncompressed and have a fixed timestamp. The zip comment names the main
+        file, unless `main_file` would pick that file anyway.
         """
         buffer = io.BytesIO()
         with zipfile.ZipFile(buffer, "w", zipfile.ZIP_STORED) as archive:
@@ -43,18 +45,18 @@ class TeamArchive:
                 info.create_system = 3
                 info.external_attr = 0o100644 << 16
                 archive.writestr(info, self.files[name])
-            if self.main != _found(self.files):
+            if self.main != _default_main(self.files):
                 archive.comment = self.main.encode()
         return buffer.getvalue()
 
     @cached_property
     def sha256(self) -> str:
-        """The hexadecimal SHA-256 of ``to_zip()``: the team's identity."""
+        """The SHA-256 hex digest of the canonical zip, which identifies the submission."""
         return hashlib.sha256(self.to_zip()).hexdigest()
 
     @cached_property
     def notes(self) -> tuple[str, ...]:
-        """Sentences about what is accepted, but not as it came or hardly going to work."""
+        """Messages for the student about files that were changed, skipped or look like Python 2."""
         old = (
             f"{name}, line {line}, looks like Python 2 code. Convert the file to Python 3, for "
             "example with the 2to3 tool."
@@ -63,14 +65,16 @@ class TeamArchive:
         return (*self.remarks, *old)
 
     def extract(self, folder: Path) -> None:
-        """Write all files below ``folder``, which must be empty and ours alone."""
+        """Write all files under `folder`, which must be empty and not shared with any other
+        process.
+        """
         for name, data in self.files.items():
             target = folder / name
             target.parent.mkdir(parents=True, exist_ok=True)
             target.write_bytes(data)
 
 
-def _found(files: Mapping[str, bytes]) -> str:
+def _default_main(files: Mapping[str, bytes]) -> str:
     try:
         return main_file(files)
     except ArchiveError:
@@ -78,14 +82,14 @@ def _found(files: Mapping[str, bytes]) -> str:
 
 
 def read_archive(path: Path) -> TeamArchive:
-    """The team in a canonical zip that ``to_zip`` wrote; ArchiveError if it is anything else."""
+    """Read a team from a canonical zip file. Raises `ArchiveError` if `to_zip` did not write it."""
     return parse_archive(path.read_bytes())
 
 
 def parse_archive(data: bytes) -> TeamArchive:
-    """As `read_archive`, of the zip's bytes."""
+    """Read a team from the bytes of a canonical zip. Raises `ArchiveError` for any other data."""
     found = members(data, _LIMITS)
-    if sum(member.size for member in found) > len(data):  # then it is not only stored
+    if sum(member.size for member in found) > len(data):  # The entries are compressed.
         raise _not_canonical()
     for member in found:
         check_name(member.path, _LIMITS.depth)

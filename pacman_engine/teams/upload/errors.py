@@ -1,4 +1,4 @@
-"""Why an upload is refused."""
+"""The error for rejected uploads, and helpers for quoting untrusted file names in its messages."""
 
 from __future__ import annotations
 
@@ -6,11 +6,11 @@ from collections.abc import Sequence
 
 
 class ArchiveError(ValueError):
-    """An upload that cannot be taken.
+    """An upload that cannot be accepted.
 
-    ``sentence`` tells the author what to change, in one or two plain sentences;
-    ``code`` is a short stable name of the reason, for tests and statistics. ``choices`` are the
-    files that could play, if the author only has to say which.
+    `sentence` is a short message that explains to the student what to change. `code` is a stable
+    identifier for the reason, used in tests and statistics. `choices` lists the possible main files
+    if the student only needs to pick one.
     """
 
     def __init__(self, code: str, sentence: str, choices: tuple[str, ...] = ()) -> None:
@@ -21,14 +21,16 @@ class ArchiveError(ValueError):
 
 
 def shown(name: str, limit: int = 80) -> str:
-    """Quote an untrusted name for a message. A long one loses its middle, not its file name."""
+    """Quote an untrusted path for a message, shortening it in the middle so the file
+    name survives.
+    """
     plain = repr(name)
     head = limit // 3
     return plain if len(plain) <= limit else f"{plain[:head]}…{plain[head - limit :]}"
 
 
 def shown_apart(names: Sequence[str], limit: int = 80) -> list[str]:
-    """Quote several names as `shown` does, but keep the parts that distinguish them."""
+    """Quote several names like `quote_name`, but keep the parts that distinguish them."""
     short = [shown(name, limit) for name in names]
     result = []
     for name, text in zip(names, short, strict=True):
@@ -45,7 +47,7 @@ def _first_difference(first: str, second: str) -> int:
 
 
 def _around(text: str, positions: list[int], reach: int) -> str:
-    """Keep the start and the end of a text and the characters around the given positions."""
+    """Shorten `text` to its start, its end and `reach` characters around each of `positions`."""
     result, end = "", 0
     for position in sorted({0, *positions, len(text)}):
         start = max(end, position - reach)

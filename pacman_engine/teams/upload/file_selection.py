@@ -1,4 +1,7 @@
-"""What of an upload is the agent, whoever packed it: names are judged when all else is gone."""
+"""Selection of the files in an upload that belong to the agent, regardless of how it was packed.
+
+File names are validated only after everything irrelevant has been removed.
+"""
 
 from __future__ import annotations
 
@@ -17,79 +20,89 @@ from pacman_engine.teams.upload.unzip import Limits, Member, megabytes, too_larg
 _ROOT = re.compile(r"(?:[A-Za-z]:)?/+")
 _MODULE = re.compile(r"(.+)\.pyw?", re.IGNORECASE | re.DOTALL)
 _MODULE_AS_TEXT = re.compile(r"(?<=.)\.py\.txt$", re.IGNORECASE)
-_IDLE = frozenset({"compiled", "link", "special", "encrypted", "method"})
-"""Why a file cannot be kept; that matters only to code that asks for it."""
-_HEAD = 64  # bytes by which programs are known
-_LISTED = 5
+_SKIPPABLE_ERRORS = frozenset({"compiled", "link", "special", "encrypted", "method"})
+"""Error codes for files that can be skipped.
+
+They reject the upload only if the code needs the file.
+"""
+_SIGNATURE_BYTES = 64  # Leading bytes used to detect compiled programs.
+_MAX_LISTED = 5
 
 
 def cleaned(members: Sequence[Member]) -> list[Member]:
-    """The members by plain paths, without what systems and tools leave behind."""
-    members = _plainly_named(members)
+    """Return the archive members with normalised paths, without junk left by systems and tools."""
+    members = _normalise_paths(members)
     left = without_junk(member.path for member in members)
     return [member for member in members if member.path in left]
 
 
 def contents(members: Sequence[Member], limits: Limits) -> tuple[dict[str, bytes], list[str]]:
-    """The files of the agent by path, and notes on what was left out, of ``cleaned`` members.
+    """Return `(the agent's files by path, notes on skipped files)` for members from `cleaned`.
 
-    ArchiveError if they are too many or too large, or if anything dangerous is among them.
+    Raises `ArchiveError` if the files are too many or too large, or if any of them is unsafe.
     """
     code, others = _split(members, lambda m: m.path.endswith(".py") and not is_hidden(m.path))
-    _check_room(code, limits)
+    _check_limits(code, limits)
     read = [(member.path, _read(member)) for member in code]
-    asked = Asked([data for _, data in read])
-    others = [m for m in others if not is_hidden(m.path) or asked.for_it(m.path)]
-    aside, others = _split(others, lambda m: is_aside(m.path) and not asked.for_kind(m.path))
-    programs, others = _split(others, lambda m: is_program(m.path, b"") and not _needs(asked, m))
-    around = _around(members, [*code, *others, *programs], asked)
+    references = Asked([data for _, data in read])
+    others = [m for m in others if not is_hidden(m.path) or references.for_it(m.path)]
+    aside, others = _split(others, lambda m: is_aside(m.path) and not references.for_kind(m.path))
+    programs, others = _split(
+        others, lambda m: is_program(m.path, b"") and not _is_needed(references, m)
+    )
+    prefix_length = _prefix_length(members, [*code, *others, *programs], references)
     odd, others = _split(
-        others, lambda m: is_odd(m.path[around:], limits.depth) and not asked.for_it(m.path)
+        others,
+        lambda m: is_odd(m.path[prefix_length:], limits.depth) and not references.for_it(m.path),
     )
     kept = [*code, *others]
-    names = [member.path[around:] for member in kept]
+    names = [member.path[prefix_length:] for member in kept]
     for name in names:
         check_name(name, limits.depth)
     check_clashes(names)
-    _check_room(kept, limits)
+    _check_limits(kept, limits)
     for member in others:
         try:
             read.append((member.path, _read(member)))
         except ArchiveError as error:
-            if error.code not in _IDLE or _needs(asked, member):
+            if error.code not in _SKIPPABLE_ERRORS or _is_needed(references, member):
                 raise
             programs.append(member)
-    return {path[around:]: data for path, data in read}, _notes([*aside, *programs], odd)
+    return {path[prefix_length:]: data for path, data in read}, _notes([*aside, *programs], odd)
 
 
 class Asked:
-    """Which other files the sources of an agent ask for, as far as their text shows."""
+    """A text search of an agent's source code for references to other files in the upload."""
 
-    _MOST = 200  # questions about names, as each takes a while in a long text
+    _MOST = 200  # Limits distinct searches, which are slow in a long text.
 
     def __init__(self, sources: Iterable[bytes]) -> None:
         self._text = b"\n".join(sources).replace(b"\0", b"").lower()
         self._known: dict[bytes, bool] = {}
 
     def for_it(self, path: str) -> bool:
-        """Whether they have the name of the file, or of the hidden folder in which it is."""
+        """Return True if the code mentions the file's name, or the hidden folder that contains the
+        file.
+        """
         parts = path.split("/")
         return self._has(next((part for part in parts if part[:1] == "."), parts[-1]))
 
     def for_kind(self, path: str) -> bool:
-        """Whether a string in them ends as the file's name does."""
+        """Return True if a string in the code ends with the file's extension."""
         suffix = path[path.rfind(".") :]
         return self._has(f'{suffix}"') or self._has(f"{suffix}'")
 
     def for_folder(self, name: str) -> bool:
-        """Whether they import from a folder, or open files by its name."""
+        """Return True if the code appears to import from the folder `name` or to use it
+        in a path.
+        """
         return any(
             self._has(text)
             for text in (f"{name}.", f"{name}/", f"{name} import", f'{name}"', f"{name}'")
         )
 
     def for_module(self, name: str) -> bool:
-        """Whether they import a module, wherever it lies."""
+        """Return True if the code appears to import a module called `name`."""
         return any(self._has(f"{word} {name}") for word in ("import", "from"))
 
     def _has(self, text: str) -> bool:
@@ -102,20 +115,22 @@ class Asked:
 def _split(
     members: Iterable[Member], chosen: Callable[[Member], bool]
 ) -> tuple[list[Member], list[Member]]:
-    """Those members that are chosen, and the others."""
+    """Partition `members` into `(those for which chosen() is true, the rest)`."""
     sides: tuple[list[Member], list[Member]] = ([], [])
     for member in members:
         sides[not chosen(member)].append(member)
     return sides
 
 
-def _plainly_named(members: Sequence[Member]) -> list[Member]:
-    """The members with forward slashes, from the top of the archive, sources ending in .py."""
+def _normalise_paths(members: Sequence[Member]) -> list[Member]:
+    """Return the members with relative, forward-slash paths and `.py` as the source
+    file extension.
+    """
     paths = [unicodedata.normalize("NFC", m.path.replace("\\", "/")) for m in members]
     roots = [_ROOT.match(path) for path in paths]
     if all(roots):
         paths = [path[root.end() :] for path, root in zip(paths, roots, strict=True) if root]
-    paths = [_plain(path) for path in paths]
+    paths = [_normalise_path(path) for path in paths]
     taken = set(paths)
     for place, path in enumerate(paths):
         module = _MODULE.fullmatch(path)
@@ -126,20 +141,24 @@ def _plainly_named(members: Sequence[Member]) -> list[Member]:
     return [replace(member, path=path) for member, path in zip(members, paths, strict=True)]
 
 
-def _plain(path: str) -> str:
+def _normalise_path(path: str) -> str:
     parts = [part for part in path.split("/") if part not in ("", ".")]
     if ".." in parts:
         raise leads_out(path)
     return ("/" if path.startswith("/") else "") + "/".join(parts)
 
 
-def _around(members: Sequence[Member], kept: Sequence[Member], asked: Asked) -> int:
-    """The length of the folders that are taken off: all around the agent that nobody asks for.
+def _prefix_length(members: Sequence[Member], kept: Sequence[Member], references: Asked) -> int:
+    """Return the length of the path prefix to strip: the enclosing folders that the code never
+    names.
 
-    The one around the whole upload goes in any case; sources find it by its name all the same.
+    The folder that encloses the whole upload is always stripped. Imports that use its name still
+    work (see `loader.root_package`).
     """
     whole = _common_folders(members)[:1]
-    inner = takewhile(lambda name: not asked.for_folder(name), _common_folders(kept)[len(whole) :])
+    inner = takewhile(
+        lambda name: not references.for_folder(name), _common_folders(kept)[len(whole) :]
+    )
     return sum(len(name) + 1 for name in (*whole, *inner))
 
 
@@ -148,13 +167,17 @@ def _common_folders(members: Sequence[Member]) -> list[str]:
     return [names[0] for names in takewhile(lambda names: len(set(names)) == 1, levels)]
 
 
-def _needs(asked: Asked, member: Member) -> bool:
-    """Whether a source has the name of a file, or imports it if it is a program."""
+def _is_needed(references: Asked, member: Member) -> bool:
+    """Return True if the code mentions the file's name, or imports it in the case of a compiled
+    module.
+    """
     stem = member.path.rpartition("/")[2].partition(".")[0]
-    return asked.for_it(member.path) or (is_program(member.path, b"") and asked.for_module(stem))
+    return references.for_it(member.path) or (
+        is_program(member.path, b"") and references.for_module(stem)
+    )
 
 
-def _check_room(members: Sequence[Member], limits: Limits) -> None:
+def _check_limits(members: Sequence[Member], limits: Limits) -> None:
     if len(members) > limits.files:
         folders = Counter(member.path.rpartition("/")[0] for member in members)
         ((folder, count),) = folders.most_common(1)
@@ -171,7 +194,7 @@ def _read(member: Member) -> bytes:
     if member.fault:
         raise member.fault
     data = member.read()
-    if is_program(member.path, data[:_HEAD]):
+    if is_program(member.path, data[:_SIGNATURE_BYTES]):
         raise ArchiveError(
             "compiled",
             f"{shown(member.path)} is a compiled program. A submission can contain only Python "
@@ -195,6 +218,6 @@ def _notes(aside: list[Member], odd: list[Member]) -> list[str]:
 
 
 def _listed(members: list[Member]) -> str:
-    names = [name[1:-1] for name in shown_apart([member.path for member in members[:_LISTED]])]
-    more = len(members) - _LISTED
+    names = [name[1:-1] for name in shown_apart([member.path for member in members[:_MAX_LISTED]])]
+    more = len(members) - _MAX_LISTED
     return ", ".join(names) + (f" and {more} more" if more > 0 else "")

@@ -1,7 +1,8 @@
-"""The files that a submission's main file imports, directly or indirectly.
+"""Discovery of the files that a submission's main file imports, directly or indirectly.
 
-Imports are found with patterns, not with Python's parser: this runs in the web server, and also on
-files that do not compile. `needs` does the exact analysis inside the sandbox.
+Imports are found with regular expressions instead of Python's parser, because this code runs in the
+web server and must also handle files that do not compile. `loader.required_imports` does the exact
+analysis inside the sandbox.
 """
 
 from __future__ import annotations
@@ -22,9 +23,9 @@ _IMPORT = re.compile(
 )
 _LOADS_BY_NAME = re.compile(r"\b(?:importlib|__import__|runpy|exec)\b")
 _QUOTED_MODULE = re.compile(r"""(?<=["'])[\w./]{1,200}+(?=["'])""")
-_MOST_MODULES = 1000  # per file
-_MOST_NAMESAKES = 20
-# Files of the contest that the engine does not provide. A student may use these names too.
+_MAX_MODULES = 1000  # per file
+_MAX_SAME_NAME = 20
+# Berkeley contest files that the engine does not provide. A student may use these names too.
 _OTHER_CONTEST_FILES = frozenset(
     {"pacman", "ghostAgents", "pacmanAgents", "generateTournamentLayouts"}
     | {"ghost_agents", "pacman_agents", "generate_tournament_layouts"}
@@ -36,7 +37,9 @@ OTHER_FRAMEWORKS = frozenset({"pacai", "pelita"})
 
 
 def imported_files(files: Mapping[str, bytes], main: str) -> list[str]:
-    """Return `main` and the files that it leads to. Imports of framework files are not followed."""
+    """Return `main` and all files that it imports transitively, without following
+    framework files.
+    """
     modules = _Modules(files, main)
     found, waiting = {main: None}, deque([main])
     while waiting:
@@ -51,7 +54,7 @@ def imported_files(files: Mapping[str, bytes], main: str) -> list[str]:
 
 
 def is_framework_file(path: str, files: Mapping[str, bytes]) -> bool:
-    """Return True for a copy of a file of the contest or of another Pacman framework."""
+    """Return True if the file is a copy from the Berkeley contest or another Pacman framework."""
     *folders, name = path.removesuffix(".py").split("/")
     if name in FLAT_NAMES or not OTHER_FRAMEWORKS.isdisjoint(folders):
         return True
@@ -74,7 +77,7 @@ def _requested_modules(text: str) -> Iterator[str]:
     names = list(imported_modules(text))
     if _LOADS_BY_NAME.search(text):
         names += [name.removesuffix(".py") for name in _QUOTED_MODULE.findall(text)]
-    for name in list(dict.fromkeys(names))[:_MOST_MODULES]:
+    for name in list(dict.fromkeys(names))[:_MAX_MODULES]:
         parts = re.findall(r"[^./]+", name[:200])
         yield from ("/".join(parts[:end]) for end in range(1, len(parts) + 1))
 
@@ -94,7 +97,9 @@ class _Modules:
             self._by_name.setdefault(posixpath.basename(module), []).append(module)
 
     def find(self, module: str, importer: str) -> list[str]:
-        """Return the nearest file of a module, or else all that a changed `sys.path` could find."""
+        """Return a module's file nearest to `importer`, or else all that a changed `sys.path` could
+        find.
+        """
         for folder in (posixpath.dirname(importer), self._home, ""):
             if path := self._files.get(posixpath.join(folder, module)):
                 return [path]
@@ -102,6 +107,6 @@ class _Modules:
             return []
         return [
             self._files[other]
-            for other in self._by_name.get(posixpath.basename(module), [])[:_MOST_NAMESAKES]
+            for other in self._by_name.get(posixpath.basename(module), [])[:_MAX_SAME_NAME]
             if other.endswith(f"/{module}") or module.endswith(f"/{other}")
         ]

@@ -1,4 +1,4 @@
-"""What lies around an agent and is no part of it."""
+"""Detection of files in an upload that are not part of the agent, such as caches and documents."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ _JUNK_FILE = re.compile(
     r"|\.git.*|\.coverage.*|\.python-version",
     re.IGNORECASE,
 )
-_MARK = "pyvenv.cfg"  # in the folder of each virtual environment
-_OF_ENVIRONMENT = re.compile(
+_VENV_MARKER = "pyvenv.cfg"  # Marks the root of a virtual environment.
+_VENV_CONTENTS = re.compile(
     r"(pyvenv\.cfg|bin|scripts|include|share|etc|man|lib64"
     r"|lib/(python[\d.]*|pypy[\d.]*|site-packages))(/.*)?",
     re.IGNORECASE,
@@ -39,57 +39,68 @@ ASIDE_SUFFIXES = frozenset(
         *(".log", ".replay"),
     }
 )
-"""Reports, pictures, films, logs, archives: for people, unless the agent's code asks for them."""
+"""Extensions of documents, media, logs and archives.
+
+Such files are skipped unless the code uses them.
+"""
 _PACKED_FOLDER = re.compile(r".*\.tar\.\w+", re.IGNORECASE)
 _COMPILED_SUFFIXES = (".so", ".pyd", ".dll", ".dylib", ".exe")
 
 
 def without_junk(paths: Iterable[str]) -> set[str]:
-    """The paths but for left-overs of systems, editors and tools, and installed packages."""
-    rest = {path for path in paths if not _is_left_over(path)}
-    homes = {path[: -len(_MARK)] for path in rest if f"/{path}".endswith(f"/{_MARK}")}
+    """Return the paths without files left by systems, editors and tools, or installed packages."""
+    rest = {path for path in paths if not _is_tool_artefact(path)}
+    venvs = {path[: -len(_VENV_MARKER)] for path in rest if f"/{path}".endswith(f"/{_VENV_MARKER}")}
     rest = {
-        path for path in rest if not any(_is_installed(path, home) for home in _of(path, homes))
+        path
+        for path in rest
+        if not any(_is_installed(path, venv) for venv in _enclosing_venvs(path, venvs))
     }
-    # An environment may lie around the agent. One that does not goes with all that is in it.
-    around = {home for path in rest if path.endswith(".py") for home in _of(path, homes)}
-    return {path for path in rest if around.issuperset(_of(path, homes))}
+    # A virtual environment's folder may also contain the agent. Otherwise drop the whole folder.
+    around = {
+        venv for path in rest if path.endswith(".py") for venv in _enclosing_venvs(path, venvs)
+    }
+    return {path for path in rest if around.issuperset(_enclosing_venvs(path, venvs))}
 
 
 def is_junk_folder(name: str, neighbours: Collection[str]) -> bool:
-    """Whether nothing in a folder is the agent's, going by its name and by the files beside it."""
+    """Return True if a folder can be skipped entirely, judging by its name and the files next to
+    it.
+    """
     path = f"{name}/_"
-    return _is_left_over(path) or (_MARK in neighbours and _is_installed(path, ""))
+    return _is_tool_artefact(path) or (_VENV_MARKER in neighbours and _is_installed(path, ""))
 
 
-def _is_left_over(path: str) -> bool:
+def _is_tool_artefact(path: str) -> bool:
     *folders, name = path.split("/")
     return _JUNK_FILE.fullmatch(name) is not None or any(
         part in JUNK_FOLDERS or _JUNK_FOLDER.fullmatch(part) for part in folders
     )
 
 
-def _is_installed(path: str, home: str) -> bool:
-    return _OF_ENVIRONMENT.fullmatch(path, len(home)) is not None
+def _is_installed(path: str, venv: str) -> bool:
+    return _VENV_CONTENTS.fullmatch(path, len(venv)) is not None
 
 
-def _of(path: str, homes: set[str]) -> list[str]:
-    """Those virtual environments in which a file lies."""
-    ends = (place for place, letter in enumerate(path, 1) if letter == "/") if homes else ()
-    return [path[:end] for end in (0, *ends) if path[:end] in homes]
+def _enclosing_venvs(path: str, venvs: set[str]) -> list[str]:
+    """Return the virtual environment folders in `venvs` that contain `path`."""
+    ends = (index for index, letter in enumerate(path, 1) if letter == "/") if venvs else ()
+    return [path[:end] for end in (0, *ends) if path[:end] in venvs]
 
 
 def is_hidden(path: str) -> bool:
-    """Whether the file, or a folder in which it lies, has a name that begins with a dot."""
+    """Return True if the name of the file or of any parent folder starts with a dot."""
     return "/." in f"/{path}"
 
 
 def is_aside(path: str) -> bool:
-    """Whether the file looks like one for people, not for an agent."""
+    """Return True if the extension suggests a document, media file, log or archive, not
+    agent data.
+    """
     return path[path.rfind(".") :].lower() in ASIDE_SUFFIXES or bool(_PACKED_FOLDER.fullmatch(path))
 
 
 def is_program(path: str, head: bytes) -> bool:
-    """Whether the file is compiled for some machine, by its name or its first bytes."""
+    """Return True if the file's extension or first bytes show that it is compiled machine code."""
     compiled = head.startswith(b"\x7fELF") or (head.startswith(b"MZ") and 0 in head)
     return compiled or path.lower().endswith(_COMPILED_SUFFIXES)

@@ -1,10 +1,8 @@
-"""Which file of an upload is to play: the one that is meant, or a question to its author.
+"""Selection of an upload's main file, which is the file that defines `createTeam`.
 
-Which file of a team makes it.
-
-Nothing is parsed here, let alone run: Python's parser can be made to run out of stack by a
-hostile file, and this code runs in the web server. Lines that look right are enough; the truth
-comes out when the team is loaded in its sandbox.
+The code is never parsed or run, because this module runs in the web server and a malicious file can
+overflow the stack of Python's parser. Matching lines with regular expressions is enough, since a
+wrong guess is detected when the team is loaded in its sandbox.
 """
 
 from __future__ import annotations
@@ -16,7 +14,7 @@ from collections.abc import Mapping
 from pacman_engine.teams.upload.errors import ArchiveError, shown
 
 PREFERRED = ("myTeam.py", "my_team.py")
-# Copies of the framework's own sample team are in half of all repositories.
+# Many uploads include a copy of the Berkeley contest's sample team.
 FRAMEWORK = frozenset({"baselineTeam.py", "baseline_team.py"})
 _MAKES_TEAM = re.compile(
     rb"^(?:def[ \t]+(?:createTeam|create_team)[ \t]*\("
@@ -28,10 +26,10 @@ _STAR_IMPORT = re.compile(rb"^from[ \t]+[\w.]+[ \t]+import[ \t]+\*", re.MULTILIN
 
 
 def main_file(files: Mapping[str, bytes]) -> str:
-    """The file that plays where an archive names none; ArchiveError if there is no such file.
+    """Return the main file of a stored archive that does not name one, or raise `ArchiveError`.
 
-    A ``myTeam.py`` on the top level wins; else the only candidate on the top level; else the
-    only one anywhere. Archives are kept by this rule, so it never changes.
+    A top-level `myTeam.py` is preferred, then the only top-level candidate, then the only candidate
+    anywhere. Stored archives depend on this rule, so it must never change.
     """
     sources = {name: data for name, data in files.items() if name.endswith(".py")}
     for name in PREFERRED:
@@ -46,17 +44,17 @@ def main_file(files: Mapping[str, bytes]) -> str:
 
 
 def without_framework(candidates: list[str]) -> list[str]:
-    """The candidates that are no copies of the framework's own, if there are any."""
+    """Return the candidates without copies of `baselineTeam.py`, unless that would leave none."""
     return [name for name in candidates if name.rpartition("/")[2] not in FRAMEWORK] or candidates
 
 
 def makes_team(source: bytes) -> bool:
-    """Whether a line defines or imports createTeam or create_team."""
+    """Return True if a line of the source defines or imports `createTeam` or `create_team`."""
     return _MAKES_TEAM.search(source.replace(b"\r", b"\n")) is not None
 
 
 def imports_all(source: bytes) -> bool:
-    """Whether a line imports all names of another file."""
+    """Return True if the source contains a `from … import *` line."""
     return _STAR_IMPORT.search(source) is not None
 
 
@@ -69,35 +67,37 @@ _MISPLACED = re.compile(rb"^[^#\n]{1,200}?def[ \t](createTeam|create_team)\(", r
 _WHAT_TO_ADD = (
     "createTeam(firstIndex, secondIndex, isRed) or create_team(first_index, second_index, is_red)"
 )
-_MOST_CHOICES = 50
-_LISTED = 5
+_MAX_CHOICES = 50
+_MAX_LISTED = 5
 
 
 def playing_file(files: Mapping[str, bytes]) -> str:
-    """The file that makes the team; ArchiveError, with the choices, if several may be meant.
+    """Return the main file of a new upload.
 
-    A ``myTeam.py`` wins over files of other names, then a file above others over those below.
+    Raises `ArchiveError`, with `choices`, if it is ambiguous.
+
+    `myTeam.py` is preferred over other names, and then shallower files over deeper ones.
     """
-    sources = {name: _unmarked(data) for name, data in files.items() if name.endswith(".py")}
+    sources = {name: _strip_bom(data) for name, data in files.items() if name.endswith(".py")}
     for name in PREFERRED:
         if name in sources and (_makes_team(sources[name]) or imports_all(sources[name])):
             return name
     own = without_framework([name for name in sorted(sources) if _makes_team(sources[name])])
     if not own:
-        raise _no_team(files)
-    meant = _highest([name for name in own if _is_my_team(name)] or own)
-    if len(meant) == 1:
-        return meant[0]
-    choices = (*meant, *(name for name in own if name not in meant))
+        raise _no_team_error(files)
+    best = _shallowest([name for name in own if _is_my_team(name)] or own)
+    if len(best) == 1:
+        return best[0]
+    choices = (*best, *(name for name in own if name not in best))
     raise ArchiveError(
         "several_factories",
         f"Several files define a team ({_listed(choices)}). Choose one as the main file, or make "
         "sure that only one of them is named myTeam.py.",
-        choices[:_MOST_CHOICES],
+        choices[:_MAX_CHOICES],
     )
 
 
-def _no_team(files: Mapping[str, bytes]) -> ArchiveError:
+def _no_team_error(files: Mapping[str, bytes]) -> ArchiveError:
     for name in sorted(files):
         if name.endswith(".py") and (found := _MISPLACED.search(files[name])):
             line = files[name].count(b"\n", 0, found.start()) + 1
@@ -116,7 +116,7 @@ def _no_team(files: Mapping[str, bytes]) -> ArchiveError:
 
 
 def named_file(files: Mapping[str, bytes], path: str) -> str:
-    """The file that its author says is to play; ArchiveError if it is not there."""
+    """Return the archive path of the main file that the student chose, or raise `ArchiveError`."""
     wanted = "/" + path.replace("\\", "/").removeprefix("./")
     found = [name for name in files if name.endswith(".py") and wanted.endswith(f"/{name}")]
     if found:
@@ -126,16 +126,16 @@ def named_file(files: Mapping[str, bytes], path: str) -> str:
     raise ArchiveError(
         "no_such_main",
         f"The upload has no file named {shown(path)}. {others}.",
-        tuple(own[:_MOST_CHOICES]),
+        tuple(own[:_MAX_CHOICES]),
     )
 
 
-def _unmarked(source: bytes) -> bytes:
+def _strip_bom(source: bytes) -> bytes:
     return source.removeprefix(codecs.BOM_UTF8)
 
 
 def _makes_team(source: bytes) -> bool:
-    # With pasted no-break spaces the file cannot compile, and the check then names the cause.
+    # Accept pasted no-break spaces. The file will not compile, but the upload check explains why.
     source = source.replace(_NO_BREAK_SPACE, b" ").replace(b"&nbsp;", b" ")
     return makes_team(source) or _IN_BRACKETS.search(source) is not None
 
@@ -144,10 +144,10 @@ def _is_my_team(name: str) -> bool:
     return name.rpartition("/")[2].lower().replace("_", "") == "myteam.py"
 
 
-def _highest(names: list[str]) -> list[str]:
+def _shallowest(names: list[str]) -> list[str]:
     depth = min(name.count("/") for name in names)
     return [name for name in names if name.count("/") == depth]
 
 
 def _listed(names: tuple[str, ...] | list[str]) -> str:
-    return ", ".join(names[:_LISTED]) + (" …" if len(names) > _LISTED else "")
+    return ", ".join(names[:_MAX_LISTED]) + (" …" if len(names) > _MAX_LISTED else "")

@@ -1,4 +1,4 @@
-"""Which names a file of a team may have: those that mean the same on every machine."""
+"""Validation that the paths in an upload are safe and mean the same on every operating system."""
 
 from __future__ import annotations
 
@@ -10,12 +10,15 @@ _FORBIDDEN = frozenset('<>:"|?*')
 _DEVICES = frozenset(
     {"con", "prn", "aux", "nul"} | {f"{d}{n}" for d in ("com", "lpt") for n in range(1, 10)}
 )
-MAX_NAME = 200  # characters of a path
-_MAX_PART = 255  # bytes of one name in it, for any file system
+MAX_NAME = 200  # Characters in a whole path.
+_MAX_PART = 255  # Bytes per path component that every file system allows.
 
 
 def check_name(name: str, depth: int) -> None:
-    """ArchiveError unless a path with forward slashes is safe everywhere."""
+    """Raise `ArchiveError` unless a forward-slash path is safe on every operating system.
+
+    The path may have at most `depth` components.
+    """
     if "\\" in name:
         raise ArchiveError(
             "backslash", f"The path {shown(name)} contains a backslash. Rename the file or folder."
@@ -39,7 +42,9 @@ def check_name(name: str, depth: int) -> None:
 
 
 def is_odd(name: str, depth: int) -> bool:
-    """Whether no system, or not every one, can have a file of that name."""
+    """Return True if a path is invalid on some operating system or is nested more than `depth`
+    deep.
+    """
     try:
         check_name(name, depth)
     except ArchiveError as error:
@@ -75,7 +80,7 @@ def _check_part(name: str, part: str) -> None:
 
 
 def leads_out(name: str) -> ArchiveError:
-    """The refusal of a path that would end outside the team's folder."""
+    """Return the error for a path that uses `..` to point outside the team's folder."""
     return ArchiveError(
         "parent",
         f"The path {shown(name)} uses '..' to point outside the archive. Create the archive again "
@@ -84,9 +89,10 @@ def leads_out(name: str) -> ArchiveError:
 
 
 def check_clashes(names: Iterable[str]) -> None:
-    """ArchiveError if two names are equal, or would be on a system that ignores case.
+    """Raise `ArchiveError` if two paths are equal or would collide on a case-insensitive file
+    system.
 
-    Folders count too: ``Lib/a.py`` clashes with ``lib/b.py``, and a file ``a`` with ``a/b``.
+    Folders count too. `Lib/a.py` clashes with `lib/b.py`, and a file `a` clashes with `a/b`.
     """
     files: set[str] = set()
     seen: dict[str, str] = {}

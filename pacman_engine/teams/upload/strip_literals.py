@@ -18,7 +18,7 @@ _LITERAL = re.compile(
 
 
 def source_text(data: bytes) -> str:
-    """Decode a source file, with line endings as Python reads them."""
+    """Decode a source file as UTF-8 and normalise its line endings, as Python does."""
     text = data.decode("utf-8", "replace").removeprefix("\ufeff")
     return text.replace("\r\n", "\n").replace("\r", "\n")
 

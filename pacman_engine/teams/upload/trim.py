@@ -1,7 +1,8 @@
-"""What an agent needs of an upload that cannot be kept whole, as far as the text of sources shows.
+"""Reduction of an upload that cannot be accepted whole to the files that its agent needs.
 
-People bring their whole repository: tests of the course by the hundred, other agents, a folder of
-tools. Nothing of that may cost them the upload, unless the agent itself asks for it.
+Students often upload a whole repository, with hundreds of course tests, other agents or a folder of
+tools. Such files must not get the upload rejected unless the agent uses them. Usage is estimated by
+searching the source text.
 """
 
 from __future__ import annotations
@@ -19,19 +20,23 @@ MENDED = frozenset(
     {"count", "unpacked", "name", "depth", "duplicate", "case", "compiled", "link", "special"}
     | {"encrypted", "method"}
 )
-"""Reasons of refusals that are none if they are about files that the agent does not need."""
+"""Error codes that can be resolved by dropping files that the agent does not need."""
 _WORD = re.compile(r"\w+")
-_QUOTED = re.compile(r"(?<=[\"'/\\])[^\"'/\\\n]+(?=[\"'/\\])")  # parts of paths, among other things
-_ENDING = re.compile(r"(\.\w+)[\"']")
-_MADE_UP = re.compile(r"(?:[\"'}*]|%\w)(\.\w+)[\"']")  # endings of names that are put together
+_QUOTED = re.compile(r"(?<=[\"'/\\])[^\"'/\\\n]+(?=[\"'/\\])")  # Includes path components.
+_EXTENSION = re.compile(r"(\.\w+)[\"']")
+_COMPUTED_EXTENSION = re.compile(
+    r"(?:[\"'}*]|%\w)(\.\w+)[\"']"
+)  # Extensions of computed file names.
 
 
 def playing(
     members: Sequence[Member], limits: Limits, main: str, refusal: ArchiveError
 ) -> tuple[str, dict[str, bytes]]:
-    """The path of the file that plays, ``main`` if that is named, and all sources by theirs.
+    """Return `(main file path, Python sources by path)` for an upload that was rejected as a whole.
 
-    Raises the ``refusal`` of the whole if that stays right, or asks which of several it is.
+    `main` is the main file that the student chose, if any. Re-raises `refusal` if dropping files
+    cannot resolve it. Raises an `ArchiveError` with `choices` if there are several possible main
+    files.
     """
     bombs = (
         m.fault for m in members if m.fault and m.fault.code == "ratio" and not is_aside(m.path)
@@ -44,22 +49,24 @@ def playing(
     except ArchiveError as error:
         raise error if error.choices else refusal from error
     if sum(m.path.lower() == plays.lower() for m in members) > 1:
-        raise refusal  # nobody can say which one is meant
+        raise refusal  # The main file is ambiguous.
     return plays, sources
 
 
 def selections(
     members: Sequence[Member], plays: str, sources: Mapping[str, bytes], limits: Limits
 ) -> Iterator[list[Member]]:
-    """What to try instead of all: what can be kept, the agent's folder, only what it needs.
+    """Yield progressively smaller subsets of the upload's files to try.
 
-    What the agent needs is in each; in the last one no file only for ending like another.
+    The subsets are all valid files, the agent's folder, the files that the agent appears to need,
+    and a stricter version of the last. Each includes the files that the agent needs. The final
+    subset omits files that merely share their extension with a file named in the code.
     """
     home = _folder(plays)
-    code = _led_to(plays, sources)
+    code = _mentioned_sources(plays, sources)
     text = "\n".join(_text(sources[path]) for path in sorted(code))
-    named, endings = set(_QUOTED.findall(text)), set(_ENDING.findall(text))
-    made_up = set(_MADE_UP.findall(text))
+    named, endings = set(_QUOTED.findall(text)), set(_EXTENSION.findall(text))
+    computed_endings = set(_COMPUTED_EXTENSION.findall(text))
     words = set(_WORD.findall(text))
     beside = {_name(m.path) for m in members if m.path.startswith(home)}
 
@@ -68,9 +75,9 @@ def selections(
         if path.endswith(".py"):
             return path in code
         if not path.startswith(home) and _name(path) in beside:
-            return False  # another copy of the agent has its own
+            return False  # Belongs to another copy of the agent.
         if is_program(path, b"") and _name(path).partition(".")[0] in words:
-            return True  # it may be a module
+            return True  # It may be an extension module.
         parts = path.removeprefix(home).split("/")
         return not named.isdisjoint(parts) or path[path.rfind(".") :] in endings
 
@@ -78,14 +85,16 @@ def selections(
     paths = {member.path for member in needed}
     others = [m for m in members if m.path not in paths]
     sound = [m for m in others if not (m.fault or is_odd(m.path, limits.depth))]
-    yield [*needed, *_of_their_own(sound, paths)]
+    yield [*needed, *_without_case_clashes(sound, paths)]
     yield [m for m in members if m.path.startswith(home) or m.path in paths]
     yield needed
-    yield [member for member in needed if needs(member, made_up)]
+    yield [member for member in needed if needs(member, computed_endings)]
 
 
-def _of_their_own(members: Sequence[Member], taken: set[str]) -> Iterator[Member]:
-    """Those whose names, and those of their folders, nothing else has in other capitals."""
+def _without_case_clashes(members: Sequence[Member], taken: set[str]) -> Iterator[Member]:
+    """Yield the members whose paths do not clash, by case alone, with `taken` or an
+    earlier member.
+    """
     spelled: dict[str, str] = {}
     for path in (*sorted(taken), *(member.path for member in members)):
         for end in (match.start() for match in re.finditer("/|$", path)):
@@ -98,7 +107,7 @@ def _of_their_own(members: Sequence[Member], taken: set[str]) -> Iterator[Member
 
 
 def _sources(members: Sequence[Member], limits: Limits) -> dict[str, bytes]:
-    """The Python files that can be read, those further up first, as far as there is room."""
+    """Read the upload's Python files, shallowest first, until the size limit is reached."""
     found: dict[str, bytes] = {}
     left = limits.unpacked_bytes
     code = [m for m in members if m.path.endswith(".py") and m.fault is None]
@@ -110,11 +119,11 @@ def _sources(members: Sequence[Member], limits: Limits) -> dict[str, bytes]:
     return found
 
 
-def _led_to(plays: str, sources: Mapping[str, bytes]) -> set[str]:
-    """The file that plays and those whose names stand in it, or in one that it leads to.
+def _mentioned_sources(plays: str, sources: Mapping[str, bytes]) -> set[str]:
+    """Return the paths of the main file and of the Python files that it mentions, transitively.
 
-    A name means the files beside it, beside the one that plays and at the top, and those in a
-    folder that is named too.
+    A word matches a module of that name next to the mentioning file, next to the main file, at the
+    top level, or in a folder whose name is also mentioned.
     """
     by_name: dict[str, list[str]] = {}
     for path in sources:
@@ -139,7 +148,7 @@ def _text(source: bytes) -> str:
 
 
 def _folder(path: str) -> str:
-    """The folder of a file, with its slash; "" at the top."""
+    """Return a file's folder with a trailing slash, or "" for a top-level file."""
     return path[: path.rfind("/") + 1]
 
 
@@ -148,7 +157,7 @@ def _name(path: str) -> str:
 
 
 def left_out(plays: str, kept: int, found: int, refusal: ArchiveError) -> str:
-    """What the author is told if not all was taken."""
+    """Return the note that explains to the student why only some files were kept."""
     return (
         f"Only {kept} of the {found} files were kept: {plays} and any files that it uses. The "
         f"other files were skipped to avoid this error: {refusal.sentence}"

@@ -1,4 +1,4 @@
-"""Reading a hostile tar file, packed or not, into memory, within limits."""
+"""Reading an untrusted tar file, optionally gzipped, into memory within size limits."""
 
 from __future__ import annotations
 
@@ -17,20 +17,23 @@ _BROKEN = (tarfile.TarError, ValueError, OverflowError, EOFError, OSError)
 
 
 def is_tar(data: bytes) -> bool:
-    """Whether it is a tar file, or one packed by gzip."""
+    """Return True if `data` is a tar file or a gzipped tar file."""
     if data.startswith(_GZIP):
         data = _unpacked(data, 512)
     return data[_MAGIC] == b"ustar"
 
 
 def tar_members(data: bytes, limits: Limits) -> list[Member]:
-    """All files of a tar, in its order; ArchiveError if it is damaged, or a world of its own."""
+    """Return the files of a tar archive, in archive order.
+
+    Raises `ArchiveError` if the archive is damaged, too large or has far too many entries.
+    """
     if data.startswith(_GZIP):
-        # With left-overs and reports in it, it may be larger than what is kept of it.
-        most, packed = 2 * limits.upload_bytes, len(data)
-        data = _unpacked(data, most + 1)
+        # The tar may exceed the limit on kept files, because it also contains junk and documents.
+        max_bytes, packed = 2 * limits.upload_bytes, len(data)
+        data = _unpacked(data, max_bytes + 1)
         bomb = len(data) > max(limits.unpacked_bytes, limits.ratio * packed)
-        if bomb or len(data) > most:
+        if bomb or len(data) > max_bytes:
             raise too_large(len(data), limits)
     try:
         archive = tarfile.TarFile(fileobj=io.BytesIO(data))
@@ -46,10 +49,10 @@ def tar_members(data: bytes, limits: Limits) -> list[Member]:
     ]
 
 
-def _unpacked(data: bytes, most: int) -> bytes:
-    """At most so many bytes of a gzip file."""
+def _unpacked(data: bytes, max_bytes: int) -> bytes:
+    """Decompress at most `max_bytes` bytes of gzip data."""
     try:
-        return zlib.decompressobj(wbits=31).decompress(data, most)
+        return zlib.decompressobj(wbits=31).decompress(data, max_bytes)
     except zlib.error as error:
         raise _damaged() from error
 

@@ -1,4 +1,4 @@
-"""Reading a hostile zip file into memory, within limits."""
+"""Reading an untrusted zip file into memory within size limits."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from functools import partial
 
 from pacman_engine.teams.upload.errors import ArchiveError, shown
 
-RATIO_FLOOR = 200_000  # bytes below which a file may be packed as tightly as it likes
-MOST_LISTED = 100  # times the files that an agent may have, counting what is left out of them
+RATIO_FLOOR = 200_000  # Files up to this many bytes may have any compression ratio.
+MOST_LISTED = 100  # Cap on all entries, even skipped ones, as a multiple of `Limits.files`.
 _ENTRY = b"PK\x01\x02"
 _KNOWN_METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
-# What zipfile lets through when it meets bytes that no packer wrote.
+# Exceptions that `zipfile` can raise for malformed data.
 _BROKEN = (
     *(zipfile.BadZipFile, zlib.error, struct.error, EOFError, OSError),
     *(ValueError, OverflowError, NotImplementedError, RuntimeError, IndexError),
@@ -27,8 +27,11 @@ Names = Callable[[Sequence[zipfile.ZipInfo]], list[str]]
 
 @dataclass(frozen=True)
 class Limits:
-    """How large an upload may be (``upload_bytes``), how much is kept of it (bytes, files, folders
-    deep), and how many times its packed size a file may have."""
+    """Size limits for an upload.
+
+    `upload_bytes` limits the uploaded file. `unpacked_bytes`, `files` and `depth` (path levels)
+    limit the files that are kept. `ratio` is the maximum compression ratio of a single file.
+    """
 
     upload_bytes: int = 50_000_000
     unpacked_bytes: int = 20_000_000
@@ -39,7 +42,9 @@ class Limits:
 
 @dataclass(frozen=True)
 class Member:
-    """A file of an upload before anybody has read it. ``fault`` is why nobody should."""
+    """A file in an upload that has not been read yet. If `fault` is set, the file must
+    not be read.
+    """
 
     path: str
     size: int
@@ -48,18 +53,21 @@ class Member:
 
 
 def megabytes(size: int) -> str:
-    """``size`` in bytes as people read it."""
+    """Format a size in bytes as megabytes, such as "1.5 MB"."""
     return f"{size / 1_000_000:.1f} MB"
 
 
 def as_written(infos: Sequence[zipfile.ZipInfo]) -> list[str]:
-    """The names as the zip has them."""
+    """Return the entries' names as `zipfile` decoded them, without normalisation."""
     return [info.orig_filename for info in infos]
 
 
 def members(data: bytes, limits: Limits, names: Names = as_written) -> list[Member]:
-    """All files of a zip, in its order; ArchiveError if it is none, or a world of its own."""
-    entries = data.count(_ENTRY)  # counted before a reader makes an object of each
+    """Return the files of a zip archive, in archive order.
+
+    Raises `ArchiveError` if the data is not a valid zip or has far too many entries.
+    """
+    entries = data.count(_ENTRY)  # Count before `zipfile` creates an object per entry.
     if entries > MOST_LISTED * limits.files:
         raise too_many(entries, limits)
     try:
@@ -75,7 +83,7 @@ def members(data: bytes, limits: Limits, names: Names = as_written) -> list[Memb
 
 
 def too_many(count: int, limits: Limits, hint: str = "") -> ArchiveError:
-    """The refusal of more files than the limit."""
+    """Return the error for an upload with too many files."""
     return ArchiveError(
         "count",
         f"The upload contains {count} files{hint}, and the limit is {limits.files} files. Remove "
@@ -84,7 +92,7 @@ def too_many(count: int, limits: Limits, hint: str = "") -> ArchiveError:
 
 
 def too_large(total: int, limits: Limits, hint: str = "") -> ArchiveError:
-    """The refusal of files that are larger in sum than the limit."""
+    """Return the error for an upload whose files exceed the total size limit."""
     return ArchiveError(
         "unpacked",
         f"The files add up to {megabytes(total)}{hint}, and the limit is "
@@ -119,7 +127,7 @@ def _fault(info: zipfile.ZipInfo, limits: Limits) -> ArchiveError | None:
 
 
 def link(name: str) -> ArchiveError:
-    """The refusal of a link, wherever it leads."""
+    """Return the error for a link in an upload. Links are rejected whatever their target."""
     return ArchiveError(
         "link",
         f"{shown(name)} is a link to another file. Replace the link with a copy of that file.",
@@ -127,7 +135,7 @@ def link(name: str) -> ArchiveError:
 
 
 def _read(archive: zipfile.ZipFile, info: zipfile.ZipInfo) -> bytes:
-    """The bytes of one member; never more than its header says, whatever its stream holds."""
+    """Return the contents of a zip entry, never more than the size that its header declares."""
     try:
         with archive.open(info) as stream:
             data = stream.read(info.file_size + 1)

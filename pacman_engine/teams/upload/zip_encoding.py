@@ -1,4 +1,4 @@
-"""How the names in a zip are spelled; few programs say it, and each has its own way."""
+"""Detection of the encoding of file names in a zip, which few zip programs declare."""
 
 from __future__ import annotations
 
@@ -13,8 +13,8 @@ from zipfile import ZipInfo
 
 _UTF8 = 0x800
 _UNICODE_PATH = 0x7075
-# What Windows writes where its names are not Unicode, and what the letters of most words are there:
-# those of one script, or the common ones of East Asia.
+# Legacy Windows code pages. East Asian pages have a pattern that matches their common characters.
+# For the others (None), a name is plausible if its letters all belong to one script.
 _CODE_PAGES: dict[str, re.Pattern[bytes] | None] = {
     "cp437": None,
     "cp850": None,
@@ -27,19 +27,21 @@ _CODE_PAGES: dict[str, re.Pattern[bytes] | None] = {
     "cp1252": None,
 }
 _MIXED = re.compile(r"[A-Za-z][^\0-\x7f]|[^\0-\x7f][A-Za-z]")
-_ENOUGH = 100  # names, and letters of each, that are looked at
+_SAMPLE_SIZE = 100  # Maximum names, and bytes per name, sampled to guess the encoding.
 
 
 def spelled(infos: Sequence[ZipInfo]) -> list[str]:
-    """The names as whoever packed the zip saw them, as far as can be known.
+    """Return the entries' file names, decoded as the zip's creator most likely saw them.
 
-    Where nothing tells the encoding, it is the one in which all names look like words.
+    If the encoding is not declared, use the code page in which the most names look like real words.
     """
-    known = [_told(info) for info in infos]
+    known = [_declared_name(info) for info in infos]
     raw = [_bytes(info) for info, name in zip(infos, known, strict=True) if name is None]
     page = max(
-        filter(_is_known, _CODE_PAGES),
-        key=lambda page: sum(_looks_right(name[:_ENOUGH], page) for name in raw[:_ENOUGH]),
+        filter(_has_codec, _CODE_PAGES),
+        key=lambda page: sum(
+            _looks_right(name[:_SAMPLE_SIZE], page) for name in raw[:_SAMPLE_SIZE]
+        ),
     )
     return [
         _bytes(info).decode(page, "replace") if name is None else name
@@ -47,8 +49,10 @@ def spelled(infos: Sequence[ZipInfo]) -> list[str]:
     ]
 
 
-def _is_known(page: str) -> bool:
-    """In a browser this runs inside an image, which has only the Western ones."""
+def _has_codec(page: str) -> bool:
+    """Return True if Python has the codec. In a browser, the runtime image has only
+    Western codecs.
+    """
     try:
         codecs.lookup(page)
     except LookupError:
@@ -56,12 +60,16 @@ def _is_known(page: str) -> bool:
     return True
 
 
-def _told(info: ZipInfo) -> str | None:
-    """The name, if the zip tells it: flagged, in Info-ZIP's extra field, or plainly UTF-8."""
+def _declared_name(info: ZipInfo) -> str | None:
+    """Return the entry's name if its encoding is certain, otherwise None.
+
+    The encoding is certain if the UTF-8 flag is set, Info-ZIP's extra field has the name, or the
+    bytes are valid UTF-8.
+    """
     if info.flag_bits & _UTF8 or info.orig_filename.isascii():
         return info.orig_filename
     raw = _bytes(info)
-    for name in (_beside(info.extra, raw), raw):
+    for name in (_unicode_path(info.extra, raw), raw):
         try:
             return name.decode("utf-8")
         except UnicodeDecodeError:
@@ -73,8 +81,10 @@ def _bytes(info: ZipInfo) -> bytes:
     return info.orig_filename.encode("cp437")
 
 
-def _beside(extra: bytes, raw: bytes) -> bytes:
-    """The name in the Unicode Path Extra Field, if that is about this name."""
+def _unicode_path(extra: bytes, raw: bytes) -> bytes:
+    """Return the name from the Unicode Path Extra Field if its checksum matches `raw`,
+    else `raw`.
+    """
     while len(extra) >= 4:
         kind, size = struct.unpack_from("<HH", extra)
         field, extra = extra[4 : 4 + size], extra[4 + size :]
