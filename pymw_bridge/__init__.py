@@ -1,12 +1,16 @@
-"""Python Master-Worker: one program, run on any set of workers.
+"""PyMW (Python Master-Worker): run function calls on local processes, lab machines or BOINC hosts.
 
-The public names are loaded when they are first used, because worker processes import parts of
-this package and must start quickly.
+Start with `master.Master`, which accepts tasks, and `interfaces.base`, which describes how tasks
+reach workers. The user guide is `docs/pymw.md`.
+
+The public names are imported lazily, because worker processes import parts of this package and must
+start quickly.
 """
 
 from __future__ import annotations
 
-TYPE_CHECKING = False  # type checkers read it as True; importing `typing` would slow every worker
+# Type checkers treat this as True. Importing `typing` would slow down every worker's start.
+TYPE_CHECKING = False
 
 if TYPE_CHECKING:
     from typing import Any
@@ -29,7 +33,7 @@ if TYPE_CHECKING:
     from pymw_bridge.options import add_options, get_interface, parse_options
     from pymw_bridge.task import Task, TaskState, Times
 
-_HOMES = {
+_EXPORTS = {
     "errors": (
         "BadExecutable",
         "CodecError",
@@ -48,7 +52,7 @@ _HOMES = {
     "options": ("add_options", "get_interface", "parse_options"),
     "task": ("Task", "TaskState", "Times"),
 }
-_HOME_OF = {name: home for home, names in _HOMES.items() for name in names}
+_MODULE_OF = {name: module for module, names in _EXPORTS.items() for name in names}
 
 __all__ = [
     "BadExecutable",
@@ -77,11 +81,11 @@ __all__ = [
 def __getattr__(name: str) -> Any:
     from importlib import import_module
 
-    home = _HOME_OF.get(name)
-    if home is None:
+    module = _MODULE_OF.get(name)
+    if module is None:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
-    return getattr(import_module(f"{__name__}.{home}"), name)
+    return getattr(import_module(f"{__name__}.{module}"), name)
 
 
 def __dir__() -> list[str]:
-    return sorted([*globals(), *_HOME_OF])
+    return sorted([*globals(), *_MODULE_OF])

@@ -1,6 +1,7 @@
-"""Files that appear whole or not at all, and are still there after the power fails.
+"""Atomic file writes that survive a power failure.
 
-Whoever is killed in the middle leaves a file beside the place whose name begins with `UNFINISHED`.
+A process that is killed during a write leaves a temporary file in the target's folder. The name of
+that file starts with `TEMP_PREFIX`.
 """
 
 from __future__ import annotations
@@ -14,35 +15,35 @@ from typing import IO
 
 UNFINISHED = "new-"
 PRIVATE = 0o600
-"""For this user alone."""
+"""File mode that gives only the owner access."""
 PUBLIC = 0o644
 
 
 def write_whole(path: Path, data: bytes, mode: int = PRIVATE) -> None:
-    """Write or replace a file; its folder must exist."""
+    """Create or replace a file atomically. The parent folder must exist."""
     with replacing(path, mode) as file:
         file.write(data)
 
 
 @contextmanager
 def replacing(path: Path, mode: int = PRIVATE) -> Iterator[IO[bytes]]:
-    """A new file to write to, which takes the place of `path` unless the block raises."""
-    descriptor, unfinished = tempfile.mkstemp(dir=path.parent, prefix=UNFINISHED)
+    """Yield a temporary file that atomically replaces `path` unless the block raises."""
+    descriptor, temp_path = tempfile.mkstemp(dir=path.parent, prefix=UNFINISHED)
     try:
         with os.fdopen(descriptor, "w+b") as file:
             yield file
             file.flush()
             os.fsync(file.fileno())
-        os.chmod(unfinished, mode)
-        os.replace(unfinished, path)
+        os.chmod(temp_path, mode)
+        os.replace(temp_path, path)
     except BaseException:
-        Path(unfinished).unlink(missing_ok=True)
+        Path(temp_path).unlink(missing_ok=True)
         raise
-    _keep_names(path.parent)
+    _fsync_directory(path.parent)
 
 
-def _keep_names(folder: Path) -> None:
-    if not hasattr(os, "O_DIRECTORY"):  # Windows keeps them by itself
+def _fsync_directory(folder: Path) -> None:
+    if not hasattr(os, "O_DIRECTORY"):  # Windows needs no directory fsync.
         return
     descriptor = os.open(folder, os.O_RDONLY | os.O_DIRECTORY)
     try:

@@ -1,4 +1,4 @@
-"""What a task calls: resolved, checked and pickled when it is submitted."""
+"""The function call behind a task, which is resolved, validated and pickled at submission."""
 
 from __future__ import annotations
 
@@ -34,10 +34,14 @@ _REMEMBERED = 512
 
 @dataclass(frozen=True, slots=True)
 class Call:
-    """A call ready to be sent: `content` says what, `body` is the pickled (args, kwargs).
+    """A function call that is ready to be sent to a worker.
 
-    `files` are (absolute path, name in the task's directory). `label` is for people. `modules` and
-    `dep_funcs` are as submitted. `shipment` is what it takes along of the main program, or None.
+    - `label`: a readable name for the function.
+    - `content`: a `(kind, target)` pair that identifies the code to run.
+    - `body`: the pickled `(args, kwargs)`.
+    - `files`: the data files, as `(absolute path, name in the task's directory)` pairs.
+    - `modules`, `dep_funcs`: the values that were passed to `submit_task`.
+    - `shipment`: the source code from the main program that is sent with the call, or None.
     """
 
     executable: Any
@@ -53,23 +57,25 @@ class Call:
 
     @property
     def code(self) -> Code:
-        """What a child of this process is to call."""
+        """The `(kind, target)` pair that identifies the code for a local worker process."""
         return self.content if self.shipment is None else ("source", self.shipment.bundle())
 
 
 @dataclass(frozen=True, slots=True)
 class _Target:
-    """An executable that was looked into: `code`, and what goes before the arguments."""
+    """A resolved executable. `first` holds arguments to prepend, such as a method's `self`."""
 
     label: str
     code: Code
     first: tuple[Any, ...] = ()
-    function: Any = None  # pickled with the arguments, for code "pickle"; called here, for "source"
+    # Pickled with the arguments for code of kind "pickle". For kind "source", this is the function
+    # to call when the task runs in the master's process.
+    function: Any = None
     goods: Goods | None = None
 
 
 class CallMaker:
-    """Makes the calls of one master; writes shipped source below `directory`."""
+    """Factory for a master's `Call` objects. Shipped source code is written under `directory`."""
 
     def __init__(self, directory: Path) -> None:
         self._shipper = Shipper(directory)
@@ -85,8 +91,8 @@ class CallMaker:
         dep_funcs: Iterable[Any] = (),
         data_files: Iterable[DataFile] = (),
     ) -> Call:
-        """A call of `executable`. Raises TaskException, saying what cannot be sent and why."""
-        names, deps = _names(modules) if modules else (), tuple(dep_funcs)
+        """Build a `Call`. Raise TaskException if the executable, input or files cannot be sent."""
+        names, deps = _checked_module_names(modules) if modules else (), tuple(dep_funcs)
         called = executable
         if isinstance(executable, partial) and executable.func.__module__ == "__main__":
             called, args = executable.func, executable.args + args
@@ -106,25 +112,27 @@ class CallMaker:
         )
 
     def _shipment(self, target: _Target, content: Any, body: bytes) -> Shipment | None:
-        goods = target.goods or Goods("__main__", target.code[1], ())
-        if goods.module.encode() in body and target.code[0] != "script":
-            goods = replace(goods, things=(*things_of(goods.module, content), *goods.things))
-        return Shipment(self._shipper, goods, target.function) if goods.things else None
+        payload = target.goods or Goods("__main__", target.code[1], ())
+        if payload.module.encode() in body and target.code[0] != "script":
+            payload = replace(
+                payload, things=(*things_of(payload.module, content), *payload.things)
+            )
+        return Shipment(self._shipper, payload, target.function) if payload.things else None
 
     def _target(self, executable: Any, modules: tuple[str, ...], deps: tuple[Any, ...]) -> _Target:
         if not isinstance(executable, types.FunctionType):
-            return _look_into(executable, modules, deps)
+            return _resolve(executable, modules, deps)
         key = (executable, modules, deps)
         if key not in self._targets:
             if len(self._targets) >= _REMEMBERED:
                 self._targets.clear()
-            self._targets[key] = _look_into(executable, modules, deps)
+            self._targets[key] = _resolve(executable, modules, deps)
         return self._targets[key]
 
 
-def _look_into(executable: Any, modules: tuple[str, ...], deps: tuple[Any, ...]) -> _Target:
+def _resolve(executable: Any, modules: tuple[str, ...], deps: tuple[Any, ...]) -> _Target:
     if isinstance(executable, str):
-        return _from_text(executable)
+        return _from_string(executable)
     if not callable(executable):
         raise BadExecutable(
             "the executable must be a function, 'module:function' or the path of a script, not"
@@ -138,7 +146,8 @@ def _look_into(executable: Any, modules: tuple[str, ...], deps: tuple[Any, ...])
         return _from_object(executable)
     if isinstance(executable, type):
         return _from_source(executable, executable.__qualname__, modules, (*deps, executable))
-    if isinstance(inspect.unwrap(executable), types.FunctionType):  # what `lru_cache` made of one
+    # A wrapped function, such as one decorated with `lru_cache`.
+    if isinstance(inspect.unwrap(executable), types.FunctionType):
         return _from_function(inspect.unwrap(executable), modules, deps)
     return _from_method(executable.__call__, modules, deps)
 
@@ -163,47 +172,51 @@ def _from_method(
     if not isinstance(function, types.FunctionType) or isinstance(method.__self__, type):
         return _from_object(method)
     label = f"{function.__module__}.{function.__qualname__}"
-    me = (method.__self__,)
+    self_argument = (method.__self__,)
     if not (modules or deps) and _importable(function):
-        return _Target(label, ("ref", f"{function.__module__}:{function.__qualname__}"), me)
+        return _Target(
+            label, ("ref", f"{function.__module__}:{function.__qualname__}"), self_argument
+        )
     owner = type(method.__self__)
     bases = (c for c in reversed(owner.__mro__) if c.__module__ == owner.__module__)
-    things = (*deps, *bases)
-    return replace(_from_source(function, function.__qualname__, modules, things), first=me)
+    objects = (*deps, *bases)
+    return replace(
+        _from_source(function, function.__qualname__, modules, objects), first=self_argument
+    )
 
 
 def _from_source(
     function: Any, name: str, modules: tuple[str, ...], things: tuple[Any, ...]
 ) -> _Target:
-    """A function or class whose text travels, with the things before it."""
-    known = identity(function.__module__, name, modules, things)
-    goods = Goods(function.__module__, name, things, modules)
+    """Resolve a function or class that is sent as source code, along with its dependencies."""
+    digest = identity(function.__module__, name, modules, things)
+    payload = Goods(function.__module__, name, things, modules)
     label = f"{function.__module__}.{function.__qualname__}"
-    return _Target(label, ("source", f"{known}.bundle"), (), function, goods)
+    return _Target(label, ("source", f"{digest}.bundle"), (), function, payload)
 
 
-def _from_text(text: str) -> _Target:
+def _from_string(text: str) -> _Target:
     if _REFERENCE.fullmatch(text):
         return _Target(text.replace(":", "."), ("ref", text))
     path = text if text.endswith(".py") or os.path.exists(text) else f"{text}.py"
     return _Target(Path(path).stem, ("script", os.path.abspath(path)))
 
 
-def _from_object(thing: Callable[..., Any]) -> _Target:
-    """A class, a built-in, a partial or any other object that pickle can carry."""
-    inner = thing
+def _from_object(obj: Callable[..., Any]) -> _Target:
+    """Resolve a picklable callable, such as a class, a built-in function or a partial."""
+    inner = obj
     while isinstance(inner, partial):
         inner = inner.func
     if getattr(inner, "__name__", "") == "<lambda>":
         raise BadExecutable("a lambda cannot be sent to a worker; define a function with def")
     name = getattr(inner, "__qualname__", type(inner).__qualname__)
     return _Target(
-        f"{getattr(inner, '__module__', None) or 'builtins'}.{name}", ("pickle", ""), (), thing
+        f"{getattr(inner, '__module__', None) or 'builtins'}.{name}", ("pickle", ""), (), obj
     )
 
 
 def _importable(function: types.FunctionType) -> bool:
-    """Whether a worker that imports the function's module finds this very function there."""
+    """Return True if a worker can get this exact function by importing its module."""
     if function.__module__ == "__main__":
         return False
     found: Any = sys.modules.get(function.__module__)
@@ -214,7 +227,7 @@ def _importable(function: types.FunctionType) -> bool:
     return found is function
 
 
-def _names(modules: Iterable[str]) -> tuple[str, ...]:
+def _checked_module_names(modules: Iterable[str]) -> tuple[str, ...]:
     names = (modules,) if isinstance(modules, str) else tuple(modules)
     for name in names:
         if not isinstance(name, str) or not re.fullmatch(r"[A-Za-z_][\w.]*", name):
@@ -225,8 +238,9 @@ def _names(modules: Iterable[str]) -> tuple[str, ...]:
 def _pickled(content: tuple[Any, ...], target: _Target) -> bytes:
     try:
         body = _dumps(content)
-        likely = b"random" in body or b"__main__" in body  # the homes of generators
-        if likely and generators_in(content):
+        # A cheap test: classes of random number generators come from modules with these names.
+        may_have_rng = b"random" in body or b"__main__" in body
+        if may_have_rng and generators_in(content):
             return pickled_with_streams(content, _owner(target))
         return body
     except Exception as error:
@@ -245,7 +259,7 @@ def _dumps(content: tuple[Any, ...]) -> bytes:
 
 
 def _owner(target: _Target) -> Any:
-    """The object whose method is called; None for a function."""
+    """Return the object whose method the target calls, or None for a plain function."""
     if target.first or target.code[0] != "pickle":
         return next(iter(target.first), None)
     function = target.function

@@ -1,12 +1,13 @@
-"""Values and task documents as JSON, with a schema and limits.
+"""JSON encoding of values and task documents, with schema checks and size limits.
 
-The rule about trust: a master pickles only to its own local children and unpickles only what they
-answer, for they are the same user's processes running code that this user chose. Everything that
-crosses a border of trust or outlives the process (a volunteer's result, a broker's message, a
-journal) is JSON written and read here, checked and limited before anything is done with it.
+A master uses pickle only with its own local worker processes, which run as the same user and
+execute code that this user chose. All data that crosses a trust boundary or outlives the process (a
+volunteer's result, a broker message, a journal) goes through this module as JSON. That data is
+validated and checked against the limits before use.
 
-`dump_value` and `load_value` keep Python's types (tuples, sets, bytes, ...) by tags and are for
-one's own files. Documents hold plain JSON only, so that any language can read and write them.
+`dump_value` and `load_value` use tags to preserve Python types such as tuples, sets and bytes. They
+are meant for the program's own files. Documents contain only plain JSON, so that programs in any
+language can read and write them.
 """
 
 from __future__ import annotations
@@ -35,25 +36,28 @@ __all__ = [
 
 TASK_FORMAT = "pymw-task/1"
 RESULT_FORMAT = "pymw-result/1"
-_MAX_PLAIN_INT = 10**300  # above, json.loads of other machines may refuse the digits
+# Larger integers are written in hex, because `json.loads` on another machine may reject that many
+# digits.
+_MAX_PLAIN_INT = 10**300
 
 
 @dataclass(frozen=True, slots=True)
 class Limits:
-    """`size` in bytes of a document, `depth` of its nesting."""
+    """The maximum size in bytes and the maximum nesting depth of a JSON document."""
 
     size: int = 64 << 20
     depth: int = MAX_DEPTH
 
 
-# Values with Python's types.
+# Values, tagged to preserve their Python types.
 
 
 def dump_value(value: Any, limits: Limits = Limits()) -> str:
-    """Canonical ASCII JSON of a value: equal values give equal text.
+    """Encode a value as canonical ASCII JSON, so that equal values give equal text.
 
-    Takes None, bool, int, float, complex, str, bytes, Decimal, tuple, list, set, frozenset, dict,
-    nested. CodecError for anything else, subclasses too: they would not come back as what they are.
+    The supported types are None, bool, int, float, complex, str, bytes, Decimal, tuple, list, set,
+    frozenset and dict, which may be nested. Raise CodecError for any other type. Subclasses are
+    rejected too, because decoding would not restore their type.
     """
     text = json.dumps(_tagged(value, limits.depth), separators=(",", ":"), allow_nan=False)
     if len(text) > limits.size:
@@ -64,7 +68,7 @@ def dump_value(value: Any, limits: Limits = Limits()) -> str:
 
 
 def load_value(text: str | bytes, limits: Limits = Limits()) -> Any:
-    """The value that `dump_value` wrote. CodecError for any other text."""
+    """Decode text that `dump_value` produced. Raise CodecError for any other text."""
     return _untagged(_parsed(text, limits), limits.depth)
 
 
@@ -170,14 +174,14 @@ _READERS: dict[str, Callable[[Any, int], Any]] = {
 }
 
 
-# Documents.
+# Task and result documents.
 
 
 @dataclass(frozen=True, slots=True)
 class TaskDocument:
-    """A task for a worker that shares nothing with the master but this text.
+    """A task in JSON form, for a worker that shares no files or memory with the master.
 
-    `function` is "module:name"; `files` are the names of its data files.
+    `function` has the form "module:name". `files` lists the names of the task's data files.
     """
 
     function: str
@@ -186,7 +190,7 @@ class TaskDocument:
     files: list[str] = field(default_factory=list)
 
     def dump(self) -> str:
-        """The document. TypeError if the arguments are not plain JSON."""
+        """Return the document as JSON. Raise TypeError if the arguments are not plain JSON."""
         check_plain(self.args)
         check_plain(self.kwargs)
         content = {"format": TASK_FORMAT, "function": self.function, "args": self.args}
@@ -194,7 +198,7 @@ class TaskDocument:
 
     @classmethod
     def load(cls, text: str | bytes, limits: Limits = Limits()) -> TaskDocument:
-        """Read and check a document. CodecError says what is wrong with it."""
+        """Parse and validate a task document. Raise CodecError if it is invalid."""
         schema = {"function": str, "args": list, "kwargs": dict, "files": list}
         fields = read_document(text, TASK_FORMAT, schema, limits)
         if not all(isinstance(name, str) for name in fields["files"]):
@@ -204,10 +208,11 @@ class TaskDocument:
 
 @dataclass(frozen=True, slots=True)
 class ResultDocument:
-    """What came of a task: `ok` with a `value`, or not, with `error` = {type, message, traceback}.
+    """A task's outcome in JSON form.
 
-    `seconds` is the time the worker spent. Nothing in it is evidence: whoever wrote the document
-    chose all of it.
+    If `ok` is true, `value` is the result. Otherwise `error` is a dict with the keys "type",
+    "message" and "traceback". `seconds` is the time that the worker spent on the task. No field can
+    be trusted, because the worker that wrote the document controls all of them.
     """
 
     ok: bool
@@ -218,7 +223,7 @@ class ResultDocument:
     seconds: float = 0.0
 
     def dump(self) -> str:
-        """The document. TypeError if the value is not plain JSON."""
+        """Return the document as JSON. Raise TypeError if the value is not plain JSON."""
         check_plain(self.value)
         content = {"format": RESULT_FORMAT, "ok": self.ok, "value": self.value, "error": self.error}
         more = {"stdout": self.stdout, "stderr": self.stderr, "seconds": self.seconds}
@@ -226,7 +231,7 @@ class ResultDocument:
 
     @classmethod
     def load(cls, text: str | bytes, limits: Limits = Limits()) -> ResultDocument:
-        """Read and check a document. CodecError says what is wrong with it."""
+        """Parse and validate a result document. Raise CodecError if it is invalid."""
         schema = {
             "ok": bool,
             "value": object,
@@ -245,16 +250,17 @@ class ResultDocument:
 
 
 def canonical(content: dict[str, Any]) -> str:
-    """The one text of a document: sorted keys, no spaces, ASCII."""
+    """Return canonical JSON for a document: ASCII, with sorted keys and no spaces."""
     return json.dumps(content, sort_keys=True, separators=(",", ":"), allow_nan=False)
 
 
 def read_document(
     text: str | bytes, name: str, schema: dict[str, Any], limits: Limits
 ) -> dict[str, Any]:
-    """The fields of a document of format `name`, exactly those of `schema` (types by name).
+    """Parse a document in the format called `name`, and return its fields.
 
-    CodecError says what is wrong with it.
+    `schema` maps field names to their allowed types, and the document must have exactly those
+    fields. Raise CodecError if the document is invalid.
     """
     content = _parsed(text, limits)
     if not isinstance(content, dict) or content.pop("format", None) != name:
@@ -275,10 +281,10 @@ def _parsed(text: str | bytes, limits: Limits) -> Any:
     if len(text) > limits.size:
         raise CodecError(f"the document is {len(text)} bytes; the limit is {limits.size} bytes")
     try:
-        return json.loads(text, parse_constant=_no_constant)
+        return json.loads(text, parse_constant=_reject_constant)
     except (ValueError, RecursionError) as error:
         raise CodecError(f"this is not JSON: {error}") from error
 
 
-def _no_constant(name: str) -> None:
+def _reject_constant(name: str) -> None:
     raise CodecError(f"{name} is not JSON")

@@ -1,15 +1,15 @@
-"""Everything this package raises on purpose.
+"""The exceptions that this package raises.
 
 PymwError
-├── InterfaceException      an interface is missing, badly configured or cannot start its workers
-├── JournalError            a journal file is in use, foreign or damaged
-├── CodecError              a value or document breaks the schema or a limit (also a ValueError)
-└── TaskException           a task was submitted or asked for wrongly
-    ├── BadExecutable       what was submitted cannot run on a worker (also a TypeError)
-    └── TaskError           the task itself failed; carries the evidence
-        ├── TaskTimeout     it ran longer than its timeout (also a TimeoutError)
-        ├── WorkerDied      its worker ended while running it
-        └── WorkunitFailed  no host brought a result that counts (BOINC)
+├── InterfaceException      an interface is unknown, misconfigured or cannot start its workers
+├── JournalError            a journal file is in use, damaged or in the wrong format
+├── CodecError              a value or document violates a schema or limit (also a ValueError)
+└── TaskException           a task submission or result request is invalid
+    ├── BadExecutable       the executable cannot be sent to a worker (also a TypeError)
+    └── TaskError           the task failed; includes its traceback and output
+        ├── TaskTimeout     the task ran longer than its timeout (also a TimeoutError)
+        ├── WorkerDied      the worker exited while running the task
+        └── WorkunitFailed  no BOINC host returned a valid result
 """
 
 from __future__ import annotations
@@ -34,11 +34,11 @@ __all__ = [
 
 
 class PymwError(Exception):
-    """Base of all errors of this package."""
+    """Base class for all of this package's exceptions."""
 
 
 class InterfaceException(PymwError):
-    """An interface cannot be used; `param` is the message, `details` says more or is None."""
+    """An interface cannot be used. `param` is the message, and `details` is extra text or None."""
 
     def __init__(self, value: str, detail_str: str | None = None) -> None:
         self.param = value
@@ -47,15 +47,15 @@ class InterfaceException(PymwError):
 
 
 class JournalError(PymwError):
-    """A journal file cannot be used as it is; the message says what to do."""
+    """A journal file cannot be used. The message explains how to fix the problem."""
 
 
 class CodecError(PymwError, ValueError):
-    """A value cannot be written as a document, or a document breaks its schema or a limit."""
+    """A value cannot be encoded as JSON, or a document violates its schema or a limit."""
 
 
 class TaskException(PymwError):
-    """A task was submitted or asked for wrongly; `param` is the message."""
+    """A task submission or result request is invalid. `param` is the message."""
 
     def __init__(self, value: str) -> None:
         self.param = value
@@ -63,15 +63,16 @@ class TaskException(PymwError):
 
 
 class BadExecutable(TaskException, TypeError):
-    """The executable cannot be sent to a worker: a lambda, a closure, or no callable at all."""
+    """The executable is a lambda, a closure or not callable, so it cannot be sent to a worker."""
 
 
 class TaskError(TaskException):
     """A task failed on its worker.
 
-    `exc_type` is the name of the worker's exception, `message` its text, `traceback` the formatted
-    traceback of the task's own frames (empty when there is none), `stdout` and `stderr` the ends of
-    what it printed. `task` is the failed task; None only before the task has been settled.
+    - `exc_type`, `message`: the class name and the text of the exception on the worker.
+    - `traceback`: the formatted traceback of the task's own frames, or "" if there is none.
+    - `stdout`, `stderr`: the last part of the task's output.
+    - `task`: the failed task. This is None only until the master has recorded the failure.
     """
 
     def __init__(
@@ -103,11 +104,11 @@ class TaskTimeout(TaskError, TimeoutError):
 
 
 class WorkerDied(TaskError):
-    """The worker process ended (crash, kill, exit) while it ran the task."""
+    """The worker process crashed, was killed or exited while running the task."""
 
 
 class WorkunitFailed(TaskError):
-    """Hosts tried the task and none brought a result that counts; the task itself is not to blame.
+    """No BOINC host returned a valid result, although the task's own code raised no error.
 
-    The message says what went wrong, `stderr` has what the last host's program said.
+    The message gives the reason. `stderr` contains the error output from the last host.
     """

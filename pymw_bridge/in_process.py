@@ -1,4 +1,4 @@
-"""Running a task in this very process."""
+"""Execution of tasks inside the master's own process, with their output captured."""
 
 from __future__ import annotations
 
@@ -22,35 +22,41 @@ from pymw_bridge.task import Task
 
 __all__ = ["Here"]
 
-_OWN_FRAMES = str(Path(__file__).resolve().parent)
-_one_at_a_time = threading.Lock()  # the current directory belongs to the whole process
-_in_task = threading.local()  # `turn`: the lock for the tasks of the task that this thread runs
+_PACKAGE_DIRECTORY = str(Path(__file__).resolve().parent)
+# Tasks run one at a time, because the working directory is shared by the whole process.
+_run_lock = threading.Lock()
+# While a thread runs a task, `turn` is the lock that serialises any nested tasks.
+_in_task = threading.local()
 
 
 class Here:
-    """Runs the tasks of an interface. One that a task has made does not wait for that task."""
+    """Runs an interface's tasks in the current process, one at a time.
+
+    A runner that is created inside a task uses a separate lock, so nested tasks do not wait for
+    their parent task to finish.
+    """
 
     def __init__(self, output_limit: int) -> None:
         self._output_limit = output_limit
-        self._turn = getattr(_in_task, "turn", _one_at_a_time)
+        self._turn = getattr(_in_task, "turn", _run_lock)
 
     def run(self, task: Task, instead: Callable[[], Any] | None = None) -> Settled:
-        """Run a task in this thread, one at a time; what came of it, not told to the task yet.
+        """Run a task in the current thread and return the outcome, which the caller must deliver.
 
-        `instead` is called in place of the task's function, and gives its result.
+        If `instead` is given, it is called in place of the task's function and supplies the result.
         """
         directory = Path(tempfile.gettempdir()) / f"pymw-task-{secrets.token_hex(8)}"
-        printed = _Printed(self._output_limit)
-        with self._turn, printed:
+        capture = _OutputCapture(self._output_limit)
+        with self._turn, capture:
             _in_task.turn = threading.Lock()
             try:
                 with FilesDirectory(task.call.files, str(directory)):
                     reply = _perform(task) if instead is None else _perform_instead(instead)
-            except Exception as error:  # a data file that vanished
+            except Exception as error:  # For example, a data file was deleted.
                 reply = describe(error)
             finally:
                 del _in_task.turn
-        return Settled(task, reply, printed.texts())
+        return Settled(task, reply, capture.texts())
 
 
 def _perform(task: Task) -> tuple[Any, ...]:
@@ -64,38 +70,45 @@ def _perform_instead(call: Callable[[], Any]) -> tuple[Any, ...]:
     try:
         return ("ok", dumps(call()))
     except BaseException as error:
-        return describe(error, _OWN_FRAMES)
+        return describe(error, _PACKAGE_DIRECTORY)
 
 
-class _Printed:
-    """What this thread prints meanwhile; other threads print where they always did."""
+class _OutputCapture:
+    """Context manager that captures the current thread's stdout and stderr.
+
+    Output from other threads is not affected.
+    """
 
     def __init__(self, limit: int) -> None:
         self._tails = [Tail(bytearray(OVERHEAD + limit), 0, limit) for _ in range(2)]
         self._before: tuple[TextIO, TextIO] = (sys.stdout, sys.stderr)
-        self._mine: tuple[_ByThread, _ByThread]
+        self._mine: tuple[_PerThreadStream, _PerThreadStream]
 
     def __enter__(self) -> None:
         self._before = (sys.stdout, sys.stderr)
         out, err = self._tails
-        self._mine = (_ByThread(out, 1, sys.stdout), _ByThread(err, 2, sys.stderr))
+        self._mine = (_PerThreadStream(out, 1, sys.stdout), _PerThreadStream(err, 2, sys.stderr))
         sys.stdout, sys.stderr = self._mine
 
     def __exit__(self, *_exc: object) -> None:
-        # Someone else may have replaced them meanwhile, and will put ours back: harmless, for ours
-        # leads every other thread to where it always led.
+        # Other code may have replaced the streams in the meantime and may restore our wrappers
+        # later. That is harmless, because the wrappers pass other threads' output through
+        # unchanged.
         if sys.stdout is self._mine[0]:
             sys.stdout = self._before[0]
         if sys.stderr is self._mine[1]:
             sys.stderr = self._before[1]
 
     def texts(self) -> tuple[str, str]:
-        """(stdout, stderr)"""
+        """Return the captured `(stdout, stderr)`."""
         return self._tails[0].text(), self._tails[1].text()
 
 
-class _ByThread(io.TextIOBase):
-    """A text stream that leads to a tail for the thread that made it, elsewhere for all others."""
+class _PerThreadStream(io.TextIOBase):
+    """A text stream that captures the output of the thread that created it.
+
+    Output from all other threads goes to the `others` stream.
+    """
 
     def __init__(self, tail: Tail, descriptor: int, others: TextIO) -> None:
         self._thread = threading.get_ident()
@@ -122,5 +135,5 @@ class _ByThread(io.TextIOBase):
 
     @property
     def buffer(self) -> Any:
-        """The binary file below."""
+        """The underlying binary stream."""
         return self._stream().buffer

@@ -1,4 +1,4 @@
-"""Results that outlive the program, so that running it again goes on where it stopped."""
+"""Persistent storage of task results, so that a restarted program resumes where it stopped."""
 
 from __future__ import annotations
 
@@ -21,12 +21,12 @@ __all__ = ["Entry", "FileJournal", "Journal"]
 _log = logging.getLogger(__name__)
 
 _HEADER = b'{"format":"pymw-journal/1"}\n'
-_KIND = _HEADER.partition(b"1")[0]
+_HEADER_PREFIX = _HEADER.partition(b"1")[0]
 
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """A finished task: its key, its value, the ends of what it printed, its times (epoch)."""
+    """The saved result and output of a finished task. Times are in seconds since the epoch."""
 
     key: str
     value: Any
@@ -37,33 +37,36 @@ class Entry:
 
 
 class Journal(Protocol):
-    """What a master needs to remember finished tasks. Methods may be called from any thread."""
+    """Storage for the results of finished tasks. Methods may be called from any thread."""
 
     def find(self, key: str) -> Entry | None:
-        """The entry of a key, or None."""
+        """Return the entry with this key, or None if there is none."""
 
     def record(self, entries: Sequence[Entry]) -> None:
-        """Keep entries; when this returns they are durable. Later entries of a key win."""
+        """Store the entries durably before returning. A key's latest entry takes precedence."""
 
     def close(self) -> None:
-        """The end."""
+        """Release the journal's resources."""
 
 
 class FileJournal:
-    """A journal in a file: one line of JSON per finished task, only ever appended to.
+    """A journal in an append-only file, with one line of JSON per finished task.
 
-    One program at a time may use a file (JournalError otherwise). A last line that was cut off by
-    a crash is dropped; any other damage is a JournalError. A value that is no JSON value (see
-    `codec.dump_value`) is not kept: a warning is logged, and the task is computed again next time.
+    Raises JournalError if another program is using the file or if the file is damaged. An
+    incomplete last line, as left by a crash, is discarded instead.
+
+    A result that `codec.dump_value` cannot encode is not saved. A warning is logged, and the task
+    is computed again on the next run.
     """
 
     def __init__(self, path: str | os.PathLike[str], *, limits: Limits = Limits()) -> None:  # noqa: B008
         self.path = Path(path)
         self._limits = limits
         self._lock = threading.Lock()
-        self._places: dict[str, tuple[int, int]] = {}  # key -> offset and length of its line
+        self._places: dict[str, tuple[int, int]] = {}  # key -> (offset, length) of its line
         try:
-            self._file: BinaryIO = open(self.path, "a+b", buffering=0)  # noqa: SIM115 - kept open
+            # closed by `close`
+            self._file: BinaryIO = open(self.path, "a+b", buffering=0)  # noqa: SIM115
         except OSError as error:
             raise JournalError(f"the journal {self.path} cannot be opened: {error}") from error
         try:
@@ -83,12 +86,12 @@ class FileJournal:
         return len(self._places)
 
     def find(self, key: str) -> Entry | None:
-        """The entry of a key, or None."""
+        """Return the entry with this key, or None if there is none."""
         with self._lock:
-            place = self._places.get(key)
-            if place is None:
+            span = self._places.get(key)
+            if span is None:
                 return None
-            line = os.pread(self._file.fileno(), place[1], place[0])
+            line = os.pread(self._file.fileno(), span[1], span[0])
         try:
             return Entry(**load_value(line, self._limits))
         except (CodecError, TypeError) as error:
@@ -100,18 +103,19 @@ class FileJournal:
         if not lines:
             return
         with self._lock:
-            place = self._file.seek(0, os.SEEK_END)
+            offset = self._file.seek(0, os.SEEK_END)
             try:
                 self._append(b"".join(line for _, line in lines))
             except OSError:
-                self._file.truncate(place)  # half a line, with others behind it, would be damage
+                # A partial line would corrupt the journal once more lines follow it.
+                self._file.truncate(offset)
                 raise
             for key, line in lines:
-                self._places[key] = (place, len(line))
-                place += len(line)
+                self._places[key] = (offset, len(line))
+                offset += len(line)
 
     def close(self) -> None:
-        """Let another program use the file. May be called again."""
+        """Close the file, so that another program can use it. Idempotent."""
         with self._lock:
             self._file.close()
 
@@ -150,25 +154,25 @@ class FileJournal:
     def _read(self) -> None:
         self._file.seek(0)
         with contextlib.closing(open(self.path, "rb")) as reader:
-            place = self._read_header(reader)
-            if not place:
+            offset = self._read_header(reader)
+            if not offset:
                 self._begin()
                 return
             for number, line in enumerate(reader, start=2):
                 if not line.endswith(b"\n"):
                     _log.warning("%s: discarded an incomplete last line", self.path)
-                    self._file.truncate(place)
+                    self._file.truncate(offset)
                     break
-                self._places[self._key_of(line, number)] = (place, len(line))
-                place += len(line)
+                self._places[self._key_of(line, number)] = (offset, len(line))
+                offset += len(line)
 
     def _read_header(self, reader: BinaryIO) -> int:
-        """Bytes of the first line; 0 for a file that is new or was cut off within that line."""
+        """Return the header's length in bytes, or 0 if the header is missing or incomplete."""
         header = reader.readline(len(_HEADER))
         if header == _HEADER:
             return len(header)
         if not _HEADER.startswith(header):
-            if header.startswith(_KIND):
+            if header.startswith(_HEADER_PREFIX):
                 raise JournalError(
                     f"the journal {self.path} was written by another version of PyMW; resume it"
                     " with that version, or use a different file"

@@ -1,4 +1,4 @@
-"""Map-reduce on top of a master."""
+"""Map-reduce jobs that run as tasks on a `Master`."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ __all__ = ["MapReduce", "MapReduceTask", "byte_ranges", "split"]
 
 
 class MapReduceTask(Future[list[Any]]):
-    """The list of all reduce results, in the order in which they arrived.
+    """A future for a map-reduce job, whose result lists the reduce results in order of arrival.
 
-    Fails with the error of the first part that fails; the other parts are cancelled then.
-    Cancelling it cancels its parts. `progress` is the mean of the parts known so far.
+    `parts` holds the map and reduce tasks. If a part fails, the job fails with that part's error
+    and the other parts are cancelled.
     """
 
     def __init__(self, parts: int) -> None:
@@ -33,11 +33,11 @@ class MapReduceTask(Future[list[Any]]):
 
     @property
     def progress(self) -> float:
-        """0 to 1."""
+        """The mean progress of all expected map and reduce tasks, from 0 to 1."""
         return sum(part.progress for part in self.parts) / max(self._expected, len(self.parts), 1)
 
     def cancel(self) -> bool:
-        """Cancel it and all its parts; False if it had ended."""
+        """Cancel the job with all its map and reduce tasks. Return False if it already finished."""
         cancelled = super().cancel()
         if cancelled:
             for part in list(self.parts):
@@ -62,13 +62,17 @@ class MapReduce:
         red_worker: int = -1,
         file_input: bool = False,
     ) -> MapReduceTask:
-        """Split `input_data` into slices, map each, reduce what comes out.
+        """Start a map-reduce job and return its future.
 
-        `exec_map` gets one slice; there are `num_worker` of nearly equal length. `exec_reduce` gets
-        one map result as it arrives if `red_worker` is -1; otherwise the map results are added up
-        (`+`) in the order of their slices and split into `red_worker` slices of that.
-        `file_input`: `input_data` holds (path,) entries; slices are lists of [path, start, end],
-        byte ranges of equal total size.
+        `input_data` is split into `num_worker` slices of nearly equal length, and `exec_map` is
+        called on each slice.
+
+        If `red_worker` is -1, `exec_reduce` is called on each map result as it arrives. Otherwise
+        the map results are concatenated with `+` in slice order and split into `red_worker` slices,
+        and `exec_reduce` is called on each of those slices.
+
+        With `file_input`, `input_data` contains `(path,)` entries. Each slice is then a list of
+        `[path, start, end]` byte ranges, and all slices have the same total size.
         """
         if num_worker < 1 or (red_worker < 1 and red_worker != -1):
             raise TaskException(
@@ -83,7 +87,7 @@ class MapReduce:
 
 
 class _Job:
-    """One map-reduce on its way; moved on by the ends of its parts, without a thread."""
+    """A running map-reduce job, driven by its tasks' done callbacks rather than by a thread."""
 
     def __init__(
         self,
@@ -104,11 +108,11 @@ class _Job:
         self._mapped: dict[int, Any] = {}
         self._results: list[Any] = []
         self._maps = 0
-        self._reduces: int | None = None  # None = not known yet
+        self._reduces: int | None = None  # None until the number is known.
         self._main = MapReduceTask(0)
 
     def start(self, slices: list[Any]) -> MapReduceTask:
-        """Submit the map tasks."""
+        """Submit the map tasks and return the job's future."""
         self._maps = len(slices)
         each = self._red_worker == -1
         self._reduces = self._maps if each else None
@@ -119,12 +123,12 @@ class _Job:
             self._submit(self._map, piece, partial(self._on_map, index))
         return self._main
 
-    def _submit(self, executable: Any, piece: Any, then: Callable[[Any], None]) -> None:
+    def _submit(self, executable: Any, piece: Any, callback: Callable[[Any], None]) -> None:
         task = self._master.submit_task(executable, (piece,), self._modules, self._dep_funcs)
         self._main.parts.append(task)
-        task.add_done_callback(lambda done: self._on_end(done, then))
+        task.add_done_callback(lambda done: self._on_end(done, callback))
 
-    def _on_end(self, task: Future[Any], then: Callable[[Any], None]) -> None:
+    def _on_end(self, task: Future[Any], callback: Callable[[Any], None]) -> None:
         if self._main.done():
             return
         if task.cancelled():
@@ -135,9 +139,10 @@ class _Job:
             self._fail(error)
             return
         try:
-            then(task.result())
-        except Exception as wrong:  # what one part returned cannot be the input of the next
-            self._fail(wrong)
+            callback(task.result())
+        except Exception as step_error:
+            # A task's result cannot be used as input for the next step.
+            self._fail(step_error)
 
     def _fail(self, error: BaseException) -> None:
         with self._lock:
@@ -156,7 +161,7 @@ class _Job:
             self._mapped[index] = value
             if len(self._mapped) < self._maps:
                 return
-        slices = split(_added([self._mapped[i] for i in range(self._maps)]), self._red_worker)
+        slices = split(_concatenate([self._mapped[i] for i in range(self._maps)]), self._red_worker)
         self._reduces = len(slices)
         if not slices:
             self._finish([])
@@ -178,7 +183,7 @@ class _Job:
 
 
 def split(data: Sequence[Any], number: int) -> list[Any]:
-    """Up to `number` slices of nearly equal length, the longer ones first; none is empty."""
+    """Split `data` into up to `number` non-empty slices of nearly equal length, longest first."""
     size, longer = divmod(len(data), number)
     slices, begin = [], 0
     for index in range(min(number, len(data))):
@@ -189,12 +194,15 @@ def split(data: Sequence[Any], number: int) -> list[Any]:
 
 
 def byte_ranges(files: Sequence[Any], number: int) -> list[list[list[Any]]]:
-    """Lists of [path, start, end] with nearly equal numbers of bytes, over all the files."""
+    """Split the files into up to `number` groups of byte ranges with nearly equal total size.
+
+    `files` contains `(path,)` entries. Each group is a list of `[path, start, end]` ranges.
+    """
     sizes = [(path, os.path.getsize(path)) for (path,) in files]
     total = sum(size for _, size in sizes)
-    borders = [total * index // number for index in range(number + 1)]
+    boundaries = [total * index // number for index in range(number + 1)]
     lists: list[list[list[Any]]] = []
-    for low, high in pairwise(borders):
+    for low, high in pairwise(boundaries):
         ranges, offset = [], 0
         for path, size in sizes:
             start, end = max(low, offset) - offset, min(high, offset + size) - offset
@@ -206,7 +214,7 @@ def byte_ranges(files: Sequence[Any], number: int) -> list[list[list[Any]]]:
     return lists
 
 
-def _added(values: list[Any]) -> Any:
+def _concatenate(values: list[Any]) -> Any:
     total = values[0]
     for value in values[1:]:
         total = total + value

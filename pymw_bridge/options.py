@@ -1,4 +1,4 @@
-"""One command line for all programs: which interface, how many workers."""
+"""The command-line options that all PyMW programs share, and look-up of interfaces by name."""
 
 from __future__ import annotations
 
@@ -33,27 +33,27 @@ INTERFACES = {
     "fallback": ("pymw_bridge.interfaces.fallback", "FallbackInterface"),
     "simulator": ("pymw_bridge.interfaces.simulator", "SimulatorInterface"),
 }
-_OLD_NAMES = {"grid_simulator": "simulator"}
-_MOST_WORKERS = 1024
+_LEGACY_INTERFACE_NAMES = {"grid_simulator": "simulator"}
+_MAX_WORKERS = 1024
 
-_WITH_FOLDER = ("boinc", "fallback")
-_WITH_PROJECT = (*_WITH_FOLDER, "official")
-_WORKERS_OF_2008 = 4
-_ABOUT_PROJECT = (
+_FOLDER_INTERFACES = ("boinc", "fallback")
+_PROJECT_INTERFACES = (*_FOLDER_INTERFACES, "official")
+_LEGACY_DEFAULT_WORKERS = 4
+_PROJECT_HELP = (
     "folder of a standalone BOINC project (default: $PYMW_BOINC_PROJECT or var/boinc), or URL of"
     " an official one (default with -i official: $PYMW_OFFICIAL_PROJECT)"
 )
 
-# Options of 2008 that mean something to what is not here: by its name in the options, why not.
+# Legacy options that are accepted but ignored: attribute name -> (flag, reason).
 WITHOUT_MEANING = {
     "ganga_loc": ("-g", "the Ganga interface is not supported"),
     "app_path": ("-c", "volunteers always run the app that the project has published"),
     "app_args": ("-a", "the app that the project has published takes no arguments"),
 }
 
-_told: set[str] = set()  # why something has no effect, as far as that was said
+_told: set[str] = set()  # Reasons for which a warning has already been printed.
 
-_NAMES_OF_2008 = {
+_LEGACY_OPTION_NAMES = {
     "n_workers": "num_workers",
     "g_loc": "ganga_loc",
     "p_home": "project_home",
@@ -62,36 +62,37 @@ _NAMES_OF_2008 = {
 }
 
 
-class _BothNames:
-    """Options that answer to their names of 2008, too."""
+class _LegacyAliases:
+    """Mixin that makes parsed options available under their legacy PyMW names too."""
 
     def __getattr__(self, name: str) -> Any:
-        if name in _NAMES_OF_2008:
-            return getattr(self, _NAMES_OF_2008[name])
+        if name in _LEGACY_OPTION_NAMES:
+            return getattr(self, _LEGACY_OPTION_NAMES[name])
         raise AttributeError(f"unknown option {name!r}")
 
     def __setattr__(self, name: str, value: Any) -> None:
-        super().__setattr__(_NAMES_OF_2008.get(name, name), value)
+        super().__setattr__(_LEGACY_OPTION_NAMES.get(name, name), value)
 
 
-class _Namespace(_BothNames, argparse.Namespace):
-    """Of an `argparse` parser."""
+class _Namespace(_LegacyAliases, argparse.Namespace):
+    """Options parsed by `argparse`, with legacy aliases."""
 
 
-class _Values(_BothNames, optparse.Values):
-    """Of an `optparse` parser."""
+class _Values(_LegacyAliases, optparse.Values):
+    """Options parsed by `optparse`, with legacy aliases."""
 
 
 def get_interface(name: Any, **options: Any) -> Any:
-    """An interface by name ("multicore", workers=2, nice=5), or from parsed options.
+    """Create an interface from its name or from parsed command-line options.
 
-    Raises InterfaceException for a name or an option that does not exist.
+    Keyword arguments go to the interface, as in `get_interface("multicore", workers=2, nice=5)`.
+    Raise InterfaceException for an unknown name or keyword.
     """
     if not isinstance(name, str):
         options = {**told_by(name), **options}
         name = name.interface
-    name = _OLD_NAMES.get(name, name)
-    if name == "boinc" and _is_address(options.get("project")):
+    name = _LEGACY_INTERFACE_NAMES.get(name, name)
+    if name == "boinc" and _is_url(options.get("project")):
         name = "official"
     if name not in INTERFACES:
         known = ", ".join(INTERFACES)
@@ -111,7 +112,7 @@ def get_interface(name: Any, **options: Any) -> Any:
 def add_options(
     parser: argparse.ArgumentParser, *, interface: str = "generic", workers: int = 1
 ) -> None:
-    """Add `-i/--interface` and `-n/--num_workers` with these defaults to a parser."""
+    """Add `-i/--interface` and `-n/--num_workers` to a parser, with the given defaults."""
     parser.add_argument(
         "-i",
         "--interface",
@@ -138,31 +139,32 @@ def parse_options(
     parser: argparse.ArgumentParser, args: list[str] | None = None
 ) -> argparse.Namespace: ...
 def parse_options(parser: Any = None, args: list[str] | None = None) -> Any:
-    """Add the shared options and parse; bad ones end the program with status 2.
+    """Add the shared options to a parser and parse the command line.
 
-    An `argparse` parser gives its namespace. An `optparse` parser, or none, gives a pair as in
-    2008: the options, with four workers unless `-n` says otherwise, and the words left over.
+    For an `argparse` parser, return the namespace. For an `optparse` parser or no parser, return
+    `(options, remaining arguments)` and default to four workers, as the legacy PyMW API did.
+    Invalid options exit the program with status 2.
     """
     if isinstance(parser, argparse.ArgumentParser):
         add_options(parser)
         parser.set_defaults(project_home="")
-        with contextlib.suppress(argparse.ArgumentError):  # a program may have a -p of its own
-            parser.add_argument("-p", dest="project_home", metavar="PROJECT", help=_ABOUT_PROJECT)
+        with contextlib.suppress(argparse.ArgumentError):  # The program may define its own -p.
+            parser.add_argument("-p", dest="project_home", metavar="PROJECT", help=_PROJECT_HELP)
         options = parser.parse_args(args, _Namespace())
         _check_project(parser, options)
         return options
-    return _parse_old(parser or optparse.OptionParser(), args)
+    return _parse_with_optparse(parser or optparse.OptionParser(), args)
 
 
 def tell_once(what: str, why: str) -> None:
-    """Say on stderr that what a program asks for has no effect, unless that was said already."""
+    """Warn on stderr that a setting has no effect. Each reason is printed only once."""
     if why not in _told:
         _told.add(why)
         _say(f"{what} has no effect: {why}")
 
 
 def told_by(parsed: Any) -> dict[str, Any]:
-    """What parsed options say to their interface."""
+    """Convert parsed command-line options to keyword arguments for the chosen interface."""
     options = {"workers": parsed.num_workers}
     project = getattr(parsed, "project_home", "")
     if project and parsed.interface in ("boinc", "official"):
@@ -172,28 +174,28 @@ def told_by(parsed: Any) -> dict[str, Any]:
     return options
 
 
-def _parse_old(
+def _parse_with_optparse(
     parser: optparse.OptionParser, args: list[str] | None
 ) -> tuple[optparse.Values, list[str]]:
-    _add_old(
+    _add_optparse_option(
         parser,
         ("-i", "--interface"),
         "generic",
         "interface that runs the tasks (default: %default)",
         "INTERFACE",
     )
-    _add_old(
+    _add_optparse_option(
         parser,
         ("-n", "--num_workers"),
-        _WORKERS_OF_2008,
+        _LEGACY_DEFAULT_WORKERS,
         "number of tasks to run at once (default: %default)",
         "WORKERS",
     )
-    _add_old(parser, ("-p", "--project_home"), "", _ABOUT_PROJECT, "PROJECT")
+    _add_optparse_option(parser, ("-p", "--project_home"), "", _PROJECT_HELP, "PROJECT")
     for name, (short, _) in WITHOUT_MEANING.items():
-        _add_old(parser, (short, f"--{name}"), "", optparse.SUPPRESS_HELP)
+        _add_optparse_option(parser, (short, f"--{name}"), "", optparse.SUPPRESS_HELP)
     values, rest = parser.parse_args(args, _Values(parser.get_default_values().__dict__))
-    if _OLD_NAMES.get(values.interface, values.interface) not in INTERFACES:
+    if _LEGACY_INTERFACE_NAMES.get(values.interface, values.interface) not in INTERFACES:
         parser.error(
             f"unknown interface {values.interface!r}; choose one of {', '.join(INTERFACES)}"
         )
@@ -204,40 +206,43 @@ def _parse_old(
     _check_project(parser, values)
     for name, (short, why) in WITHOUT_MEANING.items():
         if getattr(values, name):
-            _told.discard(why)  # every command line is answered
+            _told.discard(why)  # Warn again for each command line that is parsed.
             tell_once(short, why)
     return values, rest
 
 
-def _add_old(
-    parser: optparse.OptionParser, words: tuple[str, str], default: Any, text: str, value: str = ""
+def _add_optparse_option(
+    parser: optparse.OptionParser, flags: tuple[str, str], default: Any, text: str, value: str = ""
 ) -> None:
-    """Add an option, unless the program has it; words that mean something else there stay so."""
-    name = words[1].strip("-")
-    if name in {_NAMES_OF_2008.get(taken, taken) for taken in parser.defaults}:
+    """Add an `optparse` option, unless the program already defines it.
+
+    Flags that the program uses for another purpose are left alone.
+    """
+    name = flags[1].strip("-")
+    if name in {_LEGACY_OPTION_NAMES.get(taken, taken) for taken in parser.defaults}:
         return
     parser.set_defaults(**{name: default})
-    free = [word for word in words if not parser.has_option(word)]
+    free = [flag for flag in flags if not parser.has_option(flag)]
     if free:
         parser.add_option(*free, dest=name, help=text, metavar=value or None)
 
 
 def _check_project(parser: Any, options: Any) -> None:
-    """`-p` names a folder or an address, and is for those who use one."""
+    """Warn if the interface ignores `-p`, and exit if `-p` names a folder that does not exist."""
     project = options.project_home
-    if project and options.interface not in _WITH_PROJECT:
+    if project and options.interface not in _PROJECT_INTERFACES:
         _say(f"-p has no effect: the {options.interface!r} interface does not use a project")
-    elif project and options.interface in _WITH_FOLDER and not _may_be_there(project):
+    elif project and options.interface in _FOLDER_INTERFACES and not _project_may_exist(project):
         parser.error(f"-p: the folder {project!r} does not exist")
 
 
-def _may_be_there(project: str) -> bool:
-    """What is behind an address turns out when it is asked."""
-    return _is_address(project) or os.path.isdir(project)
+def _project_may_exist(project: str) -> bool:
+    """Return True for an existing folder or any URL. URLs are only checked on first use."""
+    return _is_url(project) or os.path.isdir(project)
 
 
-def _is_address(project: object) -> bool:
-    """Whether a project is an official one."""
+def _is_url(project: object) -> bool:
+    """Return True if `project` is an HTTP(S) URL, which denotes an official BOINC project."""
     return isinstance(project, str) and project.startswith(("http://", "https://"))
 
 
@@ -250,8 +255,6 @@ def _number_of_workers(text: str) -> int:
         number = int(text)
     except ValueError:
         number = 0
-    if not 1 <= number <= _MOST_WORKERS:
-        raise argparse.ArgumentTypeError(
-            f"{text!r} is not a whole number from 1 to {_MOST_WORKERS}"
-        )
+    if not 1 <= number <= _MAX_WORKERS:
+        raise argparse.ArgumentTypeError(f"{text!r} is not a whole number from 1 to {_MAX_WORKERS}")
     return number

@@ -1,4 +1,7 @@
-"""What is plain JSON; also part of an image, so it needs nothing but the standard library."""
+"""Check that a value consists only of JSON types.
+
+This module is also built into the runtime image, so it may import only the standard library.
+"""
 
 from __future__ import annotations
 
@@ -9,9 +12,9 @@ MAX_DEPTH = 100
 
 
 def check_plain(value: Any, depth: int = MAX_DEPTH) -> None:
-    """Raise TypeError unless a value is plain JSON: what it becomes on another machine is itself.
+    """Raise TypeError unless the value survives a JSON round trip unchanged.
 
-    Plain are None, bool, int, finite float, str, list, and dict with str keys.
+    The allowed types are None, bool, int, finite float, str, list, and dict with str keys.
     """
     if depth < 0:
         raise TypeError("the value is nested too deeply, or contains itself")

@@ -1,4 +1,4 @@
-"""A task: a Future that also knows its progress, its output, its times and its state."""
+"""The `Task` class, a `Future` that also tracks its state, progress, output and timing."""
 
 from __future__ import annotations
 
@@ -18,31 +18,31 @@ __all__ = ["TRANSITIONS", "Owner", "Task", "TaskState", "Times"]
 
 
 class TaskState(Enum):
-    """Where a task is on its way."""
+    """The stages in a task's life cycle."""
 
-    QUEUED = "queued"  # waits in the master
-    SENT = "sent"  # handed to the interface, not known to have begun
-    RUNNING = "running"  # a worker is at it
-    STORING = "storing"  # its result is being written to the journal
+    QUEUED = "queued"  # Waiting in the master's queue.
+    SENT = "sent"  # Passed to the interface, but not known to have started.
+    RUNNING = "running"  # A worker is computing the task.
+    STORING = "storing"  # The result is being written to the journal.
     FINISHED = "finished"
     FAILED = "failed"
     CANCELLED = "cancelled"
-    LEFT = "left"  # its master stopped; the interface keeps it for the next one
+    LEFT = "left"  # The master stopped, and the interface keeps the task for a later master.
 
     @property
     def terminal(self) -> bool:
-        """Whether nothing follows this state."""
+        """True if the state is final."""
         return not TRANSITIONS[self]
 
     @property
     def in_hand(self) -> bool:
-        """Whether an interface has the task."""
+        """True if the task has been passed to the interface and has not come back."""
         return self in (TaskState.SENT, TaskState.RUNNING)
 
 
 TRANSITIONS: dict[TaskState, frozenset[TaskState]] = {
     TaskState.QUEUED: frozenset(
-        # FINISHED straight away: restored from a journal.
+        # A task that is restored from a journal goes straight to FINISHED.
         {
             TaskState.SENT,
             TaskState.CANCELLED,
@@ -54,7 +54,7 @@ TRANSITIONS: dict[TaskState, frozenset[TaskState]] = {
     TaskState.SENT: frozenset(
         {
             TaskState.RUNNING,
-            TaskState.QUEUED,  # handed back, or to be tried again
+            TaskState.QUEUED,  # Returned by the interface, or due for a retry.
             TaskState.STORING,
             TaskState.FINISHED,
             TaskState.FAILED,
@@ -82,27 +82,30 @@ TRANSITIONS: dict[TaskState, frozenset[TaskState]] = {
 
 @dataclass
 class Times:
-    """When things happened, in seconds since the epoch; None = not yet."""
+    """A task's timestamps, in seconds since the epoch. None means that the event is yet to come."""
 
     submitted: float
-    started: float | None = None  # of the last attempt
+    started: float | None = None  # Start of the latest attempt.
     finished: float | None = None
 
     @property
     def total(self) -> float | None:
-        """Seconds from submission to the end."""
+        """Seconds from submission to completion, or None until the task has ended."""
         return None if self.finished is None else max(0.0, self.finished - self.submitted)
 
     @property
     def execution(self) -> float | None:
-        """Seconds from the start of the last attempt to the end; 0 if it never started."""
+        """Seconds from the start of the last attempt to completion.
+
+        This is None until the task has ended, and 0 if the task ended without starting.
+        """
         if self.finished is None:
             return None
         return 0.0 if self.started is None else max(0.0, self.finished - self.started)
 
 
 class Owner(Protocol):
-    """What a task tells its master. Each method may be called from any thread."""
+    """The methods that a task calls on its master. Each may be called from any thread."""
 
     def task_started(self, task: Task) -> None: ...
     def task_settled(self, task: Task, error: BaseException | None, value: Any) -> None: ...
@@ -111,15 +114,20 @@ class Owner(Protocol):
 
 
 class Task(Future[Any]):
-    """One call on its way through a master; made by `Master.submit` and `submit_task` only.
+    """A function call that was submitted to a master. Only a `Master` creates tasks.
 
-    Everything of `concurrent.futures.Future` works. `result()` raises `TaskError` if the task
-    failed and `CancelledError` if it was cancelled or left to the next master. Attributes to read:
+    The whole `concurrent.futures.Future` API works. `result()` raises `TaskError` if the task
+    failed, and `CancelledError` if it was cancelled or left for a later master to resume.
 
-    - `name`, `key` (of idempotency, or None), `priority`, `timeout` (seconds or None), `retries`
-    - `state`, `attempts` (how often it was begun), `progress` (0 to 1), `times`
-    - `stdout`, `stderr`: the ends of what it printed, from a failed or stopped attempt too
-    - `moved`: why another interface took it over (see `FallbackInterface`), "" = none did
+    Callers may read these attributes:
+
+    - `name`, `priority`, `retries`, `state` and `times`.
+    - `key`: the idempotency key, or None.
+    - `timeout`: the time limit per attempt in seconds, or None.
+    - `attempts`: how many times the task has been started.
+    - `progress`: a number from 0 to 1.
+    - `stdout`, `stderr`: the last part of the output, even from a failed or killed attempt.
+    - `moved`: why `FallbackInterface` moved the task to its second interface, or "" if it did not.
     """
 
     def __init__(
@@ -150,7 +158,8 @@ class Task(Future[Any]):
         self.stderr = ""
         self.moved = ""
         self.times = Times(submitted=time.time())
-        self.ended_as: float = math.inf  # the how manieth of its master's tasks it was to end
+        # 1 for the master's first task to end, 2 for the second, and so on.
+        self.ended_as: float = math.inf
 
     def __str__(self) -> str:
         return self.name
@@ -160,54 +169,60 @@ class Task(Future[Any]):
 
     @property
     def executable(self) -> Any:
-        """What was submitted."""
+        """The function, "module:function" string or script path that was submitted."""
         return self.call.executable
 
     @property
     def input_data(self) -> tuple[Any, ...]:
-        """The positional arguments."""
+        """The positional arguments that the task's function is called with."""
         return self.call.args
 
     def cancel(self) -> bool:
-        """Take the task back, also while it runs (its worker is stopped then, if it can be).
+        """Cancel the task, even if it is running. Return False if it had already ended.
 
-        True if the task is cancelled now, False if it had ended before.
+        The worker of a running task is stopped if the interface supports that.
         """
         return self._owner.cancel_task(self)
 
     def running(self) -> bool:
-        """Whether a worker is at it."""
+        """Return True if a worker is computing the task."""
         return self.state is TaskState.RUNNING
 
     def move(self, state: TaskState) -> None:
-        """Change the state; only for the owner, under its lock. RuntimeError if not allowed."""
+        """Change the task's state. Raise RuntimeError if the transition is not allowed.
+
+        Only the master may call this method, and it must hold its lock.
+        """
         if state not in TRANSITIONS[self.state]:
             raise RuntimeError(
                 f"{self.name}: cannot change state from {self.state.value} to {state.value}"
             )
         self.state = state
 
-    # What an interface calls.
+    # Methods for interfaces to call.
 
     def task_started(self) -> None:
-        """A worker has begun the task."""
+        """Report that a worker has started the task."""
         self._owner.task_started(self)
 
     def task_finished(self, task_err: BaseException | None = None, result: Any = None) -> None:
-        """The attempt ended: with an error, or else with this result. Late news are ignored."""
+        """Report the attempt's error, or its result if there is no error.
+
+        The report is ignored if it comes too late, for example after the task was cancelled.
+        """
         self._owner.task_settled(self, task_err, result)
 
     def give_back(self) -> None:
-        """The interface will not run the task after all; it has not begun and queues again."""
+        """Return a task that has not started to the master's queue."""
         self._owner.task_returned(self)
 
     def set_progress(self, ratio: float) -> None:
-        """How much is done; clamped to 0..1, what is no number is ignored."""
+        """Set the task's progress, clamped to the range 0 to 1. NaN is ignored."""
         if ratio == ratio:
             self.progress = min(1.0, max(0.0, float(ratio)))
 
     def set_output(self, stdout: str, stderr: str) -> None:
-        """The ends of what the attempt printed."""
+        """Store the last part of the current attempt's stdout and stderr."""
         self.stdout = stdout
         self.stderr = stderr
 
@@ -219,7 +234,7 @@ class Task(Future[Any]):
         exc_type: str | None = None,
         traceback: str = "",
     ) -> TaskError:
-        """An error about this task that carries its output."""
+        """Build an exception for this task that includes its captured output."""
         if exc_type == "NameError" and self.call.shipment is not None:
             message = self.call.shipment.explained(message)
         return kind(

@@ -1,4 +1,4 @@
-"""Virtual hosts: machines that exist only in a simulation, with their speed and their absences."""
+"""Simulated volunteer hosts, each with a speed and periods of being offline."""
 
 from __future__ import annotations
 
@@ -9,18 +9,18 @@ from dataclasses import dataclass, field
 
 __all__ = ["Timeline", "VirtualHost", "flaky_trace", "make_hosts"]
 
-Segment = tuple[float, float]  # seconds, and the fraction of the processor that is ours meanwhile
+Segment = tuple[float, float]  # (duration in seconds, fraction of the CPU that is available)
 
 
 class Timeline:
-    """Availability over virtual time: segments one after the other, read only as far as needed."""
+    """A host's availability over virtual time, read lazily from consecutive segments."""
 
     def __init__(self, segments: Iterable[Segment]) -> None:
         self._source = iter(segments)
-        self._ends: list[tuple[float, float]] = []  # end of a segment, fraction in it
+        self._ends: list[tuple[float, float]] = []  # (end time, available fraction) per segment
 
     def _segments_from(self, moment: float) -> Iterator[tuple[float, float, float]]:
-        """(begin, end, fraction) of segments that end after `moment`."""
+        """Yield `(start, end, available fraction)` for each segment that ends after `moment`."""
         begin = 0.0
         for number in itertools.count():
             if number == len(self._ends):
@@ -32,15 +32,15 @@ class Timeline:
             begin = end
 
     def available(self, moment: float) -> bool:
-        """Whether the host can work at this moment."""
+        """Return True if the host can compute at the given virtual time."""
         return next(self._segments_from(moment))[2] > 0
 
     def next_available(self, moment: float) -> float:
-        """The first moment from this one on at which the host can work."""
+        """Return the earliest time, at or after `moment`, at which the host can compute."""
         return next(begin for begin, _, part in self._segments_from(moment) if part > 0)
 
     def finish(self, moment: float, work: float) -> float:
-        """When `work` seconds of its whole processor are done, if it begins at `moment`."""
+        """Return the time at which `work` CPU seconds are complete, if started at `moment`."""
         for begin, end, fraction in self._segments_from(moment):
             done = (end - begin) * fraction
             if done >= work:
@@ -51,11 +51,15 @@ class Timeline:
 
 @dataclass(eq=False)
 class VirtualHost:
-    """A simulated machine.
+    """A simulated volunteer's computer.
 
-    `speed`: CPU seconds it does in a second. `trace`: (seconds, fraction available) in turn, for
-    ever; at least one fraction must be above 0. `error_rate`: chance that a task comes back as an
-    error. `loss_rate`: chance that it never comes back. All draws come from `seed` and `name`.
+    - `speed`: the CPU seconds of work that the host completes per second.
+    - `trace`: `(seconds, fraction of the CPU available)` pairs that repeat endlessly. At least one
+      fraction must be above 0.
+    - `error_rate`: the probability that a task ends with an error.
+    - `loss_rate`: the probability that a task is never returned.
+
+    `seed` and `name` together determine all random events.
     """
 
     name: str
@@ -78,11 +82,11 @@ class VirtualHost:
         if self.speed <= 0:
             raise ValueError(f"host {self.name}: speed must be positive, not {self.speed}")
         self.timeline = Timeline(segments)
-        self.lots = random.Random(f"{self.seed}/{self.name}/lots")  # noqa: S311 - a simulation
+        self.lots = random.Random(f"{self.seed}/{self.name}/lots")  # noqa: S311 - only a simulation
 
     @property
     def _speed(self) -> float:
-        """As programs of 2008 read it."""
+        """Alias of `speed` for legacy PyMW programs."""
         return self.speed
 
     def __repr__(self) -> str:
@@ -90,13 +94,16 @@ class VirtualHost:
 
 
 def flaky_trace(seed: int, name: str, availability: float, session: float) -> Iterator[Segment]:
-    """An endless trace of a host that comes and goes: on for `session` seconds on average."""
-    lots = random.Random(f"{seed}/{name}/trace")  # noqa: S311 - a simulation
+    """Yield an endless availability trace for a host that goes online and offline at random.
+
+    The host stays online for `session` seconds on average.
+    """
+    rng = random.Random(f"{seed}/{name}/trace")  # noqa: S311 - only a simulation
     absence = session * (1 - availability) / availability
     while True:
-        yield lots.expovariate(1 / session) + 1.0, 1.0
+        yield rng.expovariate(1 / session) + 1.0, 1.0
         if absence > 0:
-            yield lots.expovariate(1 / absence) + 1.0, 0.0
+            yield rng.expovariate(1 / absence) + 1.0, 0.0
 
 
 def make_hosts(
@@ -109,17 +116,21 @@ def make_hosts(
     error_rate: float = 0.0,
     loss_rate: float = 0.0,
 ) -> list[VirtualHost]:
-    """Hosts of one kind; `spread` = how far speeds lie from 1 (0.5: between 0.5 and 1.5)."""
+    """Create `number` simulated hosts with the same settings.
+
+    `spread` is the most that a host's random speed may differ from 1. For example, 0.5 gives speeds
+    between 0.5 and 1.5.
+    """
     if not 0 < availability <= 1:
         raise ValueError(f"availability must be greater than 0 and at most 1, not {availability}")
     hosts = []
     for index in range(number):
         name = f"host-{index + 1}"
-        lots = random.Random(f"{seed}/{name}/speed")  # noqa: S311 - a simulation
+        rng = random.Random(f"{seed}/{name}/speed")  # noqa: S311 - only a simulation
         hosts.append(
             VirtualHost(
                 name,
-                speed=1.0 + spread * lots.uniform(-1, 1),
+                speed=1.0 + spread * rng.uniform(-1, 1),
                 trace=flaky_trace(seed, name, availability, session),
                 error_rate=error_rate,
                 loss_rate=loss_rate,

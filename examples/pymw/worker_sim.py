@@ -21,7 +21,7 @@ HOUR = 3600.0
 
 
 def work_unit(number: int) -> int:
-    """Stand in for hours of real work. The simulator gets the duration from `cost`."""
+    """Return a trivial result in place of real work. The simulated duration comes from `cost`."""
     return number * number
 
 

@@ -1,9 +1,10 @@
-"""The names of 2008: programs written for PyMW run after changing their import.
+"""The legacy PyMW API (2008), so that old programs run after changing only their import.
 
     import pymw_bridge.compat as pymw
 
-What was broken then works: results can be asked for again, come first one first, failures say
-whose they are, lists are taken where tuples were, and only None means "no input".
+Start with `master.PyMW_Master`. Several bugs of the original are fixed: results can be retrieved
+repeatedly and arrive in order of completion, errors identify their task, lists are accepted as well
+as tuples, and only None means "no input". See `docs/pymw-migration.md`.
 """
 
 from __future__ import annotations

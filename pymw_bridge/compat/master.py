@@ -1,4 +1,4 @@
-"""The master and the tasks of 2008."""
+"""The master, task and map-reduce classes of the legacy PyMW API."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _Result = Task | MapReduceTask
 
 
 class PyMW_Task(Task):
-    """A task with the names of 2008 besides its own."""
+    """A `Task` that also has the methods and attributes of the legacy PyMW API."""
 
     @property
     def _stdout(self) -> str:
@@ -35,28 +35,28 @@ class PyMW_Task(Task):
         return self.result(timeout=0)
 
     def get_total_time(self) -> float | None:
-        """Seconds from submission to the end; None until then."""
+        """Return the seconds from submission to completion, or None until the task has ended."""
         return self.times.total
 
     def get_execution_time(self) -> float | None:
-        """Seconds from the start to the end; None until then."""
+        """Return the seconds from start to completion, or None until the task has ended."""
         return self.times.execution
 
     def get_progress(self) -> float:
-        """0 to 1."""
+        """Return the task's progress, from 0 to 1."""
         return self.progress
 
     def cleanup(self, delete_files: bool = True) -> None:
-        """Nothing is left to clean up; here for programs that call it."""
+        """Do nothing. Clean-up is automatic, but legacy programs still call this method."""
 
 
 class PyMW_Master:
-    """The master of 2008, on top of `Master`.
+    """The master of the legacy PyMW API, implemented as a wrapper around `Master`.
 
-    `interface`: default one process per task, one at a time.
-    `loglevel`: of this package's logger; None leaves logging as it is.
-    `delete_files`: False keeps the directory `tasks` with shipped source. `scheduler_func`: the
-    matcher, `(task_list, worker_list) -> (task, worker)`.
+    - `interface`: by default, each task runs in a new process, one task at a time.
+    - `loglevel`: the level for this package's logger. None leaves logging unchanged.
+    - `delete_files`: if False, shipped source code is kept in the `tasks` directory.
+    - `scheduler_func`: a matcher of the form `(task_list, worker_list) -> (task, worker)`.
     """
 
     def __init__(
@@ -68,14 +68,15 @@ class PyMW_Master:
     ) -> None:
         if loglevel is not None:
             logging.getLogger("pymw_bridge").setLevel(loglevel)
-        self._master = _Master2008(
+        self._master = _LegacyMaster(
             GenericInterface() if interface is None else interface,
             work_dir=None if delete_files else "tasks",
             matcher=scheduler_func,
         )
         self._lock = threading.Condition()
         self._submitted: dict[_Result, None] = {}
-        self._unclaimed: dict[_Result, None] = {}  # ended, in this order, not yet got by "any"
+        # Ended tasks, in order of completion, that `get_result` has not returned yet.
+        self._unclaimed: dict[_Result, None] = {}
         self._claimed: set[_Result] = set()
 
     def __enter__(self) -> PyMW_Master:
@@ -85,7 +86,7 @@ class PyMW_Master:
         self.close()
 
     def close(self) -> None:
-        """Cancel what has not ended and end the workers; also done when the program ends."""
+        """Cancel unfinished tasks and stop the workers. This also happens at program exit."""
         for task in list(self._submitted):
             task.cancel()
         self._master.shutdown()
@@ -99,7 +100,7 @@ class PyMW_Master:
         data_files: Iterable[Any] = (),
         input_from_file: bool = False,
     ) -> Task:
-        """Run `executable` on a worker; see `Master.submit_task`."""
+        """Run `executable` on a worker. See `Master.submit_task` for the parameters."""
         task = self._master.submit_task(
             executable, input_data, modules, dep_funcs, data_files, input_from_file
         )
@@ -109,11 +110,14 @@ class PyMW_Master:
     def get_result(
         self, task: _Result | Sequence[_Result] | None = None, blocking: bool = True
     ) -> tuple[_Result | None, Any]:
-        """(task, value) of a task, of any task of a sequence, or (None) of any task.
+        """Wait for a task to end and return `(task, value)`.
 
-        "Any" is the one that ended first among those not got before. Raises TaskError if that task
-        failed, TaskException if there is none to wait for. Not blocking and none ready:
-        (None, None).
+        `task` may be one task, a sequence of tasks, or None for all tasks. From several tasks, the
+        earliest to finish that has not been retrieved yet is chosen. If `blocking` is false and no
+        task is ready, return `(None, None)`.
+
+        Raise TaskError if the chosen task failed, and TaskException if there is no task to wait
+        for.
         """
         if isinstance(task, Task | MapReduceTask):
             chosen: list[_Result] = self._checked([task])
@@ -130,14 +134,17 @@ class PyMW_Master:
         return ended, _value(ended)
 
     def get_progress(self, task: Any = None) -> list[float]:
-        """How much is done, 0 to 1, of a task or of each of a sequence; None: []."""
+        """Return a list with the progress (0 to 1) of a task or of each task in a sequence.
+
+        The list is empty if `task` is None.
+        """
         if task is None:
             return []
         tasks = task if isinstance(task, Sequence) else [task]
         return [one.progress for one in self._checked(tasks)]
 
     def get_status(self) -> dict[str, Any]:
-        """The interface's numbers, and under "tasks" all tasks submitted."""
+        """Return the interface's status, plus a "tasks" key that lists all submitted tasks."""
         return {**self._master.status()["interface"], "tasks": list(self._submitted)}
 
     def _adopt(self, task: _Result) -> None:
@@ -170,7 +177,7 @@ class PyMW_Master:
                 raise TaskException("No tasks have been submitted")
             if len(self._claimed) == len(self._submitted):
                 raise TaskException("All task results have already been retrieved")
-            # Taken while the lock is held: of two threads each must get another one.
+            # Claim the task while holding the lock, so that two threads never get the same task.
             if blocking:
                 self._lock.wait_for(lambda: self._unclaimed or self._all_claimed())
             if self._all_claimed():
@@ -200,14 +207,14 @@ class PyMW_Master:
         return next((task for task in tasks if task in done), None)
 
 
-class _Master2008(Master):
-    """Makes tasks that know their old names."""
+class _LegacyMaster(Master):
+    """A `Master` that creates `PyMW_Task` objects."""
 
     task_class = PyMW_Task
 
 
 class PyMW_MapReduce:
-    """Map-reduce of 2008: tasks whose result `PyMW_Master.get_result` gives."""
+    """Map-reduce in the legacy PyMW API. Get a job's result with `PyMW_Master.get_result`."""
 
     def __init__(self, master: PyMW_Master) -> None:
         self._master = master
@@ -224,7 +231,7 @@ class PyMW_MapReduce:
         red_worker: int = -1,
         file_input: bool = False,
     ) -> MapReduceTask:
-        """See `MapReduce.submit`; the result is the list of reduce results."""
+        """Start a job whose result is the list of reduce results. See `MapReduce.submit`."""
         task = self._mapreduce.submit(
             exec_map,
             exec_reduce,

@@ -1,42 +1,48 @@
-"""What an interface is: the way in which a master's tasks reach some kind of worker.
+"""The protocol for interfaces, which connect a master to a particular kind of worker.
 
-One method is required, all others are optional; a master asks with `getattr` what there is.
+Only `execute_task(task, worker)` is required. It runs the task or sends it to a worker. The
+interface then reports the outcome with `task.task_finished(error, result)`, at any time and from
+any thread. An exception from `execute_task` fails the task.
 
-=====================================  =============================================================
-`execute_task(task, worker)`           Run the task, or send it off. Settle it with
-(required)                             `task.task_finished(error, result)`, now or at any later
-                                       time, from any thread; what it raises fails the task.
-`get_available_workers() -> list`      Workers that can take a task now. Missing: `[None]`, one
-                                       worker without name that takes any number of tasks.
-`reserve_worker(w)`                    Called before and after a task of worker w.
-`worker_finished(w)`
-`try_avail_check_again() -> bool`      Asked when nothing matched: True = ask for workers at once.
-`returns_at_once`                      True: `execute_task` only sends off and is called in the
-                                       scheduler's own thread.
-`free_slots() -> int`                  With `execute_batch`: tasks it would take now. The master
-`execute_batch(tasks)`                 then hands over many at once, by priority, without matching;
-                                       it must not block. `task.give_back()` returns one unbegun,
-                                       also one that was cancelled before it came.
-`attach(wake)`                         Called once: `wake()` tells the master to look again.
-`check_task(task)`                     Called at submission, in the submitting thread; raises
-                                       TaskException (or TypeError) for what it cannot run.
-`kill_task(task) -> bool`              Stop an attempt (time-out, cancel). True = it is stopped and
-                                       will not be settled; its output is set.
-`own_deadlines`                        True: the interface enforces `task.timeout` itself.
-`durable`                              True: tasks with keys go on without the master, and a later
-                                       one that submits the same key meets them again. `close` must
-                                       not stop them then.
-`stalled(task, patience) -> str`       Why a task has not got on for `patience` seconds and will not
-                                       soon, in a sentence; "" = it gets on (`FallbackInterface`).
-`advance(waiting) -> bool`             Called when nothing can be handed over: let virtual time
-                                       pass; `waiting`: tasks are queued. True = something happened.
-`get_status() -> dict`                 Numbers for people.
-`close(force=False)`                   The end; `_cleanup()` is its name of 2008.
-=====================================  =============================================================
+The master looks up the following optional members with `getattr`.
 
-A task with data files names them in `task.call.files`: (absolute path, name in its directory).
-Results that come from anywhere but a child process of the master's own must be JSON documents
-(`pymw_bridge.codec`), never pickles.
+Assigning tasks to workers:
+
+- `get_available_workers() -> list`: return the workers that can take a task now. The default is
+  `[None]`, a single anonymous worker that takes any number of tasks.
+- `reserve_worker(worker)`, `worker_finished(worker)`: called before and after each task.
+- `try_avail_check_again() -> bool`: called when no task could be assigned. Return True to make the
+  master request the available workers again immediately.
+- `returns_at_once`: True if `execute_task` never blocks. The master then calls `execute_task` in
+  the scheduler's own thread.
+- `free_slots() -> int`, `execute_batch(tasks)`: if both exist, the master skips matching and passes
+  up to `free_slots()` tasks at a time, by priority. `execute_batch` must not block. Use
+  `task.give_back()` to return a task that has not started, including a task that was cancelled
+  before it arrived.
+- `attach(wake)`: called once. Call `wake()` to make the master's scheduler run again.
+- `advance(waiting) -> bool`: called when no task can be dispatched, so that a simulator can advance
+  virtual time. `waiting` is True if tasks are queued. Return True if anything happened.
+
+Validating, stopping and resuming tasks:
+
+- `check_task(task)`: called at submission, in the submitting thread. Raise TaskException or
+  TypeError if the interface cannot run the task.
+- `kill_task(task) -> bool`: stop an attempt after a timeout or cancellation. Return True if the
+  attempt was stopped, the task's output is set, and `task_finished` will not be called.
+- `own_deadlines`: True if the interface enforces `task.timeout` itself.
+- `durable`: True if tasks with keys keep running without the master, and a later master can
+  reattach by submitting the same key. `close` must not stop such tasks.
+- `stalled(task, patience) -> str`: if the task has made no progress for `patience` seconds and is
+  unlikely to soon, return the reason. Otherwise return "". Used by `FallbackInterface`.
+
+Status and shutdown:
+
+- `get_status() -> dict`: return statistics for display.
+- `close(force=False)`: shut the interface down. The legacy name `_cleanup()` also works.
+
+`task.call.files` lists a task's data files as `(absolute path, name in the task's directory)`
+pairs. Results from anywhere other than the master's own child processes must be JSON documents (see
+`pymw_bridge.codec`), never pickles.
 """
 
 from __future__ import annotations
@@ -50,7 +56,7 @@ __all__ = ["Interface"]
 
 @runtime_checkable
 class Interface(Protocol):
-    """The one required method; see the module for the optional ones."""
+    """The one method that every interface needs. The module docstring lists the optional ones."""
 
     def execute_task(self, task: Task, worker: Any) -> None:
-        """Run the task on the worker, or send it off."""
+        """Run the task on `worker`, or send it there to be run later."""

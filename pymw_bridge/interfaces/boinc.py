@@ -1,4 +1,4 @@
-"""Volunteers' machines: tasks become workunits of a BOINC project of ours."""
+"""The `boinc` interface, which runs tasks on volunteers' computers through our own BOINC server."""
 
 from __future__ import annotations
 
@@ -22,27 +22,29 @@ from pymw_bridge.task import Task
 
 __all__ = ["BoincInterface"]
 
-_REST = 5.0  # seconds after a failure
-_NICE = 10  # of what the server computes itself
+_REST = 5.0  # Seconds to wait after a background step fails.
+_NICE = 10  # Niceness of the processes in which the server computes results itself.
 
 
 class BoincInterface(SendingInterface):
-    """Sends tasks to the hosts of a project as workunits, and settles them from what comes back.
+    """Sends tasks to a BOINC project's hosts as workunits, and completes them with the results.
 
-    `project`: the folder of a stand-alone project (None: PYMW_BOINC_PROJECT, else `var/boinc`), or
-    the `Resources` of another. `terms` says on which terms hosts compute tasks, many at a time;
-    None instead of terms: no host may, and the task fails with `WorkunitFailed`.
-    `workers`: how many results at a time the server computes that only a trusted host may.
-    With `patience` the server computes what volunteers leave, too: as a trusted host what none of
-    them takes for so many seconds, and what no host may compute, or too many have failed.
+    - `project`: the folder of a standalone project, or the `Resources` of any other project. The
+      default is PYMW_BOINC_PROJECT, or `var/boinc` if that is not set.
+    - `terms`: a function that returns the BOINC settings (`Terms`) for each task in a batch. If it
+      returns None for a task, no host may compute the task, which fails with `WorkunitFailed`.
+    - `workers`: how many results that require a trusted host the server computes at a time.
+    - `patience`: if set, the server acts as a trusted host for tasks that no volunteer picks up
+      within this many seconds. It also computes tasks that no host may compute or that too many
+      hosts have failed. Without `patience`, a task waits for hosts until it is cancelled.
 
-    Arguments must be plain JSON. Functions travel as source, with what they use of their module,
-    and run inside the interpreter; `entries` of the worker's own program are named. Scripts,
-    methods and other objects are refused. `task.timeout` is how long a host may compute. Without
-    `patience` a task waits for hosts until it is cancelled.
+    Arguments must be plain JSON. A function is sent as source code, with the parts of its module
+    that it uses, and runs in the sandboxed interpreter. Functions that are built into the volunteer
+    app (`entries`) are sent by name. Scripts, methods and other callables are rejected.
+    `task.timeout` limits how long a host may compute the task.
 
-    The thread runs the project's daemon too. Keys hold throughout the project, so that a later
-    master meets the workunits of an earlier one.
+    The interface's background thread also runs the project's daemon. Task keys are shared by the
+    whole project, so a later master can reattach to an earlier master's workunits.
     """
 
     durable = True
@@ -61,36 +63,38 @@ class BoincInterface(SendingInterface):
         self._resources = project if isinstance(project, Resources) else stand_alone(project)
         self._clock = clock
         self._tasks = OpenTasks(None if patience is None else self._run_here)
-        here = self._resources
-        submitter, daemon = here.submitter(), here.daemon()
-        enlister = Enlister(here.store, submitter, self._tasks, terms, here.output)
+        resources = self._resources
+        submitter, daemon = resources.submitter(), resources.daemon()
+        batch_submitter = Enlister(resources.store, submitter, self._tasks, terms, resources.output)
         self._assimilator = Assimilator(
-            here.store, self._tasks, here.output, patience=here.settings.delete_delay
+            resources.store, self._tasks, resources.output, patience=resources.settings.delete_delay
         )
-        self._server_host = _server_host(here, self._tasks, workers)
-        self._watch = Watch(here.store, self._tasks, patience)
-        parts = (
+        self._server_host = _server_host(resources, self._tasks, workers)
+        self._watch = Watch(resources.store, self._tasks, patience)
+        steps = (
             self._assimilator.end_dropped,
-            enlister.enlist,
-            self._server_host.step,  # first: the next one begins before the last one is judged
+            batch_submitter.enlist,
+            # Runs before the daemon, so that the server starts its next task before the previous
+            # result is validated.
+            self._server_host.step,
             lambda now: daemon.step(now).more,
             self._assimilator.settle,
             self._watch.look,
-            Purger(here.store, here.settings).step,
+            Purger(resources.store, resources.settings).step,
         )
-        timed = [partial(_at, clock, part) for part in parts]
-        super().__init__("boinc", self._tasks, submitter, timed, least=_REST, most=_REST)
+        timed = [partial(_call_with_time, clock, step) for step in steps]
+        super().__init__("boinc", self._tasks, submitter, timed, min_delay=_REST, max_delay=_REST)
 
     def kill_task(self, task: Task) -> bool:
-        """Hosts that have begun with its workunit stop at their next contact."""
+        """Cancel the task's workunit. Hosts that have started it stop at their next contact."""
         return super().kill_task(task) or self._server_host.kill(task)
 
     def stalled(self, task: Task, patience: float) -> str:
-        """See `interfaces.base`."""
+        """Return the reason why the task is stuck, or "" if it is not stuck."""
         return self._watch.stalled(task, patience)
 
     def get_status(self) -> dict[str, Any]:
-        """Numbers of hosts, and of results by state; what the server computes itself."""
+        """Return the numbers of hosts and of results by state, and the server's own workload."""
         return {
             **self._resources.store.counts(),
             **super().get_status(),
@@ -111,8 +115,8 @@ class BoincInterface(SendingInterface):
         self._resources.close()
 
 
-def _at(clock: Callable[[], float], part: Callable[[float], object]) -> object:
-    return part(clock())
+def _call_with_time(clock: Callable[[], float], step: Callable[[float], object]) -> object:
+    return step(clock())
 
 
 def _server_host(resources: Resources, tasks: OpenTasks, workers: int) -> ServerHost:

@@ -1,4 +1,4 @@
-"""Machines of a lab: tasks on Celery workers, through a Redis or RabbitMQ server."""
+"""The `celery` interface, which runs tasks on lab machines through a Redis or RabbitMQ broker."""
 
 from __future__ import annotations
 
@@ -19,21 +19,26 @@ from pymw_bridge.task import Task
 
 __all__ = ["CeleryInterface"]
 
-_REST = 1.0  # seconds after a failure
-_LONELY = 15.0  # seconds without a question after which one asks who else is there
+_REST = 1.0  # Seconds to wait after a background step fails.
+# Seconds without a request from any worker before the master checks which workers are connected.
+_LONELY = 15.0
 
 
 class CeleryInterface(SendingInterface):
-    """Sends tasks to workers that `python -m pymw_bridge.celery worker` starts on any machine.
+    """Sends tasks to workers that were started with `python -m pymw_bridge.celery worker`.
 
-    `broker`: its address; None = $CELERY_BROKER_URL. `program` and `entries` must be those of the
-    workers: a word, and the "module:name" of what is installed there. All other functions travel
-    as for `BoincInterface`, and so do data files: nothing is shared but the broker.
-    `image_of` gives the runtime image that an entry needs on its machine, or raises an error for a
-    task that is not for them. `function_image` gives the one for functions; None: it is kept for
-    this user. `workers` is of no use here.
+    - `broker`: the broker's URL. The default is CELERY_BROKER_URL.
+    - `program`: a one-word program name, which must match the workers' setting.
+    - `entries`: the functions installed on the workers, as "module:name". These must match too.
+    - `image_of`: returns the runtime image that a task for one of the `entries` needs on the
+      worker. It raises an exception if the task must not go to these workers.
+    - `function_image`: returns the runtime image for all other functions. By default, the image
+      comes from the current user's cache.
+    - `workers`: ignored.
 
-    While the broker does not answer, tasks wait. What a worker had that is lost, another one gets.
+    Other functions and data files are sent in the same way as by `BoincInterface`, so the machines
+    need to share only the broker. Tasks wait while the broker is unreachable. If a worker is lost,
+    its task goes to another worker.
     """
 
     _tasks: TaskServer
@@ -54,39 +59,44 @@ class CeleryInterface(SendingInterface):
         self._transport = Transport(self._broker, f"pymw-master-{secrets.token_hex(8)}", self._read)
         self._wakes = Wakes(self._broker, self._transport.inbox)
         self._lonely_since = time.monotonic()
-        parts = (self._tell_unwanted, self._call_workers, self._look_for_others)
-        super().__init__("celery", self._tasks, packer, parts, least=_REST, most=_REST)
+        steps = (self._tell_unwanted, self._call_workers, self._look_for_others)
+        super().__init__("celery", self._tasks, packer, steps, min_delay=_REST, max_delay=_REST)
 
     def attach(self, wake: Callable[[], None]) -> None:
-        """Begin to work; see `interfaces.base`."""
+        """Connect to the broker and start the background thread."""
         self._transport.open()
         super().attach(wake)
 
     def stalled(self, task: Task, patience: float) -> str:
-        """See `interfaces.base`."""
+        """Return the reason if the task is waiting and no worker has been active for a while.
+
+        The threshold is `patience` seconds. Return "" if the task is not stuck.
+        """
         if not self._tasks.is_waiting(task) or time.monotonic() - self._idle_since() < patience:
             return ""
-        trouble: str = self.get_status()["trouble"]
-        return trouble or f"no worker has requested a task for {patience:g} seconds"
+        error: str = self.get_status()["trouble"]
+        return error or f"no worker has requested a task for {patience:g} seconds"
 
     def get_status(self) -> dict[str, Any]:
-        """Tasks by the name of the machine that is at them, and what is in the way."""
+        """Return the broker, the tasks per worker machine, and any error that is blocking tasks."""
         status = {"broker": str(self._broker), "hosts": self._tasks.hosts, **super().get_status()}
-        trouble = self._transport.trouble
-        if trouble:
-            status["trouble"] = f"cannot reach the broker {self._broker}: {trouble}"
+        error = self._transport.trouble
+        if error:
+            status["trouble"] = f"cannot reach the broker {self._broker}: {error}"
         return status
 
     def _read(self, message: Message) -> None:
         answer = self._tasks.answer(message)
         if answer is not None:
-            mine = Message("answer", self._transport.inbox, message.number, message.attempt, answer)
-            self._transport.send(message.sender, mine)
+            reply = Message(
+                "answer", self._transport.inbox, message.number, message.attempt, answer
+            )
+            self._transport.send(message.sender, reply)
 
     def _idle_since(self) -> float:
         return max(self._lonely_since, self._tasks.last_asked, self._transport.up_since)
 
-    # The thread that looks after everything.
+    # The background thread.
 
     def _turn(self) -> float:
         return super()._turn() if self._transport.up_since else self._idle()
@@ -101,7 +111,7 @@ class CeleryInterface(SendingInterface):
         self._wakes.see_to(self._tasks.waiting, self._tasks.asked)
 
     def _look_for_others(self) -> None:
-        """Why does nobody ask for tasks?"""
+        """Raise `_NoWorkers` if tasks have waited too long without a request from any worker."""
         if not self._tasks.waiting or self._tasks.hosts:
             self._lonely_since = time.monotonic()
         elif time.monotonic() - self._idle_since() > _LONELY:
@@ -112,14 +122,14 @@ class CeleryInterface(SendingInterface):
                     f" (other workers found: {', '.join(others[:5])}); use the same release and"
                     " program name on the master and the workers"
                 )
-            raise _Lonely(advice)
+            raise _NoWorkers(advice)
 
     def _explained(self, error: Exception) -> str:
-        if isinstance(error, _Lonely):
+        if isinstance(error, _NoWorkers):
             return str(error)
         self._wakes.hang_up()
         reason = str(error) or "no response"
-        return f"broker error: {reason}"  # each kind of broker has its own errors
+        return f"broker error: {reason}"  # Exception types differ between brokers.
 
     def _finish(self) -> None:
         for inbox in self._tasks.workers() if self._transport.up_since else ():
@@ -130,5 +140,5 @@ class CeleryInterface(SendingInterface):
         self._transport.close()
 
 
-class _Lonely(Exception):
-    """Nobody is there who could compute anything."""
+class _NoWorkers(Exception):
+    """No matching worker is connected to the broker."""

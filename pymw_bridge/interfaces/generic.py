@@ -1,4 +1,4 @@
-"""A fresh process for every task."""
+"""The `generic` interface, which runs every task in a new process."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ __all__ = ["GenericInterface"]
 
 
 class GenericInterface(MulticoreInterface):
-    """Runs each task in a process of its own, `workers` at a time: slower, but nothing that a task
-    leaves behind in its process (modules, threads, memory) meets the next one.
+    """Runs each task in its own process, `workers` at a time.
 
-    The options are those of `MulticoreInterface`.
+    This is slower than `MulticoreInterface`, but a task cannot leave modules, threads or memory
+    behind for the next task. The options are the same as for `MulticoreInterface`.
     """
 
     def __init__(

@@ -1,4 +1,4 @@
-"""Tasks in the master's own process, one after the other: for tests and for looking into errors."""
+"""The `inline` interface, which runs tasks in the master's own process for tests and debugging."""
 
 from __future__ import annotations
 
@@ -11,12 +11,14 @@ __all__ = ["InlineInterface"]
 
 
 class InlineInterface:
-    """Runs tasks in a thread of this process, one at a time.
+    """Runs tasks in a thread of the master's process, one at a time.
 
-    Input and result are pickled as for any other worker, so that tasks cannot share objects by
-    accident. A task cannot be stopped: at its timeout it fails, but its thread goes on, and the
-    next task begins when it has ended. A task with data files changes the current directory of the
-    whole process while it runs.
+    Input and results are pickled as for any other worker, so tasks cannot share objects by
+    accident. A task with data files changes the working directory of the whole process while it
+    runs.
+
+    A running task cannot be stopped. The task fails at its timeout, but its thread keeps running,
+    and the next task starts only when that thread is done.
     """
 
     def __init__(self, workers: int = 1, *, output_limit: int = 64 << 10) -> None:
@@ -24,26 +26,24 @@ class InlineInterface:
         self._busy = False
 
     def check_task(self, task: Task) -> None:
-        """See `interfaces.base`. What a task needs of the main program is taken as it is now."""
+        """Snapshot the main program's globals that the task uses, as they are at submission."""
         if task.call.shipment is not None:
             task.call.shipment.take_down()
 
     def get_available_workers(self) -> list[Any]:
-        """The one worker, if it is free."""
+        """Return a list with the only worker, or an empty list while that worker is busy."""
         return [] if self._busy else ["inline"]
 
     def reserve_worker(self, worker: Any) -> None:
-        """See `interfaces.base`."""
         self._busy = True
 
     def worker_finished(self, worker: Any) -> None:
-        """See `interfaces.base`."""
         self._busy = False
 
     def execute_task(self, task: Task, worker: Any) -> None:
-        """Run the task to its end."""
+        """Run the task in the current thread, and block until it has finished."""
         self._here.run(task).tell()
 
     def get_status(self) -> dict[str, Any]:
-        """Numbers of workers, all and busy."""
+        """Return the total number of workers and the number of busy workers."""
         return {"num_total_workers": 1, "num_active_workers": int(self._busy)}

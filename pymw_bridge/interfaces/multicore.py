@@ -1,4 +1,4 @@
-"""A pool of persistent worker processes on this machine."""
+"""The `multicore` interface, which runs tasks in a pool of long-lived local processes."""
 
 from __future__ import annotations
 
@@ -18,15 +18,17 @@ __all__ = ["MulticoreInterface"]
 
 
 class MulticoreInterface:
-    """Runs tasks in `workers` processes that live on from task to task.
+    """Runs tasks in `workers` processes, which are reused from task to task.
 
-    A worker that dies fails the task it was at (`WorkerDied`, retried if the task has retries) and
-    is replaced; stopping a task (time-out, cancel) stops its worker with everything it started.
-    Workers die with the master, however that ends.
+    If a worker dies, its current attempt fails with `WorkerDied` and the worker is replaced. A
+    timeout or cancellation kills the task's worker and all of the worker's descendants. Workers
+    exit when the master does, even if the master is killed.
 
-    `python`: the interpreter, ours by default. `nice`: added to the workers' niceness.
-    `tasks_per_worker`: replace a worker after so many tasks, 0 = never. `output_limit`: bytes kept
-    of a task's stdout and of its stderr. `max_result`: bytes of a pickled result.
+    - `python`: the Python interpreter for the workers. The default is the master's interpreter.
+    - `nice`: the amount to add to the workers' niceness.
+    - `tasks_per_worker`: replace a worker after this many tasks. 0 means never.
+    - `output_limit`: how many bytes of a task's stdout to keep, and likewise of its stderr.
+    - `max_result`: the maximum size of a pickled result, in bytes.
     """
 
     def __init__(
@@ -39,7 +41,7 @@ class MulticoreInterface:
         output_limit: int = 64 << 10,
         max_result: int = 256 << 20,
     ) -> None:
-        # The pool makes it when the first worker starts.
+        # The pool creates this directory when the first worker starts.
         self._directory = new_directory()
         settings = ChildSettings(
             python=python or sys.executable,
@@ -57,52 +59,46 @@ class MulticoreInterface:
         return PlainLauncher(python)
 
     def attach(self, wake: Callable[[], None]) -> None:
-        """See `interfaces.base`."""
         self._pool.attach(wake)
 
     def free_slots(self) -> int:
-        """See `interfaces.base`."""
         return self._pool.free_slots()
 
     def execute_batch(self, tasks: Sequence[Task]) -> None:
-        """See `interfaces.base`."""
         self._pool.execute(tasks)
 
     returns_at_once = True
 
     def check_task(self, task: Task) -> None:
-        """See `interfaces.base`. What a task needs of the main program is taken as it is now."""
+        """Bundle the main program's code and values that the task uses, as of submission."""
         if task.call.shipment is not None:
             task.call.shipment.bundle()
 
     def get_available_workers(self) -> list[Any]:
-        """Numbers of the workers that have nothing to do; for matching one by one."""
+        """Return the indices of the idle workers. Used only when tasks are matched one by one."""
         with self._matched:
             return [w for w in range(self._pool.size) if w not in self._reserved]
 
     def reserve_worker(self, worker: int) -> None:
-        """See `interfaces.base`."""
         with self._matched:
             self._reserved.add(worker)
 
     def worker_finished(self, worker: int) -> None:
-        """See `interfaces.base`."""
         with self._matched:
             self._reserved.discard(worker)
 
     def execute_task(self, task: Task, worker: int) -> None:
-        """Send one task; which process takes it is the pool's choice, all are alike."""
+        """Send one task to the pool, which ignores `worker` because all processes are alike."""
         self._pool.execute([task])
 
     def kill_task(self, task: Task) -> bool:
-        """See `interfaces.base`."""
         return self._pool.kill(task)
 
     def get_status(self) -> dict[str, Any]:
-        """Numbers of workers, all and busy, tasks in flight, process ids."""
+        """Return counts of workers, busy workers and tasks in flight, and the workers' PIDs."""
         return self._pool.status()
 
     def close(self, force: bool = False) -> None:
-        """End the workers and remove their directory."""
+        """Stop the workers and remove their temporary directory."""
         self._pool.close(force=force)
         shutil.rmtree(self._directory, ignore_errors=True)

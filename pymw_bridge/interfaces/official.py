@@ -1,4 +1,4 @@
-"""Volunteers of an official BOINC project: tasks become jobs there, through its web requests."""
+"""The `official` interface, which submits tasks to an official BOINC server over its web API."""
 
 from __future__ import annotations
 
@@ -24,29 +24,34 @@ from pymw_bridge.task import Task
 
 __all__ = ["OfficialInterface"]
 
-_HELPERS = 4  # requests at a time for outputs
-_MOST_TROUBLE = 300.0  # seconds between attempts at what the project refuses
-_STRANDED = 10  # polls for which a job that hosts have failed waits for other hosts, at least
-_GATHER = 0.05  # seconds in which tasks that are submitted one by one come together, at most
+_REQUEST_THREADS = 4  # Maximum number of concurrent requests for outputs.
+_MAX_RETRY_DELAY = 300.0  # Maximum seconds between retries of a request that the project rejects.
+# Minimum number of polls for which a job that failed on some hosts waits for other hosts.
+_MIN_STALLED_POLLS = 10
+# Maximum seconds to wait so that separately submitted tasks form one batch.
+_MAX_BATCH_DELAY = 0.05
 
 
 class OfficialInterface(SendingInterface):
-    """Sends tasks to a project that runs the official BOINC server, as jobs of one account.
+    """Submits tasks as jobs of one account to a project that runs the official BOINC server.
 
-    `project`: its address; `account_key`: the key of the account. Without them the environment says
-    so: PYMW_OFFICIAL_PROJECT, PYMW_OFFICIAL_KEY. `app`: whose versions compute the tasks. `poll`:
-    seconds between questions while something happens; when nothing does, they become rarer.
+    - `project`: the project's URL. The default is PYMW_OFFICIAL_PROJECT.
+    - `account_key`: the account's key. The default is PYMW_OFFICIAL_KEY.
+    - `app`: the name of the BOINC app that computes the tasks.
+    - `poll`: the seconds between status requests. The interval grows while nothing changes.
+    - `terms`: a function that returns the BOINC settings (`Terms`) for each task in a batch. The
+      settings cannot choose hosts, because only the project does that.
+    - `entries`: the functions that are built into the app, as "module:name".
+    - `function_image`: returns the runtime image for all other functions. By default, the image
+      comes from the current user's cache.
+    - `quorum`: how many hosts compute each task and must agree. The hosts belong to different users
+      if the project sets `one_result_per_user_per_wu`.
+    - `examine`: the function that inspects the outputs to decide whether they agree.
+    - `workers`: ignored, because the number of hosts varies.
 
-    `terms` says on which terms hosts compute tasks, many at a time, but for who they are: that only
-    the project decides. `entries`: the "module:name" that the app's program holds.
-    `function_image` gives the image for functions; None: it is kept for this user.
-    `quorum`: so many hosts compute each task and must agree, as `examine` finds in their outputs;
-    they belong to different people if the project has one_result_per_user_per_wu.
-    `workers` is of no use here: hosts come and go.
-
-    What travels, and what is refused, is the same as for `BoincInterface`. Keys hold for the
-    account, so that a later master meets the jobs of an earlier one. While the project does not
-    answer, tasks wait: see `FallbackInterface`.
+    Tasks are sent or rejected by the same rules as in `BoincInterface`. Task keys are shared by the
+    whole account, so a later master can reattach to an earlier master's jobs. Tasks wait while the
+    project is unreachable. Use `FallbackInterface` to run them elsewhere.
     """
 
     durable = True
@@ -73,36 +78,38 @@ class OfficialInterface(SendingInterface):
         packer = Packer(entries, function_image)
         self._tasks = OpenTasks()
         self._ledger = Ledger()
-        self._helpers = ThreadPoolExecutor(_HELPERS, thread_name_prefix="pymw-official")
-        open_ones = self._ledger, self._tasks
-        enlister = Enlister(
-            self._client, app, packer, *open_ones, terms, self._helpers, self._votes
+        self._helpers = ThreadPoolExecutor(_REQUEST_THREADS, thread_name_prefix="pymw-official")
+        tracking = self._ledger, self._tasks
+        batch_submitter = Enlister(
+            self._client, app, packer, *tracking, terms, self._helpers, self._votes
         )
-        self._follower = Follower(self._client, *open_ones)
-        opinions = Opinions(self._client, self._votes, examine)
-        self._collector = Collector(self._client, *open_ones, opinions, self._helpers)
+        self._follower = Follower(self._client, *tracking)
+        quorum_check = Opinions(self._client, self._votes, examine)
+        self._collector = Collector(self._client, *tracking, quorum_check, self._helpers)
         self._pace = Pace(poll)
-        parts = (
+        steps = (
             self._collector.end_dropped,
-            enlister.enlist,
+            batch_submitter.enlist,
             self._follow,
-            Stranded(self._client, self._ledger, _STRANDED * poll).cancel,
+            Stranded(self._client, self._ledger, _MIN_STALLED_POLLS * poll).cancel,
             self._collector.collect,
             self._collector.retire,
         )
-        self.gather = min(_GATHER, poll / 40)
-        super().__init__("official", self._tasks, packer, parts, least=poll, most=_MOST_TROUBLE)
+        self.gather = min(_MAX_BATCH_DELAY, poll / 40)
+        super().__init__(
+            "official", self._tasks, packer, steps, min_delay=poll, max_delay=_MAX_RETRY_DELAY
+        )
 
     def set_quorum(self, quorum: int, copies: int = 0) -> None:
-        """From now on `copies` hosts compute each task, as many as must agree or more."""
+        """Send each new task to `copies` hosts or more, of which `quorum` must agree."""
         self._votes.change(quorum, max(quorum, copies))
 
     def stalled(self, task: Task, patience: float) -> str:
-        """See `interfaces.base`; as of the last look at the task's job."""
+        """Return the reason why the task is stuck, or "", based on the latest poll of its job."""
         now = time.monotonic()
-        trouble = self._trouble()
-        if trouble is not None and now - trouble.since >= patience:
-            return f"the project has been unavailable for {patience:g} seconds: {trouble.reason}"
+        backoff = self._trouble()
+        if backoff is not None and now - backoff.since >= patience:
+            return f"the project has been unavailable for {patience:g} seconds: {backoff.reason}"
         attempt = self._ledger.numbered(self._tasks.workunit_of(task))
         if attempt is None or attempt.state != "UNSENT":
             return ""
@@ -111,18 +118,18 @@ class OfficialInterface(SendingInterface):
         return f"no host has picked up a task from the project for {patience:g} seconds"
 
     def copies(self, task: Task) -> list[str]:
-        """In words of the server, how each copy of a task's job is; empty if there is none."""
+        """Return the server's status text for each copy of the task's job, or [] without a job."""
         attempt = self._ledger.numbered(self._tasks.workunit_of(task))
         if attempt is None or attempt.batch is None:
             return []
         return self._client.copies(attempt.batch.id, attempt.name)
 
     def get_status(self) -> dict[str, Any]:
-        """How many tasks are out, and what is in the way."""
+        """Return the project's URL, the number of tasks in flight, and any blocking error."""
         return {"project": self._client.url, **super().get_status()}
 
     def look(self) -> None:
-        """Ask the project at once; from any thread."""
+        """Make the background thread poll the project immediately. Thread-safe."""
         self._pace.hurry()
         super().look()
 
@@ -142,7 +149,7 @@ class OfficialInterface(SendingInterface):
             self._pace.look(self._follower.follow)
 
     def _finish(self) -> None:
-        """See to all that was dropped, and all that was delivered."""
+        """Cancel the jobs of all dropped tasks and retire all delivered jobs before shutdown."""
         while not self._all.reason and self._collector.end_dropped() | self._collector.retire():
             pass
 

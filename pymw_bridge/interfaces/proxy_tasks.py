@@ -1,4 +1,4 @@
-"""Tasks of one master that run in another: a leg stands there for each."""
+"""Run one master's tasks on a second master, where each task is represented by a proxy task."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ __all__ = ["Leg", "LegMaster", "Legs"]
 
 
 class Leg(Task):
-    """A task of an inner master; `outer` hears of its start and its progress."""
+    """A task on the inner master that forwards its start and progress to the `outer` task."""
 
     outer: Task | None = None
 
@@ -31,15 +31,16 @@ class Leg(Task):
 
 
 class LegMaster(Master):
-    """Makes legs."""
+    """A `Master` that creates `ProxyTask` objects."""
 
     task_class = Leg
 
 
 class Legs:
-    """The legs of tasks until these are settled or killed. Thread-safe.
+    """Registry of the proxy tasks that are running on behalf of outer tasks. Thread-safe.
 
-    `sees_to(task, leg, error)` is asked when a leg has failed: True = the task is not to fail.
+    `handle_error(task, proxy, error)` is called when a proxy task fails. If it returns True, the
+    error counts as handled and the outer task does not fail.
     """
 
     def __init__(
@@ -50,28 +51,31 @@ class Legs:
         self._legs: dict[Task, Leg] = {}
 
     def begin(self, task: Task, master: LegMaster) -> None:
-        """Run a task in that master; what it refuses fails the task."""
+        """Run a task on `master` through a proxy task. The task fails if `master` rejects it."""
         try:
-            leg = self._begun(task, master)
+            proxy = self._begun(task, master)
         except Exception as error:
             task.task_finished(error)
             return
-        if leg is None:
+        if proxy is None:
             task.give_back()
         else:
-            self._follow(task, leg)
+            self._follow(task, proxy)
 
     def kill(self, task: Task) -> bool:
-        """Stop a task's leg and take over its output; False if it has none."""
+        """Cancel the task's proxy and copy its output. Return False if there is none to cancel."""
         with self._lock:
-            leg = self._legs.pop(task, None)
-        if leg is None or not leg.cancel():
+            proxy = self._legs.pop(task, None)
+        if proxy is None or not proxy.cancel():
             return False
-        task.set_output(leg.stdout, leg.stderr)
+        task.set_output(proxy.stdout, proxy.stderr)
         return True
 
     def end(self, task: Task, leg: Leg) -> bool:
-        """No longer is this the task's leg; False if it was not: whoever ended it sees to it."""
+        """Unregister the task's proxy, and return True if it was still registered.
+
+        Only the caller that gets True may go on to complete or move the task.
+        """
         with self._lock:
             if self._legs.get(task) is not leg:
                 return False
@@ -79,43 +83,52 @@ class Legs:
             return True
 
     def under_way(self) -> list[tuple[Task, Leg]]:
-        """All tasks that have a leg now."""
+        """Return a `(task, proxy)` pair for every task that currently has a proxy."""
         with self._lock:
             return list(self._legs.items())
 
     def _begun(self, task: Task, master: LegMaster) -> Leg | None:
-        """A leg for the task; None if it was cancelled and `kill` has not found it here."""
-        leg = _submit(task, master)
-        if leg.outer is not None and leg.cancel():  # of a task with this key, just being cancelled
-            leg = _submit(task, master)
-        leg.outer = task
+        """Submit and register a proxy for the task.
+
+        Return None if the task was cancelled so early that `kill` did not find the proxy.
+        """
+        proxy = _submit(task, master)
+        # This proxy belongs to an earlier task with the same key that is being cancelled.
+        if proxy.outer is not None and proxy.cancel():
+            proxy = _submit(task, master)
+        proxy.outer = task
         with self._lock:
-            self._legs[task] = leg
+            self._legs[task] = proxy
             cancelled = task.state is TaskState.CANCELLED
-        if not cancelled or not self.end(task, leg):
-            return leg
-        leg.cancel()
+        if not cancelled or not self.end(task, proxy):
+            return proxy
+        proxy.cancel()
         return None
 
-    def _follow(self, task: Task, leg: Leg) -> None:
-        """Pass on what a leg tells; it may have begun, or ended, or moved away, already."""
-        if leg.outer is not None and leg.state not in (TaskState.QUEUED, TaskState.SENT):
-            task.task_started()
-            task.set_progress(leg.progress)
-        leg.add_done_callback(partial(self._ended, task))
+    def _follow(self, task: Task, proxy: Leg) -> None:
+        """Forward the proxy's state to the task, now and when the proxy ends.
 
-    def _ended(self, task: Task, leg: Future[Any]) -> None:
-        if leg.cancelled() or not isinstance(leg, Leg) or not self.end(task, leg):
+        The proxy may already have started, ended or been detached from the task.
+        """
+        if proxy.outer is not None and proxy.state not in (TaskState.QUEUED, TaskState.SENT):
+            task.task_started()
+            task.set_progress(proxy.progress)
+        proxy.add_done_callback(partial(self._ended, task))
+
+    def _ended(self, task: Task, proxy: Future[Any]) -> None:
+        if proxy.cancelled() or not isinstance(proxy, Leg) or not self.end(task, proxy):
             return
-        error = leg.exception()
-        if error is not None and self._sees_to(task, leg, error):
+        error = proxy.exception()
+        if error is not None and self._sees_to(task, proxy, error):
             return
-        task.set_output(leg.stdout, leg.stderr)
-        task.task_finished(error, None if error else leg.result())
+        task.set_output(proxy.stdout, proxy.stderr)
+        task.task_finished(error, None if error else proxy.result())
 
 
 def _submit(task: Task, master: LegMaster) -> Leg:
-    leg = master.submit_call(task.call, priority=task.priority, timeout=task.timeout, key=task.key)
-    if not isinstance(leg, Leg):
+    proxy = master.submit_call(
+        task.call, priority=task.priority, timeout=task.timeout, key=task.key
+    )
+    if not isinstance(proxy, Leg):
         raise TypeError("the inner master must return Leg tasks")
-    return leg
+    return proxy

@@ -1,4 +1,4 @@
-"""What interfaces have in common that send tasks away and wait for what comes back."""
+"""Base class for interfaces that send tasks to remote machines and wait for the results."""
 
 from __future__ import annotations
 
@@ -15,12 +15,13 @@ __all__ = ["SendingInterface", "Sent", "Trouble"]
 
 _log = logging.getLogger(__name__)
 
-_ROOM = 1 << 20  # whatever is submitted waits where it is sent, not in the master
-_LOOK = 1.0  # seconds between looks at what nobody announces
+# Effectively unlimited, because tasks queue at their destination rather than in the master.
+_FREE_SLOTS = 1 << 20
+_LOOK = 1.0  # Seconds between polls for changes that trigger no notification.
 
 
 class Sent(Protocol):
-    """The tasks that are out; `news` is set whenever there is something to do for them."""
+    """The collection of tasks in flight. The `news` event is set whenever they need attention."""
 
     news: threading.Event
 
@@ -32,11 +33,11 @@ class Sent(Protocol):
 
 
 class Trouble:
-    """What is in the way of a part of the work: it is tried again each time twice as late."""
+    """Exponential backoff for a failing background step, along with the reason for the failure."""
 
-    def __init__(self, least: float, most: float) -> None:
-        self._least = least
-        self._most = most
+    def __init__(self, min_delay: float, max_delay: float) -> None:
+        self._min_delay = min_delay
+        self._max_delay = max_delay
         self._pause = 0.0
         self._until = 0.0
         self.reason = ""
@@ -44,43 +45,44 @@ class Trouble:
 
     @property
     def rest(self) -> float:
-        """Seconds until it is to be tried again."""
+        """Seconds until the next retry."""
         return max(0.0, self._until - time.monotonic())
 
     def hurry(self) -> None:
-        """Try at once."""
+        """Allow the next retry immediately."""
         self._until = 0.0
 
     def begin(self, reason: str) -> None:
-        """It failed."""
+        """Record a failure and double the delay, within its limits. Log the reason if it is new."""
         now = time.monotonic()
         self.since = self.since or now
-        self._pause = min(self._most, max(self._least, 2 * self._pause))
+        self._pause = min(self._max_delay, max(self._min_delay, 2 * self._pause))
         self._until = now + self._pause
         if reason != self.reason:
             _log.warning("tasks are on hold: %s", reason)
         self.reason = reason
 
     def end(self) -> None:
-        """It went well."""
+        """Reset the backoff after a successful attempt."""
         if self.reason:
             _log.warning("tasks have resumed")
         self.reason, self._pause, self.since = "", 0.0, 0.0
 
 
 class SendingInterface:
-    """One thread does everything but to take tasks; see `interfaces.base`.
+    """Base class for interfaces that do their work in a single background thread.
 
-    Each of the `parts` does a bounded amount of work, and says whether there was any. One that
-    fails keeps no other from its work, and rests for `least` to `most` seconds.
+    The thread calls each of the `steps` in a loop. A step does a bounded amount of work and returns
+    a true value if there was any. A step that raises backs off for `min_delay` to `max_delay`
+    seconds, while the other steps continue. See `interfaces.base` for the public methods.
     """
 
     returns_at_once = True
     own_deadlines = True
     gather = 0.0
-    """Seconds in which tasks that are submitted one by one come together, at most."""
+    """Maximum seconds to wait so that separately submitted tasks form one batch."""
     last_words: float | None = 30.0
-    """Seconds after which a thread that hangs is given up at the end."""
+    """Seconds that `close` waits for the background thread. None means no limit."""
 
     def __init__(
         self,
@@ -89,26 +91,29 @@ class SendingInterface:
         packer: Packer,
         parts: Sequence[Callable[[], object]],
         *,
-        least: float,
-        most: float,
+        min_delay: float,
+        max_delay: float,
     ) -> None:
         self._tasks = tasks
         self._packer = packer
-        self._parts = {part: Trouble(least, most) for part in parts}
-        self._all = Trouble(least, most)
+        self._parts = {step: Trouble(min_delay, max_delay) for step in parts}
+        self._all = Trouble(min_delay, max_delay)
         self._closed = False
         self._thread = threading.Thread(target=self._run, name=f"pymw-{name}", daemon=True)
 
     def attach(self, wake: Callable[[], None]) -> None:
-        """Begin to work."""
+        """Start the background thread."""
         self._thread.start()
 
     def check_task(self, task: Task) -> None:
-        """The first function that is submitted may wait for its image."""
+        """Raise an exception if the task cannot be sent to a remote worker.
+
+        For the first function that is submitted, this may block until the runtime image is built.
+        """
         self._packer.check(task)
 
     def free_slots(self) -> int:
-        return _ROOM
+        return _FREE_SLOTS
 
     def execute_batch(self, tasks: Sequence[Task]) -> None:
         self._tasks.add(tasks)
@@ -117,25 +122,25 @@ class SendingInterface:
         self._tasks.add([task])
 
     def kill_task(self, task: Task) -> bool:
-        """Whoever computes the task is told to stop, soon."""
+        """Drop the task. The remote worker is notified shortly afterwards, in the background."""
         return self._tasks.drop(task)
 
     def get_status(self) -> dict[str, Any]:
-        """How many tasks are out, and what is in the way."""
-        trouble = self._trouble()
+        """Return the number of tasks in flight and any error that is blocking them."""
+        backoff = self._trouble()
         return {
             "tasks_in_flight": len(self._tasks),
-            "trouble": trouble.reason if trouble is not None else "",
+            "trouble": backoff.reason if backoff is not None else "",
         }
 
     def look(self) -> None:
-        """Look at what has changed at once; from any thread."""
-        for trouble in (self._all, *self._parts.values()):
-            trouble.hurry()
+        """Make the background thread check for changes now, skipping any backoff. Thread-safe."""
+        for backoff in (self._all, *self._parts.values()):
+            backoff.hurry()
         self._tasks.news.set()
 
     def close(self, force: bool = False) -> None:
-        """Stop working; what is under way goes on."""
+        """Stop the background thread and disconnect. Remote work in progress is not cancelled."""
         if self._closed:
             return
         self._closed = True
@@ -144,40 +149,42 @@ class SendingInterface:
             self._thread.join(self.last_words)
         self._hang_up()
 
-    # What each fills in.
+    # Hooks for subclasses.
 
     def _idle(self) -> float:
-        """Seconds until the next turn when there is nothing to do."""
+        """Return the seconds to wait between iterations when there is no work."""
         return _LOOK
 
     def _stops_all(self, error: Exception) -> bool:
-        """Whether no other part can work either after a part failed like this."""
+        """Return True if this error in one step means that all other steps would fail too."""
         return False
 
     def _explained(self, error: Exception) -> str:
-        """Why a part failed, for people."""
+        """Log a step's error and return a readable description of it."""
         _log.error("a background step failed; continuing with the other steps", exc_info=error)
         return f"{type(error).__name__}: {error}"
 
     def _finish(self) -> None:
-        """The last that the thread does."""
+        """Do any final work in the background thread, just before the thread exits."""
 
     def _hang_up(self) -> None:
-        """After the end of the thread."""
+        """Release connections and other resources after the background thread has stopped."""
 
-    # The thread.
+    # The background thread.
 
     def _trouble(self) -> Trouble | None:
-        """What has been in the way for the longest time."""
-        troubles = [one for one in (self._all, *self._parts.values()) if one.reason]
-        return min(troubles, key=lambda one: one.since, default=None)
+        """Return the backoff that has been failing for longest, or None if nothing is failing."""
+        failing = [backoff for backoff in (self._all, *self._parts.values()) if backoff.reason]
+        return min(failing, key=lambda backoff: backoff.since, default=None)
 
     def _run(self) -> None:
         while not self._closed:
             pause = self._turn()
             if pause and self._tasks.news.wait(pause) and not self._closed:
                 time.sleep(self.gather)
-            self._tasks.news.clear()  # whatever was announced by now, also the end, is seen to next
+            # Clearing is safe: the next iteration handles everything signalled so far, including
+            # shutdown.
+            self._tasks.news.clear()
         try:
             self._finish()
         except Exception as error:
@@ -186,22 +193,22 @@ class SendingInterface:
             )
 
     def _turn(self) -> float:
-        """Do a bounded amount of everything; how many seconds to wait if nothing is announced."""
+        """Run each step once, and return the seconds to wait for a notification afterwards."""
         if self._all.rest:
             return self._all.rest
         busy = False
-        for part, trouble in self._parts.items():
-            if trouble.rest:
+        for step, backoff in self._parts.items():
+            if backoff.rest:
                 continue
             try:
-                busy |= bool(part())
+                busy |= bool(step())
             except Exception as error:
                 if self._stops_all(error):
                     self._all.begin(str(error))
                     return self._all.rest
-                trouble.begin(self._explained(error))
+                backoff.begin(self._explained(error))
             else:
-                trouble.end()
+                backoff.end()
         self._all.end()
-        rests = [trouble.rest for trouble in self._parts.values() if trouble.rest]
-        return 0.0 if busy else min([self._idle(), *rests])
+        delays = [backoff.rest for backoff in self._parts.values() if backoff.rest]
+        return 0.0 if busy else min([self._idle(), *delays])

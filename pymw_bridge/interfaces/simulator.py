@@ -1,4 +1,4 @@
-"""Virtual hosts in virtual time: what would a crowd of flaky volunteers make of these tasks?"""
+"""The `simulator` interface, which runs tasks on unreliable simulated hosts in virtual time."""
 
 from __future__ import annotations
 
@@ -21,26 +21,26 @@ __all__ = ["SimulatorInterface"]
 
 @dataclass(order=True)
 class _Event:
-    """The end of an attempt at a virtual moment."""
+    """The scheduled end of an attempt, ordered by virtual time."""
 
     moment: float
     number: int
-    kind: str = field(compare=False)  # done, error, lost, timeout
+    kind: str = field(compare=False)  # "done", "error", "lost" or "timeout"
     task: Task = field(compare=False)
     host: VirtualHost = field(compare=False)
     begin: float = field(compare=False)
 
 
 class SimulatorInterface:
-    """A discrete-event simulation: time jumps from one event to the next.
+    """A discrete-event simulation of volunteers' computers.
 
-    Tasks are really run, in this process, at the virtual moment at which their host is done, so
-    results are true; how long they take is `cost` (CPU seconds of a host of speed 1: a number, or
-    a function of the task). Time-outs count virtual seconds. A task whose host vanishes fails with
-    `WorkerDied` after `lost_after` virtual seconds.
+    Each task is really executed, in this process, at the virtual time at which its host would
+    finish. `cost` is the CPU seconds that a task takes on a host of speed 1, given as a number or
+    as a function of the task. Timeouts count virtual seconds. If a host loses a task, the task
+    fails with `WorkerDied` after `lost_after` virtual seconds.
 
-    The same hosts, tasks and seed give the same history if the tasks are submitted inside
-    `paused()`; otherwise time may begin to run while the program is still submitting.
+    The same hosts, tasks and seed give the same simulation if the tasks are submitted inside
+    `paused()`. Otherwise time may start to advance while the program is still submitting.
     """
 
     returns_at_once = True
@@ -68,17 +68,16 @@ class SimulatorInterface:
         self._events: list[_Event] = []
         self._numbers = itertools.count()
         self._paused = 0
-        self._wake: Callable[[], None] = _nothing
+        self._wake: Callable[[], None] = _no_op
         self._wall: list[float] = []
         self._cpu: list[float] = []
 
     def attach(self, wake: Callable[[], None]) -> None:
-        """See `interfaces.base`."""
         self._wake = wake
 
     @contextlib.contextmanager
     def paused(self) -> Iterator[None]:
-        """Time stands still and nothing is handed out until the block ends."""
+        """Stop virtual time and the dispatch of tasks until the `with` block ends."""
         with self._lock:
             self._paused += 1
         try:
@@ -89,12 +88,12 @@ class SimulatorInterface:
             self._wake()
 
     def check_task(self, task: Task) -> None:
-        """See `interfaces.base`. What a task needs of the main program is taken as it is now."""
+        """Snapshot the main program's globals that the task uses, as they are at submission."""
         if task.call.shipment is not None:
             task.call.shipment.take_down()
 
     def get_available_workers(self) -> list[Any]:
-        """Hosts that are there and idle, in their order."""
+        """Return the hosts that are online and idle, in their original order."""
         with self._lock:
             if self._paused:
                 return []
@@ -102,17 +101,15 @@ class SimulatorInterface:
             return [host for host in free if host.timeline.available(self.now)]
 
     def reserve_worker(self, host: VirtualHost) -> None:
-        """See `interfaces.base`."""
         with self._lock:
             self._busy.add(host)
 
     def worker_finished(self, host: VirtualHost) -> None:
-        """See `interfaces.base`."""
         with self._lock:
             self._busy.discard(host)
 
     def execute_task(self, task: Task, host: VirtualHost) -> None:
-        """Foresee how this attempt will end."""
+        """Decide when and how this attempt will end, and schedule that event."""
         task.task_started()
         cost = self._cost(task) if callable(self._cost) else self._cost
         if not cost >= 0:
@@ -120,10 +117,10 @@ class SimulatorInterface:
         with self._lock:
             work = cost / host.speed
             kind, moment = "done", host.timeline.finish(self.now, work)
-            lot = host.lots.random()
-            if lot < host.loss_rate:
+            roll = host.lots.random()
+            if roll < host.loss_rate:
                 kind, moment = "lost", self.now + self._lost_after
-            elif lot < host.loss_rate + host.error_rate:
+            elif roll < host.loss_rate + host.error_rate:
                 kind = "error"
             if task.timeout is not None and moment > self.now + task.timeout:
                 kind, moment = "timeout", self.now + task.timeout
@@ -131,7 +128,10 @@ class SimulatorInterface:
             heapq.heappush(self._events, event)
 
     def advance(self, waiting: bool) -> bool:
-        """Go to the next event: an attempt ends, or, for waiting tasks, a host comes back."""
+        """Advance virtual time to the next event. Return False if paused or there is no event.
+
+        An event is the end of an attempt or, if tasks are `waiting`, a host coming back online.
+        """
         with self._lock:
             if self._paused:
                 return False
@@ -148,30 +148,29 @@ class SimulatorInterface:
         return True
 
     def kill_task(self, task: Task) -> bool:
-        """See `interfaces.base`."""
         with self._lock:
-            mine = [event for event in self._events if event.task is task]
+            cancelled = [event for event in self._events if event.task is task]
             self._events = [event for event in self._events if event.task is not task]
             heapq.heapify(self._events)
-        return bool(mine)
+        return bool(cancelled)
 
     def get_status(self) -> dict[str, Any]:
-        """Virtual time, hosts, and mean, median and deviation of wall and CPU seconds."""
+        """Return the virtual time, host statistics, and a summary of tasks' wall and CPU times."""
         with self._lock:
             return {
                 "virtual_seconds": self.now,
                 "num_total_workers": len(self.hosts),
                 "num_active_workers": len(self._busy),
                 "tasks_per_host": {host.name: host.tasks_done for host in self.hosts},
-                "wall": _spread(self._wall),
-                "cpu": _spread(self._cpu),
+                "wall": _summary(self._wall),
+                "cpu": _summary(self._cpu),
             }
 
     def _next_arrival(self) -> float | None:
-        """When a host that is away now and has nothing to do comes back."""
+        """Return the earliest time at which an idle, offline host comes back online, or None."""
         idle = [host for host in self.hosts if host not in self._busy]
-        away = [host for host in idle if not host.timeline.available(self.now)]
-        return min((host.timeline.next_available(self.now) for host in away), default=None)
+        offline = [host for host in idle if not host.timeline.available(self.now)]
+        return min((host.timeline.next_available(self.now) for host in offline), default=None)
 
     def _count(self, event: _Event) -> None:
         seconds = event.moment - event.begin
@@ -198,7 +197,7 @@ class SimulatorInterface:
             task.task_finished(task.failure(f"{name} reported an error", exc_type="HostError"))
 
 
-def _spread(values: list[float]) -> dict[str, float]:
+def _summary(values: list[float]) -> dict[str, float]:
     if not values:
         return {"mean": 0.0, "median": 0.0, "stddev": 0.0}
     return {
@@ -208,5 +207,5 @@ def _spread(values: list[float]) -> dict[str, float]:
     }
 
 
-def _nothing() -> None:
-    """Nobody to wake yet."""
+def _no_op() -> None:
+    """Do nothing. This is the `wake` callback until a master attaches."""

@@ -1,1 +1,5 @@
-"""Child processes on this machine: starting, feeding, watching and ending them."""
+"""Worker processes on the master's own machine, for the `multicore` and `generic` interfaces.
+
+Start with `pool.Pool`, which starts, monitors and stops the workers and sends them tasks. The code
+that runs inside a worker is in `pymw_bridge.child`.
+"""

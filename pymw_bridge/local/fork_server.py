@@ -1,4 +1,4 @@
-"""Fresh processes at the price of a fork: the master's side of `child.fork_server`."""
+"""Fast start of new worker processes by forking. The server's side is `child.fork_server`."""
 
 from __future__ import annotations
 
@@ -12,20 +12,20 @@ from pymw_bridge.local.launch import Descriptors, Launched, start_python
 
 __all__ = ["ForkServer", "available"]
 
-_PATIENCE = 60.0  # seconds for an answer of the fork server
-_MAX_ANSWER = 4096
+_REPLY_TIMEOUT = 60.0  # Seconds to wait for a reply from the fork server.
+_MAX_REPLY_SIZE = 4096
 
 
 def available() -> bool:
-    """Whether this system can watch processes that are not its own children."""
+    """Return True if the OS supports the fork server, which needs pidfds and descriptor passing."""
     return hasattr(os, "pidfd_open") and hasattr(socket, "send_fds")
 
 
 class ForkServer:
-    """A launcher that keeps one interpreter ready, which forks for every worker.
+    """A launcher that forks each worker from a Python process that is already running.
 
-    The fork happens before any task's code or data has come near that interpreter, so a worker is
-    as fresh as one started from nothing, ten times as fast.
+    That process never handles task code or data. A forked worker is therefore as clean as a newly
+    started interpreter, but starts ten times as fast.
     """
 
     def __init__(self, python: str) -> None:
@@ -35,14 +35,14 @@ class ForkServer:
         self._directory = ""
 
     def launch(self, descriptors: Descriptors, directory: str) -> Launched:
-        """Fork a worker. OSError if the interpreter cannot be started or does not answer."""
-        far = [*descriptors.ends, descriptors.out, descriptors.err]
+        """Fork a worker. Raise OSError if the fork server cannot start or does not reply."""
+        fds = [*descriptors.ends, descriptors.out, descriptors.err]
         self._directory = directory
-        pid = self._ask(("start", 0), far)
-        return _Ward(self, pid)
+        pid = self._ask(("start", 0), fds)
+        return _ForkedProcess(self, pid)
 
     def close(self) -> None:
-        """End the interpreter."""
+        """Kill the fork server process."""
         if self._socket is not None:
             self._socket.close()
             self._socket = None
@@ -52,47 +52,47 @@ class ForkServer:
             self._process = None
 
     def reap(self, pid: int) -> int:
-        """Wait for a worker that has ended."""
+        """Reap a worker that has exited, and return its exit status."""
         try:
             return self._ask(("reap", pid), [])
         except OSError:
-            return 1  # the fork server itself has ended, and took the status along
+            return 1  # The fork server itself has exited, so the status is lost.
 
-    def _ask(self, request: tuple[str, int], far: list[int]) -> int:
-        near = self._socket or self._start()
+    def _ask(self, request: tuple[str, int], fds: list[int]) -> int:
+        connection = self._socket or self._start()
         try:
-            socket.send_fds(near, [dumps(request)], far)
-            answer = near.recv(_MAX_ANSWER)
-            if not answer:
+            socket.send_fds(connection, [dumps(request)], fds)
+            reply = connection.recv(_MAX_REPLY_SIZE)
+            if not reply:
                 raise ConnectionResetError(f"{self._python} exited without replying")
         except OSError:
-            self.close()  # the next one starts anew
+            self.close()  # The next request starts a new fork server.
             raise
-        result = loads(answer)
+        result = loads(reply)
         if isinstance(result, int):
             return result
         raise OSError(f"a worker could not be forked: {result}")
 
     def _start(self) -> socket.socket:
-        near, far = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
-        with far:
-            near.settimeout(_PATIENCE)
+        connection, server_end = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+        with server_end:
+            connection.settimeout(_REPLY_TIMEOUT)
             try:
                 self._process = start_python(
                     self._python,
                     "pymw_bridge.child.fork_server",
-                    (str(far.fileno()), self._directory),
-                    (far.fileno(),),
+                    (str(server_end.fileno()), self._directory),
+                    (server_end.fileno(),),
                 )
             except OSError:
-                near.close()
+                connection.close()
                 raise
-        self._socket = near
-        return near
+        self._socket = connection
+        return connection
 
 
-class _Ward:
-    """A worker that is the fork server's child, not ours."""
+class _ForkedProcess:
+    """Handle for a worker process whose parent is the fork server rather than the master."""
 
     def __init__(self, server: ForkServer, pid: int) -> None:
         self._server = server

@@ -1,4 +1,4 @@
-"""Ways to start a worker process."""
+"""The protocol for starting worker processes, and a launcher that uses `subprocess`."""
 
 from __future__ import annotations
 
@@ -16,7 +16,11 @@ _PACKAGE_PARENT = str(Path(__file__).resolve().parents[2])
 
 @dataclass(frozen=True, slots=True)
 class Descriptors:
-    """What a new worker gets: its own ends in the order `child.main` takes them, stdout, stderr."""
+    """The file descriptors that a new worker inherits.
+
+    `ends` are the worker's communication descriptors, in the order that `child.main` expects. `out`
+    and `err` become the worker's stdout and stderr.
+    """
 
     ends: tuple[int, ...]
     out: int
@@ -24,52 +28,51 @@ class Descriptors:
 
 
 class Launched(Protocol):
-    """A process that was started and has not been waited for."""
+    """Handle for a process that has been started but not yet reaped."""
 
     pid: int
 
     def ended(self) -> bool:
-        """Whether it is over; does not wait."""
+        """Return True if the process has exited. Does not block."""
 
     def reap(self) -> int:
-        """Wait for it: its exit status, or minus the signal that ended it."""
+        """Wait for the process, and return its exit status or the negated number of its signal."""
 
 
 class Launcher(Protocol):
-    """Starts processes that run `child.main`. Not thread-safe."""
+    """Starts worker processes that run `child.main`. Not thread-safe."""
 
     def launch(self, descriptors: Descriptors, directory: str) -> Launched:
-        """Start a process that leads a session of its own. OSError if it cannot be started."""
+        """Start a worker in a new session. Raise OSError if it cannot be started."""
 
     def close(self) -> None:
-        """The end; processes that were started are not touched."""
+        """Release the launcher's resources. Workers that were already started keep running."""
 
 
 class PlainLauncher:
-    """Starts an interpreter for every worker."""
+    """A launcher that starts a new Python interpreter for every worker."""
 
     def __init__(self, python: str) -> None:
         self._python = python
 
     def launch(self, descriptors: Descriptors, directory: str) -> Launched:
-        """Start the interpreter."""
-        words = (*map(str, descriptors.ends), directory)
+        arguments = (*map(str, descriptors.ends), directory)
         process = start_python(
             self._python,
             "pymw_bridge.child.main",
-            words,
+            arguments,
             descriptors.ends,
             out=descriptors.out,
             err=descriptors.err,
         )
-        return _Own(process)
+        return _DirectChild(process)
 
     def close(self) -> None:
-        """Nothing is held."""
+        """Do nothing, because this launcher holds no resources."""
 
 
-class _Own:
-    """A child of this process."""
+class _DirectChild:
+    """Handle for a worker that is a direct child of the master's process."""
 
     def __init__(self, process: subprocess.Popen[bytes]) -> None:
         self._process = process
@@ -92,18 +95,18 @@ def start_python(
     out: int = subprocess.DEVNULL,
     err: int = subprocess.DEVNULL,
 ) -> subprocess.Popen[bytes]:
-    """Start an interpreter that calls `main()` of a module of ours.
+    """Start a Python interpreter that calls `main()` in the given module of this package.
 
-    In a session of its own: Ctrl-C is the master's affair, not the workers'.
+    The process gets its own session, so that Ctrl-C reaches only the master and not the workers.
     """
     boot = "; ".join(
         [
             f"import sys; sys.path.insert(0, {_PACKAGE_PARENT!r}); import pymw_bridge",
-            "del sys.path[0]",  # what lies beside the package may hide the standard library
+            "del sys.path[0]",  # Files next to the package could shadow the standard library.
             f"from {module} import main; main()",
         ]
     )
-    return subprocess.Popen(  # noqa: S603 - the interpreter that the program's owner configured
+    return subprocess.Popen(  # noqa: S603 - the user chose this interpreter
         [python, "-I", "-c", boot, *words],
         stdin=subprocess.DEVNULL,
         stdout=out,

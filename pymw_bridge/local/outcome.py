@@ -1,4 +1,4 @@
-"""Telling a task how its attempt in a child process ended."""
+"""Delivery of a local worker's result or error to its task."""
 
 from __future__ import annotations
 
@@ -15,7 +15,11 @@ _log = logging.getLogger(__name__)
 
 @dataclass(slots=True)
 class Settled:
-    """The end of an attempt: the worker's `reply`, or None and how the worker died."""
+    """The outcome of one attempt at a task.
+
+    `reply` is the worker's reply, and `output` is `(stdout, stderr)`. If the worker died, `reply`
+    is None and `death_reason` describes what happened.
+    """
 
     task: Task
     reply: tuple[Any, ...] | None  # ("ok", body) | ("error", type, message, traceback)
@@ -23,7 +27,10 @@ class Settled:
     death: str = ""
 
     def tell(self) -> None:
-        """Settle the task. Unpickles the value: the worker must be a child of ours."""
+        """Complete the task's attempt with this outcome.
+
+        The result is unpickled, so the reply must come from one of the master's own local workers.
+        """
         self.task.set_output(*self.output)
         if self.reply is None:
             self.task.task_finished(self.task.failure(self.death, WorkerDied))

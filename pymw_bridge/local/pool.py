@@ -1,4 +1,4 @@
-"""A pool of worker processes with several small tasks in flight for each."""
+"""A pool of local worker processes that sends short tasks to each worker in advance."""
 
 from __future__ import annotations
 
@@ -20,20 +20,21 @@ from pymw_bridge.local.outcome import Settled
 from pymw_bridge.local.process import ChildProcess, ChildSettings, Order
 from pymw_bridge.task import Task
 
-_IN_FLIGHT_SECONDS = 0.02  # so much work is sent ahead to a worker, ...
-_MAX_IN_FLIGHT = 64  # ... but never more tasks than this
-_AT_ONCE = 256  # messages read from one worker before the others have their turn
-_STALL = 0.02  # a task that has run so long holds up those sent after it: they are taken back
-_SWEEP = 0.5  # seconds between looks for ended workers where the system cannot tell
-_START_LIMIT = 60.0  # seconds until a worker that has not said a word counts as broken
-_GRACE = 2.0  # seconds that idle workers have to end by themselves
+_IN_FLIGHT_SECONDS = 0.02  # Seconds of work to send to a worker in advance.
+_MAX_IN_FLIGHT = 64  # Maximum number of tasks in flight per worker.
+_MAX_MESSAGES_PER_READ = 256  # Maximum messages to read from one worker before serving the others.
+# Once a task has run for this many seconds, the tasks queued behind it may be reclaimed.
+_STALL_SECONDS = 0.02
+_POLL_INTERVAL = 0.5  # Seconds between checks for dead workers if the OS cannot signal their exit.
+_START_TIMEOUT = 60.0  # Seconds that a new worker has to report ready before it is killed.
+_SHUTDOWN_GRACE = 2.0  # Seconds that idle workers get to exit by themselves at shutdown.
 
 
 class Pool:
-    """At most `size` worker processes, started when there is work for them.
+    """A thread-safe pool of up to `size` worker processes, which are started on demand.
 
-    Thread-safe. A thread of its own reads what the workers send; `wake` is called whenever there
-    may be room again. Tasks are settled through `Task.task_finished` without the pool's lock.
+    A background thread reads the workers' messages and calls `wake` whenever capacity may have
+    become free. `Task.task_finished` is never called while the pool's lock is held.
     """
 
     def __init__(
@@ -44,14 +45,14 @@ class Pool:
         self.size = size
         self.settings = settings
         self._launcher = launcher or PlainLauncher(settings.python)
-        self._wake: Callable[[], None] = _nothing
+        self._wake: Callable[[], None] = _no_op
         self._lock = threading.Lock()
         self._children: list[ChildProcess] = []
-        self._fresh: deque[ChildProcess] = deque()  # not yet watched by our thread
+        self._fresh: deque[ChildProcess] = deque()  # Not yet registered with the selector.
         self._where: dict[Task, ChildProcess] = {}
         self._number = READY
-        self._depth = 1  # tasks in flight per worker
-        self._seconds = 0.0  # moving average of what a task takes
+        self._depth = 1  # Tasks to keep in flight per worker.
+        self._seconds = 0.0  # Moving average of the task duration.
         self._closing = False
         self._thread: threading.Thread | None = None
         self._selector = selectors.DefaultSelector()
@@ -61,14 +62,14 @@ class Pool:
         self._selector.register(self._bell, selectors.EVENT_READ)
         self._buffer = bytearray(MAX_DATAGRAM)
 
-    # What the interfaces call.
+    # Methods for interfaces to call.
 
     def attach(self, wake: Callable[[], None]) -> None:
-        """Tell the pool whom to wake when it has room."""
+        """Set the callback that the pool calls when it has free capacity."""
         self._wake = wake
 
     def free_slots(self) -> int:
-        """How many more tasks it would take now."""
+        """Return how many more tasks the pool can take now."""
         with self._lock:
             if self._closing:
                 return 0
@@ -77,9 +78,10 @@ class Pool:
             return open_slots + self._unborn() * self._capacity()
 
     def execute(self, tasks: Sequence[Task]) -> None:
-        """Send tasks to the least busy workers; those for which there is no room come back.
+        """Send tasks to the least busy workers, and give back the tasks that do not fit.
 
-        So do those that were cancelled by now: `kill` has not found them, and never will.
+        Tasks that have already been cancelled are given back too. `kill` has missed those tasks and
+        will not be called for them again.
         """
         failures: list[tuple[Task, OSError]] = []
         returned: list[Task] = []
@@ -98,28 +100,29 @@ class Pool:
             )
 
     def kill(self, task: Task) -> bool:
-        """Stop the task's attempt, whether it has begun or not; False if it is not here.
+        """Stop the task's attempt. Return False if the task is not in the pool.
 
-        Sets the task's output to what it had printed. The worker dies if it had begun.
+        If the attempt has started, its worker is killed and its output so far is stored on the
+        task.
         """
         with self._lock:
             child = self._where.pop(task, None)
             if child is None:
                 return False
-            order = next(order for order in child.in_flight if order.task is task)
-            keep = frozenset(other for other in child.in_flight if other is not order)
+            dispatch = next(dispatch for dispatch in child.in_flight if dispatch.task is task)
+            keep = frozenset(other for other in child.in_flight if other is not dispatch)
             if child.take_back(keep):
-                self._discard(order)
+                self._discard(dispatch)
                 returned = []
             else:
-                returned = self._stop(child, order)
+                returned = self._stop(child, dispatch)
         for other in returned:
             other.give_back()
         self._wake()
         return True
 
     def status(self) -> dict[str, Any]:
-        """Numbers for people."""
+        """Return counts of workers, busy workers and tasks in flight, and the workers' PIDs."""
         with self._lock:
             return {
                 "num_total_workers": self.size,
@@ -129,9 +132,10 @@ class Pool:
             }
 
     def close(self, *, force: bool = False) -> None:
-        """End all workers: idle ones at once, busy ones only with `force`; returns when all have.
+        """Stop all workers, and wait until they have exited. Idempotent.
 
-        Nothing may be executed afterwards. May be called again.
+        Busy workers finish their tasks first, unless `force` is set. The pool must not be given any
+        tasks afterwards.
         """
         with self._lock:
             self._closing = True
@@ -147,7 +151,7 @@ class Pool:
             self._ring()
             thread.join()
 
-    # Sending; the lock is held.
+    # Sending tasks. These methods are called with the lock held.
 
     def _capacity(self) -> int:
         return min(self._depth, self.settings.tasks or self._depth)
@@ -159,21 +163,21 @@ class Pool:
     def _room(self, child: ChildProcess, now: float) -> int:
         if child.spent:
             return 0
-        room = self._capacity() - len(child.in_flight)
+        slots = self._capacity() - len(child.in_flight)
         if child.in_flight and self._stalled(child, now):
             return 0
-        return max(0, room)
+        return max(0, slots)
 
     def _stalled(self, child: ChildProcess, now: float) -> bool:
-        return child.ready and now - child.head_since > _STALL
+        return child.ready and now - child.head_since > _STALL_SECONDS
 
     def _send(self, task: Task) -> bool:
         child = self._least_busy()
         if child is None:
             return False
-        order = self._order(task)
-        if not child.send(order):
-            self._discard(order)
+        dispatch = self._order(task)
+        if not child.send(dispatch):
+            self._discard(dispatch)
             return False
         self._where[task] = child
         if child.ready and len(child.in_flight) == 1:
@@ -216,27 +220,27 @@ class Pool:
         child.head_since = time.monotonic()
         child.in_flight[0].task.task_started()
 
-    def _stop(self, child: ChildProcess, order: Order) -> list[Task]:
-        """Kill a worker for its task in progress; its other tasks, to be given back."""
+    def _stop(self, child: ChildProcess, dispatch: Order) -> list[Task]:
+        """Kill a worker to stop its running task, and return its other tasks for requeueing."""
         child.end()
-        order.task.set_output(*child.output())
-        child.in_flight.remove(order)
-        self._discard(order)
+        dispatch.task.set_output(*child.output())
+        child.in_flight.remove(dispatch)
+        self._discard(dispatch)
         return self._orphans(child)
 
     def _orphans(self, child: ChildProcess) -> list[Task]:
-        orders = child.take_back()
-        for order in orders:
-            self._discard(order)
-        return [order.task for order in orders if self._where.pop(order.task, None)]
+        dispatches = child.take_back()
+        for dispatch in dispatches:
+            self._discard(dispatch)
+        return [dispatch.task for dispatch in dispatches if self._where.pop(dispatch.task, None)]
 
-    def _discard(self, order: Order) -> None:
-        for path in order.leftovers:
+    def _discard(self, dispatch: Order) -> None:
+        for path in dispatch.leftovers:
             Path(path).unlink(missing_ok=True)
-        if order.directory:
-            shutil.rmtree(order.directory, ignore_errors=True)
+        if dispatch.directory:
+            shutil.rmtree(dispatch.directory, ignore_errors=True)
 
-    # Our thread: what the workers say.
+    # The background thread, which reads the workers' messages.
 
     def _ring(self) -> None:
         with self._bell_lock:
@@ -248,15 +252,15 @@ class Pool:
         while True:
             self._watch_fresh()
             ready = self._selector.select(self._patience())
-            settled, returned = self._listen(ready)
-            for item in settled:
-                item.tell()
+            outcomes, returned = self._listen(ready)
+            for outcome in outcomes:
+                outcome.tell()
             for task in returned:
                 task.give_back()
-            if settled or returned:
+            if outcomes or returned:
                 self._wake()
             if self._closing:
-                deadline = deadline or time.monotonic() + _GRACE
+                deadline = deadline or time.monotonic() + _SHUTDOWN_GRACE
                 if self._finish(deadline):
                     return
 
@@ -264,47 +268,47 @@ class Pool:
         while self._fresh:
             child = self._fresh.popleft()
             self._selector.register(child.outbox, selectors.EVENT_READ, child)
-            if child.death >= 0:
-                self._selector.register(child.death, selectors.EVENT_READ, child)
+            if child.pidfd >= 0:
+                self._selector.register(child.pidfd, selectors.EVENT_READ, child)
 
     def _patience(self) -> float | None:
         with self._lock:
             if any(len(child.in_flight) > 1 for child in self._children):
-                return _STALL
+                return _STALL_SECONDS
             if self._closing:
                 return 0.05
-            plain = all(child.death >= 0 and child.ready for child in self._children)
-            return None if plain else _SWEEP
+            all_watched = all(child.pidfd >= 0 and child.ready for child in self._children)
+            return None if all_watched else _POLL_INTERVAL
 
     def _listen(
         self, ready: list[tuple[selectors.SelectorKey, int]]
     ) -> tuple[list[Settled], list[Task]]:
-        settled: list[Settled] = []
+        outcomes: list[Settled] = []
         returned: list[Task] = []
-        speaking = {key.data for key, _ in ready if key.data is not None}
-        if len(ready) > len(speaking):
+        readable = {key.data for key, _ in ready if key.data is not None}
+        if len(ready) > len(readable):
             self._hush()
         with self._lock:
-            for child in speaking:
-                self._hear(child, settled)
+            for child in readable:
+                self._hear(child, outcomes)
             for child in list(self._children):
-                if (child in speaking or child.death < 0) and child.ended():
-                    returned += self._bury(child, settled)
-                elif child.mute or (not child.ready and child.age() > _START_LIMIT):
+                if (child in readable or child.pidfd < 0) and child.ended():
+                    returned += self._bury(child, outcomes)
+                elif child.mute or (not child.ready and child.age() > _START_TIMEOUT):
                     child.end()
             returned += self._relieve()
-        return settled, returned
+        return outcomes, returned
 
     def _hush(self) -> None:
         try:
             os.read(self._bell, 1 << 12)
         except BlockingIOError:
-            return  # it was the end of a worker that made the difference
+            return  # The extra selector event was a worker's exit, not a wake-up.
 
     def _hear(
-        self, child: ChildProcess, settled: list[Settled], *, everything: bool = False
+        self, child: ChildProcess, outcomes: list[Settled], *, everything: bool = False
     ) -> None:
-        for message in child.receive(self._buffer, None if everything else _AT_ONCE):
+        for message in child.receive(self._buffer, None if everything else _MAX_MESSAGES_PER_READ):
             if message[0] == READY:
                 if child.in_flight:
                     self._begin(child)
@@ -312,30 +316,33 @@ class Pool:
                 if child.in_flight and child.in_flight[0].number == message[0]:
                     child.in_flight[0].task.set_progress(message[2])
             else:
-                self._take_reply(child, message, settled)
+                self._take_reply(child, message, outcomes)
 
     def _take_reply(
-        self, child: ChildProcess, message: tuple[Any, ...], settled: list[Settled]
+        self, child: ChildProcess, message: tuple[Any, ...], outcomes: list[Settled]
     ) -> None:
         number, reply, out, err, seconds = message
         if not child.in_flight or child.in_flight[0].number != number:
-            return  # of a task that was stopped at the very end
-        order = child.in_flight.popleft()
-        self._where.pop(order.task, None)
+            return  # A reply for a task that was killed just as it finished.
+        dispatch = child.in_flight.popleft()
+        self._where.pop(dispatch.task, None)
         self._adapt(seconds)
-        settled.append(Settled(order.task, reply, (out, err)))
+        outcomes.append(Settled(dispatch.task, reply, (out, err)))
         if child.in_flight:
             self._begin(child)
 
     def _adapt(self, seconds: float) -> None:
-        """Send more ahead the shorter tasks are; a long one counts at once."""
+        """Adjust the number of tasks in flight per worker to the average task duration.
+
+        The average rises quickly after a long task and falls slowly after short ones.
+        """
         weight = 0.5 if seconds > self._seconds else 0.1
         self._seconds += weight * (seconds - self._seconds)
         ahead = _IN_FLIGHT_SECONDS / max(self._seconds, 1e-6)
         self._depth = max(1, min(_MAX_IN_FLIGHT, int(ahead)))
 
     def _relieve(self) -> list[Task]:
-        """Tasks behind a long one, taken back while another worker could run them."""
+        """Reclaim and return tasks that are queued behind a long task while a worker is idle."""
         now = time.monotonic()
         idle = self._unborn() or any(not c.in_flight and not c.spent for c in self._children)
         if not idle or self._closing:
@@ -346,28 +353,32 @@ class Pool:
                 returned += self._orphans(child)
         return returned
 
-    def _bury(self, child: ChildProcess, settled: list[Settled]) -> list[Task]:
-        """Settle what a worker that ended had in hand, and forget the worker."""
-        self._hear(child, settled, everything=True)
+    def _bury(self, child: ChildProcess, outcomes: list[Settled]) -> list[Task]:
+        """Remove a dead worker, fail its running task, and return its unstarted tasks."""
+        self._hear(child, outcomes, everything=True)
         returned = self._orphans(child)
         output = child.output()
-        for descriptor in (child.outbox, child.death):
+        for descriptor in (child.outbox, child.pidfd):
             if descriptor != -1:
                 self._selector.unregister(descriptor)
-        how = child.bury()
+        exit_text = child.bury()
         self._children.remove(child)
         if returned and not child.ready:
-            # Fail a task each time: a worker that cannot even start must not be tried for ever.
-            death = f"the worker could not start: it {how}"
-            settled.append(Settled(returned.pop(0), None, output, death))
-        for order in child.in_flight:
-            self._where.pop(order.task, None)
-            self._discard(order)
-            settled.append(Settled(order.task, None, output, f"the worker {how}"))
+            # Fail one task per failed start, so that the pool does not restart a broken worker
+            # endlessly.
+            reason = f"the worker could not start: it {exit_text}"
+            outcomes.append(Settled(returned.pop(0), None, output, reason))
+        for dispatch in child.in_flight:
+            self._where.pop(dispatch.task, None)
+            self._discard(dispatch)
+            outcomes.append(Settled(dispatch.task, None, output, f"the worker {exit_text}"))
         return returned
 
     def _finish(self, deadline: float) -> bool:
-        """While closing: whether all is over and closed."""
+        """Continue the shutdown, and return True once all workers and resources are gone.
+
+        Idle workers that are still alive after `deadline` are killed.
+        """
         with self._lock:
             if self._children:
                 if time.monotonic() > deadline:
@@ -385,5 +396,5 @@ class Pool:
         return True
 
 
-def _nothing() -> None:
-    """Nobody to wake yet."""
+def _no_op() -> None:
+    """Do nothing. This is the `wake` callback until a master attaches."""

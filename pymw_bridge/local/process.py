@@ -1,4 +1,4 @@
-"""One worker process as its master sees it: its sockets, its orders in flight, its end."""
+"""The master's handle for one worker process: its sockets, tasks in flight and termination."""
 
 from __future__ import annotations
 
@@ -29,10 +29,11 @@ _PIPE_CHUNKS = 64
 
 @dataclass(frozen=True, slots=True)
 class ChildSettings:
-    """What all workers of a pool have in common.
+    """Settings that are shared by all workers in a pool.
 
-    `tasks` = tasks one process runs before it ends, 0 for no limit; `output_limit` = bytes kept of
-    stdout and of stderr; `max_result` = bytes of a pickled result.
+    - `tasks`: how many tasks a process runs before it exits. 0 means no limit.
+    - `output_limit`: how many bytes of stdout to keep, and likewise of stderr.
+    - `max_result`: the maximum size of a pickled result, in bytes.
     """
 
     python: str
@@ -45,39 +46,41 @@ class ChildSettings:
 
 @dataclass(slots=True, eq=False)
 class Order:
-    """One attempt of a task, as sent to a worker; `message` is the datagram."""
+    """One attempt at a task, as sent to a worker. `message` is the datagram that carries it."""
 
     number: int
     task: Task
     message: bytes
     directory: str
-    leftovers: list[str] = field(default_factory=list)  # files that remain if nobody reads them
+    # Temporary files to delete if the worker never reads them.
+    leftovers: list[str] = field(default_factory=list)
 
 
 class ChildProcess:
-    """A worker process. Not thread-safe: its pool holds a lock. OSError if it cannot be started.
+    """A worker process. The constructor raises OSError if the process cannot be started.
 
-    The master keeps a second handle of the inbox's far end: messages that the worker has not taken
-    yet can be taken back, and what was lost with a dead worker is known exactly.
+    The master keeps a duplicate of the worker's end of the inbox socket. It can therefore reclaim
+    messages that the worker has not read, and can determine exactly which tasks a dead worker had
+    started. This class is not thread-safe and relies on the pool's lock.
     """
 
     def __init__(self, settings: ChildSettings, launcher: Launcher) -> None:
         self.settings = settings
         self.in_flight: deque[Order] = deque()
         self.ready = False
-        self.doomed = False  # we ended it
-        self.mute = False  # it will never say anything again
+        self.doomed = False  # The master has killed the worker.
+        self.mute = False  # The worker's end of the outbox socket is closed.
         self._born = time.monotonic()
         self.sent = 0
-        self.head_since = 0.0  # monotonic time at which the first order in flight began
+        self.head_since = 0.0  # Monotonic time at which the first task in flight started.
         self._memory = _shared_memory(settings.output_limit)
         half = len(self._memory.map) // 2
         self._tails = (
             Tail(self._memory.map, 0, half - OVERHEAD),
             Tail(self._memory.map, half, half - OVERHEAD),
         )
-        self._inbox, self._inbox_far = _pair()
-        self.outbox, outbox_far = _pair()
+        self._inbox, self._inbox_far = _socket_pair()
+        self.outbox, outbox_far = _socket_pair()
         self._pipes, pipe_writers = _pipes()
         lifeline, self._lifeline = os.pipe()
         ends = (self._inbox_far.fileno(), outbox_far.fileno(), lifeline, *self._pipes)
@@ -92,16 +95,16 @@ class ChildProcess:
             for descriptor in (lifeline, *pipe_writers):
                 os.close(descriptor)
         self.pid = self._process.pid
-        self.death = os.pidfd_open(self.pid) if hasattr(os, "pidfd_open") else -1
+        self.pidfd = os.pidfd_open(self.pid) if hasattr(os, "pidfd_open") else -1
         self._send(dumps(_config(settings, self.pid)))
 
     @property
     def spent(self) -> bool:
-        """Whether it takes no orders any more."""
+        """True if the worker was killed or reached its task limit, and takes no more tasks."""
         return self.doomed or bool(self.settings.tasks and self.sent >= self.settings.tasks)
 
     def send(self, order: Order) -> bool:
-        """Put an order in flight; False if the worker's inbox is full."""
+        """Send a task to the worker. Return False if the worker's inbox is full."""
         if not self._send(order.message):
             return False
         self.sent += 1
@@ -109,7 +112,7 @@ class ChildProcess:
         return True
 
     def receive(self, buffer: bytearray, limit: int | None) -> Iterator[tuple[Any, ...]]:
-        """Messages that wait, in the order in which they were sent; at most `limit` of them."""
+        """Yield up to `limit` pending messages from the worker, oldest first, without blocking."""
         for _ in count() if limit is None else range(limit):
             try:
                 size = self.outbox.recv_into(buffer, 0, socket.MSG_DONTWAIT)
@@ -126,7 +129,7 @@ class ChildProcess:
             yield message
 
     def take_back(self, keep: frozenset[Order] = frozenset()) -> list[Order]:
-        """Orders that the worker has not begun, taken out of its inbox; all but those in `keep`."""
+        """Remove and return the unstarted tasks in the worker's inbox, except those in `keep`."""
         waiting: list[bytes] = []
         while True:
             try:
@@ -136,20 +139,20 @@ class ChildProcess:
             if not message:
                 break
             waiting.append(message)
-        by_message = {order.message: order for order in self.in_flight}
+        by_message = {dispatch.message: dispatch for dispatch in self.in_flight}
         taken = []
         for message in waiting:
-            order = by_message.get(message)
-            if order is None or order in keep:
+            dispatch = by_message.get(message)
+            if dispatch is None or dispatch in keep:
                 self._send(message)
             else:
-                taken.append(order)
-                self.in_flight.remove(order)
+                taken.append(dispatch)
+                self.in_flight.remove(dispatch)
         self.sent -= len(taken)
         return taken
 
     def output(self) -> tuple[str, str]:
-        """What the order in progress has printed so far: (stdout, stderr)."""
+        """Return the running task's `(stdout, stderr)` so far."""
         for pipe, tail in zip(self._pipes, self._tails, strict=True):
             for _ in range(_PIPE_CHUNKS):
                 try:
@@ -162,25 +165,25 @@ class ChildProcess:
         return self._tails[0].text(), self._tails[1].text()
 
     def end(self) -> None:
-        """Kill it and everything it has started."""
+        """Kill the worker and all its descendants."""
         if not self.doomed:
             self.doomed = True
             end_tree(self.pid)
 
     def dismiss(self) -> None:
-        """Let it end by itself after the orders it has."""
+        """Close the worker's inbox, so that the worker exits after finishing its current tasks."""
         self._inbox.close()
 
     def age(self) -> float:
-        """Seconds since its start."""
+        """Return the seconds since the worker was started."""
         return time.monotonic() - self._born
 
     def ended(self) -> bool:
-        """Whether the process is over; does not wait for it."""
+        """Return True if the process has exited. Does not block."""
         return self._process.ended()
 
     def bury(self) -> str:
-        """Reap the ended process and close everything; how it ended, for people."""
+        """Reap the dead process, close its descriptors, and return its exit status as text."""
         end_group(self.pid)
         code = self._process.reap()
         self._close_files()
@@ -197,7 +200,9 @@ class ChildProcess:
         except BlockingIOError:
             return False
         except OSError:
-            return True  # it has died: the order is in flight and its fate is settled with it
+            # The worker has died. Count the task as sent, so that it is handled along with that
+            # death.
+            return True
         return True
 
     def _close_files(self) -> None:
@@ -205,8 +210,8 @@ class ChildProcess:
             end.close()
         for descriptor in (self._lifeline, *self._pipes):
             os.close(descriptor)
-        if getattr(self, "death", -1) >= 0:
-            os.close(self.death)
+        if getattr(self, "pidfd", -1) >= 0:
+            os.close(self.pidfd)
         self._memory.close()
 
 
@@ -228,7 +233,7 @@ def _shared_memory(output_limit: int) -> _Memory:
     return _Memory(descriptor, mmap(descriptor, size))
 
 
-def _pair() -> tuple[socket.socket, socket.socket]:
+def _socket_pair() -> tuple[socket.socket, socket.socket]:
     kind = getattr(socket, "SOCK_SEQPACKET", socket.SOCK_DGRAM)
     near, far = socket.socketpair(socket.AF_UNIX, kind)
     for end in (near, far):
@@ -237,7 +242,7 @@ def _pair() -> tuple[socket.socket, socket.socket]:
 
 
 def _pipes() -> tuple[tuple[int, int], tuple[int, int]]:
-    """((reader of stdout, reader of stderr), (writer, writer)); the readers do not block."""
+    """Create pipes for stdout and stderr, and return `(non-blocking read ends, write ends)`."""
     (out_reader, out_writer), (err_reader, err_writer) = os.pipe(), os.pipe()
     for reader in (out_reader, err_reader):
         os.set_blocking(reader, False)
@@ -246,7 +251,8 @@ def _pipes() -> tuple[tuple[int, int], tuple[int, int]]:
 
 def _config(settings: ChildSettings, pid: int) -> dict[str, Any]:
     return {
-        # Absolute: "" would mean the directory of a task, and import what lies among its data.
+        # Use absolute paths. In a worker, "" would mean the task's directory, and data files could
+        # be imported.
         "sys_path": [os.path.abspath(entry) for entry in sys.path],
         "standard_library": os.path.dirname(os.__file__),
         "nice": settings.nice,

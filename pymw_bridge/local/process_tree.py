@@ -1,15 +1,16 @@
-"""Ending a process together with everything it started."""
+"""Helpers to kill a process together with all its descendants."""
 
 from __future__ import annotations
 
 import os
 import signal
 
-_ROUNDS = 5  # a tree that still grows after so many passes is forking faster than anyone can list
+# A tree that still grows after this many passes is forking faster than it can be listed.
+_MAX_SCANS = 5
 
 
 def _parents() -> dict[int, int]:
-    """Process id -> parent's id, of all processes one can see (empty without /proc)."""
+    """Map the PID of every visible process to its parent's PID. Return {} without /proc."""
     parents = {}
     try:
         names = os.listdir("/proc")
@@ -22,13 +23,13 @@ def _parents() -> dict[int, int]:
             with open(f"/proc/{name}/stat", "rb") as stat:
                 fields = stat.read().rpartition(b")")[2].split()
         except OSError:
-            continue  # it ended while we looked
+            continue  # The process exited during the scan.
         parents[int(name)] = int(fields[1])
     return parents
 
 
 def descendants(root: int) -> list[int]:
-    """Ids of all living descendants of a process, children before grandchildren."""
+    """Return the PIDs of a process's living descendants, in breadth-first order."""
     children: dict[int, list[int]] = {}
     for pid, parent in _parents().items():
         children.setdefault(parent, []).append(pid)
@@ -45,11 +46,14 @@ def _send(pid: int, number: signal.Signals) -> None:
     try:
         os.kill(pid, number)
     except (ProcessLookupError, PermissionError):
-        return  # it has ended, or it is another user's and cannot be ours to end
+        return  # The process has exited or belongs to another user.
 
 
 def end_group(leader: int) -> None:
-    """Kill the process group of `leader`, a child not yet waited for, so that the id is safe."""
+    """Kill the process group of `leader`.
+
+    The leader must be a child that has not been reaped, so that its PID cannot have been reused.
+    """
     try:
         os.killpg(leader, signal.SIGKILL)
     except (ProcessLookupError, PermissionError):
@@ -57,12 +61,12 @@ def end_group(leader: int) -> None:
 
 
 def end_descendants(root: int) -> None:
-    """Kill everything below `root`, also what moved to sessions of its own.
+    """Kill all descendants of `root`, including those that have started their own sessions.
 
-    Each is stopped before the next listing, so that it cannot fork away meanwhile.
+    Each process is suspended before the next scan, so that it cannot escape by forking.
     """
     stopped: set[int] = set()
-    for _ in range(_ROUNDS):
+    for _ in range(_MAX_SCANS):
         new = [pid for pid in descendants(root) if pid not in stopped]
         if not new:
             break
@@ -74,9 +78,9 @@ def end_descendants(root: int) -> None:
 
 
 def end_tree(root: int) -> None:
-    """Kill a child of ours that leads its own process group, and all its descendants.
+    """Kill a child process that leads its own process group, and all its descendants.
 
-    The caller must not have waited for it yet, and must wait for it afterwards.
+    The caller must not have reaped the child yet, and must reap it afterwards.
     """
     _send(root, signal.SIGSTOP)
     end_descendants(root)

@@ -1,4 +1,4 @@
-"""Temporary directories of masters, and what is left of those that were killed with all workers."""
+"""Temporary directories for a master's workers, and removal of those left by killed masters."""
 
 from __future__ import annotations
 
@@ -12,27 +12,33 @@ from pathlib import Path
 __all__ = ["new_directory", "sweep"]
 
 _PREFIX = "pymw-workers-"
-_OLD = 24 * 3600.0  # seconds without any change; a process of another container looks dead to us
+# A directory must also be unchanged for this many seconds, because a master in another container
+# appears to be dead.
+_STALE_AFTER = 24 * 3600.0
 
 
 def new_directory() -> Path:
-    """A name for this process's directory of workers; nothing is made yet."""
+    """Return a unique path for this process's worker directory, without creating the directory."""
     return Path(tempfile.gettempdir()) / f"{_PREFIX}{os.getpid()}-{secrets.token_hex(8)}"
 
 
 def sweep() -> None:
-    """Remove our own user's directories of masters that ended long ago without clearing up."""
+    """Delete the current user's stale worker directories whose masters no longer exist."""
     for directory in Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"):
         try:
             status = directory.lstat()
         except OSError:
-            continue  # another one was faster
+            continue  # Another process removed the directory first.
         ours = status.st_uid == os.geteuid()
-        if ours and status.st_mtime < time.time() - _OLD and not _master_lives(directory):
+        if (
+            ours
+            and status.st_mtime < time.time() - _STALE_AFTER
+            and not _master_is_alive(directory)
+        ):
             shutil.rmtree(directory, ignore_errors=True)
 
 
-def _master_lives(directory: Path) -> bool:
+def _master_is_alive(directory: Path) -> bool:
     master = directory.name.removeprefix(_PREFIX).partition("-")[0]
     if not master.isdecimal():
         return False

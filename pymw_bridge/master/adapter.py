@@ -1,4 +1,4 @@
-"""Everything a master asks of an interface, with the default for whatever it left out."""
+"""Adapter that supplies defaults for the optional methods of an interface."""
 
 from __future__ import annotations
 
@@ -15,9 +15,10 @@ _FAILED: Any = object()
 
 
 class Port:
-    """An interface as its master sees it. What an optional method raises is logged, not raised.
+    """The master's wrapper around an interface.
 
-    Raises InterfaceException if the object has no `execute_task`.
+    Exceptions from the interface's optional methods are logged instead of raised. The constructor
+    raises InterfaceException if the interface has no `execute_task` method.
     """
 
     def __init__(self, interface: Any) -> None:
@@ -33,21 +34,21 @@ class Port:
         self.own_deadlines = bool(getattr(interface, "own_deadlines", False))
 
     def attach(self, wake: Callable[[], None]) -> None:
-        """Hand over the master's `wake`."""
+        """Give the interface the callback that wakes the master's scheduler."""
         self._ask("attach", None, wake)
 
     def check(self, task: Task) -> None:
-        """Let the interface refuse a task at submission; its exception is the caller's."""
+        """Let the interface reject a task at submission. Any exception reaches the submitter."""
         if self._has("check_task"):
             self.interface.check_task(task)
 
     def free_slots(self) -> int:
-        """Tasks that a batch may have now."""
+        """Return how many tasks the interface can take in the next batch."""
         slots = self._ask("free_slots", 0)
         return slots if isinstance(slots, int) else 0
 
     def execute_batch(self, tasks: Sequence[Task]) -> None:
-        """Hand over tasks; an exception fails those that have not been settled."""
+        """Pass tasks to the interface. If it raises, fail the tasks that are still unfinished."""
         try:
             self.interface.execute_batch(tasks)
         except Exception as error:
@@ -56,7 +57,7 @@ class Port:
                 task.task_finished(error)
 
     def execute(self, task: Task, worker: Any) -> None:
-        """Hand over one task; an exception fails it."""
+        """Pass one task to the interface. If the interface raises, fail the task."""
         try:
             self.interface.execute_task(task, worker)
         except Exception as error:
@@ -64,39 +65,39 @@ class Port:
             task.task_finished(error)
 
     def available_workers(self) -> list[Any]:
-        """Workers that can take a task; one anonymous worker if the interface cannot tell."""
+        """Return the free workers, or `[None]` if the interface does not list its workers."""
         workers = self._ask("get_available_workers", [None])
         if workers is _FAILED or not isinstance(workers, list):
             return [None]
         return workers
 
     def reserve(self, worker: Any) -> None:
-        """Before a task is given to a worker."""
+        """Notify the interface that the worker is about to get a task."""
         self._ask("reserve_worker", None, worker)
 
     def finished(self, worker: Any) -> None:
-        """After a worker's task has been settled."""
+        """Notify the interface that the worker's task has ended."""
         self._ask("worker_finished", None, worker)
 
     def check_again(self) -> bool:
-        """Whether to ask for workers again at once."""
+        """Return True if the scheduler should request the available workers again immediately."""
         return self._ask("try_avail_check_again", False) is True
 
     def advance(self, waiting: bool) -> bool:
-        """Let the interface's own time pass."""
+        """Let a simulating interface advance virtual time. Return True if anything happened."""
         return self._ask("advance", False, waiting) is True
 
     def kill(self, task: Task) -> bool:
-        """Stop a task's attempt; whether that was possible."""
+        """Stop the task's current attempt. Return True if the interface was able to stop it."""
         return self._ask("kill_task", False, task) is True
 
     def status(self) -> dict[str, Any]:
-        """The interface's numbers; {"interface_status": "error"} if it cannot give them."""
+        """Return the interface's status, or `{"interface_status": "error"}` if that call fails."""
         status = self._ask("get_status", {})
         return dict(status) if isinstance(status, dict) else {"interface_status": "error"}
 
     def close(self, force: bool = False) -> None:
-        """End the interface."""
+        """Shut the interface down with `close`, or else with the legacy `_cleanup` method."""
         if self._has("close"):
             self._ask("close", None, force)
         else:

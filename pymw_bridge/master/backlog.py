@@ -1,4 +1,4 @@
-"""Tasks that wait, by priority; and deadlines of those that run."""
+"""The priority queue of waiting tasks, and the deadlines of running tasks."""
 
 from __future__ import annotations
 
@@ -10,24 +10,24 @@ from pymw_bridge.task import Task, TaskState
 
 __all__ = ["Backlog", "Deadlines"]
 
-_FEW = 64
+_MIN_SWEEP_SIZE = 64
 
 
 class Backlog:
-    """Queued tasks: higher priority first, then in the order of submission. Not thread-safe.
+    """Queue of waiting tasks, ordered by descending priority and then by submission.
 
-    A task that has left the state QUEUED, as by being cancelled, is passed over.
+    Tasks that have left the QUEUED state, such as cancelled ones, are skipped. Not thread-safe.
     """
 
     def __init__(self) -> None:
         self._heap: list[tuple[float, int, Task]] = []
 
     def push(self, task: Task) -> None:
-        """Add a task; one that comes back takes its old place."""
+        """Add a task. A requeued task regains its original position."""
         heapq.heappush(self._heap, (-task.priority, task.order, task))
 
     def pop(self) -> Task | None:
-        """Take out the first."""
+        """Remove and return the next task, or return None if the queue is empty."""
         while self._heap:
             task = heapq.heappop(self._heap)[2]
             if task.state is TaskState.QUEUED:
@@ -35,11 +35,10 @@ class Backlog:
         return None
 
     def in_order(self) -> list[Task]:
-        """All of them, first one first."""
+        """Return all queued tasks in the order in which they would run."""
         return [task for _, _, task in sorted(self._heap) if task.state is TaskState.QUEUED]
 
     def remove(self, task: Task) -> None:
-        """Take out a certain one."""
         self._heap.remove((-task.priority, task.order, task))
         heapq.heapify(self._heap)
 
@@ -50,28 +49,29 @@ class Backlog:
 
 
 class Deadlines:
-    """Moments (monotonic) at which running attempts have taken too long. Not thread-safe."""
+    """The monotonic times at which running attempts time out. Not thread-safe."""
 
     def __init__(self) -> None:
         self._heap: list[tuple[float, int, int, Task]] = []
-        self._crowded = _FEW
-        self._moments: WeakKeyDictionary[Task, float] = WeakKeyDictionary()  # of their last starts
+        self._crowded = _MIN_SWEEP_SIZE
+        # The deadline of each task's latest start.
+        self._moments: WeakKeyDictionary[Task, float] = WeakKeyDictionary()
 
     def add(self, task: Task, seconds: float) -> None:
-        """Watch the attempt that runs now."""
+        """Set a deadline for the task's current attempt, `seconds` from now."""
         if len(self._heap) >= self._crowded:
             self._sweep()
-        moment = time.monotonic() + seconds
-        self._moments[task] = moment
-        heapq.heappush(self._heap, (moment, task.order, task.attempts, task))
+        deadline = time.monotonic() + seconds
+        self._moments[task] = deadline
+        heapq.heappush(self._heap, (deadline, task.order, task.attempts, task))
 
     def next_in(self) -> float | None:
-        """Seconds until the next deadline; None if there is none."""
+        """Return the seconds until the next deadline, or None if there is no deadline."""
         self._forget()
         return max(0.0, self._heap[0][0] - time.monotonic()) if self._heap else None
 
     def pop_due(self) -> list[Task]:
-        """Tasks whose watched attempt still runs although its time is up."""
+        """Remove and return the tasks that are still running past their deadline."""
         due = []
         now = time.monotonic()
         self._forget()
@@ -81,17 +81,20 @@ class Deadlines:
         return due
 
     def _sweep(self) -> None:
-        """Let go of attempts that ended long before their deadline, and so of their results."""
+        """Drop the entries of attempts that have ended, so that their results can be freed."""
         self._heap = [item for item in self._heap if self._runs(item)]
         heapq.heapify(self._heap)
-        self._crowded = max(_FEW, 2 * len(self._heap))
+        self._crowded = max(_MIN_SWEEP_SIZE, 2 * len(self._heap))
 
     def _forget(self) -> None:
         while self._heap and not self._runs(self._heap[0]):
             heapq.heappop(self._heap)
 
     def _runs(self, item: tuple[float, int, int, Task]) -> bool:
-        """Whether it is still the start that was meant: a pool may have taken the task back."""
-        moment, _, attempt, task = item
+        """Return True if the entry's attempt is still running and has not been restarted.
+
+        A pool can requeue a task and start it again under the same attempt number.
+        """
+        deadline, _, attempt, task = item
         begun = task.state is TaskState.RUNNING and task.attempts == attempt
-        return begun and self._moments.get(task) == moment
+        return begun and self._moments.get(task) == deadline

@@ -1,4 +1,8 @@
-"""How tasks end: each attempt once, each task once, a result in the journal before it is known."""
+"""Task completion: retries, cancellation, and saving results to the journal.
+
+Each attempt and each task ends exactly once. A result is written to the journal before callers can
+see it.
+"""
 
 from __future__ import annotations
 
@@ -22,10 +26,10 @@ _log = logging.getLogger(__name__)
 
 
 class Endings:
-    """Takes the tasks of a master out of its interface's hands, and makes known how they ended.
+    """Handles the end of each attempt by retrying the task or resolving its future. Thread-safe.
 
-    `lock` is the master's. With it held, `again` is called with a task that is to be tried again,
-    and `known` with one whose end everybody who waits for it has been told. Thread-safe.
+    `lock` is the master's lock, and is held during both callbacks. `on_retry` receives a task that
+    must be queued again. `on_done` receives a task whose future has been resolved.
     """
 
     def __init__(
@@ -42,7 +46,10 @@ class Endings:
         self._numbers = itertools.count(1)
 
     def settle(self, task: Task, error: BaseException | None, value: Any = None) -> None:
-        """An attempt ended. Ignored unless the task is in the interface's hands."""
+        """Record an attempt's outcome, and retry or complete the task.
+
+        The outcome is ignored unless the task is in the SENT or RUNNING state.
+        """
         with self._lock:
             if not task.state.in_hand:
                 _log.debug("ignoring a late result for %s", task.name)
@@ -61,7 +68,10 @@ class Endings:
             self._resolve(task, error=error, value=value)
 
     def unbegun(self, task: Task) -> None:
-        """An attempt has not been one. Ignored unless the task is in the interface's hands."""
+        """Requeue a task that the interface did not start, without counting the attempt.
+
+        Do nothing unless the task is in the SENT or RUNNING state.
+        """
         with self._lock:
             if task.state.in_hand:
                 task.attempts -= 1
@@ -69,15 +79,15 @@ class Endings:
                 self._again(task)
 
     def restore(self, task: Task, entry: Entry) -> None:
-        """Make known what the journal has of a task whose state is FINISHED already."""
+        """Resolve the future of a task that is already FINISHED, using its journal entry."""
         task.set_output(entry.stdout, entry.stderr)
         task.times.started = entry.started
         self._resolve(task, value=entry.value)
 
     def withdraw(self, task: Task, state: TaskState) -> TaskState | None:
-        """Move a task to CANCELLED or LEFT; the state it was in, None if it is too late for that.
+        """Move a task to CANCELLED or LEFT. Return its previous state, or None if it is too late.
 
-        Nobody knows of it before `drop`.
+        Callers that wait for the task are not notified until `drop` is called.
         """
         with self._lock:
             was = task.state
@@ -87,7 +97,7 @@ class Endings:
             return was
 
     def drop(self, task: Task) -> None:
-        """Make known that a task that was withdrawn will have no result here."""
+        """Cancel the future of a task after `withdraw`, and notify the callers that wait for it."""
         task.ended_as = next(self._numbers)
         task.times.finished = time.time()
         Future.cancel(task)
@@ -95,7 +105,7 @@ class Endings:
         self._tell(task)
 
     def close(self) -> None:
-        """Returns when the journal has all that it will get."""
+        """Block until all pending results have been written to the journal."""
         if self._committer is not None:
             self._committer.close()
 
@@ -113,7 +123,10 @@ class Endings:
         self._resolve(task, value=value)
 
     def _resolve(self, task: Task, error: BaseException | None = None, value: Any = None) -> None:
-        """Make the result known; the task's state is final, so nobody else does it."""
+        """Set the future's result or exception.
+
+        The task is already in a final state, so no other thread can resolve it too.
+        """
         task.ended_as = next(self._numbers)
         if task.times.finished is None:
             task.times.finished = time.time()
@@ -130,15 +143,15 @@ class Endings:
 
 
 def first_ended_first(tasks: Iterable[Task], timeout: float | None) -> Iterator[Task]:
-    """Yield each of these tasks when it has ended; see `Master.as_completed`."""
+    """Return an iterator that yields the tasks as they end. See `Master.as_completed`."""
     chosen = dict.fromkeys(tasks)
     arrivals: queue.SimpleQueue[Task] = queue.SimpleQueue()
     for task in sorted(chosen, key=lambda task: task.ended_as):
         task.add_done_callback(lambda done, task=task: arrivals.put(task))  # type: ignore[misc]
-    return _arriving(arrivals, len(chosen), timeout)
+    return _iter_arrivals(arrivals, len(chosen), timeout)
 
 
-def _arriving(
+def _iter_arrivals(
     arrivals: queue.SimpleQueue[Task], number: int, timeout: float | None
 ) -> Iterator[Task]:
     end = None if timeout is None else time.monotonic() + timeout
@@ -156,7 +169,7 @@ def _state_after(error: BaseException | None, storing: bool) -> TaskState:
 
 
 def _as_task_error(task: Task, error: BaseException) -> TaskError:
-    """The error a caller sees: always a TaskError that names its task."""
+    """Return the error as a TaskError that refers to the task, wrapping the error if necessary."""
     if isinstance(error, TaskError):
         error.task = task
         return error

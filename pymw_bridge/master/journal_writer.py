@@ -1,4 +1,4 @@
-"""Writes finished tasks to the journal in batches: one fsync for all that waited meanwhile."""
+"""Batched journal writes, so that results that arrive together share one fsync."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ _Item = tuple[Entry, Callable[[], None]]
 
 
 class Committer:
-    """A thread that records entries and calls back for each when it is durable."""
+    """A background thread that writes journal entries and then runs a callback for each entry."""
 
     def __init__(self, journal: Journal) -> None:
         self._journal = journal
@@ -26,25 +26,25 @@ class Committer:
         self._thread.start()
 
     def put(self, entry: Entry, then: Callable[[], None]) -> None:
-        """Record `entry` soon, then call `then`."""
+        """Queue `entry` for writing, and call `callback` afterwards even if the write fails."""
         self._items.put((entry, then))
 
     def close(self) -> None:
-        """Record what waits; returns when it is done."""
+        """Write all queued entries, and wait for the thread to exit."""
         self._items.put(None)
         self._thread.join()
 
     def _run(self) -> None:
-        going_on = True
-        while going_on:
-            batch, going_on = self._collect()
+        running = True
+        while running:
+            batch, running = self._collect()
             try:
                 self._journal.record([entry for entry, _ in batch])
             except Exception:
-                # The results are good all the same; only a later run will compute them again.
+                # The results are still valid. A later run will just have to compute them again.
                 _log.exception("%d results could not be written to the journal", len(batch))
-            for _, then in batch:
-                then()
+            for _, callback in batch:
+                callback()
 
     def _collect(self) -> tuple[list[_Item], bool]:
         batch: list[_Item] = []

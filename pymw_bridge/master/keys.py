@@ -1,4 +1,4 @@
-"""Keys that name a piece of work by its content: code, input and data files."""
+"""Journal keys that identify a task by its code, input and data files."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ _CHUNK = 1 << 20
 
 
 class ContentKeys:
-    """Keys for calls that were given none.
+    """Generates journal keys for calls that were submitted without a key.
 
-    The n-th submission of the same content in a program gets the same key each time the program
-    runs, and another key than the first: a program that submits the same random experiment fifty
-    times means fifty experiments.
+    A key consists of a content hash and a counter. The nth submission of the same content gets the
+    same key in every run of the program, but a different key from the other submissions. A program
+    that submits the same random experiment fifty times therefore gets fifty results.
     """
 
     def __init__(self) -> None:
@@ -34,8 +34,8 @@ class ContentKeys:
         self._hashes: dict[tuple[str, int, int, int], str] = {}
 
     def key(self, call: Call) -> str:
-        """The key of the next submission of this call. OSError if a data file cannot be read."""
-        parts = [self._code(call), _input(call)]
+        """Return the key for this call's next submission. Raise OSError if a file is unreadable."""
+        parts = [self._code(call), _input_hash(call)]
         parts += [f"{name}={self._file(path)}" for path, name in call.files]
         content = hashlib.sha256("\n".join(parts).encode()).hexdigest()
         with self._lock:
@@ -49,12 +49,13 @@ class ContentKeys:
         if kind == "script":
             return f"script {self._file(target) if os.path.isfile(target) else target}"
         if kind == "source":
-            # Its name is its hash; volunteers get with it what it uses of its module.
+            # `target` already contains the hash of the source. The file is hashed too, because
+            # volunteers also receive the parts of the module that the function uses.
             return f"source {target} {self._surroundings(call.executable)}"
         return f"pickle {hashlib.sha256(call.body).hexdigest()}"
 
     def _surroundings(self, executable: object) -> str:
-        """Hash of the file that a function or class stands in; empty if there is none."""
+        """Return the hash of the file that defines a function or class, or "" if there is none."""
         inner: Any = inspect.unwrap(executable) if callable(executable) else None
         code = getattr(executable, "__code__", None) or getattr(inner, "__code__", None)
         main = getattr(sys.modules["__main__"], "__file__", None)
@@ -62,30 +63,30 @@ class ContentKeys:
         return self._file(path) if os.path.isfile(path) else ""
 
     def _module(self, name: str) -> str:
-        """Hash of a module's file; empty for one that has none or cannot be found."""
+        """Return the hash of a module's file, or "" if no such file can be found."""
         spec = getattr(sys.modules.get(name), "__spec__", None)
         if spec is None:
             try:
                 spec = importlib.util.find_spec(name)
             except (ImportError, ValueError):
-                return ""  # the worker's error will say so
+                return ""  # The worker will report the import error.
         origin = getattr(spec, "origin", None)
         return self._file(origin) if origin and os.path.isfile(origin) else ""
 
     def _file(self, path: str) -> str:
         stat = os.stat(path)
-        mark = (path, stat.st_ino, stat.st_mtime_ns, stat.st_size)
-        if mark not in self._hashes:
+        cache_key = (path, stat.st_ino, stat.st_mtime_ns, stat.st_size)
+        if cache_key not in self._hashes:
             digest = hashlib.sha256()
             with open(path, "rb") as file:
                 while chunk := file.read(_CHUNK):
                     digest.update(chunk)
-            self._hashes[mark] = digest.hexdigest()
-        return self._hashes[mark]
+            self._hashes[cache_key] = digest.hexdigest()
+        return self._hashes[cache_key]
 
 
-def _input(call: Call) -> str:
-    """Hash of the input; of its JSON where it has one, for pickles of equal values may differ."""
+def _input_hash(call: Call) -> str:
+    """Hash a call's arguments, preferably as JSON because equal values can pickle differently."""
     try:
         data = dump_value((call.args, call.kwargs)).encode("ascii")
     except CodecError:

@@ -1,4 +1,4 @@
-"""The tasks of a master: which have not ended, which a key finds again, how the others ended."""
+"""A master's record of its tasks: the unfinished ones, an index by key, and counts by state."""
 
 from __future__ import annotations
 
@@ -9,13 +9,14 @@ from pymw_bridge.task import Task, TaskState
 
 __all__ = ["Roll"]
 
-_IN_VAIN = frozenset({TaskState.FAILED, TaskState.CANCELLED})
+_UNSUCCESSFUL = frozenset({TaskState.FAILED, TaskState.CANCELLED})
 
 
 class Roll:
-    """A master's list of its tasks; false when all have ended. Not thread-safe, but for `live`.
+    """Registry of a master's tasks. The registry is falsy once all tasks have ended.
 
-    `remember`: so many ended tasks with keys are kept, so that the key finds them again.
+    The latest `remember` ended tasks with keys are kept, so that `find` can still return them. Only
+    the `live` property is thread-safe.
     """
 
     def __init__(self, remember: int) -> None:
@@ -29,29 +30,29 @@ class Roll:
 
     @property
     def live(self) -> list[Task]:
-        """Tasks whose ends are not known yet, in the order of submission."""
+        """The tasks whose futures are not resolved yet, in order of submission."""
         return list(self._live)
 
     def find(self, key: str | None) -> Task | None:
-        """The task with this key, unless there is none or it ended in vain."""
+        """Return the task with this key, or None if it is unknown, failed or cancelled."""
         known = self._keyed.get(key) if key is not None else None
-        return None if known is None or known.state in _IN_VAIN else known
+        return None if known is None or known.state in _UNSUCCESSFUL else known
 
     def add(self, task: Task) -> None:
-        """A task was submitted."""
+        """Register a newly submitted task."""
         self._live[task] = None
         if task.key is not None:
             self._keyed[task.key] = task
 
     def strike(self, task: Task) -> None:
-        """The end of a task is known."""
+        """Remove an ended task from the live tasks, and count its final state."""
         del self._live[task]
         self._ended[task.state] += 1
         if task.key is not None:
             self._remembered.append(task)
 
     def counts(self) -> dict[TaskState, int]:
-        """Numbers of tasks, of those that have ended, too, by state."""
+        """Return the number of tasks in each state, including tasks that have ended."""
         counts = Counter(task.state for task in self._live)
         counts.update(self._ended)
         return {state: counts[state] for state in TaskState}

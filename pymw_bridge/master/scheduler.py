@@ -1,4 +1,4 @@
-"""One thread that hands tasks to an interface and watches their deadlines."""
+"""The thread that dispatches a master's queued tasks and enforces their timeouts."""
 
 from __future__ import annotations
 
@@ -21,16 +21,20 @@ _log = logging.getLogger(__name__)
 
 Matcher = Callable[[list[Task], list[Any]], tuple[Task | None, Any]]
 
-_LOOK_AGAIN = 1.0  # seconds until workers that nobody announces are asked for again
-_LAST_CHANCE = 1.0  # seconds for the result of a task that ends at its very deadline
+# Seconds between checks for free workers, for interfaces that never call `wake`.
+_POLL_INTERVAL = 1.0
+# Extra seconds to wait for the result of a task that finished just at its deadline.
+_RESULT_GRACE = 1.0
 
 
 class Scheduler:
-    """Hands out the backlog: in batches where the interface takes them, else matched one by one.
+    """Dispatches queued tasks in batches if possible, or else matches them to workers one by one.
 
-    `lock` is the master's; the interface is never called with it held, so that an interface may
-    call a task's methods under locks of its own. `settle` is told of attempts that took too long,
-    `close_up` is called at the end, both by the thread.
+    `lock` is the master's lock. It is never held while the interface is called, so an interface may
+    call a task's methods while holding its own locks.
+
+    The scheduler's thread calls `settle` for each attempt that times out, and `on_exit` just before
+    the thread exits.
     """
 
     def __init__(
@@ -53,18 +57,17 @@ class Scheduler:
         self._backlog = Backlog()
         self._deadlines = Deadlines()
         self._worker_of: dict[Task, Any] = {}
-        self._overdue: WeakKeyDictionary[Task, int] = (
-            WeakKeyDictionary()
-        )  # attempt: last chance had
+        # The attempt that has already had its grace period.
+        self._overdue: WeakKeyDictionary[Task, int] = WeakKeyDictionary()
         self._news = False
-        self._full = False  # the interface takes nothing: more tasks are no news
+        self._full = False  # While the interface is full, new tasks do not wake the thread.
         self._finished = False
         self._thread: threading.Thread | None = None
 
-    # Called with the lock held.
+    # These methods must be called with the lock held.
 
     def push(self, task: Task) -> None:
-        """Queue a task."""
+        """Queue a task, and start the scheduler's thread if necessary."""
         self._backlog.push(task)
         if not self._full:
             self._notify()
@@ -72,19 +75,19 @@ class Scheduler:
             self._start()
 
     def watch(self, task: Task) -> None:
-        """A task with a timeout has begun."""
+        """Start the timeout of a task that has just started running."""
         self._deadlines.add(task, task.timeout or 0.0)
         self._notify()
 
-    # Called with or without it.
+    # These methods may be called with or without the lock.
 
     def wake(self) -> None:
-        """Something changed at the interface."""
+        """Wake the scheduler's thread after a change in the interface, such as a free worker."""
         with self._lock:
             self._notify()
 
     def release(self, task: Task) -> None:
-        """The worker that was reserved for a task is free again, if there was one."""
+        """Free the worker that was reserved for the task, if there is one."""
         with self._lock:
             if task not in self._worker_of:
                 return
@@ -93,7 +96,7 @@ class Scheduler:
         self.wake()
 
     def finish(self) -> None:
-        """No task is left and none will come: close up."""
+        """Make the scheduler shut down. Call this once no tasks remain and no more can arrive."""
         with self._lock:
             if self._finished:
                 return
@@ -103,7 +106,7 @@ class Scheduler:
                 self._start()
 
     def join(self) -> None:
-        """Wait for the end, unless asked by the thread itself."""
+        """Wait for the scheduler's thread to exit, unless called from that thread."""
         thread = self._thread
         if thread is not None and thread is not threading.current_thread():
             thread.join()
@@ -117,7 +120,7 @@ class Scheduler:
         self._thread = threading.Thread(target=self._run, name="pymw-scheduler", daemon=True)
         self._thread.start()
 
-    # The thread.
+    # The scheduler's thread.
 
     def _run(self) -> None:
         while not self._finished:
@@ -134,15 +137,15 @@ class Scheduler:
             due = self._deadlines.pop_due()
         for task in due:
             self._end_overdue(task)
-        handed_out = self._hand_out_batch() if self._batches else self._match_one()
-        if handed_out or self._port.advance(self._waiting()):
+        dispatched = self._hand_out_batch() if self._batches else self._match_one()
+        if dispatched or self._port.advance(self._waiting()):
             return
         if not self._batches and self._waiting() and self._port.check_again():
             return
         self._sleep()
 
     def _waiting(self) -> bool:
-        with self._lock:  # looking at a backlog takes cancelled tasks out of it
+        with self._lock:  # Testing the backlog also removes cancelled tasks from it.
             return bool(self._backlog)
 
     def _sleep(self) -> None:
@@ -150,10 +153,10 @@ class Scheduler:
             if self._news or self._finished:
                 return
             self._full = bool(self._backlog)
-            patience = self._deadlines.next_in()
+            timeout = self._deadlines.next_in()
             if self._backlog:
-                patience = min(_LOOK_AGAIN, _LOOK_AGAIN if patience is None else patience)
-            self._changed.wait(patience)
+                timeout = min(_POLL_INTERVAL, _POLL_INTERVAL if timeout is None else timeout)
+            self._changed.wait(timeout)
             self._full = False
 
     def _hand_out_batch(self) -> bool:
@@ -189,7 +192,7 @@ class Scheduler:
     def _run_blocking(self, task: Task, worker: Any) -> None:
         task.task_started()
         if task.state.terminal:
-            self.release(task)  # cancelled meanwhile
+            self.release(task)  # The task was cancelled in the meantime.
         else:
             self._port.execute(task, worker)
         self.wake()
@@ -199,7 +202,7 @@ class Scheduler:
         task.attempts += 1
 
     def _match(self, workers: list[Any]) -> tuple[Task | None, Any]:
-        """A task, out of the backlog, and its worker; (None, None) = none now."""
+        """Pop a task from the backlog and return `(task, worker)`. No match gives a None task."""
         if self._matcher is None:
             return self._backlog.pop(), workers[0]
         tasks = self._backlog.in_order()
@@ -224,13 +227,14 @@ class Scheduler:
         attempt = task.attempts
         killed = self._port.kill(task)
         if not killed and self._port.can_kill and self._overdue.get(task) != attempt:
-            with self._lock:  # its result must be on the way to us
+            with self._lock:  # The kill failed, so the result must already be on its way.
                 self._overdue[task] = attempt
-                self._deadlines.add(task, _LAST_CHANCE)
+                self._deadlines.add(task, _RESULT_GRACE)
             return
         text = f"the task ran longer than its timeout of {task.timeout:g} seconds"
         if killed:
             self.release(task)
         else:
-            task.retries = 0  # the first attempt still runs somewhere; a second would meet it
+            # The attempt is still running somewhere, and a retry would overlap with it.
+            task.retries = 0
         self._settle(task, task.failure(text, TaskTimeout))

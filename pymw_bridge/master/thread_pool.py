@@ -1,4 +1,4 @@
-"""A bounded set of daemon threads for interfaces whose `execute_task` blocks."""
+"""A bounded pool of daemon threads for interfaces whose `execute_task` blocks."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ __all__ = ["Runners"]
 
 
 class Runners:
-    """At most `limit` threads, started when they are needed, kept for the next piece of work.
+    """A pool of up to `limit` threads, which are started on demand and then reused.
 
-    Daemon threads, unlike those of `ThreadPoolExecutor`: work that hangs must not keep the program
-    from ending.
+    Unlike `ThreadPoolExecutor`, the pool uses daemon threads, so work that hangs cannot prevent the
+    program from exiting.
     """
 
     def __init__(self, limit: int) -> None:
@@ -25,11 +25,11 @@ class Runners:
 
     @property
     def room(self) -> bool:
-        """Whether another piece of work would begin at once."""
+        """True if newly submitted work would start immediately."""
         return self._busy < self._limit
 
     def run(self, work: Callable[[], None]) -> None:
-        """Run `work`, which must not raise, in one of the threads."""
+        """Run `work` in one of the pool's threads. `work` must not raise."""
         with self._lock:
             self._busy += 1
             if self._busy > len(self._threads) and len(self._threads) < self._limit:
@@ -37,7 +37,7 @@ class Runners:
         self._work.put(work)
 
     def close(self) -> None:
-        """Let the threads end when the work is done; does not wait."""
+        """Make the threads exit once the queued work is done, without waiting for them."""
         with self._lock:
             for _ in self._threads:
                 self._work.put(None)

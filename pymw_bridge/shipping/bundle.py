@@ -1,8 +1,11 @@
-"""What a function needs of its program, found and put into one text that needs only itself.
+"""Bundling of a function and its dependencies into one self-contained piece of source code.
 
-Whatever functions and classes use of their modules travels along, if it can: functions and classes
-as source, modules and parts of modules that are there already as imports, values as they are now.
-Over there all of it shares one module, so a name must mean the same wherever it came from.
+The bundle includes the globals that its functions and classes use, wherever possible. Functions and
+classes are included as source code, anything that the worker can import as an import statement, and
+other values as expressions for their current state.
+
+On the worker, all of this code shares one module. A name must therefore refer to the same object in
+every module that contributes to the bundle.
 """
 
 from __future__ import annotations
@@ -35,9 +38,10 @@ __all__ = ["Bundle", "seeding"]
 
 _GONE = object()
 _FUTURE = "from __future__ import annotations"
-_MADE_BY_STATEMENT = ("typing", "threading")  # homes of types whose values are better made again
-_OF_MASTERS = ("pymw_bridge.master", "pymw_bridge.options", "pymw_bridge.compat.master")
-_SEEDER = """
+# Values whose types come from these modules are recreated by repeating their assignment.
+_RECREATED_TYPE_MODULES = ("typing", "threading")
+_MASTER_MODULES = ("pymw_bridge.master", "pymw_bridge.options", "pymw_bridge.compat.master")
+_SEED_FUNCTION_SOURCE = """
 def _pymw_seed(seeds):
     for key in seeds.keys() & _pymw_shared.keys():
         _pymw_reseed(_pymw_shared[key], seeds[key])
@@ -45,17 +49,21 @@ def _pymw_seed(seeds):
 
 
 def seeding(seeds: Mapping[int, int | None]) -> str:
-    """The statement that gives the `generators` of a bundle the streams of one task."""
+    """Return the statement that reseeds a bundle's random number generators for one task."""
     new = {key: seed for key, seed in seeds.items() if seed != AS_IT_IS}
     return f"_pymw_seed({new})\n" if new else ""
 
 
 class Bundle:
-    """`imports` and `texts`, each after what it needs; `missing`: by name, why it cannot travel.
+    """Builder that collects the source code of functions, classes and their dependencies.
 
-    `is_there` says whether a module can be imported where the bundle goes. `keep` may take a value
-    in hand that is better not written out, and gives the text that stands for it. `used` are the
-    names that were looked up, as (names of a module, name, value).
+    `is_importable` returns True if the worker can import a module. `store_value` may store a value
+    separately instead of writing it as source code. It then returns the expression that loads the
+    value, and otherwise returns "".
+
+    - `imports`, `texts`: the import lines and the other statements, in dependency order.
+    - `missing`: the reason why each omitted name could not be sent.
+    - `used`: a `(module globals, name, value)` tuple for every global that was looked up.
     """
 
     def __init__(
@@ -70,83 +78,97 @@ class Bundle:
         self._own = OwnModules(is_there)
         self._meanings: dict[str, Any] = {}
         self._begun: set[Any] = set()
-        self._values = Writer(self._refer, lambda thing: self._origin(thing, "") is not None)
+        self._values = Writer(self._refer, lambda obj: self._origin(obj, "") is not None)
         self.generators = self._values.generators
 
     def head(self, module: str) -> None:
-        """Import a module under its own name."""
+        """Add an `import module` statement to the bundle."""
         self._import(module.partition(".")[0], f"import {module}")
 
     def add(self, thing: Any, place: tuple[str, dict[str, Any]] | None = None) -> None:
-        """A function or class with what it uses. Raises BadExecutable if it has no text.
+        """Add a function or class with its dependencies. Raise BadExecutable if it has no source.
 
-        `place`: see `text.place_of`.
+        `site` is the `(name, module globals)` pair. It defaults to `source.definition_site(obj)`.
         """
-        thing = inspect.unwrap(thing)  # decorators stand in its text
+        thing = inspect.unwrap(thing)  # The decorators are part of the source text.
         if id(thing) in self._begun:
             return
-        name, around = place or place_of(thing)
-        text = definition_of(thing, (name, around))
+        name, namespace = place or place_of(thing)
+        text = definition_of(thing, (name, namespace))
         self._begun.add(id(thing))
         self._claim(name, thing)
-        self._add_text(name, text, around, text_around(thing) or text_of_module(around))
+        self._add_text(name, text, namespace, text_around(thing) or text_of_module(namespace))
 
     def definitions(self) -> str:
-        """All but the imports."""
+        """Return the bundle's source code without the imports."""
         maker = [MAKER] if any("_pymw_made(" in text for text in self.texts) else []
         if self.generators:
-            maker = [MAKER, definition_of(reseed).replace("def ", "def _pymw_", 1), _SEEDER]
+            maker = [
+                MAKER,
+                definition_of(reseed).replace("def ", "def _pymw_", 1),
+                _SEED_FUNCTION_SOURCE,
+            ]
         loads = self._own.loads()
         loader = [LOADER] if loads else []
         return "\n\n".join([*maker, *loader, *loads, *self.texts]) + "\n"
 
     def text(self) -> str:
-        """All of it."""
+        """Return the bundle's complete source code, including the imports."""
         return "\n".join([_FUTURE, *self.imports]) + "\n\n" + self.definitions()
 
-    def _add_text(self, name: str, text: str, around: dict[str, Any], module: str) -> None:
-        """A statement after what it needs at once, and before what it needs when it is called."""
-        imports = _imports(module, around.get("__package__") or "")
-        now, later = names_now_and_later(text)
-        for needed in sorted((now & around.keys()) - {name}):
-            self._use(needed, around, imports)
-        self.texts.append(text.strip("\n"))
-        self._own.need_parts(text, around)
-        for needed in sorted((later & around.keys()) - {name}):
-            self._use(needed, around, imports)
+    def _add_text(self, name: str, text: str, namespace: dict[str, Any], module: str) -> None:
+        """Add a statement together with the globals that it uses.
 
-    def _use(self, name: str, around: dict[str, Any], imports: dict[str, tuple[str, str]]) -> None:
-        if (id(around), name) in self._begun:
+        Globals that are needed to execute the statement go before it. Globals that are needed only
+        when its functions are called go after it.
+        """
+        imports = _from_imports(module, namespace.get("__package__") or "")
+        now, later = names_now_and_later(text)
+        for needed in sorted((now & namespace.keys()) - {name}):
+            self._use(needed, namespace, imports)
+        self.texts.append(text.strip("\n"))
+        self._own.need_parts(text, namespace)
+        for needed in sorted((later & namespace.keys()) - {name}):
+            self._use(needed, namespace, imports)
+
+    def _use(
+        self, name: str, namespace: dict[str, Any], imports: dict[str, tuple[str, str]]
+    ) -> None:
+        if (id(namespace), name) in self._begun:
             return
-        self._begun.add((id(around), name))
-        self.used.append((around, name, around[name]))
+        self._begun.add((id(namespace), name))
+        self.used.append((namespace, name, namespace[name]))
         try:
-            self._bring(name, around[name], around, imports.get(name))
-        except _Clash:
+            self._bring(name, namespace[name], namespace, imports.get(name))
+        except _NameClash:
             raise
         except (Unsendable, BadExecutable, RecursionError) as error:
             self.missing[name] = str(error)
 
     def _bring(
-        self, name: str, value: Any, around: dict[str, Any], origin: tuple[str, str] | None
+        self, name: str, value: Any, namespace: dict[str, Any], origin: tuple[str, str] | None
     ) -> None:
-        """Give a name its meaning over there."""
+        """Add the import, definition or assignment that binds `name` to `value` on the worker."""
         if isinstance(value, types.ModuleType):
             self._bring_module(name, value.__name__)
             return
-        if origin is None or not self._is_there(origin[0]) or _part(*origin) is not value:
+        if (
+            origin is None
+            or not self._is_there(origin[0])
+            or _lookup_attribute(*origin) is not value
+        ):
             origin = self._origin(value, name)
         if origin is not None and "." not in origin[1]:
             self._import(name, f"from {origin[0]} import {origin[1]} as {name}")
         elif isinstance(value, types.FunctionType | type) or hasattr(value, "__wrapped__"):
-            self._bring_definition(name, value, around)
+            self._bring_definition(name, value, namespace)
         elif (
-            type(value).__module__ in _MADE_BY_STATEMENT
+            type(value).__module__ in _RECREATED_TYPE_MODULES
             and type(value) not in LOCKS
-            and (text := statement_of(name, text_of_module(around)))
+            and (text := statement_of(name, text_of_module(namespace)))
         ):
             self._claim(name, text)
-            self._add_text(name, text, around, text_of_module(around))
+            self._add_text(name, text, namespace, text_of_module(namespace))
         else:
             self._assign(name, self._keep(value) or self._values.expression(value))
 
@@ -159,39 +181,39 @@ class Bundle:
         self._claim(name, line)
         self.texts.append(line)
 
-    def _bring_definition(self, name: str, value: Any, around: dict[str, Any]) -> None:
-        thing = inspect.unwrap(value)
-        if thing.__module__ in _OF_MASTERS:
+    def _bring_definition(self, name: str, value: Any, namespace: dict[str, Any]) -> None:
+        obj = inspect.unwrap(value)
+        if obj.__module__ in _MASTER_MODULES:
             raise Unsendable("only tasks that run on the master's own machine can submit tasks")
-        if thing.__name__ == "<lambda>":
-            self._assign(name, self._lambda(thing))
-        elif "<locals>" in thing.__qualname__ and statement_of(name, text_of_module(around)):
-            self.add(thing, (name, around))  # what a decorator made of it
+        if obj.__name__ == "<lambda>":
+            self._assign(name, self._lambda(obj))
+        elif "<locals>" in obj.__qualname__ and statement_of(name, text_of_module(namespace)):
+            self.add(obj, (name, namespace))  # A wrapper that a decorator created.
         else:
-            self.add(thing)
-            if name != thing.__name__:
-                self._assign(name, thing.__name__)
+            self.add(obj)
+            if name != obj.__name__:
+                self._assign(name, obj.__name__)
 
     def _assign(self, name: str, text: str) -> None:
         self._claim(name, text)
         self.texts.append(f"{name} = {text}")
 
-    def _refer(self, thing: Any) -> str:
-        """Text that stands for a function, class or module inside an expression."""
-        if getattr(thing, "__name__", "") == "<lambda>":
-            return self._lambda(thing)
-        if isinstance(thing, types.ModuleType):
-            return self._module(thing.__name__)
-        origin = self._origin(thing, "")
+    def _refer(self, obj: Any) -> str:
+        """Add a function, class or module to the bundle, and return an expression for it."""
+        if getattr(obj, "__name__", "") == "<lambda>":
+            return self._lambda(obj)
+        if isinstance(obj, types.ModuleType):
+            return self._module(obj.__name__)
+        origin = self._origin(obj, "")
         if origin is not None:
             return f"{self._module(origin[0])}.{origin[1]}"
-        name, around = place_of(thing)
-        path: str = inspect.unwrap(thing).__qualname__
+        name, namespace = place_of(obj)
+        path: str = inspect.unwrap(obj).__qualname__
         owner = path.partition(".")[0]
-        if owner == path or owner not in around or "<locals>" in path:
-            self.add(thing)
+        if owner == path or owner not in namespace or "<locals>" in path:
+            self.add(obj)
             return name
-        self.add(around[owner])  # a class inside another comes with it
+        self.add(namespace[owner])  # A nested class is sent as part of its outer class.
         return path
 
     def _module(self, name: str) -> str:
@@ -205,52 +227,53 @@ class Bundle:
             raise Unsendable(
                 "it is a lambda that depends on its enclosing scope; define a function with def"
             )
-        around, text = function.__globals__, ast.unparse(node)
-        imports = _imports(text_around(function), around.get("__package__") or "")
-        self._own.need_parts(text, around)
-        for name in sorted(names_in(text) & around.keys()):
-            self._use(name, around, imports)
+        namespace, text = function.__globals__, ast.unparse(node)
+        imports = _from_imports(text_around(function), namespace.get("__package__") or "")
+        self._own.need_parts(text, namespace)
+        for name in sorted(names_in(text) & namespace.keys()):
+            self._use(name, namespace, imports)
         return f"({text})"
 
     def _import(self, name: str, line: str) -> None:
-        package = line.startswith(f"import {name}.")  # other lines may bring other parts of it
+        # Several `import package.x` lines may bind the same name.
+        package = line.startswith(f"import {name}.")
         self._claim(name, f"import {name}" if package else line)
         self.imports[line] = None
 
-    def _claim(self, name: str, meaning: Any) -> None:
-        if self._meanings.setdefault(name, meaning) != meaning:
-            raise _Clash(
+    def _claim(self, name: str, definition: Any) -> None:
+        if self._meanings.setdefault(name, definition) != definition:
+            raise _NameClash(
                 f"the name {name!r} refers to different objects in the modules that this task"
                 " uses; rename one of them, because the code is sent to the worker as a single"
                 " module"
             )
 
     def _origin(self, value: Any, name: str) -> tuple[str, str] | None:
-        """Module and name under which a thing is there already."""
+        """Return the `(module, name)` from which the worker can import the value, or None."""
         own = (getattr(value, "__qualname__", None), getattr(value, "__name__", None), name)
         if not isinstance(own[1], str) or own[1] == "<lambda>":
             return None
         parts = [part for part in own if part]
-        for module in _homes(value, parts):
+        for module in _candidate_modules(value, parts):
             for part in parts:
-                if self._is_there(module) and _part(module, part) is value:
+                if self._is_there(module) and _lookup_attribute(module, part) is value:
                     return module, part
         return None
 
 
-class _Clash(BadExecutable):
-    """Two meanings of one name: nothing can be left out to heal that."""
+class _NameClash(BadExecutable):
+    """One name refers to two different objects. Omitting a value cannot fix this conflict."""
 
 
-def _homes(value: Any, names: Collection[str]) -> list[str]:
-    """Modules that may hold a thing under one of these names.
+def _candidate_modules(value: Any, names: Collection[str]) -> list[str]:
+    """Return the modules that may export the value under one of the given names.
 
-    What it says itself is no use for a part of a private module: that of `hashlib.sha256` is
-    `_hashlib`, which not every Python has, and `random.random` has none.
+    `__module__` is not enough for objects from private modules. For `hashlib.sha256` it is
+    `_hashlib`, which not every Python build has, and for `random.random` it is not set.
     """
-    home = getattr(value, "__module__", None)
-    if home and not home.startswith("_"):
-        return [home]
+    module_name = getattr(value, "__module__", None)
+    if module_name and not module_name.startswith("_"):
+        return [module_name]
     found = [
         module
         for module, loaded in sorted(sys.modules.items())
@@ -259,7 +282,7 @@ def _homes(value: Any, names: Collection[str]) -> list[str]:
     return sorted(found, key=lambda module: module.startswith("_"))
 
 
-def _part(module: str, name: str) -> Any:
+def _lookup_attribute(module: str, name: str) -> Any:
     found: Any = sys.modules.get(module, _GONE)
     for part in name.split("."):
         found = getattr(found, part, _GONE)
@@ -267,8 +290,8 @@ def _part(module: str, name: str) -> Any:
 
 
 @lru_cache
-def _imports(text: str, package: str) -> dict[str, tuple[str, str]]:
-    """By name, from which module and as what a text imports it."""
+def _from_imports(text: str, package: str) -> dict[str, tuple[str, str]]:
+    """Map each name that the source binds with `from ... import` to `(module, original name)`."""
     found: dict[str, tuple[str, str]] = {}
     for node in ast.walk(parsed(text)):
         if isinstance(node, ast.ImportFrom) and node.module != "__future__":

@@ -1,6 +1,7 @@
-"""What a journal knows a function of the main program by: its own text, and that of its helpers.
+"""The hash by which a journal identifies a function from the main program.
 
-What else it uses of its program is not in it: the hash of the whole file says that.
+The hash covers the source code of the function and its listed helpers. Anything else that the
+function uses from its program is covered by a separate hash of the whole file.
 """
 
 from __future__ import annotations
@@ -14,6 +15,9 @@ __all__ = ["identity"]
 
 
 def identity(module: str, name: str, imports: tuple[str, ...], things: tuple[Any, ...]) -> str:
-    """A hash. Raises BadExecutable for a thing whose text alone cannot make it again."""
-    text = "\n\n".join(definition_of(thing) for thing in dict.fromkeys(things))
+    """Return the SHA-256 hex digest of the objects' source, the module, the name and the imports.
+
+    Raise BadExecutable if an object cannot be recreated from its source code alone.
+    """
+    text = "\n\n".join(definition_of(obj) for obj in dict.fromkeys(things))
     return hashlib.sha256("\0".join((text, module, name, *imports)).encode()).hexdigest()

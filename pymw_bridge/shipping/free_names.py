@@ -1,4 +1,4 @@
-"""Names that a text takes from around it."""
+"""Analysis of which global names a piece of source code uses."""
 
 from __future__ import annotations
 
@@ -6,29 +6,31 @@ import symtable
 
 __all__ = ["names_in", "names_now_and_later"]
 
-_RUN_AT_ONCE = ("listcomp", "setcomp", "dictcomp", "genexpr")
+_COMPREHENSIONS = ("listcomp", "setcomp", "dictcomp", "genexpr")
 
 
 def names_in(text: str) -> set[str]:
-    """All of them; variables of its functions are none."""
+    """Return all global names that the source uses. Functions' local variables are excluded."""
     return set().union(*names_now_and_later(text))
 
 
 def names_now_and_later(text: str) -> tuple[set[str], set[str]]:
-    """Names that a text takes from around it: when it is run, and when what it defines is called.
+    """Return the global names that the source uses, as two sets: `(now, later)`.
 
-    Variables of its functions are none of them.
+    The `now` names are needed to execute the source. The `later` names are needed when the
+    functions that it defines are called. Functions' local variables are excluded.
     """
-    now, later = _sorted_names(f"from __future__ import annotations\n{text}")
-    return now, later | set().union(*_sorted_names(text)) - now  # only there are annotations names
+    now, later = _classify_names(f"from __future__ import annotations\n{text}")
+    # Names in annotations show up only without the `__future__` import.
+    return now, later | set().union(*_classify_names(text)) - now
 
 
-def _sorted_names(text: str) -> tuple[set[str], set[str]]:
+def _classify_names(text: str) -> tuple[set[str], set[str]]:
     top = symtable.symtable(text, "<text>", "exec")
     now, later = set(top.get_identifiers()), set[str]()
     inside = [(table, now) for table in top.get_children()]
     for table, names in inside:
-        if table.get_type() == "function" and table.get_name() not in _RUN_AT_ONCE:
+        if table.get_type() == "function" and table.get_name() not in _COMPREHENSIONS:
             names = later
         names |= {symbol.get_name() for symbol in table.get_symbols() if symbol.is_global()}
         inside += [(child, names) for child in table.get_children()]

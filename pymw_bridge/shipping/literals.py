@@ -1,4 +1,4 @@
-"""Values as Python text that makes equal ones, for whoever may not or cannot unpickle them."""
+"""Conversion of values to Python expressions, for workers that cannot or must not unpickle them."""
 
 from __future__ import annotations
 
@@ -36,23 +36,23 @@ def _pymw_made(make, args, state=None, items=(), pairs=()):
         made[key] = value
     return made
 '''.strip()
-"""Definition of what expressions may use without naming it to `refer`."""
+"""Source code of the helpers that generated expressions rely on without calling `refer`."""
 
-_PLAIN = (type(None), bool, int, str, bytes, type(...), type(NotImplemented))
-_NAMED = (type, types.FunctionType, types.ModuleType)
-_LONG = 10_000  # bits
+_REPR_TYPES = (type(None), bool, int, str, bytes, type(...), type(NotImplemented))
+_NAMED_TYPES = (type, types.FunctionType, types.ModuleType)
+_MAX_DECIMAL_BITS = 10_000  # Integers with more bits than this are written in hex.
 
 
 class Unsendable(ValueError):
-    """No text makes such a value; says why."""
+    """A value cannot be written as a Python expression. The message gives the reason."""
 
 
 class Writer:
-    """Writes the values of one bundle.
+    """Writes the values of one bundle as Python expressions.
 
-    `refer` gives the text that stands for a function, class or module; `is_there` says whether a
-    thing can be imported over there. `generators` are those that need a stream for each task, by
-    their key in `_pymw_shared`.
+    `refer` returns an expression for a function, class or module. `is_importable` returns True if
+    the worker can import an object. `generators` collects the random number generators that need a
+    separate stream for each task, by their key in `_pymw_shared`.
     """
 
     def __init__(self, refer: Callable[[Any], str], is_there: Callable[[Any], bool]) -> None:
@@ -64,8 +64,9 @@ class Writer:
         self._as_they_are = False
 
     def expression(self, value: Any) -> str:
-        """Text whose value equals `value`. Raises Unsendable."""
-        before = self._around, self._as_they_are  # what a value refers to may have values too
+        """Return an expression that evaluates to `value`. Raise Unsendable if there is none."""
+        # This method is re-entrant, because `refer` may write further values.
+        before = self._around, self._as_they_are
         self._around, self._as_they_are = [], False
         try:
             return self._write(value)
@@ -73,11 +74,11 @@ class Writer:
             self._around, self._as_they_are = before
 
     def _write(self, value: Any) -> str:
-        if type(value) is int and value.bit_length() > _LONG:
-            return hex(value)  # Python refuses to write it with other digits
-        if type(value) in _PLAIN:
+        if type(value) is int and value.bit_length() > _MAX_DECIMAL_BITS:
+            return hex(value)  # Python limits the length of decimal integer strings.
+        if type(value) in _REPR_TYPES:
             return repr(value)
-        if isinstance(value, _NAMED):
+        if isinstance(value, _NAMED_TYPES):
             return self._refer(value)
         if id(value) in self._around:
             raise Unsendable("it contains itself")
@@ -89,7 +90,7 @@ class Writer:
         self._around.pop()
         if generator and not before:
             self.generators[self._key(value)] = value
-        if generator or type(value) in LOCKS:  # one thing, however many have it
+        if generator or type(value) in LOCKS:  # All references must share one object.
             return f"_pymw_shared.setdefault({self._key(value)}, {text})"
         return text
 
@@ -114,7 +115,10 @@ class Writer:
         return self._made_again(value) or self._taken_apart(value)
 
     def _made_again(self, value: Any) -> str:
-        """What belongs to this process, and has its like in any other."""
+        """Return an expression that recreates a process-specific object, such as a lock or stdout.
+
+        Return "" for ordinary values. Raise Unsendable if the object has no equivalent on a worker.
+        """
         kind = type(value)
         if isinstance(value, PROCESS_BOUND):
             raise Unsendable(f"a {kind.__name__} works only in the process that created it")
@@ -134,8 +138,8 @@ class Writer:
 
     def _taken_apart(self, value: Any) -> str:
         try:
-            own = copyreg.dispatch_table.get(type(value))  # where `pickle` looks, too
-            parts: Any = own(value) if own else value.__reduce_ex__(4)
+            reducer = copyreg.dispatch_table.get(type(value))  # `pickle` checks this table too.
+            parts: Any = reducer(value) if reducer else value.__reduce_ex__(4)
         except Exception as error:
             raise Unsendable(f"{type(error).__name__}: {error}") from error
         if isinstance(parts, str):
@@ -146,7 +150,7 @@ class Writer:
         if len(more) > 3 and more[3] is not None:
             raise Unsendable("it uses a custom state setter for pickling")
         state, items, pairs = (*more[:3], None, None, None)[:3]
-        words = [self._write(make), self._write(args)]
+        arguments = [self._write(make), self._write(args)]
         if not (state is None and items is None and pairs is None):
-            words += map(self._write, (state, tuple(items or ()), tuple(pairs or ())))
-        return f"_pymw_made({', '.join(words)})"
+            arguments += map(self._write, (state, tuple(items or ()), tuple(pairs or ())))
+        return f"_pymw_made({', '.join(arguments)})"

@@ -1,4 +1,4 @@
-"""Parts of the program's own modules, as text for machines that do not have them."""
+"""Extraction of source code from the program's own modules, for workers that cannot import them."""
 
 from __future__ import annotations
 
@@ -35,26 +35,29 @@ def _pymw_load(name, text, is_package):
     if parent:
         setattr(sys.modules[parent], own, module)
 '''.strip()
-"""Definition of the function that puts such a module where imports find it."""
+"""Source code of the function that installs a shipped module in the worker's `sys.modules`."""
 
-_INSTALLED = [Path(sysconfig.get_path(name)) for name in ("stdlib", "purelib", "platlib")]
+_INSTALL_DIRECTORIES = [Path(sysconfig.get_path(name)) for name in ("stdlib", "purelib", "platlib")]
 
 
 class OwnModules:
-    """What is used of the program's own modules, and nothing else that stands in them.
+    """Collects only those statements of the program's own modules that a task uses.
 
-    A module may hold secrets beside the one function that a volunteer needs. `is_there` says
-    whether a module can be imported where they go.
+    The rest is left out, because a module may contain secrets next to the one function that a
+    volunteer needs. `is_importable` returns True if the worker can import a module itself.
     """
 
     def __init__(self, is_there: Callable[[str], bool]) -> None:
         self._is_there = is_there
         self._kept: dict[str, dict[ast.stmt, None]] = {}
-        self._before: dict[str, dict[str, None]] = {}  # by module, those that it imports
+        self._before: dict[str, dict[str, None]] = {}  # The modules that each module imports.
 
     def need(self, module: str, names: Iterable[str] = ()) -> None:
-        """Have these names of a module. Raises Unsendable if it is not the program's own."""
-        body = parsed(_text_of_own(module)).body
+        """Include the statements that define `names` in a module, and their dependencies.
+
+        Raise Unsendable if the module is not one of the program's own.
+        """
+        body = parsed(_read_own_module(module)).body
         package = _package_of(module)
         if module not in self._kept:
             self._kept[module], self._before[module] = {}, {}
@@ -69,14 +72,17 @@ class OwnModules:
                     self._follow(module, package, statement)
 
     def need_parts(self, text: str, around: dict[str, Any]) -> None:
-        """Have what a text uses as `module.part`; what cannot be had is missed over there."""
-        for root, *parts in _chains(text):
+        """Include the module attributes that the source refers to as `module.name`.
+
+        Attributes that cannot be sent are skipped, and will be missing on the worker.
+        """
+        for root, *parts in _attribute_chains(text):
             if isinstance(around.get(root), ModuleType):
                 with contextlib.suppress(Unsendable):
                     self._need_part(around[root].__name__, parts)
 
     def loads(self) -> list[str]:
-        """Statements that make the modules, each after those that it imports."""
+        """Return the statements that load the collected modules, in dependency order."""
         done: dict[str, None] = {}
 
         def load(module: str, above: tuple[str, ...]) -> None:
@@ -91,7 +97,7 @@ class OwnModules:
 
     def _load(self, module: str) -> str:
         kept = self._kept[module]
-        body = [node for node in parsed(_text_of_own(module)).body if node in kept]
+        body = [node for node in parsed(_read_own_module(module)).body if node in kept]
         text = "\n".join(["from __future__ import annotations", *map(ast.unparse, body)])
         return f"_pymw_load({module!r}, {text!r}, {_package_of(module) == module})"
 
@@ -103,29 +109,30 @@ class OwnModules:
 
     def _need_before(self, module: str, needed: str, names: Iterable[str]) -> None:
         if needed in sys.modules and not self._is_there(needed):
-            with contextlib.suppress(Unsendable):  # its import will say so, if it is reached
+            # If the worker reaches this import, it will raise an ImportError.
+            with contextlib.suppress(Unsendable):
                 self.need(needed, names)
                 self._before[module][needed] = None
 
     def _follow(self, module: str, package: str, statement: ast.stmt) -> None:
-        """Bring what a statement takes from other modules."""
+        """Include everything that a statement uses from other modules."""
         self.need_parts(ast.unparse(statement), vars(sys.modules[module]))
         for node in ast.walk(statement):
             if isinstance(node, ast.Import):
                 for alias in node.names:
                     self._need_before(module, alias.name, ())
             elif isinstance(node, ast.ImportFrom):
-                home = resolved(node, package)
-                self._need_before(module, home, [alias.name for alias in node.names])
+                imported = resolved(node, package)
+                self._need_before(module, imported, [alias.name for alias in node.names])
                 for alias in node.names:
-                    self._need_before(module, f"{home}.{alias.name}", ())
+                    self._need_before(module, f"{imported}.{alias.name}", ())
 
 
-def _text_of_own(name: str) -> str:
+def _read_own_module(name: str) -> str:
     origin = getattr(getattr(sys.modules.get(name), "__spec__", None), "origin", None) or ""
     if name == "__main__" or not origin.endswith(".py"):
         raise Unsendable(f"the source of the module {name} cannot be found")
-    if any(Path(origin).is_relative_to(folder) for folder in _INSTALLED):
+    if any(Path(origin).is_relative_to(folder) for folder in _INSTALL_DIRECTORIES):
         raise Unsendable(
             f"the module {name} is an installed package, and installed packages are not sent to"
             " workers"
@@ -138,13 +145,13 @@ def _package_of(module: str) -> str:
 
 
 def _bound_by(statement: ast.stmt) -> set[str]:
-    """Names that a statement of a module gives a meaning."""
+    """Return the names that a top-level statement assigns or imports."""
     table = symtable.symtable(ast.unparse(statement), "<text>", "exec")
     return {s.get_name() for s in table.get_symbols() if s.is_assigned() or s.is_imported()}
 
 
-def _chains(text: str) -> Iterator[list[str]]:
-    """`a.b.c` of a text as lists of names."""
+def _attribute_chains(text: str) -> Iterator[list[str]]:
+    """Yield each attribute chain in the source as a list, such as ["a", "b", "c"] for `a.b.c`."""
     for node in ast.walk(parsed(text)):
         parts: list[str] = []
         part: ast.AST = node
@@ -156,7 +163,7 @@ def _chains(text: str) -> Iterator[list[str]]:
 
 
 def resolved(node: ast.ImportFrom, package: str) -> str:
-    """The whole name of the module that `from ... import` means in a package."""
+    """Return the absolute name of the module in a `from ... import` statement inside `package`."""
     name = "." * node.level + (node.module or "")
     try:
         return importlib.util.resolve_name(name, package) if node.level else name

@@ -1,7 +1,8 @@
-"""Generators of random numbers: copies would draw the same, so each task gets a stream of its own.
+"""Reseeding of random number generators, so that each task gets its own stream of numbers.
 
-A stream follows from the generator's state and from how many tasks got that state before. So a
-program that seeds its generators has the same results in each run, on any number of workers.
+Plain copies of a generator would give every task the same numbers. Instead, a task's seed is
+derived from the generator's state and from how many earlier tasks got that state. A program that
+seeds its generators therefore gets the same results in every run, with any number of workers.
 """
 
 from __future__ import annotations
@@ -30,17 +31,19 @@ __all__ = [
 ]
 
 AS_IT_IS = 0
-"""The seed of a generator that is to go on where it was."""
+"""Special seed which means that the generator keeps its current state."""
 _REMEMBERED = 4096
-_WORDS, _WORD = 624, 1 << 32  # the state of a Mersenne Twister
-_TYPED = 1 << 96  # the seeds that numpy takes from the system have 128 bits
+_WORDS, _WORD = 624, 1 << 32  # A Mersenne Twister's state is 624 words of 32 bits.
+# Smaller seeds were chosen by the program, because numpy takes 128 bits from the OS.
+_MAX_EXPLICIT_SEED = 1 << 96
 
 _lock = threading.Lock()
-_sent: dict[int, tuple[Any, bytes, int]] = {}  # by id: generator, its last state, tasks that got it
+# id(generator) -> (generator, hash of its last state, number of tasks that got that state)
+_sent: dict[int, tuple[Any, bytes, int]] = {}
 
 
 def is_generator(value: Any) -> bool:
-    """Whether it is one of the standard library or of numpy that has a state."""
+    """Return True for a stateful random number generator from `random` or numpy."""
     if isinstance(value, random.Random):
         return not isinstance(value, random.SystemRandom)
     numpy = sys.modules.get("numpy.random")
@@ -49,16 +52,20 @@ def is_generator(value: Any) -> bool:
 
 
 def is_table(value: Any) -> bool:
-    """Whether these are streams that the program has made for its tasks itself."""
+    """Return True for a list, tuple or dict of several freshly seeded random number generators.
+
+    Such a collection means that the program manages its tasks' streams itself.
+    """
     parts = list(value.values()) if type(value) is dict else value
     several = type(parts) in (list, tuple) and len(parts) > 1
     return several and all(is_generator(part) and just_seeded(part) for part in parts)
 
 
 def next_seed(generator: Any, *, given: bool = False) -> int:
-    """The seed of one more task's stream.
+    """Return the seed for the next task that receives this random number generator.
 
-    The first task gets the generator as it is if it was just seeded, or `given` as an argument.
+    The first task gets `KEEP_STATE` if the generator was just seeded, or if it is passed as an
+    argument (`given`).
     """
     state = hashlib.sha256(pickle.dumps(_state(generator), 4)).digest()
     with _lock:
@@ -73,10 +80,14 @@ def next_seed(generator: Any, *, given: bool = False) -> int:
 
 
 def reseed(generator: Any, seed: int | None) -> None:
-    """Begin another stream; None: any. This travels as text, so it needs nothing around it."""
+    """Reseed a `random` or numpy generator in place. A seed of None picks an arbitrary stream.
+
+    This function is sent to workers as source code, so it must not use any globals.
+    """
     if hasattr(generator, "getrandbits"):
         generator.seed(seed)
-        generator.random()  # or tasks of this task would take it for the program's own seed
+        # Draw once, so that nested tasks do not mistake this for a seed that the program chose.
+        generator.random()
         return
     bits = getattr(generator, "_bit_generator", generator)
     bits.__init__(seed)
@@ -85,15 +96,17 @@ def reseed(generator: Any, seed: int | None) -> None:
 
 
 def just_seeded(generator: Any) -> bool:
-    """Whether the program gave it a seed, and nothing was drawn since."""
+    """Return True if the program seeded the generator and has not drawn any numbers since."""
     if isinstance(generator, random.Random):
-        *words, place = random.Random.getstate(generator)[1]
-        return place == _WORDS and _has_short_seed(words)
+        *words, position = random.Random.getstate(generator)[1]
+        return position == _WORDS and _has_short_seed(words)
     bits = getattr(generator, "_bit_generator", generator)
     seeds = bits._seed_seq
-    if seeds is None:  # `RandomState(seed)`, or a key
+    if seeds is None:  # Created with `RandomState(seed)` or from a key.
         return bool(bits.state["state"].get("pos", _WORDS) == _WORDS)
-    chosen = seeds.spawn_key or not isinstance(seeds.entropy, int) or seeds.entropy < _TYPED
+    chosen = (
+        seeds.spawn_key or not isinstance(seeds.entropy, int) or seeds.entropy < _MAX_EXPLICIT_SEED
+    )
     return bool(chosen) and repr(type(bits)(seeds).state) == repr(bits.state)
 
 
@@ -104,9 +117,11 @@ def _state(generator: Any) -> Any:
 
 
 def _has_short_seed(words: list[int]) -> bool:
-    """Undo the two rounds in which the Twister mixes in a seed, which it repeats to fill its state.
+    """Return True if a Mersenne Twister state came from a short seed rather than from the OS.
 
-    A seed from the system is as long as the state, so none of its words comes again.
+    Seeding repeats the seed to fill the state and mixes it in over two rounds. This function undoes
+    both rounds and looks for repeated words. A seed from the OS is as long as the state, so its
+    words do not repeat.
     """
     base = _unseeded()
     first = {
@@ -131,7 +146,7 @@ def _spread(word: int, factor: int) -> int:
 
 
 def generators_in(content: Any) -> list[Any]:
-    """Those in something that can be pickled."""
+    """Return the random number generators contained anywhere in a picklable value."""
     finder = _Finder()
     finder.dump(content)
     return finder.found
@@ -146,21 +161,22 @@ class _Finder(LockPickler):
         if not is_generator(thing):
             return super().reducer_override(thing)
         self.found.append(thing)
-        return (int, ())  # numpy's have another inside
+        return (int, ())  # Do not descend: a numpy generator contains a bit generator.
 
 
 def pickled_with_streams(content: Any, called: Any) -> bytes:
-    """The pickle of a task's input. `called` is the object whose method the task is, if any.
+    """Pickle a task's input, giving its random number generators their own streams.
 
-    What was just seeded and is passed as an argument stays as it is: tasks may be meant to meet
-    the same numbers.
+    `called` is the object whose method the task calls, if any. A freshly seeded generator that is
+    passed as an argument is left unchanged, because the program may intend several tasks to use the
+    same numbers.
     """
     file = io.BytesIO()
-    _Streams(file, called).dump(content)
+    _ReseedingPickler(file, called).dump(content)
     return file.getvalue()
 
 
-class _Streams(LockPickler):
+class _ReseedingPickler(LockPickler):
     def __init__(self, file: io.BytesIO, called: Any) -> None:
         super().__init__(file)
         self._called = called

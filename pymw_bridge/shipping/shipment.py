@@ -1,4 +1,8 @@
-"""What a call takes along of the main program, for each kind of worker, as it is at submission."""
+"""The code and values from the main program that are sent with a call, captured at submission.
+
+Local worker processes get a bundle file, remote workers get source text, and in-process interfaces
+use a snapshot of the function's globals.
+"""
 
 from __future__ import annotations
 
@@ -25,18 +29,21 @@ from pymw_bridge.shipping.snapshot import Moment
 __all__ = ["Goods", "Shipment", "Shipper", "there_for_volunteers", "things_of"]
 
 _REMEMBERED = 512
-_LARGE = 16 << 10  # bytes of a pickled value that Python would take long to read as text
-_GONE = object()
-_STEADY = (type, types.FunctionType, types.BuiltinFunctionType, types.ModuleType)
-_ATOMS = (type(None), bool, int, float, str, bytes)
+# Values whose pickle has at least this many bytes are sent pickled, because parsing them as source
+# code would be slow.
+_LARGE_VALUE_SIZE = 16 << 10
+_MISSING = object()
+_DEFINITION_TYPES = (type, types.FunctionType, types.BuiltinFunctionType, types.ModuleType)
+_IMMUTABLE_TYPES = (type(None), bool, int, float, str, bytes)
 
 
 @dataclass(frozen=True, slots=True)
 class Goods:
-    """Functions and classes to send, with what they use.
+    """The functions and classes to send to a worker.
 
-    `name` is what to call: dotted for a method, "module:name" for what is imported there, "" for
-    what stands before the arguments. `module` is the one that they stand in.
+    `module` is the module that defines them. `name` identifies the callable: a dotted name for a
+    method, "module:name" for a function that the worker imports, or "" if the callable is pickled
+    together with the arguments.
     """
 
     module: str
@@ -45,39 +52,41 @@ class Goods:
     imports: tuple[str, ...] = ()
 
     def packed(self, bundle: Bundle) -> Bundle:
-        """The bundle with all of it; raises BadExecutable."""
+        """Add the imports and objects to `bundle` and return it. May raise BadExecutable."""
         for module in self.imports:
             bundle.head(module)
-        for thing in self.things:
-            bundle.add(thing)
+        for obj in self.things:
+            bundle.add(obj)
         return bundle
 
 
 def things_of(module: str, content: Any) -> tuple[Any, ...]:
-    """Functions and classes of a module that a pickle of this content names."""
-    finder = _Finder(module)
+    """Return the functions and classes from `module` that a pickle of `content` refers to."""
+    finder = _DefinitionFinder(module)
     finder.dump(content)
     return tuple(finder.found)
 
 
-class _Finder(LockPickler):
+class _DefinitionFinder(LockPickler):
     def __init__(self, module: str) -> None:
         super().__init__(io.BytesIO())
         self.found: dict[Any, None] = {}
         self._module = module
 
     def reducer_override(self, thing: Any) -> Any:
-        """Change nothing; see who comes by."""
+        """Record the module's functions and classes, without changing how they are pickled."""
         if isinstance(thing, type | types.FunctionType) and thing.__module__ == self._module:
-            owner = thing.__qualname__.partition(".")[0]  # a class inside another comes with it
+            # A nested class is sent as part of its outer class.
+            owner = thing.__qualname__.partition(".")[0]
             self.found[getattr(sys.modules.get(self._module), owner, thing)] = None
         return super().reducer_override(thing)
 
 
 class Shipment:
-    """The goods of one call.
+    """The code that is sent with one call, in the form that each kind of worker needs.
 
-    What was asked for once stays the same, and interfaces ask at submission.
+    Each form is built on first use and does not change afterwards. Interfaces request their form at
+    submission.
     """
 
     def __init__(self, shipper: Shipper, goods: Goods, function: Any) -> None:
@@ -85,17 +94,17 @@ class Shipment:
         self._shipper = shipper
         self._function = function
         self._moment: Moment | None = None
-        self._bundle: _Packed | None = None
-        self._source: _Packed | None = None
-        self._seeds: dict[int, int] = {}  # by the id of a generator
+        self._bundle: _BuiltBundle | None = None
+        self._source: _BuiltBundle | None = None
+        self._seeds: dict[int, int] = {}  # Keyed by id(generator).
 
     @property
     def is_function(self) -> bool:
-        """Whether it is one that needs no object: no class, no method."""
+        """True if the callable is a plain function rather than a class or a method."""
         return isinstance(self._function, types.FunctionType) and "." not in self.goods.name
 
     def bundle(self) -> str:
-        """What a child of this process loads: see `child.bundle.Bundle.load`."""
+        """Return the bundle's path and seeds, encoded for `child.bundle.Bundle.load`."""
         if self._bundle is None:
             self._bundle = self._shipper.packed(self.goods, for_children=True)
         if not self._bundle.generators:
@@ -105,21 +114,21 @@ class Shipment:
         return "\0".join((self._bundle.path, unused, seeding(seeds)))
 
     def source(self) -> str:
-        """Text for a machine that has the standard library and nothing of ours."""
+        """Return self-contained source code for a worker that has only the standard library."""
         if self._source is None:
             self._source = self._shipper.packed(self.goods, for_children=False)
         return self._source.text + seeding(self._seeds_for(self._source))
 
-    def _seeds_for(self, packed: _Packed) -> dict[int, int]:
+    def _seeds_for(self, packed: _BuiltBundle) -> dict[int, int]:
         for generator in packed.generators.values():
             if id(generator) not in self._seeds:
                 self._seeds[id(generator)] = next_seed(generator)
         return {key: self._seeds[id(generator)] for key, generator in packed.generators.items()}
 
     def take_down(self) -> None:
-        """Remember what the names of the function mean, for `function`."""
+        """Record the current values of the function's globals, for later use by `function`."""
         if isinstance(self._function, types.FunctionType) and self._moment is None:
-            extra = {thing.__name__: thing for thing in self.goods.things}
+            extra = {obj.__name__: obj for obj in self.goods.things}
             for name in self.goods.imports:
                 with contextlib.suppress(ImportError):
                     importlib.import_module(name)
@@ -127,12 +136,12 @@ class Shipment:
             self._moment = Moment(self._function, extra)
 
     def function(self) -> Any:
-        """What to call in this very process."""
+        """Return the callable to run in the master's own process, with its snapshot of globals."""
         self.take_down()
         return self._function if self._moment is None else self._moment.function()
 
     def explained(self, message: str) -> str:
-        """The message of a NameError, with the reason if the name could not travel."""
+        """Extend a NameError message with the reason, if the name's value could not be sent."""
         name = re.match(r"name '(\w+)' is not defined", message)
         for packed in (self._bundle, self._source):
             if name and packed and name[1] in packed.missing:
@@ -143,8 +152,8 @@ class Shipment:
 
 
 @dataclass(frozen=True, slots=True)
-class _Packed:
-    """A bundle that was closed, and how to tell whether another would be the same."""
+class _BuiltBundle:
+    """A finished bundle, with the data that is needed to detect when it is out of date."""
 
     text: str
     path: str
@@ -155,22 +164,22 @@ class _Packed:
     generators: dict[int, Any]
 
     def is_current(self) -> bool:
-        """Whether all that was looked up is still what it was."""
-        return all(names.get(name, _GONE) is value for names, name, value in self.used) and (
-            not self.changing or _mark(self.changing) == self.mark
+        """Return True if no global that the bundle uses has been rebound or modified."""
+        return all(names.get(name, _MISSING) is value for names, name, value in self.used) and (
+            not self.changing or _serialise_state(self.changing) == self.mark
         )
 
 
 class Shipper:
-    """Packs the goods of one master; writes bundles below `directory`."""
+    """Builds and caches the bundles of one master. Bundle files are written under `directory`."""
 
     def __init__(self, directory: Path) -> None:
         self._directory = directory
         self._lock = threading.Lock()
-        self._packed: dict[tuple[Goods, bool], _Packed] = {}
+        self._packed: dict[tuple[Goods, bool], _BuiltBundle] = {}
 
-    def packed(self, goods: Goods, *, for_children: bool) -> _Packed:
-        """What the goods are now; packed again only if something changed."""
+    def packed(self, goods: Goods, *, for_children: bool) -> _BuiltBundle:
+        """Return the payload's bundle, rebuilding it only if a value that it uses has changed."""
         key = (goods, for_children)
         with self._lock:
             packed = self._packed.get(key)
@@ -180,54 +189,62 @@ class Shipper:
                 packed = self._packed[key] = self._pack(goods, for_children)
             return packed
 
-    def _pack(self, goods: Goods, for_children: bool) -> _Packed:
-        def there_for_children(module: str) -> bool:
+    def _pack(self, payload: Goods, for_children: bool) -> _BuiltBundle:
+        def importable_locally(module: str) -> bool:
             known = getattr(sys.modules.get(module), "__spec__", None) is not None
-            return known and module not in ("__main__", goods.module)
+            return known and module not in ("__main__", payload.module)
 
         large: list[bytes] = []
 
-        def keep(value: Any) -> str:
+        def store_value(value: Any) -> str:
             data = _pickled(value)
-            if len(data) < _LARGE or b"__main__" in data or goods.module.encode() in data:
+            if (
+                len(data) < _LARGE_VALUE_SIZE
+                or b"__main__" in data
+                or payload.module.encode() in data
+            ):
                 return ""
             if generators_in(value):
                 return ""
             large.append(data)
             return f"_pymw_value({len(large) - 1})"
 
-        bundle = goods.packed(
-            Bundle(there_for_children, keep) if for_children else Bundle(there_for_volunteers)
+        bundle = payload.packed(
+            Bundle(importable_locally, store_value)
+            if for_children
+            else Bundle(there_for_volunteers)
         )
-        values = [value for *_, value in bundle.used if not isinstance(value, _STEADY)]
-        changing = [value for value in values if type(value) not in _ATOMS]
-        changing += bundle.generators.values()  # also of `draw = generator.random`
-        path = self._written(goods, bundle, large) if for_children else ""
-        return _Packed(
+        values = [value for *_, value in bundle.used if not isinstance(value, _DEFINITION_TYPES)]
+        mutable = [value for value in values if type(value) not in _IMMUTABLE_TYPES]
+        # This includes generators that are used indirectly, as in `draw = generator.random`.
+        mutable += bundle.generators.values()
+        path = self._written(payload, bundle, large) if for_children else ""
+        return _BuiltBundle(
             bundle.text(),
             path,
             bundle.missing,
             bundle.used,
-            changing,
-            _mark(changing),
+            mutable,
+            _serialise_state(mutable),
             bundle.generators,
         )
 
-    def _written(self, goods: Goods, bundle: Bundle, large: list[bytes]) -> str:
-        """The path of a bundle; one file per content, written once."""
+    def _written(self, payload: Goods, bundle: Bundle, large: list[bytes]) -> str:
+        """Write a bundle file, named after its content hash, unless it exists. Return its path."""
         content = pickle.dumps(
             {
                 "imports": "\n".join(bundle.imports),
                 "source": bundle.definitions(),
-                "module": goods.module,
-                "name": goods.name,
+                "module": payload.module,
+                "name": payload.name,
                 "values": large,
             }
         )
         path = self._directory / f"{hashlib.sha256(content).hexdigest()}.bundle"
         if not path.exists():
             self._directory.mkdir(mode=0o700, parents=True, exist_ok=True)
-            # For tracebacks, and for tasks that ship functions themselves; it is never run.
+            # The `.py` copy is never run. It provides the source for tracebacks and for tasks that
+            # submit functions themselves.
             text = bundle.definitions() + "\n".join(bundle.imports)
             Path(f"{path}.py").write_text(text, "utf-8")
             temporary = path.with_suffix(f".{os.getpid()}.part")
@@ -237,30 +254,30 @@ class Shipper:
 
 
 def there_for_volunteers(module: str) -> bool:
-    """Whether a worker's interpreter may have a module: it has some of the standard library."""
+    """Return True for standard library modules, the only ones that a remote worker may have."""
     return module != "__main__" and module.partition(".")[0] in sys.stdlib_module_names
 
 
-def _mark(values: list[Any]) -> list[bytes]:
-    """Equal for the same objects while they do not change."""
-    return [_pickled(value) or _outline(value) for value in values]
+def _serialise_state(values: list[Any]) -> list[bytes]:
+    """Serialise the values so that comparing two results shows whether any value was modified."""
+    return [_pickled(value) or _pickle_leniently(value) for value in values]
 
 
-def _outline(value: Any) -> bytes:
+def _pickle_leniently(value: Any) -> bytes:
     file = io.BytesIO()
-    with contextlib.suppress(Exception):  # then it does not travel either
-        _Outliner(file).dump(value)
+    with contextlib.suppress(Exception):  # Such a value cannot be sent either.
+        _LenientPickler(file).dump(value)
     return file.getvalue()
 
 
-class _Outliner(pickle.Pickler):
-    """Takes for what cannot be pickled, such as a lock or a lambda, only which one it is."""
+class _LenientPickler(pickle.Pickler):
+    """A pickler that replaces unpicklable objects, such as locks and lambdas, with their `id`."""
 
     def reducer_override(self, thing: Any) -> Any:
         if thing is int or type(thing) in copyreg.dispatch_table:
             return NotImplemented
         with contextlib.suppress(Exception):
-            parts = "" if isinstance(thing, _STEADY) else thing.__reduce_ex__(4)
+            parts = "" if isinstance(thing, _DEFINITION_TYPES) else thing.__reduce_ex__(4)
             if not isinstance(parts, str):
                 return parts
         return (int, (id(thing),))
@@ -269,5 +286,5 @@ class _Outliner(pickle.Pickler):
 def _pickled(value: Any) -> bytes:
     try:
         return pickle.dumps(value)
-    except Exception:  # whatever its own methods raise
+    except Exception:  # An object's own pickling methods can raise anything.
         return b""

@@ -1,4 +1,4 @@
-"""A function of the running program with the names that it found at one moment."""
+"""Snapshots of a function's globals, for tasks that run in the master's own process."""
 
 from __future__ import annotations
 
@@ -10,14 +10,15 @@ from typing import Any
 
 __all__ = ["Moment"]
 
-_GONE = object()
+_MISSING = object()
 
 
 class Moment:
-    """Remembers what the names mean that a function, and the functions that it calls, look up.
+    """The values that a function's globals had at one point in time.
 
-    Objects are not copied, and names that these functions assign to themselves are left out: in
-    its own process, what a task changes stays changed. `extra` are names that may be missing.
+    The snapshot also covers the globals of functions that the function calls. Objects are not
+    copied, and globals that these functions assign to are left out, so changes that an in-process
+    task makes persist. `extra` supplies values for names that the module might not define.
     """
 
     def __init__(self, function: types.FunctionType, extra: dict[str, Any]) -> None:
@@ -26,26 +27,28 @@ class Moment:
         assigned: set[str] = set()
         functions = [function]
         for known in functions:
-            looked_up, stored = _names_of(known.__code__)
+            looked_up, stored = _global_names(known.__code__)
             assigned |= stored
             for name in looked_up - self._names.keys():
-                self._names[name] = value = known.__globals__.get(name, extra.get(name, _GONE))
+                self._names[name] = value = known.__globals__.get(name, extra.get(name, _MISSING))
                 functions += _functions_in([value], function.__globals__)
-            functions += [f for f in _inner(known, function.__globals__) if f not in functions]
+            functions += [
+                f for f in _closure_functions(known, function.__globals__) if f not in functions
+            ]
         for name in assigned:
             self._names.pop(name, None)
 
     def function(self) -> types.FunctionType:
-        """The function itself while its names mean the same; else one that finds what they did."""
+        """Return the function, or a copy that sees the snapshot if any global has been rebound."""
         now = self._function.__globals__
-        then = {name: value for name, value in self._names.items() if value is not _GONE}
-        if all(now.get(name, _GONE) is value for name, value in then.items()):
+        then = {name: value for name, value in self._names.items() if value is not _MISSING}
+        if all(now.get(name, _MISSING) is value for name, value in then.items()):
             return self._function
-        return _Copies({**now, **then}, now).of(self._function)
+        return _FunctionCopier({**now, **then}, now).of(self._function)
 
 
-class _Copies:
-    """Functions of a module, made again for other names around them."""
+class _FunctionCopier:
+    """Copies a module's functions so that they use a different globals dict."""
 
     def __init__(self, names: dict[str, Any], home: dict[str, Any]) -> None:
         self._names = names
@@ -56,40 +59,46 @@ class _Copies:
                 names[name] = self.of(value)
 
     def of(self, function: types.FunctionType) -> types.FunctionType:
-        """The copy of a function; of those in its closure, too."""
+        """Return a copy of the function. The module's functions in its closure are copied too."""
         if id(function) in self._made:
             return self._made[id(function)]
         cells = tuple(types.CellType() for _ in function.__closure__ or ())
-        made = types.FunctionType(
+        clone = types.FunctionType(
             function.__code__, self._names, function.__name__, function.__defaults__, cells
         )
-        self._made[id(function)] = made
-        made.__kwdefaults__ = function.__kwdefaults__
-        made.__dict__.update(function.__dict__)
-        made.__module__, made.__qualname__ = function.__module__, function.__qualname__
+        self._made[id(function)] = clone
+        clone.__kwdefaults__ = function.__kwdefaults__
+        clone.__dict__.update(function.__dict__)
+        clone.__module__, clone.__qualname__ = function.__module__, function.__qualname__
         for cell, old in zip(cells, function.__closure__ or (), strict=True):
-            for value in _contents([old]):
+            for value in _cell_values([old]):
                 cell.cell_contents = self.of(value) if _functions_in([value], self._home) else value
-        return made
+        return clone
 
 
-def _inner(function: types.FunctionType, home: dict[str, Any]) -> list[types.FunctionType]:
-    """Functions in a closure: what a decorator was given."""
-    return _functions_in(_contents(function.__closure__ or ()), home)
+def _closure_functions(
+    function: types.FunctionType, home: dict[str, Any]
+) -> list[types.FunctionType]:
+    """Return the module's functions in a closure, such as the one that a decorator wraps."""
+    return _functions_in(_cell_values(function.__closure__ or ()), home)
 
 
-def _contents(cells: Iterable[types.CellType]) -> list[Any]:
-    """What cells hold; those that are still empty hold nothing."""
+def _cell_values(cells: Iterable[types.CellType]) -> list[Any]:
+    """Return the values in the closure cells, skipping empty cells."""
     return [cell.cell_contents for cell in cells if cell != types.CellType()]
 
 
-def _functions_in(values: Iterable[Any], home: dict[str, Any]) -> list[types.FunctionType]:
-    return [v for v in values if isinstance(v, types.FunctionType) and v.__globals__ is home]
+def _functions_in(
+    values: Iterable[Any], module_globals: dict[str, Any]
+) -> list[types.FunctionType]:
+    return [
+        v for v in values if isinstance(v, types.FunctionType) and v.__globals__ is module_globals
+    ]
 
 
 @lru_cache
-def _names_of(code: types.CodeType) -> tuple[frozenset[str], frozenset[str]]:
-    """Names that code looks up around its function, and those that it assigns there."""
+def _global_names(code: types.CodeType) -> tuple[frozenset[str], frozenset[str]]:
+    """Return the global names that the code reads, and the global names that it assigns."""
     looked_up, stored = set(), set()
     codes = [code]
     for part in codes:

@@ -1,4 +1,4 @@
-"""The text of functions and classes, wherever they were typed."""
+"""Retrieval of the source code of functions and classes from files, notebooks, `-c` and stdin."""
 
 from __future__ import annotations
 
@@ -28,12 +28,18 @@ __all__ = [
     "text_of_module",
 ]
 
-_PARSING = threading.Lock()  # CPython 3.11 counts the depth of all threads together: SystemError
-_COMMAND, _INPUT = "<string>", "<stdin>"  # files of `python -c` and `python < program`, to Python
+# CPython 3.11 shares one AST depth counter between threads, so concurrent parsing can raise
+# SystemError.
+_PARSE_LOCK = threading.Lock()
+# The file names that Python uses for `python -c` and `python < program`.
+_COMMAND, _INPUT = "<string>", "<stdin>"
 
 
 def text_of(thing: Any) -> str:
-    """The source of a function or class; BadExecutable if it has none or needs its surroundings."""
+    """Return the source code of a function or class.
+
+    Raise BadExecutable for a lambda, a closure or an object whose source is not available.
+    """
     if not isinstance(thing, types.FunctionType | type):
         raise BadExecutable(
             f"cannot get the source of {thing!r}, because it is neither a function nor a class"
@@ -47,7 +53,7 @@ def text_of(thing: Any) -> str:
             " not available on a worker; pass them as arguments, or define it at the top level of"
             " a module"
         )
-    _remember_program()
+    _cache_program_source()
     try:
         return textwrap.dedent(inspect.getsource(thing))
     except (OSError, TypeError) as error:
@@ -57,77 +63,87 @@ def text_of(thing: Any) -> str:
 
 
 def place_of(thing: Any) -> tuple[str, dict[str, Any]]:
-    """What its module calls a function or class, and all names of that module."""
+    """Return a function's or class's name within its module, and that module's globals."""
     thing = inspect.unwrap(thing)
-    homes = [vars(sys.modules[m]) for m in (thing.__module__, "__main__") if m in sys.modules]
+    namespaces = [vars(sys.modules[m]) for m in (thing.__module__, "__main__") if m in sys.modules]
     if isinstance(thing, types.FunctionType):
-        if thing.__code__.co_freevars:  # what a decorator made, under the name of another function
-            for names in homes:
+        # A decorator's wrapper is bound to the name of the function that it wraps.
+        if thing.__code__.co_freevars:
+            for names in namespaces:
                 for name, value in list(names.items()):
                     if value is thing:
                         return name, names
         return thing.__name__, thing.__globals__
-    return thing.__name__, homes[0] if homes else {}
+    return thing.__name__, namespaces[0] if namespaces else {}
 
 
 def definition_of(thing: Any, place: tuple[str, dict[str, Any]] | None = None) -> str:
-    """Text that defines a thing in its place, with its decorators. Raises BadExecutable."""
+    """Return the source code that defines a function or class, including its decorators.
+
+    Raise BadExecutable if the source is not available.
+    """
     thing = inspect.unwrap(thing) if callable(thing) else thing
     try:
         return text_of(thing)
     except BadExecutable:
         if not isinstance(thing, types.FunctionType | type):
             raise
-        name, around = place or place_of(thing)
-        text = statement_of(name, text_of_module(around))
-        if text.startswith("@") or (text and isinstance(thing, type)):  # such as `namedtuple(...)`
+        name, namespace = place or place_of(thing)
+        text = statement_of(name, text_of_module(namespace))
+        # A decorated definition, or a class created by a call such as `namedtuple(...)`.
+        if text.startswith("@") or (text and isinstance(thing, type)):
             return text
         raise
 
 
 def text_around(thing: Any) -> str:
-    """The text of the file, notebook cell or command that a thing stands in; empty if unknown."""
-    _remember_program()
+    """Return the whole source of the file, notebook cell or command that defines an object.
+
+    Return "" if the source is not available.
+    """
+    _cache_program_source()
     file = getattr(sys.modules.get(thing.__module__), "__file__", None)
     for part in vars(thing).values() if isinstance(thing, type) else (thing,):
         part = inspect.unwrap(part) if callable(part) else part
         if isinstance(part, types.FunctionType) and part.__module__ == thing.__module__:
             file = part.__code__.co_filename
             break
-    return _text_in(file)
+    return _read_source(file)
 
 
 def text_of_module(names: dict[str, Any]) -> str:
-    """The text of the module with these names; empty if unknown."""
-    _remember_program()
-    return _text_in(names.get("__file__"))
+    """Return the source of the module that has these globals, or "" if it is not available."""
+    _cache_program_source()
+    return _read_source(names.get("__file__"))
 
 
-def _text_in(file: str | None) -> str:
-    """Of a file; the program itself may stand in none."""
+def _read_source(file: str | None) -> str:
+    """Return a file's source. For None, return the program from `-c` or standard input."""
     return "".join(linecache.getlines(file or (_COMMAND if sys.argv[:1] == ["-c"] else _INPUT)))
 
 
 def statement_of(name: str, text: str) -> str:
-    """The one statement at the top level of a text that gives a name its meaning; else empty."""
+    """Return the top-level statement that defines `name`, or "" unless there is exactly one."""
     found = _statements(text).get(name, [])
     return found[0] if len(found) == 1 else ""
 
 
 def lambda_in(function: types.FunctionType) -> ast.Lambda | None:
-    """The expression that made a lambda."""
-    places = {place for place in function.__code__.co_positions() if place[2] is not None}
+    """Return the AST node that defines a lambda, or None if it cannot be found."""
+    positions = {
+        position for position in function.__code__.co_positions() if position[2] is not None
+    }
     for node in ast.walk(parsed(text_around(function))):
         if isinstance(node, ast.Lambda):
             body = node.body
-            if (body.lineno, body.end_lineno, body.col_offset, body.end_col_offset) in places:
+            if (body.lineno, body.end_lineno, body.col_offset, body.end_col_offset) in positions:
                 return node
     return None
 
 
 @lru_cache
 def _statements(text: str) -> dict[str, list[str]]:
-    """By name, the definitions and assignments of a text that stand in no other."""
+    """Map each name to the top-level definitions and assignments that bind it in the source."""
     found: dict[str, list[str]] = {}
     for node in parsed(text).body:
         names = []
@@ -142,24 +158,24 @@ def _statements(text: str) -> dict[str, list[str]]:
 
 @lru_cache
 def parsed(text: str) -> ast.Module:
-    """The statements of a text; none if it is no Python."""
+    """Parse source code, with caching. Return an empty module if the syntax is invalid."""
     try:
-        with _PARSING:
+        with _PARSE_LOCK:
             return ast.parse(text)
-    except SyntaxError:  # a notebook's own commands
+    except SyntaxError:  # For example, a notebook's magic commands.
         return ast.Module([], [])
 
 
-def _remember_program() -> None:
-    """Let a program that stands in no file of its own be read like any other."""
+def _cache_program_source() -> None:
+    """Add a program given with `-c` or on stdin to `linecache`, so that `inspect` can read it."""
     if _COMMAND not in linecache.cache and sys.argv[:1] == ["-c"] and "-c" in sys.orig_argv:
-        _remember(_COMMAND, sys.orig_argv[sys.orig_argv.index("-c") + 1])
+        _cache_source(_COMMAND, sys.orig_argv[sys.orig_argv.index("-c") + 1])
     if _INPUT not in linecache.cache and sys.argv[:1] in ([""], ["-"]):
         with contextlib.suppress(OSError, ValueError):
             status = os.fstat(0)
-            if stat.S_ISREG(status.st_mode):  # what came through a pipe is gone
-                _remember(_INPUT, os.pread(0, status.st_size, 0).decode())
+            if stat.S_ISREG(status.st_mode):  # Input from a pipe cannot be read again.
+                _cache_source(_INPUT, os.pread(0, status.st_size, 0).decode())
 
 
-def _remember(file: str, text: str) -> None:
+def _cache_source(file: str, text: str) -> None:
     linecache.cache[file] = (len(text), None, text.splitlines(keepends=True), file)

@@ -1,11 +1,14 @@
-"""The interfaces of 2008, each in the module that it had then."""
+"""The interfaces of the legacy PyMW API, under their original module names.
+
+Most are thin wrappers around `pymw_bridge.interfaces`. Start with `get_interface`.
+"""
 
 from __future__ import annotations
 
 from typing import Any
 
 from pymw_bridge.compat.interfaces import boinc, generic, grid_simulator, inline, multicore
-from pymw_bridge.options import get_interface as interface_of_today
+from pymw_bridge.options import get_interface as get_current_interface
 from pymw_bridge.options import parse_options, told_by
 
 __all__ = [
@@ -18,15 +21,18 @@ __all__ = [
     "parse_options",
 ]
 
-_WITH_METHODS_OF_2008 = {
+_LEGACY_CLASSES = {
     "boinc": boinc.BOINCInterface,
     "grid_simulator": grid_simulator.GridSimulatorInterface,
 }
 
 
 def get_interface(name: Any, **options: Any) -> Any:
-    """See `pymw_bridge.get_interface`. What parsed options name has the methods of 2008, too."""
-    kind = None if isinstance(name, str) else _WITH_METHODS_OF_2008.get(name.interface)
+    """Create an interface, like `pymw_bridge.get_interface`.
+
+    If `name` is a parsed options object, the interface also has its legacy PyMW methods.
+    """
+    kind = None if isinstance(name, str) else _LEGACY_CLASSES.get(name.interface)
     if kind is None:
-        return interface_of_today(name, **options)
+        return get_current_interface(name, **options)
     return kind(**{**told_by(name), **options})

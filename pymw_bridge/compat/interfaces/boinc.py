@@ -1,4 +1,4 @@
-"""Volunteers' machines, asked for as in 2008."""
+"""The BOINC interface of the legacy PyMW API."""
 
 from __future__ import annotations
 
@@ -16,13 +16,14 @@ _TASK_PATH = "tasks"
 
 
 class BOINCInterface:
-    """Sends tasks to volunteers through our own BOINC project or an official one.
+    """Sends tasks to volunteers through a standalone or an official BOINC project.
 
-    `project_home`: the folder of a project that `python -m pymw_bridge.boinc serve` has made, or
-    the web address of one that runs the official BOINC server, for which PYMW_OFFICIAL_KEY holds
-    the key of an account. `options` are those of `BoincInterface` or `OfficialInterface`, which
-    does the work and whose methods are there, too. The other arguments are those of 2008; those
-    that have no effect say so.
+    `project_home` is either the folder of a project created by `python -m pymw_bridge.boinc serve`,
+    or the URL of a project that runs the official BOINC server. For a URL, PYMW_OFFICIAL_KEY must
+    contain an account key.
+
+    This class wraps a `BoincInterface` or an `OfficialInterface`, which receives `options` and
+    supplies all other methods. The remaining legacy arguments have no effect and print a warning.
     """
 
     def __init__(
@@ -53,7 +54,7 @@ class BOINCInterface:
         min_quorum: int | None = None,
         max_nbytes: int | None = None,
     ) -> None:
-        """How many hosts compute each task from now on, and how many of them must agree."""
+        """Set how many hosts compute each new task, and how many of them must agree."""
         if max_nbytes is not None:
             tell_once("max_nbytes", "every result can be up to 32 MB")
         if target_nresults is None and min_quorum is None:
@@ -68,6 +69,6 @@ class BOINCInterface:
             )
 
     def __getattr__(self, name: str) -> Any:
-        if name == "_interface":  # it could not be made
+        if name == "_interface":  # Avoid infinite recursion if `__init__` failed.
             raise AttributeError(name)
         return getattr(self._interface, name)

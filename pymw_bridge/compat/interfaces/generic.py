@@ -1,4 +1,4 @@
-"""A process for each task."""
+"""The `generic` interface with its legacy PyMW signature."""
 
 from __future__ import annotations
 
@@ -12,5 +12,5 @@ __all__ = ["GenericInterface"]
 def GenericInterface(
     num_workers: int = 1, python_loc: str | os.PathLike[str] = ""
 ) -> generic.GenericInterface:
-    """A process per task, `num_workers` at a time."""
+    """Create an interface that runs each task in a new process, `num_workers` at a time."""
     return generic.GenericInterface(num_workers, python=os.fspath(python_loc) or None)

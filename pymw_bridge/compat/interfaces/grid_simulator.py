@@ -1,4 +1,4 @@
-"""The grid simulator of 2008: what would tasks cost on workers that come and go?"""
+"""The legacy PyMW grid simulator, which estimates run times on intermittently available workers."""
 
 from __future__ import annotations
 
@@ -22,13 +22,14 @@ Trace = Iterable[Sequence[float]]
 
 
 class GridSimulatorInterface(SimulatorInterface):
-    """`SimulatorInterface`, until the program gives it workers: then the simulator of 2008.
+    """A `SimulatorInterface` that switches to legacy mode once the program adds workers to it.
 
-    That one does no task. It calls the task's function with the worker, before the task's own
-    arguments, and takes what it returns for the seconds that this worker's processor needs; they
-    are the task's result. A worker takes the next task when it is done with the last one, and all
-    tasks are taken to have been there from the beginning, whenever they are submitted. Workers
-    neither fail nor lose a task.
+    In legacy mode, a task's function estimates the cost of the work instead of doing it. The
+    function receives the worker as its first argument and returns the CPU seconds needed on that
+    worker. That number becomes the task's result.
+
+    Each worker starts its next task as soon as it finishes the previous one. All tasks count as
+    submitted at time 0, and workers never fail or lose a task.
     """
 
     def __init__(
@@ -41,12 +42,13 @@ class GridSimulatorInterface(SimulatorInterface):
         if not isinstance(workers, int):
             trace_files = workers
         super().__init__(workers if isinstance(workers, int) else 1, **options)
-        self._free: dict[VirtualHost, float] = {}  # when each worker of the program is done
+        # The time at which each added worker is next free.
+        self._free: dict[VirtualHost, float] = {}
         if trace_files:
             self.read_workers_from_fta_tab_files(trace_files)
 
     def add_worker(self, worker: VirtualHost) -> None:
-        """Add a worker, with its speed and the trace of its availability."""
+        """Add a simulated worker, and switch to legacy mode without the default hosts."""
         with self._lock:
             if not self._free:
                 self.hosts.clear()
@@ -57,28 +59,32 @@ class GridSimulatorInterface(SimulatorInterface):
     def generate_workers(
         self, n: int, speed_func: Callable[..., float], avail_func: Callable[..., float | Trace]
     ) -> None:
-        """Add `n` workers.
+        """Add `n` workers whose speed and availability come from the given functions.
 
-        `speed_func` gives the speed of each, `avail_func` its trace, (seconds, fraction available)
-        in turn, or the seconds and the fractions as two lists, or the one fraction that is always
-        available. Both are called without arguments, or with the worker's number if they want one.
+        `avail_func` may return `(seconds, fraction available)` pairs, separate lists of seconds and
+        fractions, or a single constant fraction. Both functions are called without arguments, or
+        with the worker's number if they require an argument.
         """
         for _ in range(n):
             number = len(self._free)
-            trace = _trace(_asked(avail_func, number))
+            trace = _normalise_trace(_call_with_optional_number(avail_func, number))
             self.add_worker(
-                VirtualHost(f"worker-{number}", speed=_asked(speed_func, number), trace=trace)
+                VirtualHost(
+                    f"worker-{number}",
+                    speed=_call_with_optional_number(speed_func, number),
+                    trace=trace,
+                )
             )
 
     def read_workers_from_fta_tab_files(self, files: Any) -> None:
-        """Not there."""
+        """Raise InterfaceException, because Failure Trace Archive files are not supported."""
         raise InterfaceException(
             "Failure Trace Archive files are not supported",
             "add workers with add_worker() or generate_workers() instead",
         )
 
     def get_available_workers(self) -> list[Any]:
-        """See `interfaces.base`. Of the program's own workers those that are done first."""
+        """Return the free workers. In legacy mode, these are the workers that become free first."""
         if not self._free:
             return super().get_available_workers()
         with self._lock:
@@ -88,7 +94,11 @@ class GridSimulatorInterface(SimulatorInterface):
             return [worker for worker, moment in self._free.items() if moment <= self.now]
 
     def advance(self, waiting: bool) -> bool:
-        """See `interfaces.base`. A matcher that takes none of the free workers waits for others."""
+        """Advance virtual time, and return True if anything changed.
+
+        In legacy mode, time moves on until another worker is free, so that a matcher that rejected
+        all free workers can try again.
+        """
         if not self._free:
             return super().advance(waiting)
         with self._lock:
@@ -99,7 +109,6 @@ class GridSimulatorInterface(SimulatorInterface):
             return True
 
     def execute_task(self, task: Task, host: VirtualHost) -> None:
-        """See `interfaces.base`."""
         if not self._free:
             super().execute_task(task, host)
             return
@@ -107,7 +116,10 @@ class GridSimulatorInterface(SimulatorInterface):
         self._here.run(task, partial(self._work, task, host)).tell()
 
     def get_status(self) -> dict[str, Any]:
-        """See `SimulatorInterface`; the virtual time is that at which all workers are done."""
+        """Return the simulator's status with the legacy keys added.
+
+        In legacy mode, the reported virtual time is the time at which the last worker finishes.
+        """
         status = super().get_status()
         with self._lock:
             if self._free:
@@ -122,7 +134,7 @@ class GridSimulatorInterface(SimulatorInterface):
     _last_end = 0.0
 
     def _work(self, task: Task, worker: VirtualHost) -> float:
-        """Let the worker do what the task's function says that it costs."""
+        """Occupy the worker for the CPU seconds that the task estimates, and return that number."""
         seconds = _cost(task, worker)
         with self._lock:
             begin = max(self.now, self._free[worker])
@@ -136,8 +148,11 @@ class GridSimulatorInterface(SimulatorInterface):
         return seconds
 
 
-def _trace(available: Any) -> Any:
-    """Pairs of seconds and fraction. Two lists that can be two such pairs are taken for that."""
+def _normalise_trace(available: Any) -> Any:
+    """Convert a worker's availability to `(seconds, fraction)` pairs.
+
+    Two lists of two items each are ambiguous. They are read as two pairs if the values allow it.
+    """
     if isinstance(available, int | float):
         return ((3600.0, available),)
     if not isinstance(available, Sequence) or len(available) != 2:
@@ -150,11 +165,11 @@ def _trace(available: Any) -> Any:
             f"a trace needs one fraction per duration, but has {len(seconds)} durations and"
             f" {len(fractions)} fractions"
         )
-    return list(zip(seconds, fractions, strict=True)) or _trace(1.0)
+    return list(zip(seconds, fractions, strict=True)) or _normalise_trace(1.0)
 
 
-def _asked(function: Callable[..., Any], number: int) -> Any:
-    """What a function of the program says of a worker."""
+def _call_with_optional_number(function: Callable[..., Any], number: int) -> Any:
+    """Call `function` without arguments, or with the worker's number if it requires an argument."""
     try:
         inspect.signature(function).bind()
     except TypeError:
@@ -163,18 +178,18 @@ def _asked(function: Callable[..., Any], number: int) -> Any:
 
 
 def _cost(task: Task, worker: VirtualHost) -> float:
-    """The CPU seconds that a task's function names for a worker."""
+    """Call the task's function to get the CPU seconds that the task needs on this worker."""
     function = task.executable
     if isinstance(function, str):
         function = find_function(function)
-    seconds = function(worker, *_own_arguments(task))
+    seconds = function(worker, *_submitted_arguments(task))
     if not isinstance(seconds, int | float) or not 0 <= seconds < math.inf:
         raise TypeError(f"a simulated task must return its CPU time in seconds, not {seconds!r}")
     return seconds
 
 
-def _own_arguments(task: Task) -> tuple[Any, ...]:
-    """Those that were submitted, without what a call of the function brings along itself."""
+def _submitted_arguments(task: Task) -> tuple[Any, ...]:
+    """Return the submitted arguments, without a method's `self` or a partial's bound arguments."""
     function, arguments = task.executable, task.call.args
     if task.call.content[0] == "pickle":
         return arguments

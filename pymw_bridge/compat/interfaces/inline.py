@@ -1,4 +1,4 @@
-"""Tasks in the program itself."""
+"""The `inline` interface, re-exported for programs that use the legacy PyMW API."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Processes that live on."""
+"""The `multicore` interface with its legacy PyMW signature."""
 
 from __future__ import annotations
 
@@ -12,5 +12,5 @@ __all__ = ["MulticoreInterface"]
 def MulticoreInterface(
     num_workers: int = 1, python_loc: str | os.PathLike[str] = ""
 ) -> multicore.MulticoreInterface:
-    """A pool of processes."""
+    """Create an interface that runs tasks in a pool of `num_workers` long-lived processes."""
     return multicore.MulticoreInterface(num_workers, python=os.fspath(python_loc) or None)
