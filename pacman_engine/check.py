@@ -1,10 +1,14 @@
-"""What happens to an upload before it may play: does it load, move, and survive two matches?
+"""The automatic check of an uploaded team: load it, play a few moves, then two short matches.
 
-The limits are those of a match, in the seconds of the backend; no agent is rejected that could
-play. A first verdict is there within five seconds of wall time, whatever the agent does: where its
-start takes longer, that verdict is "undecided", and the check goes on. Then come a match against
-itself and one against the baseline, each cut at 100 moves or 20 s. Wall time cuts the check short,
-it never rejects; nor does a fault in the end of a match that was cut, or on one board of several.
+The check uses the time limits of a real match, measured by the backend, so it never rejects a team
+that could play. A first verdict is reported within five seconds of wall-clock time, whatever the
+agent does. If the team needs longer to start, that verdict is "undecided" and the check continues.
+The team then plays against itself and against the baseline team. Each match is cut off after 100
+moves or 20 seconds.
+
+Running out of wall-clock time shortens the check but never rejects a team. A team is also not
+rejected for a fault at the end of a match that was cut off, or for a fault on only some of the
+layouts.
 """
 
 from __future__ import annotations
@@ -50,13 +54,16 @@ ENOUGH_MOVES = 3.5
 MATCH_MOVES = 100
 MATCH_SECONDS = 20.0
 CHECK_SECONDS = 120.0
-"""So long the two matches may take together, after a first verdict."""
+"""Maximum wall-clock seconds for both short matches together, counted from the "ready" verdict."""
 UNDECIDED_SECONDS = 1800.0
-"""So long a busy machine may take for the first verdict; the limits of the team end before."""
+"""Maximum wall-clock seconds to finish the first moves on a busy machine.
+
+A slow team exceeds its own time limits before this.
+"""
 SIGN_OF_LIFE = 30.0
-"""The report is told at least so often, also where nothing changes."""
+"""Maximum seconds between two calls of `on_step`, even if the report has not changed."""
 BOARDS_SECONDS = 20.0
-"""After so much of the team's own time on boards where it fails, no other is tried."""
+"""No further layout is tried once the team has spent this many seconds on failed layouts."""
 LENGTH = 1200
 NOT_IN_TIME = "the check ran out of time"
 Document = dict[str, Any]
@@ -74,15 +81,18 @@ def check_agent(
     layouts: Iterable[Layout] = (),
     on_step: OnStep | None = None,
 ) -> Report:
-    """Check a team; returns the report, and hands it to ``on_step`` at every change.
+    """Check an uploaded team and return the report.
 
-    ``layouts`` are the boards that matter to it. It plays on the first one and, if it fails there,
-    on others: only who fails on all is rejected.
+    `layouts` are the layouts that the team is expected to play on. The team plays on the first
+    layout and moves on to others only if it fails. It is rejected only if it fails on every layout
+    tried.
 
-    ``image`` is the runtime image of the sandbox, by default the current one. With ``native`` a
-    team that lacks a module in the sandbox is checked again in the backend native. ``on_step`` is
-    called in the caller's thread; what it raises ends the check. Raises `BackendUnavailable` or
-    `HostFault` when the team could not be run here: then there is no verdict.
+    `image` is the sandbox's runtime image and defaults to the current image. If `native` is true, a
+    team that imports a module missing from the sandbox is checked again with the `native` backend.
+
+    `on_step` receives the report after every change. It is called in the caller's thread, and an
+    exception from it aborts the check. Raises `BackendUnavailable` or `HostFault`, without a
+    verdict, if this machine cannot run the team.
     """
     require_backend(backend)
     changes: SimpleQueue[Report | None] = SimpleQueue()
@@ -100,15 +110,21 @@ def check_in_turn(
     layouts: Iterable[Layout],
     on_step: OnStep,
 ) -> Report:
-    """The same in the sandbox for a caller without threads: nothing is "undecided" on the way."""
+    """Check a team in the sandbox without starting a thread, and return the report.
+
+    This is `check_agent` for environments that have no threads. The verdict is never "undecided".
+    """
     reporter = Reporter("wasm", on_step, archive.main)
     _Check((archive, baseline), "wasm", image, False, TimeLimits(), boards(layouts), reporter).run()
     return reporter.close()
 
 
 class _Watch:
-    """Waits for a check that runs in a thread of its own: a call in the sandbox cannot be ended
-    from outside before its fuel is gone."""
+    """Runs a check in a background thread and enforces its wall-clock deadlines.
+
+    The thread is needed because a call into the sandbox cannot be interrupted before it runs out of
+    fuel.
+    """
 
     def __init__(
         self, check: _Check, reporter: Reporter, changes: SimpleQueue[Report | None]
@@ -133,7 +149,7 @@ class _Watch:
     def _run(self) -> None:
         try:
             self._check.run()
-        except BaseException as error:  # raised again where the check was asked for
+        except BaseException as error:  # re-raised in the caller's thread
             self._error = error
         finally:
             self._changes.put(None)
@@ -174,7 +190,7 @@ class _Watch:
 
 
 class _Check:
-    """Plays what there is to play and writes it into the report."""
+    """Runs the steps of a check and records their results in the report."""
 
     def __init__(
         self,
@@ -223,10 +239,10 @@ class _Check:
         self.report.write(verdict="ready", plays_in=[self.backend])
 
     def _on_some_board(self) -> Account:
-        """Play on one board after the other until the team is not at fault.
+        """Run the check on one layout after another until the team passes.
 
-        If it always is, the report tells of the first board. Returns the account of the last thing
-        played there.
+        If the team fails on every layout, the report shows the failure on the first layout. Returns
+        the team's time usage in the last step that was played on the reported layout.
         """
         failures: list[tuple[Report, Account]] = []
         warnings, spent = list(self.report["warnings"]), 0.0
@@ -247,7 +263,10 @@ class _Check:
         return failures[0][1]
 
     def _all_steps(self, layout: Layout) -> Account:
-        """Play until the team is at fault or all is done; its account of the last thing played."""
+        """Run all steps on one layout, stopping at the first fault.
+
+        Return the team's time usage in the last step.
+        """
         candidate = self._seat("your agent", self.archive)
         account = self._first_moves(candidate, layout)
         baseline = self._seat("baseline", self.baseline)
@@ -260,7 +279,8 @@ class _Check:
         opened = opener(self.backend, archive, self.image)
         return Contestant(name, telling_of_files(opened, archive, self.report.warn), {})
 
-    # The first verdict: load, createTeam, a few moves beside opponents that stand still.
+    # The first verdict: load the team, call createTeam, and play a few moves against idle
+    # opponents.
 
     def _first_moves(self, candidate: Contestant, layout: Layout) -> Account:
         began = monotonic()
@@ -273,8 +293,8 @@ class _Check:
             late = both_moved and monotonic() - began > ENOUGH_MOVES
             return moves >= 2 * FIRST_MOVES or late or self.stopped.is_set()
 
-        seats = (replace(candidate, open=watched), Contestant("nobody", Bystander, {}))
-        record = self._play(seats, layout, enough)
+        contestants = (replace(candidate, open=watched), Contestant("nobody", Bystander, {}))
+        record = self._play(contestants, layout, enough)
         steps.account = watched.account
         self._note_times(watched.account)
         idle = idle_imports(watched.account.spared)
@@ -292,8 +312,8 @@ class _Check:
     ) -> Account:
         self.report.step(name, "running")
         watched, other = Watching(candidate.open), Watching(opponent.open)
-        seats = (replace(candidate, open=watched), replace(opponent, open=other))
-        record = self._play(seats, layout, _Cut(self.stopped))
+        contestants = (replace(candidate, open=watched), replace(opponent, open=other))
+        record = self._play(contestants, layout, _Cut(self.stopped))
         account = watched.account
         self._note_times(account)
         if name == "baseline":
@@ -306,31 +326,35 @@ class _Check:
             self.report.step(name, "passed", used, detail=_played(record.replay), score=score)
         return account
 
-    def _whole_match(self, seats: Seats, layout: Layout) -> MatchRecord | None:
-        """What a match to its end comes to, if it fails there: in `final`, as after a shorter one.
+    def _whole_match(self, contestants: Seats, layout: Layout) -> MatchRecord | None:
+        """Play a full-length match, and return its record only if the team fails in `final`.
 
-        What else shows late in a match is told by those of a `trial`.
+        This confirms a failure in `final` that was seen after a shortened match. Other faults that
+        appear late in a match are reported by the trial matches.
         """
-        record = self._play(seats, layout, lambda moves: self.stopped.is_set())
+        record = self._play(contestants, layout, lambda moves: self.stopped.is_set())
         fault = record.logs[Side.RED]["fault"]
         return record if fault is not None and fault["kind"] == FaultKind.FINAL else None
 
-    def _play(self, seats: Seats, layout: Layout, cut: Callable[[int], bool]) -> MatchRecord:
+    def _play(self, contestants: Seats, layout: Layout, cut: Callable[[int], bool]) -> MatchRecord:
         seed = self.archive.sha256
         spec = MatchSpec(layout, Rules.named("modern"), seed, 0, LENGTH, version_of(self.image))
-        return play_match(spec, *seats, limits=self.limits, cut=cut)
+        return play_match(spec, *contestants, limits=self.limits, cut=cut)
 
     def _innocent(self, record: MatchRecord, step: str, seconds: float) -> bool:
-        """Note the logs of a match; False, with the fault in the report, if the team is guilty."""
+        """Copy the team's output and any fault from a match into the report.
+
+        Return True if there was no fault.
+        """
         logs = [record.logs[Side.RED]]
         if step == "self":
             logs.append(record.logs[Side.BLUE])
-        guilty = next((log for log in logs if log["fault"]), None)
-        self.report.keep_output(guilty or logs[0])
+        faulty_log = next((log for log in logs if log["fault"]), None)
+        self.report.keep_output(faulty_log or logs[0])
         self._note_slow_moves(step, logs)
-        if guilty is None:
+        if faulty_log is None:
             return True
-        fault = readable_fault(guilty["fault"])
+        fault = readable_fault(faulty_log["fault"])
         self.report.step(step, "failed", seconds, detail=fault["message"][:200])
         self.report.write(fault=fault)
         return False
@@ -346,12 +370,12 @@ class _Check:
             self.report.write(time=found)
 
     def warn_of_times(self) -> None:
-        for sentence in warnings(self.report["time"], self.limits):
-            self.report.warn(sentence)
+        for warning in warnings(self.report["time"], self.limits):
+            self.report.warn(warning)
 
 
 class _Steps:
-    """The first three steps, each running until the next one is reached."""
+    """Tracks the first three steps of a check: loading, `createTeam` and the first moves."""
 
     _CALLS = {"load": ("load",), "create_team": ("create",), "moves": ("start", "act")}
 
@@ -364,7 +388,7 @@ class _Steps:
         self._report.step(self.current, "running")
 
     def reached(self, call: str, account: Account) -> None:
-        """The team has answered a ``call`` of its driver for the first time."""
+        """Pass the current step and start the next, once the team has completed `call`."""
         self.account = account
         self.passed()
         self.current = {"load": "create_team", "create": "moves"}[call]
@@ -374,12 +398,15 @@ class _Steps:
         self._report.step(self.current, "passed", self.seconds(), detail=detail)
 
     def seconds(self) -> float:
-        """What the team took for the current step."""
+        """Return the seconds that the team has spent in the current step."""
         return sum(self.account.calls.get(call, 0.0) for call in self._CALLS[self.current])
 
 
 class _Cut:
-    """Ends a match after so many moves, or so many seconds; not before everybody has moved."""
+    """Callback that cuts a match off after `MATCH_MOVES` moves or `MATCH_SECONDS` seconds.
+
+    The time limit applies only after every agent has moved once.
+    """
 
     def __init__(self, stopped: threading.Event) -> None:
         self._stopped = stopped

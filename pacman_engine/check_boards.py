@@ -1,4 +1,7 @@
-"""On which boards a check plays: an agent may be made for one board, and need not know others."""
+"""Selection of the layouts on which an upload is checked.
+
+Several layouts are tried because an agent may be written for one layout and fail on others.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,7 @@ from pacman_engine.teams.interface import TeamFault
 OPEN_FIELD = "an open field"
 """Name of the last layout tried, which has no inner walls and is used in no tournament."""
 _MOST_GIVEN = 5
-_OTHERS = (DEFAULT_LAYOUT, "glowworm", "citadel")  # the usual size, our smallest, our largest
+_OTHERS = (DEFAULT_LAYOUT, "glowworm", "citadel")  # usual size, smallest, largest
 _WITHOUT_BOARD = frozenset({FaultKind.LOAD, FaultKind.CREATE_TEAM, FaultKind.EXIT, FaultKind.REPLY})
 _SAME_EVERYWHERE = frozenset({"ModuleNotFoundError", "ImportError", "NameError", "SyntaxError"})
 _FIELD = """\
@@ -35,10 +38,10 @@ _FIELD = """\
 
 
 def boards(given: Iterable[Layout] = ()) -> list[Layout]:
-    """The boards in the order in which they are tried, the first of those ``given`` before ours.
+    """Return the layouts for a check, in order: up to five of `given`, then built-in layouts.
 
-    The last one has the size of the usual boards and no walls inside: whatever cells an agent was
-    told of are floor there.
+    The last layout has the usual size and no inner walls, so any cells that an agent has hard-coded
+    are open floor there.
     """
     first = list(dict.fromkeys(given))[:_MOST_GIVEN]
     others = [layout for name in _OTHERS if (layout := load_layout(name)) not in first]
@@ -46,7 +49,7 @@ def boards(given: Iterable[Layout] = ()) -> list[Layout]:
 
 
 def may_be_the_boards(fault: TeamFault | None) -> bool:
-    """Whether a team with this fault could do without it on another board; None: not known."""
+    """Return True if the fault is unknown (None) or might not occur on another layout."""
     if fault is None:
         return True
     return fault.kind not in _WITHOUT_BOARD and fault.error not in _SAME_EVERYWHERE

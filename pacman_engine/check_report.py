@@ -1,4 +1,4 @@
-"""The report of a check, filled in on the way; safe to read from another thread at any time."""
+"""The report of an upload check, filled in step by step and readable from any thread."""
 
 from __future__ import annotations
 
@@ -17,15 +17,17 @@ Report = dict[str, Any]
 
 
 class Reporter:
-    """Holds a report; ``changed`` gets a copy of it after every change that people should see.
+    """Builds a check report, and passes a copy to `changed` after every visible change.
 
-    ``verdict`` is None until there is one: "undecided" where the first verdict could not wait,
-    then "ready" or "rejected". ``main`` is the file that plays, ``board`` where it played
-    the steps; ``lacks`` are the modules that the team needs and the sandbox does not have. After
-    `close` nothing changes any more.
+    The report does not change after `close`. Its main fields are:
 
-    ``layout_fault`` is set for a ready team that failed on every real layout tried and passed only
-    on the open field. It is the fault on the first layout.
+    - `verdict`: None at first, "undecided" if the first moves take too long, then "ready" or
+      "rejected".
+    - `main`: the team's main file.
+    - `board`: the name of the layout on which the steps were played.
+    - `lacks`: the modules that the team needs and the sandbox does not have.
+    - `layout_fault`: the fault on the first layout, for a ready team that failed on every real
+      layout tried and passed only on the open field.
     """
 
     def __init__(self, backend: str, changed: Callable[[Report], None], main: str = "") -> None:
@@ -46,29 +48,29 @@ class Reporter:
         }
 
     def restart(self, backend: str, board: str, warnings: list[str]) -> None:
-        """Begin the steps in a backend and on a board; of what others came to ``warnings`` stay."""
+        """Reset all steps for an attempt with this backend and layout, keeping `warnings`."""
         self.write(**{**_unplayed(), "backend": backend, "board": board, "warnings": warnings})
 
     def restore(self, earlier: Report) -> None:
-        """Show again what the steps of an ``earlier`` document came to."""
+        """Restore the step results and warnings from an `earlier` copy of the report."""
         self.write(**{field: earlier[field] for field in ("warnings", *_unplayed())})
 
     def write(self, **fields: Any) -> None:
-        """Set fields of the report, and show it."""
+        """Update fields of the report and notify the listener."""
         with self._lock:
             if self._open:
                 self._report.update(fields)
         self._tell()
 
     def undecided(self) -> None:
-        """Say that there is no verdict yet, unless there is one; show the report either way."""
+        """Set the verdict to "undecided" if there is no verdict yet. Always notify the listener."""
         with self._lock:
             if self._open and self._report["verdict"] is None:
                 self._report["verdict"] = "undecided"
         self._tell()
 
     def step(self, name: str, state: str, seconds: float | None = None, **more: Any) -> None:
-        """Change a step (``detail`` and ``score`` in ``more``), and show it."""
+        """Update one step and notify the listener. `more` may contain `detail` and `score`."""
         with self._lock:
             if self._open:
                 step = self._step(name)
@@ -78,20 +80,20 @@ class Reporter:
         self._tell()
 
     def keep_output(self, log: LogDoc) -> None:
-        """Keep what the team has printed; it is shown with the next change."""
+        """Store the team's stdout and stderr without notifying the listener."""
         with self._lock:
             if self._open:
                 self._report.update(stdout=log["stdout"], stderr=readable_stderr(log["stderr"]))
 
     def warn(self, sentence: str) -> None:
-        """Add a warning, once; it is shown with the next change."""
+        """Add a warning unless it is a duplicate. The listener sees it with the next change."""
         with self._lock:
             warnings = self._report["warnings"]
             if self._open and sentence not in warnings and len(warnings) < MAX_WARNINGS:
                 warnings.append(sentence)
 
     def skip_the_rest(self, detail: str = "") -> None:
-        """Mark all steps that are not decided."""
+        """Mark all waiting and running steps as skipped."""
         with self._lock:
             for step in self._report["steps"] if self._open else ():
                 if step["state"] in ("waiting", "running"):
@@ -101,18 +103,18 @@ class Reporter:
         return self._report[field]
 
     def document(self) -> Report:
-        """A copy of the report as it is now."""
+        """Return a deep copy of the current report."""
         with self._lock:
             return deepcopy(self._report)
 
     def close(self) -> Report:
-        """The report for good: whatever still works on it changes nothing any more."""
+        """Freeze the report and return a copy of it. Later updates are ignored."""
         with self._lock:
             self._open = False
             return deepcopy(self._report)
 
     def _tell(self) -> None:
-        with self._lock:  # or an older copy could overtake a newer one
+        with self._lock:  # without the lock, an older copy could arrive after a newer one
             if self._open:
                 self._changed(deepcopy(self._report))
 
@@ -121,7 +123,7 @@ class Reporter:
 
 
 def _unplayed() -> dict[str, Any]:
-    """What the steps of a check find out, before the first one."""
+    """Return the initial values of the report fields that the steps of a check fill in."""
     return {
         "board": "",
         "steps": [_step(name) for name in STEPS],

@@ -1,4 +1,4 @@
-"""What a team's time in a check says about its time in a match, and when to warn of it."""
+"""Timing statistics for a team's check report, and warnings when it nears a time limit."""
 
 from __future__ import annotations
 
@@ -12,22 +12,22 @@ from pacman_engine.teams.limits import TimeLimits
 from pacman_engine.trial_text import ordinal
 
 NEAR = 0.5
-"""From this share of a limit on there is a warning."""
+"""A team gets a warning when it uses more than this fraction of a time limit."""
 _WHERE = {
     "moves": "at the start",
     "self": "against itself",
     "baseline": "against the baseline",
     "practice": "in this match",
 }
-_NAMED = 8  # so many slow moves of a match are named
+_NAMED = 8  # a warning lists at most this many slow moves
 
 
 def times(account: Account, limits: TimeLimits, length: int) -> dict[str, Any] | None:
-    """The times of a team for its report; None before its first move.
+    """Return the timing section of a check report, or None if the team has not moved yet.
 
-    ``startup`` and ``moves`` (agent, seconds; in their order) as they were, the largest and the
-    median move, and ``projected``: the seconds that each agent's moves would take in a match of
-    ``length`` moves at the mean of the check, the larger of the two.
+    `startup` has the seconds per agent, and `moves` lists `[agent, seconds]` in order of play.
+    `largest` and `median` are move times. `projected` estimates the seconds that the slower agent
+    would need for a match of `length` moves, based on its mean move time.
     """
     if not account.moves:
         return None
@@ -50,7 +50,10 @@ def _means(account: Account) -> Iterator[float]:
 
 
 def warnings(found: dict[str, Any] | None, limits: TimeLimits) -> Iterator[str]:
-    """A sentence for every limit that the team comes near to."""
+    """Yield a warning for each time limit that the team comes close to.
+
+    `found` is a result of `summarise_times`.
+    """
     if found is None:
         return
     slowest_start = max(found["startup"].values(), default=0.0)
@@ -74,7 +77,10 @@ def warnings(found: dict[str, Any] | None, limits: TimeLimits) -> Iterator[str]:
 
 
 def slow_moves(moves: list[int], step: str, limits: TimeLimits) -> str:
-    """A sentence on the (one or more) moves of a step that were slow enough for a warning."""
+    """Return a message that lists the moves of a check step that got a time warning.
+
+    `moves` must not be empty.
+    """
     first = ", ".join(str(move) for move in moves[:_NAMED]) + (", …" if moves[_NAMED:] else "")
     count = "1 move" if len(moves) == 1 else f"{len(moves)} moves"
     numbers = f"move {first}" if len(moves) == 1 else f"moves {first}"

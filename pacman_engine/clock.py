@@ -1,4 +1,4 @@
-"""Every agent's time: start-up, moves, warnings, total."""
+"""The match clock, which enforces each agent's start-up, move and total time limits."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ from pacman_engine.state import AGENTS
 from pacman_engine.teams.interface import TeamFault
 from pacman_engine.teams.limits import TimeLimits
 
-LEAST_SECONDS = 0.001  # a call always gets a moment: its driver needs a positive limit
+LEAST_SECONDS = 0.001  # the code that calls an agent needs a positive time limit
 
 
 class Overtime(Exception):
-    """An answer came, but its time forfeits the match; ``fault`` says why."""
+    """Raised when an agent's move is so late that it forfeits. `fault` holds the reason."""
 
     def __init__(self, fault: TeamFault) -> None:
         super().__init__(fault.message)
@@ -19,7 +19,7 @@ class Overtime(Exception):
 
 
 class Clock:
-    """Keeps the accounts of the four agents of one match, in seconds."""
+    """Tracks the seconds used, and the time warnings received, by the four agents of one match."""
 
     def __init__(self, limits: TimeLimits) -> None:
         self.limits = limits
@@ -28,19 +28,19 @@ class Clock:
         self._warnings = [0] * AGENTS
 
     def startup_left(self, agent: int) -> float:
-        """What is left of the agent's start-up time."""
+        """Return the seconds of start-up time that the agent has left."""
         return max(self.limits.startup - self._startup[agent], LEAST_SECONDS)
 
     def started(self, agent: int, seconds: float) -> None:
-        """Charge a step of the start-up."""
+        """Add `seconds` to the agent's start-up time."""
         self._startup[agent] += seconds
 
     def move_left(self, agent: int) -> float:
-        """How long the agent's next move may take before it is interrupted."""
+        """Return the seconds that the agent's next move may take before it is interrupted."""
         return max(min(self.limits.move, self.limits.total - self._total[agent]), LEAST_SECONDS)
 
     def interrupted(self, agent: int) -> TeamFault:
-        """The fault of a move that took all that ``move_left`` gave it."""
+        """Charge the agent for a move that timed out, and return the resulting fault."""
         left = self.move_left(agent)
         self._total[agent] += left
         if left < self.limits.move:
@@ -49,7 +49,10 @@ class Clock:
         return TeamFault(FaultKind.MOVE_TIME, message, seconds=left)
 
     def moved(self, agent: int, seconds: float) -> bool:
-        """Charge a move that was answered; True if it earned a warning, Overtime if a forfeit."""
+        """Charge the agent for a completed move, and return True if the move earns a time warning.
+
+        Raises `TimeLimitExceeded` if the move forfeits the match.
+        """
         self._total[agent] += seconds
         if seconds > self.limits.move:
             message = f"The move took {seconds:.2f} s; {self.limits.move:g} s are allowed."

@@ -1,7 +1,8 @@
-"""Is the new version better than the old one? Which matches tell, and what they come to.
+"""Schedule and statistics for deciding whether a team's new version is stronger than its old one.
 
-Both play the same match against the same opponent, on the same board, side and seed: that is a
-pair, and what board and side give cancels within it. Nothing is played here.
+Both versions play against the same opponent with the same layout, side and seed. These two matches
+form a *pair*, in which the effects of layout and side cancel out. This module does not play the
+matches.
 """
 
 from __future__ import annotations
@@ -18,7 +19,9 @@ from pacman_engine.sprt import MATTERS, SCORES, Verdict, estimate, verdict_of
 
 MOST_PAIRS = 400
 USUAL_MATCHES = 120
-"""About so many it takes to find a difference that just matters; `benchmarks ratings` counts."""
+"""Typical number of matches needed to detect the smallest meaningful difference, as measured by
+`benchmarks ratings`.
+"""
 OPPONENTS = ("baseline", "tactician")
 _FEWEST_REPEATS = 12
 _LOPSIDED = 0.9
@@ -26,7 +29,7 @@ _SHORTEST_AXIS = 20
 
 
 class Setup(NamedTuple):
-    """A match of a plan: the places of its opponent and its board, the own side, and the seed."""
+    """The conditions for a pair of matches: opponent index, layout index, side and seed."""
 
     opponent: int
     board: int
@@ -36,7 +39,10 @@ class Setup(NamedTuple):
 
 @dataclass(frozen=True)
 class Plan:
-    """Matches against so many opponents on so many boards; the sides swap from one to the next."""
+    """An endless schedule of match conditions that cycles through the opponents and layouts.
+
+    `opponents` and `boards` are counts. The team's side alternates from one entry to the next.
+    """
 
     opponents: int
     boards: int
@@ -44,18 +50,18 @@ class Plan:
 
     def __getitem__(self, number: int) -> Setup:
         turn, side = divmod(number, 2)
-        # Both change with each turn, and still every opponent gets to every board.
+        # Opponent and layout both change on each turn, yet every opponent gets every layout.
         board = (turn + turn // lcm(self.opponents, self.boards)) % self.boards
         return Setup(turn % self.opponents, board, list(Side)[side], f"{self.seed}-{turn + 1}")
 
     @property
     def cycle(self) -> int:
-        """After so many matches each opponent was met on each board and side."""
+        """The number of entries that covers every combination of opponent, layout and side."""
         return 2 * self.opponents * self.boards
 
 
 class Result(NamedTuple):
-    """A match as one side sees it."""
+    """The result of a match from one team's point of view."""
 
     score: int
     forfeited: bool
@@ -73,11 +79,14 @@ class Result(NamedTuple):
 
 
 Pair = tuple[Result, Result]
-"""Of the old version, and of the new one."""
+"""The results of the old version and the new version, in that order."""
 
 
 class Comparison:
-    """Takes the pairs in the order of the plan: quick matches must not come first."""
+    """Accumulates pairs of match results and decides which version is stronger.
+
+    Add the pairs in the order of the plan. Adding them as they finish would favour short matches.
+    """
 
     def __init__(
         self, plan: Plan, names: Sequence[str], pairs: Iterable[Pair] = (), most: int = MOST_PAIRS
@@ -93,7 +102,10 @@ class Comparison:
             self.add(pair)
 
     def add(self, pair: Pair) -> None:
-        """A pair that repeats an earlier one move by move tells nothing new, and is not counted."""
+        """Add the next pair of results.
+
+        A pair that repeats an earlier pair move for move is not counted.
+        """
         (old, new), setup = pair, self.plan[len(self.pairs)]
         self.pairs.append(pair)
         same = (setup.opponent, setup.side, old.fingerprint, new.fingerprint)
@@ -117,12 +129,12 @@ class Comparison:
 
     @property
     def share(self) -> float:
-        """A guess at how much of it is done, from 0 to 1."""
+        """The estimated progress of the comparison, from 0 to 1."""
         played = 2 * len(self.pairs)
         return 1.0 if self.is_over else played / max(USUAL_MATCHES, played + USUAL_MATCHES / 4)
 
     def document(self) -> dict[str, Any]:
-        """How it stands, as plain JSON with all words: whoever shows it needs no statistics."""
+        """Return the state of the comparison as JSON, with display texts and plot data."""
         mean, margin = self._trail[-1]
         return {
             "verdict": self.verdict,
@@ -159,9 +171,9 @@ class Comparison:
         return f"Is {self.new} better than {self.old}? Not decided yet."
 
     def _records(self) -> Iterator[str]:
-        for name, place in ((self.new, 1), (self.old, 0)):
-            ends = Counter(pair[place].half_points for pair in self.pairs)
-            errors = sum(pair[place].forfeited for pair in self.pairs)
+        for name, index in ((self.new, 1), (self.old, 0)):
+            ends = Counter(pair[index].half_points for pair in self.pairs)
+            errors = sum(pair[index].forfeited for pair in self.pairs)
             lost = f"{ends[0]} lost" + (f" ({errors} by forfeit)" if errors else "")
             yield f"{name}: {ends[2]} won, {ends[1]} drawn, {lost}."
 
@@ -182,7 +194,9 @@ class Comparison:
             )
 
     def _plot(self) -> dict[str, Any]:
-        """The points of an SVG polygon and polyline in a field of 100 by 100, 100 % at the top."""
+        """Return SVG points for the confidence band and the mean score, in a 100 x 100 box with
+        100% at the top.
+        """
         axis = max(len(self.pairs), 1 if self.is_over else _SHORTEST_AXIS)
 
         def points(way: int) -> list[str]:

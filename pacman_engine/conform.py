@@ -1,7 +1,8 @@
-"""Holds the engine against recordings of the original engines.
+"""Conformance test that compares this engine with recordings of the original Pacman engines.
 
-Reads the files described in `tests/data/golden/README.md`: games, scenarios, observations and
-maze distances (JSON lines or one JSON document, gzip or plain).
+The recordings contain games, scenarios, observations or maze distances, as described in
+`tests/data/golden/README.md`. Each file holds JSON Lines or a single JSON document and may be
+gzipped.
 """
 
 from __future__ import annotations
@@ -35,12 +36,14 @@ Document = dict[str, Any]
 
 
 class ConformError(ValueError):
-    """The file cannot be read as a recording; the message says why."""
+    """Raised when a file cannot be read as a recording."""
 
 
 @dataclass
 class Report:
-    """What one file came to: `moves` played or values compared, and the first mismatches."""
+    """The result for one recording: its mismatches, and in `moves` the number of moves played or
+    values compared.
+    """
 
     path: Path
     kind: str = ""
@@ -48,7 +51,7 @@ class Report:
     mismatches: list[str] = field(default_factory=list)
 
     def compare(self, where: str, name: str, ours: object, theirs: object) -> None:
-        """Count a mismatch unless both are equal and print alike (1 and 1.0 differ)."""
+        """Record a mismatch if the values or their `repr` differ, so 1 does not match 1.0."""
         if ours != theirs or repr(ours) != repr(theirs):
             text = f"{where}: {name} is {_short(ours)}, but the recording has {_short(theirs)}"
             self.mismatches.append(text)
@@ -60,7 +63,7 @@ def _short(value: object) -> str:
 
 
 def conform(path: Path) -> Report:
-    """Replay one file. Raises `ConformError` when it is not a recording."""
+    """Compare the engine with one recording. Raises `ConformError` if the file is invalid."""
     report = Report(path)
     documents = list(_read(path))
     first = documents[0] if documents else {}
@@ -100,7 +103,7 @@ def _positions(state: State) -> list[list[float]]:
 
 
 def _snapshot(state: State) -> Document:
-    """The fields that games and scenarios share."""
+    """Return the fields of a state that both game and scenario recordings contain."""
     agents = state.agents
     return {
         "score": state.score,
@@ -157,7 +160,9 @@ def _compare_move(report: Report, where: str, old: State, new: State, move: Docu
 def _compare_observations(
     report: Report, where: str, state: State, number: int, observations: Document
 ) -> None:
-    """The seeds are those of the recording: 4 * moves so far + agent."""
+    """Compare the agents' observations with the recording, seeding the noise with
+    `4 * number + agent` as the recording did.
+    """
     for key, recorded in observations.items():
         agent = int(key)
         source = random.Random(AGENTS * number + agent)  # noqa: S311 - the recording's generator

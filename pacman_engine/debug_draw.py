@@ -1,4 +1,7 @@
-"""What an agent drew in one call: read from texts of `agent_api.drawing`, which may be anything."""
+"""Parser for the debug drawings that agents produce through `agent_api.drawing`.
+
+The text comes from the agent's sandbox, so it is untrusted and may be malformed.
+"""
 
 from __future__ import annotations
 
@@ -17,11 +20,11 @@ _RUNS = re.compile(r"(\d{1,2})|([a-zA-Z])|/")
 
 @dataclass
 class Drawing:
-    """What a call changed in the picture that a team keeps of the board.
+    """The changes that one agent call made to its team's debug overlay on the board.
 
-    ``cleared`` says that the colours of all cells went first; ``colours`` (six hexadecimal digits
-    by cell) stay until then. ``distributions`` has the probabilities of cells for each agent by its
-    index, and replaces the former one; None if the call showed none.
+    `cleared` is True if all earlier colours were erased first. `colours` maps cells to six-digit
+    hex colours, which remain until the next clear. `distributions` has the cell probabilities for
+    each agent index and replaces the previous distributions. It is None if the call displayed none.
     """
 
     cleared: bool = False
@@ -30,9 +33,12 @@ class Drawing:
 
 
 def merged(text: str) -> str:
-    """A text that draws the same as ``text``, each cell once; what is no drawing is left out."""
+    """Return an equivalent drawing text in which each cell appears only once.
+
+    Invalid commands are dropped.
+    """
     cleared, colours, distributions = "", dict[str, str](), ""
-    for piece in text.split(";")[:-1]:  # what is behind the last one was cut off
+    for piece in text.split(";")[:-1]:  # the text after the last ";" is incomplete
         if piece == "clear":
             cleared, colours = "clear;", {}
         elif found := _CELLS.fullmatch(piece):
@@ -47,7 +53,7 @@ def merged(text: str) -> str:
 
 
 def read_drawing(text: str) -> Drawing:
-    """What a text draws; what is no drawing is left out."""
+    """Parse the drawing commands in `text`, ignoring invalid ones."""
     drawing = Drawing()
     for piece in merged(text).split(";"):
         if piece == "clear":

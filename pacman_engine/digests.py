@@ -1,4 +1,4 @@
-"""The digests of a match: of what happened, and of how it was computed."""
+"""The two hashes of a match: the digest of its moves and result, and the evidence digest."""
 
 from __future__ import annotations
 
@@ -22,12 +22,12 @@ DIGESTED = (
 
 
 def canonical_json(document: Any) -> bytes:
-    """Sorted keys, no spaces, ASCII: one text for one content."""
+    """Serialise a document deterministically: sorted keys, no spaces and only ASCII."""
     return json.dumps(document, sort_keys=True, separators=(",", ":"), ensure_ascii=True).encode()
 
 
 def digest(replay: Mapping[str, Any]) -> str:
-    """SHA-256 (hex) of what the match was."""
+    """Return the SHA-256 hex digest of the replay fields that define the match."""
     return hashlib.sha256(canonical_json({key: replay[key] for key in DIGESTED})).hexdigest()
 
 
@@ -38,10 +38,11 @@ def evidence_digest(
     archives: Sequence[str],
     fuel: Sequence[int],
 ) -> str:
-    """SHA-256 of the match and of how it was computed: what quorums compare.
+    """Return the SHA-256 hex digest of a match and of how it was computed.
 
-    ``runtime`` names backend, engine, image and wasmtime version; ``archives`` are the SHA-256 of
-    red's and blue's; ``fuel`` has one number a completed move, empty where none is counted.
+    Results from different hosts are compared by this digest. `runtime` names the backend, engine
+    version, image and wasmtime version. `archives` are the SHA-256 digests of the red and blue team
+    archives. `fuel` has one number per completed move, and is empty if fuel was not counted.
     """
     evidence = {
         "digest": digest(replay),

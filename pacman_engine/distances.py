@@ -1,10 +1,12 @@
-"""Maze distances of a board, all pairs, computed when first asked for.
+"""Shortest-path distances between all cells of a layout, computed on demand.
 
-A search from one cell runs on one large integer that has a lane of one or two bytes per cell:
-every round adds 1 to the lanes of all cells not reached yet, so in the end each lane holds its
-cell's distance. Where all neighbours of a cell were searched, its own lanes are one more than the
-least of theirs; so of a whole board, coloured like a chess board, only one colour is searched.
-Rows are kept, so each is made once per process.
+The breadth-first search works on one large integer that has a *lane* of one or two bytes per cell.
+Each round adds 1 to the lanes of all cells not yet reached, so each lane ends up holding its cell's
+distance.
+
+If all neighbours of a cell have been searched, its distances are the minimum of theirs plus one.
+With the cells coloured like a chessboard, only one colour therefore needs a search. Each row of
+distances is cached for the life of the process.
 """
 
 from __future__ import annotations
@@ -18,23 +20,24 @@ from operator import itemgetter
 from pacman_engine.layout import Cell, Layout, bit_numbers, numbered_cells
 
 UNREACHABLE = sys.maxsize
-"""The distance between two floor cells that no path joins."""
+"""The distance between two floor cells that are not connected."""
 
 Row = dict[Cell, int]
 
 
 class MazeDistances(dict[Cell, Row]):
-    """`distances[a][b]` = steps of a shortest path from floor cell a to floor cell b.
+    """Lazy table in which `distances[a][b]` is the shortest path length between two cells.
 
-    Symmetric; 0 on the diagonal; `UNREACHABLE` where there is no path. Rows appear on first use.
-    Raises KeyError for walls and for cells off the board. Positions as floats find the same rows.
+    The table is symmetric, with 0 on the diagonal and `UNREACHABLE` where there is no path. Each
+    row is computed on first use. Coordinates may be floats. Looking up a wall or a cell outside the
+    layout raises `KeyError`.
     """
 
     def __init__(self, walls: int, width: int, height: int) -> None:
         super().__init__()
         self.floor = _floor_cells(walls, width, height)
         columns, rows = _extent(self.floor)
-        self._stride = len(rows) + 1  # one lane more than rows: steps over the top end nowhere
+        self._stride = len(rows) + 1  # a spare lane stops steps from wrapping to the next column
         self._lanes = len(columns) * self._stride
         numbers = [(x - columns.start) * self._stride + y - rows.start for x, y in self.floor]
         self._number = dict(zip(self.floor, numbers, strict=True))
@@ -55,7 +58,7 @@ class MazeDistances(dict[Cell, Row]):
             lanes, unreached = self._search(start)
             if not unreached:
                 self._searched[cell] = lanes
-        row = self._blank.copy()  # quicker than to let a new dictionary grow
+        row = self._blank.copy()  # faster than growing a new dictionary
         row.update(zip(self.floor, self._read(lanes), strict=False))
         if unreached:
             row.update((c, UNREACHABLE) for c in self.floor if unreached & self._one[c])
@@ -63,7 +66,10 @@ class MazeDistances(dict[Cell, Row]):
         return row
 
     def _by_neighbours(self, cell: Cell) -> int | None:
-        """The lanes of a cell whose neighbours were all searched and reach every cell."""
+        """Derive a cell's packed distances from those of its neighbours.
+
+        Returns None unless every neighbour has been searched and can reach all cells.
+        """
         x, y = cell
         beside = ((x, y + 1), (x, y - 1), (x + 1, y), (x - 1, y))
         neighbours = [other for other in beside if other in self._one]
@@ -73,17 +79,23 @@ class MazeDistances(dict[Cell, Row]):
         return reduce(self._least, lanes) + self._free - 2 * self._one[cell]
 
     def _least(self, one: int, other: int) -> int:
-        """Lane by lane the smaller value. The highest bit of every lane must be 0."""
+        """Return the lane-by-lane minimum of two packed integers.
+
+        The highest bit of every lane must be 0.
+        """
         high = 8 * self._size - 1
         borrows = ((one | self._free << high) - other) & (self._free << high)
         larger = borrows - (borrows >> high)
         return one ^ ((one ^ other) & larger)
 
     def _search(self, start: int) -> tuple[int, int]:
-        """The lanes with distances, and the cells never reached."""
+        """Run a breadth-first search from `start`.
+
+        Return the packed distances and the mask of unreached cells.
+        """
         up, side = 8 * self._size, 8 * self._size * self._stride
         frontier, unseen, total = start, self._free ^ start, 0
-        for _ in range(1 << up - 1):  # so many fit into a lane without its highest bit
+        for _ in range(1 << up - 1):  # the most that fits in a lane without its highest bit
             total += unseen
             frontier = (
                 frontier << up | frontier >> up | frontier << side | frontier >> side
@@ -94,13 +106,13 @@ class MazeDistances(dict[Cell, Row]):
         return self._search_wider(start)
 
     def _search_wider(self, start: int) -> tuple[int, int]:
-        """Paths longer than one byte counts: two bytes from here on."""
+        """Repeat the search with two-byte lanes, because a distance did not fit in one byte."""
         cell = next(cell for cell, one in self._one.items() if one == start)
         self._use_lanes_of(2)
         return self._search(self._one[cell])
 
     def _read(self, lanes: int) -> tuple[int, ...]:
-        """The lanes of the floor cells, in their order."""
+        """Unpack the distances of the floor cells, in the order of `self.floor`."""
         values: bytes | array[int] = lanes.to_bytes(self._lanes * self._size, "little")
         if self._size == 2:
             values = array("H", values)
@@ -109,14 +121,14 @@ class MazeDistances(dict[Cell, Row]):
         return self._pick(values)
 
     def complete(self) -> MazeDistances:
-        """Make every row that is not there yet; returns itself."""
+        """Compute all missing rows and return `self`."""
         for cell in sorted(self.floor, key=lambda cell: sum(cell) % 2):
             self[cell]
         return self
 
 
 def _picker(numbers: list[int]) -> Callable[[Sequence[int]], tuple[int, ...]]:
-    """A function that takes the values at these places out of a sequence."""
+    """Return a function that extracts the items at these indices from a sequence as a tuple."""
     if len(numbers) > 1:
         return itemgetter(*numbers)
     return lambda values: tuple(values[number] for number in numbers)
@@ -129,17 +141,17 @@ def _floor_cells(walls: int, width: int, height: int) -> list[Cell]:
 
 
 def _extent(floor: list[Cell]) -> tuple[range, range]:
-    """The columns and the rows between the outermost floor cells."""
+    """Return the column range and row range of the bounding box of the floor cells."""
     columns, rows = zip(*floor, strict=True) if floor else ((0,), (0,))
     return range(min(columns), max(columns) + 1), range(min(rows), max(rows) + 1)
 
 
 @lru_cache(maxsize=16)
 def distances_of(walls: int, width: int, height: int) -> MazeDistances:
-    """The distances of a board by its walls (bitboard), shared within the process."""
+    """Return the cached distance table for a maze whose walls are given as a bitboard."""
     return MazeDistances(walls, width, height)
 
 
 def maze_distances(layout: Layout) -> MazeDistances:
-    """The distances of a layout, shared within the process."""
+    """Return the cached distance table for a layout."""
     return distances_of(layout.walls, layout.width, layout.height)

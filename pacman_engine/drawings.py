@@ -1,4 +1,4 @@
-"""The released name of `pacman_engine.debug_draw`, kept for programs that import it."""
+"""Re-exports `read_drawing` from `pacman_engine.debug_draw`, for backward compatibility."""
 
 from pacman_engine.debug_draw import read_drawing
 

@@ -1,8 +1,9 @@
-"""What a replay may say of how its match was played: enough to play it again, agents and all.
+"""The `evidence` section of a replay, with the data needed to re-run the match's agents.
 
-The document stands in the replay under ``evidence`` and is no part of its digest. It names runtime,
-archives, options and limits, has the fuel record where there is one, and the evidence digest, which
-two honest machines must agree on. That it is true shows only when the match is played again.
+The evidence names the runtime, the team archives, their options and the time limits. It also
+contains the fuel record, if any, and the evidence digest, which must be equal on any two honest
+machines. The evidence is not covered by the replay's own digest. Only a re-run can prove that it is
+true.
 """
 
 from __future__ import annotations
@@ -42,9 +43,10 @@ def build_evidence(
     limits: TimeLimits,
     fuel: FuelDoc | None,
 ) -> Evidence:
-    """The evidence of a match; ``pinned`` as `pinned_runtime.runtime_of` says it.
+    """Return the evidence for a match.
 
-    Archives and options are red's and blue's.
+    `pinned` is a result of `pinned_runtime.runtime_of`. `archives` and `options` each list red
+    first, then blue.
     """
     runtime = {"backend": backend, "engine_version": replay["engine_version"], **pinned}
     moves = fuel["moves"] if fuel is not None else []
@@ -59,7 +61,7 @@ def build_evidence(
 
 
 def malformed(evidence: object) -> Iterator[str]:
-    """What in a document from outside keeps it from being evidence, as sentences."""
+    """Yield a message for each way in which untrusted `evidence` violates the evidence schema."""
     found = list(problems(evidence, _SHAPE, "The evidence"))
     yield from found
     if found or not isinstance(evidence, dict):
@@ -78,7 +80,11 @@ def malformed(evidence: object) -> Iterator[str]:
 
 
 def are_options(options: Mapping[Any, Any]) -> bool:
-    """Whether they are options of a createTeam: texts (or the number 1) by names, not too long."""
+    """Return True if `options` are valid arguments for a team's `createTeam`.
+
+    Keys must be identifiers, values must be strings or the number 1, and the JSON must be within
+    the size limit.
+    """
     named = all(isinstance(name, str) and name.isidentifier() for name in options)
     plain = all(
         type(value) is str or (type(value), value) == (int, 1) for value in options.values()
@@ -87,7 +93,7 @@ def are_options(options: Mapping[Any, Any]) -> bool:
 
 
 def untrue(evidence: Evidence, replay: Mapping[str, Any]) -> Iterator[str]:
-    """What in (well-formed) evidence does not fit the match that was re-simulated, as sentences."""
+    """Yield a message for each way in which well-formed evidence contradicts the replay."""
     runtime, fuel = evidence["runtime"], evidence["fuel"]
     backend, starter = runtime["backend"], replay["starter"]
     if runtime["engine_version"] != replay["engine_version"]:
@@ -96,11 +102,13 @@ def untrue(evidence: Evidence, replay: Mapping[str, Any]) -> Iterator[str]:
         yield (
             "The runtime details in the evidence do not match the backend that the evidence names."
         )
-    told = list(inconsistencies(fuel, backend=backend, moves=len(replay["moves"]), starter=starter))
-    if not told and fuel is not None:
+    errors = list(
+        inconsistencies(fuel, backend=backend, moves=len(replay["moves"]), starter=starter)
+    )
+    if not errors and fuel is not None:
         limits = TimeLimits.parse(evidence["limits"])
-        told = list(beyond_limits(fuel, starter=starter, limits=limits))
-    yield from (f"The evidence is inconsistent: {problem}" for problem in told)
+        errors = list(beyond_limits(fuel, starter=starter, limits=limits))
+    yield from (f"The evidence is inconsistent: {problem}" for problem in errors)
     moves = fuel["moves"] if fuel is not None else []
     expected = evidence_digest(replay, runtime=runtime, archives=evidence["archives"], fuel=moves)
     if expected != evidence["evidence_digest"]:

@@ -1,8 +1,8 @@
-"""What can go wrong with a team, and what it costs.
+"""Faults, the errors by which a team forfeits a match, and their effect on the score.
 
-A fault is a team's own: it ends the match, the other team wins. A forfeit counts
-min(the guilty team's score on the board, -1) from the guilty team's view, so that crashing is
-never better than losing (the original engines always wrote -1, and forgot larger defeats).
+A fault ends the match and the other team wins. From the forfeiting team's point of view, the final
+score is its current score or -1, whichever is lower. Crashing is therefore never better than
+losing. The original engines always recorded -1, even if the team was far behind.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from enum import StrEnum
 
 
 class FaultKind(StrEnum):
-    """Why a team forfeits."""
+    """The reason why a team forfeits."""
 
     LOAD = "load"
     CREATE_TEAM = "create_team"
@@ -30,21 +30,21 @@ class FaultKind(StrEnum):
 
 
 BEFORE_THE_GAME = frozenset({FaultKind.LOAD, FaultKind.CREATE_TEAM, FaultKind.START})
-"""Kinds that always mean that no move was made."""
+"""Fault kinds that can only occur before the first move."""
 
 AT_ANY_TIME = frozenset({FaultKind.MEMORY, FaultKind.EXIT, FaultKind.REPLY})
-"""Kinds that can arise before the game as well as in a move; all others but FINAL need a move."""
+"""Fault kinds that can occur both before the first move and during a move."""
 
 
 class Side(StrEnum):
-    """The two sides of a match; red's agents are 0 and 2, blue's 1 and 3."""
+    """The two sides of a match. Agents 0 and 2 are red, and agents 1 and 3 are blue."""
 
     RED = "red"
     BLUE = "blue"
 
     @classmethod
     def of(cls, agent: int) -> Side:
-        """The side of an agent index."""
+        """Return the side that the agent with this index plays for."""
         return cls.RED if agent % 2 == 0 else cls.BLUE
 
     @property
@@ -54,7 +54,10 @@ class Side(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Fault:
-    """One team's fault: `move` is the number of moves made before it (0: before the first)."""
+    """A team's forfeit, as recorded in a replay.
+
+    `move` is the number of moves made before the fault.
+    """
 
     team: Side
     agent: int
@@ -62,7 +65,7 @@ class Fault:
     kind: FaultKind
 
     def document(self) -> dict[str, str | int]:
-        """The fault as it stands in replays and digests."""
+        """Return the fault in the JSON form used in replays and digests."""
         return {
             "team": str(self.team),
             "agent": self.agent,
@@ -72,10 +75,13 @@ class Fault:
 
 
 def score_after_faults(board_score: int, faults: Sequence[Fault]) -> int:
-    """The score that counts, red's view; two guilty teams make the match void: 0."""
-    guilty = {fault.team for fault in faults}
-    if guilty == {Side.RED}:
+    """Return the final score from red's point of view, adjusted for forfeits.
+
+    If both teams forfeit, the match is void and the score is 0.
+    """
+    forfeiting = {fault.team for fault in faults}
+    if forfeiting == {Side.RED}:
         return min(board_score, -1)
-    if guilty == {Side.BLUE}:
+    if forfeiting == {Side.BLUE}:
         return max(board_score, 1)
-    return 0 if guilty else board_score
+    return 0 if forfeiting else board_score

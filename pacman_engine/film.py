@@ -1,4 +1,4 @@
-"""The released names of `pacman_engine.playback`, kept for programs that import them."""
+"""Re-exports `pacman_engine.playback` under its released names, for backward compatibility."""
 
 from pacman_engine.playback import (
     FILM_FORMAT,

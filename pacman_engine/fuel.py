@@ -1,7 +1,7 @@
-"""The fuel account of a match: what its teams used, where time is counted in instructions.
+"""Recording and validation of the fuel (WebAssembly instruction count) that teams use in a match.
 
-Only calls that were answered count. A call that ended in a fault is not in the account: where
-exactly a native stack overflows, for one, may differ from one processor to the next.
+Only completed calls are counted. A call that ends in a fault is left out because its fuel may
+differ between processors, for example when the native stack overflows.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter.constants import FUEL_PER_SECOND
 
 METERED_BACKEND = "wasm"
-MAX_FUEL = 9 * 10**15  # all readers of JSON keep such numbers exact
+MAX_FUEL = 9 * 10**15  # every JSON parser represents integers up to this exactly
 MAX_MOVES = 20_000
 _STARTUP_CALLS = 3
 
@@ -29,19 +29,20 @@ FUEL = {
     "red": _USE,
     "blue": _USE,
 }
-"""The shape of a fuel record."""
+"""The schema of a fuel record."""
 
 
 def seconds_of(fuel: int) -> float:
-    """The reference seconds that so much fuel is."""
+    """Convert an amount of fuel to reference seconds."""
     return fuel / FUEL_PER_SECOND
 
 
 def fuel_document(startup: Sequence[int], moves: Sequence[int], starter: int) -> FuelDoc:
-    """The fuel record of a match: per agent before the game, per move, and per team.
+    """Return the fuel record of a match: start-up fuel, fuel per move, and a summary per team.
 
-    ``total`` is a team's start-up and moves together; ``largest`` its largest move, the first of
-    equals, and ``largest_move`` that move's number (-1 if it made none).
+    In a team's summary, `total` includes start-up and moves. `largest` is the fuel of its most
+    expensive move, and `largest_move` is that move's number, or -1 if the team never moved. The
+    earliest move wins a tie.
     """
     used = {
         str(side): _use_of(side, startup, list(_moves_of(side, moves, starter))) for side in Side
@@ -50,7 +51,7 @@ def fuel_document(startup: Sequence[int], moves: Sequence[int], starter: int) ->
 
 
 def _moves_of(side: Side, moves: Sequence[int], starter: int) -> Iterator[tuple[int, int]]:
-    """(move number, fuel) of the moves of a team."""
+    """Yield `(move number, fuel)` for each move made by `side`."""
     for number, fuel in enumerate(moves):
         if Side.of((starter + number) % AGENTS) is side:
             yield number, fuel
@@ -67,7 +68,7 @@ def _use_of(side: Side, startup: Sequence[int], moves: Sequence[tuple[int, int]]
 
 
 class FuelAccount:
-    """Keeps the account during a match, from what a team's ``fuel`` was before and after a call."""
+    """Builds a match's fuel record from each team's `fuel` before and after every call."""
 
     def __init__(self) -> None:
         self._startup = [0] * AGENTS
@@ -75,15 +76,15 @@ class FuelAccount:
         self._counted = True
 
     def started(self, agent: int, before: int | None, after: int | None) -> None:
-        """Charge an agent with a step of the start-up."""
+        """Add the fuel used by one start-up call to the agent's start-up total."""
         self._startup[agent] += self._used(before, after)
 
     def moved(self, before: int | None, after: int | None) -> None:
-        """Charge the move that was just made."""
+        """Record the fuel used by the latest move."""
         self._moves.append(self._used(before, after))
 
     def opened(self, fuel: int | None) -> None:
-        """A team was opened: where one is not metered, the match has no fuel record."""
+        """Register a newly started team. If its `fuel` is None, the match gets no fuel record."""
         self._counted &= fuel is not None
 
     def _used(self, before: int | None, after: int | None) -> int:
@@ -93,14 +94,17 @@ class FuelAccount:
         return after - before
 
     def document(self, starter: int) -> FuelDoc | None:
-        """The fuel record so far; None unless both teams are metered."""
+        """Return the fuel record so far, or None unless fuel is counted for both teams."""
         return fuel_document(self._startup, self._moves, starter) if self._counted else None
 
 
 def inconsistencies(
     fuel: FuelDoc | None, *, backend: str, moves: int, starter: int
 ) -> Iterator[str]:
-    """What in a fuel record (of the shape `FUEL`, or None) does not fit the match it is of."""
+    """Yield a message for each way in which a fuel record contradicts its match.
+
+    `fuel` must be None or match `FUEL_SCHEMA`.
+    """
     if (fuel is not None) != (backend == METERED_BACKEND):
         yield (
             f"the backend is {backend}, but a match must have a fuel record if and only if the "
@@ -114,10 +118,10 @@ def inconsistencies(
 
 
 def beyond_limits(fuel: Mapping[str, Any], *, starter: int, limits: TimeLimits) -> Iterator[str]:
-    """Where a fuel record tells of calls that the limits would not have let be answered."""
-    most = limits.startup + _STARTUP_CALLS * LEAST_SECONDS
+    """Yield messages for start-ups and moves in a fuel record that exceed the time limits."""
+    max_startup = limits.startup + _STARTUP_CALLS * LEAST_SECONDS
     for agent, used in enumerate(fuel["startup"]):
-        if seconds_of(used) > most:
+        if seconds_of(used) > max_startup:
             yield f"agent {agent} used more fuel for its start-up than the limits allow."
     clock = Clock(limits)
     for number, used in enumerate(fuel["moves"]):

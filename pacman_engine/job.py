@@ -1,7 +1,8 @@
-"""A job: one pairing, three matches. All of it stands in its spec; playing it draws no lot.
+"""Creating and playing jobs. A job computes one pairing, which is three matches between two teams.
 
-Matches 1 and 2 are on the same board with the sides swapped and different seeds, match 3 is on
-another board with the sides by lot. Spec and result are plain JSON.
+A job's spec fully determines it, so playing a job involves no further random choices. Matches 1 and
+2 use the same layout, with the sides swapped and different seeds. Match 3 uses another layout and
+randomly chosen sides. The spec and the result are plain JSON.
 """
 
 from __future__ import annotations
@@ -49,7 +50,7 @@ __all__ = [
 
 
 class JobError(Exception):
-    """This machine cannot play the job as it stands; no team is to blame."""
+    """Raised when this machine cannot play a job as specified. Neither team is at fault."""
 
 
 def job_spec(
@@ -66,19 +67,21 @@ def job_spec(
     backend: str = "wasm",
     image: str = "",
 ) -> Document:
-    """The spec of a job between the first team (``red`` in match 1) and the second.
+    """Return the spec of a job between two teams. `red` is the team that plays red in match 1.
 
-    A team is a mapping with ``name`` and ``sha256``, and optionally ``file`` (its name where the
-    job is played; default ``<sha256>.zip``) and ``options`` for its createTeam. ``layouts`` are
-    boards, or names (RANDOM: a maze by lot). ``image`` is the SHA-256 of the runtime image for the
-    backend `wasm`; empty, it is the current one, which is built if it is missing. Raises ValueError
-    for what cannot be played.
+    Each team is a mapping with `name` and `sha256`. It may also have `options` for its
+    `createTeam`, and `file`, the name of its archive on the machine that plays the job (default
+    `<sha256>.zip`).
+
+    `layouts` are `Layout` objects or names, where "RANDOM" selects a random maze. `image` is the
+    SHA-256 of the runtime image for the `wasm` backend. If it is empty, the current image is used
+    and built if necessary. Raises `ValueError` if the arguments do not describe a playable job.
     """
     if not 1 <= length <= MAX_LENGTH:
         raise ValueError(f"The match length must be between 1 and {MAX_LENGTH} moves.")
     if backend not in BACKENDS:
         raise ValueError(f"Unknown backend {backend!r}.")
-    lots = Lots(secret, tournament, job)
+    rng = Lots(secret, tournament, job)
     runtime = runtime_of(backend, image)
     parsed = limits if isinstance(limits, TimeLimits) else TimeLimits.parse(limits or {})
     return {
@@ -92,7 +95,7 @@ def job_spec(
         "length": length,
         "limits": parsed.document(),
         "teams": [_team(red), _team(blue)],
-        "matches": _matches(lots, layouts),
+        "matches": _matches(rng, layouts),
     }
 
 
@@ -105,17 +108,17 @@ def _team(team: Mapping[str, Any]) -> Document:
     }
 
 
-def _matches(lots: Lots, layouts: Sequence[Layout | str]) -> list[Document]:
-    first, other = lots.boards(layouts)
-    sides_and_boards = [(0, first), (1, first), (lots.number(2, "sides", MATCHES), other)]
+def _matches(rng: Lots, layouts: Sequence[Layout | str]) -> list[Document]:
+    first, other = rng.boards(layouts)
+    sides_and_boards = [(0, first), (1, first), (rng.number(2, "sides", MATCHES), other)]
     return [
         {
             "number": number,
             "red": red,
             "layout_name": board.name,
             "layout": board.text,
-            "seed": lots.seed(number),
-            "starter": lots.starter(number),
+            "seed": rng.seed(number),
+            "starter": rng.starter(number),
         }
         for number, (red, board) in enumerate(sides_and_boards, start=1)
     ]
@@ -127,20 +130,23 @@ def play_job(
     progress: Callable[[float], None] | None = None,
     checkpoint: Checkpoint | None = None,
 ) -> Document:
-    """Play the three matches of a spec; the teams' archives lie in the current directory.
+    """Play the three matches of a job and return the result document.
 
-    ``progress`` is told the share that is done. What is played is saved in ``checkpoint`` after
-    each match; a job that begins with a checkpoint of the same spec goes on after its last match,
-    and comes to the same digests. Any other checkpoint is as good as none.
+    The team archives must be in the current directory. `progress` is called with the completed
+    fraction.
 
-    Raises `JobError` (or `HostFault`, `BackendUnavailable`) when it cannot be played here: then
-    there is no result, and no team is at fault.
+    `checkpoint` is saved after each match. If it holds a checkpoint of the same spec, the job
+    resumes after the last saved match and produces the same digests. Any other checkpoint is
+    ignored.
+
+    Raises `JobError`, `HostFault` or `BackendUnavailable` if this machine cannot play the job. In
+    that case there is no result and neither team is at fault.
     """
     _check_spec(spec)
     openers = _openers(spec)
     matches = [] if checkpoint is None else restored(checkpoint.load(), spec)
-    for place, match in list(enumerate(spec["matches"]))[len(matches) :]:
-        matches.append(_play(spec, match, openers, _part_of(progress, place)))
+    for index, match in list(enumerate(spec["matches"]))[len(matches) :]:
+        matches.append(_play(spec, match, openers, _part_of(progress, index)))
         if checkpoint is not None:
             checkpoint.save(saved(matches, spec))
     outcome = job_outcome(matches)
@@ -158,9 +164,9 @@ def play_job(
 
 
 def _check_spec(spec: Mapping[str, Any]) -> None:
-    odd = next(problems(spec, SPEC, "The spec"), None)
-    if odd is not None:
-        raise JobError(odd)
+    problem = next(problems(spec, SPEC, "The spec"), None)
+    if problem is not None:
+        raise JobError(problem)
     for field, ours, fits in (
         ("format", SPEC_FORMAT, spec["format"] == SPEC_FORMAT),
         ("engine_version", ENGINE_VERSION, is_played(spec["engine_version"], spec["backend"])),
@@ -198,7 +204,7 @@ def _are_options(options: Mapping[Any, Any]) -> bool:
 
 
 def _openers(spec: Mapping[str, Any]) -> list[Opener]:
-    """How to open the two teams, both in the one runtime that the spec is pinned to."""
+    """Return a function for each team that starts it in the runtime required by the spec."""
     try:
         image = image_for(spec["backend"], spec["engine_version"], spec["runtime"])
     except RuntimeMissing as error:
@@ -223,11 +229,11 @@ def _archive(team: Mapping[str, Any]) -> TeamArchive:
 
 
 def _part_of(
-    progress: Callable[[float], None] | None, place: int
+    progress: Callable[[float], None] | None, index: int
 ) -> Callable[[float], None] | None:
     if progress is None:
         return None
-    return lambda share: progress((place + share) / MATCHES)
+    return lambda share: progress((index + share) / MATCHES)
 
 
 def _play(

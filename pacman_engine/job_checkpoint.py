@@ -1,4 +1,4 @@
-"""What is kept of a job that is half played, so that it need not be played from its beginning."""
+"""Checkpoints that let an interrupted job resume after its last finished match."""
 
 from __future__ import annotations
 
@@ -15,24 +15,25 @@ _FIELDS = {"format", "spec", "matches"}
 
 
 class Checkpoint(Protocol):
-    """Where one value, plain JSON, outlives the process."""
+    """Storage for a single JSON value that survives a restart of the process."""
 
     def load(self) -> Any:
-        """What was saved last, None if nothing was or it cannot be read."""
+        """Return the last saved value, or None if there is none or it cannot be read."""
 
     def save(self, value: Any) -> None:
-        """Put a value in its place."""
+        """Replace the saved value."""
 
 
 def saved(matches: Sequence[Document], spec: Mapping[str, Any]) -> Document:
-    """The checkpoint of a job after so many matches of its result; it is of no use to others."""
+    """Return a checkpoint with a job's finished matches. It is valid only for the same spec."""
     return {"format": FORMAT, "spec": _name_of(spec), "matches": list(matches)}
 
 
 def restored(value: Any, spec: Mapping[str, Any]) -> list[Document]:
-    """The first matches of a job's result; none unless ``value`` is a checkpoint of this very spec.
+    """Return the finished matches stored in the checkpoint `value`.
 
-    Each match is held against the spec as a result from outside would be.
+    Returns an empty list unless the checkpoint belongs to exactly this spec and all its matches
+    pass the same validation as an untrusted result.
     """
     if not isinstance(value, dict) or value.keys() != _FIELDS:
         return []

@@ -1,4 +1,4 @@
-"""The two documents of a job, spec and result: their names, versions and shapes."""
+"""Format names and JSON schemas of a job's two documents, the spec and the result."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ _MATCH = {
     "seconds": Seconds(),
 }
 MATCH = {name: {**_MATCH, "logs": {"red": log, "blue": log}} for name, log in _LOGS.items()}
-"""The shape of a match in a result, by the format of the result."""
+"""The schema of one match in a result, for each result format."""
 
 _RESULT = {
     "format": Text(20),
@@ -112,10 +112,13 @@ _RESULT = {
 RESULT = {
     name: {**_RESULT, "matches": Each(match, MATCHES, MATCHES)} for name, match in MATCH.items()
 }
-"""The shape of a result, by the format of the result."""
+"""The schema of a job result, for each result format."""
 
 
 def result_format(spec: Mapping[str, Any]) -> str:
-    """The format of a job's results: all hosts must agree on them, also those that play matches of
-    engine version 1 with the program of then."""
+    """Return the name of the result format to use for a job.
+
+    Jobs for engine version 1 use the older format, because all hosts must produce the same result
+    and some still run the program from that version.
+    """
     return FORMER_FORMAT if spec["engine_version"] == "1" else RESULT_FORMAT

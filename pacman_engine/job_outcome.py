@@ -1,4 +1,4 @@
-"""What the matches of a job come to, and which of them stands for it."""
+"""Deciding the winner of a job, and choosing the match that represents it."""
 
 from __future__ import annotations
 
@@ -9,9 +9,10 @@ MatchDoc = Mapping[str, Any]
 
 
 class JobOutcome(TypedDict):
-    """``winner`` is the index of a team in the job (0 or 1), None for a draw.
+    """The overall result of a job's matches.
 
-    ``score`` is the sum over the matches in team 0's view.
+    `winner` is the index of a team in the job (0 or 1), or None for a draw. `score` is the sum of
+    the match scores from team 0's point of view.
     """
 
     winner: int | None
@@ -21,7 +22,7 @@ class JobOutcome(TypedDict):
 
 
 def match_winner(match: MatchDoc) -> int | None:
-    """The index of the team that won a match, None for a draw (or a void match)."""
+    """Return the index of the team that won the match, or None for a draw or a void match."""
     if match["winner"] == "draw":
         return None
     won_as_red = match["winner"] == "red"
@@ -30,7 +31,10 @@ def match_winner(match: MatchDoc) -> int | None:
 
 
 def job_outcome(matches: Sequence[MatchDoc]) -> JobOutcome:
-    """Who won the job: more wins decide, then the total score; otherwise it is a draw."""
+    """Return the outcome of a job.
+
+    The team with more wins is the winner, and the total score breaks a tie.
+    """
     winners = [match_winner(match) for match in matches]
     wins = [winners.count(0), winners.count(1)]
     score = sum(match["score"] if match["red"] == 0 else -match["score"] for match in matches)
@@ -40,14 +44,14 @@ def job_outcome(matches: Sequence[MatchDoc]) -> JobOutcome:
 
 
 def representative(matches: Sequence[MatchDoc], outcome: Mapping[str, Any]) -> int:
-    """The number of the match to show for the job: one with the same result as the job.
+    """Return the number of the match to show for a job, which has the same winner as the job.
 
-    A won job has a match that its winner won, because he has at least as many wins as the other:
-    with wins 1:1 and a draw (a 1-1-1 job), where the total score decides, he has one. A drawn job
-    of three matches has 1:1 wins or none, hence a drawn match. Of several such matches it is one
-    that was played to its end rather than forfeited, then the one with the largest score
-    difference, then the first. If none fits (possible only in jobs of other than three matches),
-    all take part in that choice.
+    Completed matches are preferred to forfeits, then larger score differences, then earlier
+    matches.
+
+    A job of three matches always has such a match. Its winner has won at least one match, even if
+    the total score broke a tie. If the job is drawn, both teams have equally many wins, so a match
+    was drawn. If a job of another size has no such match, all its matches are candidates.
     """
     fitting = [match for match in matches if match_winner(match) == outcome["winner"]]
     return int(min(fitting or matches, key=_rank)["number"])

@@ -1,10 +1,12 @@
-"""Board text ⟷ `Layout`.
+"""The `Layout` class, its text format, and loading of the built-in layouts.
 
-A board is text, top line first. `%` wall, `.` dot, `o` capsule, `1`-`4` the start cells of agents
-0-3, a space floor. Cells are `(x, y)`, x to the right, y up, (0, 0) bottom left.
+The text lists the rows from top to bottom. `%` is a wall, `.` is food, `o` is a capsule, a space is
+empty floor, and `1` to `4` are the start cells of agents 0 to 3. Cells are `(x, y)`, with (0, 0) at
+the bottom left and y pointing up.
 
-Sets of cells are integers ("bitboards"): cell (x, y) is bit `x * height + y`, so counting bits
-upward visits x first and y inside it, which is the order students know from `Grid.asList()`.
+A set of cells is stored as an integer, called a *bitboard*, in which cell (x, y) is bit
+`x * height + y`. Ascending bits are therefore sorted by x and then by y, the same order as in
+`Grid.asList()`.
 """
 
 from __future__ import annotations
@@ -39,22 +41,28 @@ _LEGAL = {
     ways: (*(action for action, way in zip(STEPS, ways, strict=False) if way == "1"), "Stop")
     for ways in product("01", repeat=4)
 }
-"""The legal actions by whether there is a way North, South, East and West."""
+"""The legal actions for each pattern of open ("1") or blocked ("0") North, South, East, West."""
 
 
 class LayoutError(ValueError):
-    """The text is no playable board, or no board has this name; the message says what to change."""
+    """Raised for an invalid layout text or an unknown layout name.
+
+    The message explains how to fix it.
+    """
 
 
 class Layout:
-    """A board: immutable, shared by every state of a match.
+    """An immutable game map, shared by all states of a match.
 
-    `walls`, `food`, `red_cells`, `blue_cells` are bitboards; `capsules` keeps the order of the
-    original engine (y from 0 upward, inside that x from 0 upward).
+    `walls`, `food`, `red_cells` and `blue_cells` are bitboards. `capsules` is sorted by y and then
+    by x, as in the original engine.
     """
 
     def __init__(self, name: str, rows: list[str]) -> None:
-        """Use `parse`; `rows` are checked lines of equal length, top first."""
+        """Build a layout from validated rows of equal length, top row first.
+
+        Callers should use `parse`.
+        """
         self.name = name
         self.text = "\n".join(rows)
         self.width = len(rows[0])
@@ -72,12 +80,16 @@ class Layout:
 
     @classmethod
     def parse(cls, text: str, name: str = "") -> Layout:
-        """Read a board as people write it; `O` is a capsule too.
+        """Parse and validate a layout written by a user.
 
-        White space around lines is dropped, as are empty lines at either end and the byte-order
-        mark that some editors put before the first. Raises `LayoutError` when a character means
-        nothing, a line differs in length, a side is below 4 or above 64, the border has a gap, or
-        not each of 1-4 stands once, 1 and 3 left, 2 and 4 right.
+        `O` is accepted as a capsule. A byte-order mark, whitespace around each line, and empty
+        lines at either end are ignored. Raises `LayoutError` in these cases:
+
+        - A character is unknown, or the lines differ in length.
+        - The width or height is below 4 or above 64.
+        - The outer wall has a gap.
+        - The digits 1 to 4 do not appear exactly once each, with 1 and 3 in the left half and 2 and
+          4 in the right.
         """
         rows = _rows(text.replace("O", "o"))
         _check_characters(rows)
@@ -85,9 +97,10 @@ class Layout:
 
     @classmethod
     def stored(cls, text: str, name: str = "") -> Layout:
-        """Read the board of a replay or a spec: as `parse`, but any other character is floor.
+        """Parse the layout of a stored replay or job spec, treating unknown characters as floor.
 
-        So it was when the first of them were written, and they must mean the same for ever.
+        The earliest replays and specs were read this way, and their meaning must never change. All
+        other checks are those of `parse`.
         """
         return cls._checked(name, _rows(text))
 
@@ -109,36 +122,38 @@ class Layout:
         return bits
 
     def bit(self, x: int, y: int) -> int:
-        """The bitboard with only (x, y) set."""
+        """Return the bitboard that contains only the cell (x, y)."""
         return 1 << (x * self.height + y)
 
     def cell(self, number: int) -> Cell:
-        """The cell of a bit number."""
+        """Return the cell that has this bit number in a bitboard."""
         return divmod(number, self.height)
 
     def cells(self, bits: int) -> list[Cell]:
-        """The cells of a bitboard, x first and y inside it, ascending."""
+        """Return the cells of a bitboard, sorted by x and then by y."""
         cells = numbered_cells(self.width, self.height)
         return [cells[number] for number in bit_numbers(bits)]
 
     def is_wall(self, x: int, y: int) -> bool:
-        """Whether (x, y), which must be on the board, is a wall."""
+        """Return True if the cell (x, y), which must be inside the layout, is a wall."""
         return bool(self.walls >> (x * self.height + y) & 1)
 
     def is_red(self, x: int) -> bool:
-        """Whether column x belongs to red's half (x < width // 2)."""
+        """Return True if column x is in red's half."""
         return x < self.width // 2
 
     @cached_property
     def legal(self) -> list[tuple[str, ...]]:
-        """Per bit number the actions that lead to no wall, in the order N, S, E, W, Stop."""
+        """The legal actions in each cell, indexed by bit number and ordered North, South, East,
+        West, Stop.
+        """
         size, height = self.width * self.height, self.height
         bottom = sum(1 << x * height for x in range(self.width))
         floor = ~self.walls & ((1 << size) - 1)
         north, south = floor >> 1 & ~(bottom << height - 1), floor << 1 & ~bottom
         ways = north, south, floor >> height, floor << height
         by_number = [f"{way:0{size}b}"[: -size - 1 : -1] for way in ways]
-        return [_LEGAL[here] for here in zip(*by_number, strict=True)]
+        return [_LEGAL[char] for char in zip(*by_number, strict=True)]
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Layout) and self.text == other.text
@@ -152,16 +167,18 @@ class Layout:
 
 @lru_cache(maxsize=64)
 def numbered_cells(width: int, height: int) -> list[Cell]:
-    """The cells of a board by bit number; to be read only.
+    """Return all cells of a layout of this size, indexed by bit number.
 
-    Whoever takes cells from here shares them with all others, and tables find what they know by
-    its identity soonest.
+    Do not modify the cached list.
+
+    All callers share the same tuple objects, which lets dictionary look-ups match by identity and
+    run faster.
     """
     return [divmod(number, height) for number in range(width * height)]
 
 
 def bit_numbers(bits: int) -> Iterator[int]:
-    """The numbers of the set bits, ascending."""
+    """Yield the positions of the set bits in ascending order."""
     while bits:
         low = bits & -bits
         yield low.bit_length() - 1
@@ -174,10 +191,10 @@ def _rows(text: str) -> list[str]:
 
 def _starts(rows: list[str]) -> Starts:
     found = {
-        here: (x, len(rows) - 1 - row_number)
+        char: (x, len(rows) - 1 - row_number)
         for row_number, row in enumerate(rows)
-        for x, here in enumerate(row)
-        if here in "1234"
+        for x, char in enumerate(row)
+        if char in "1234"
     }
     return found["1"], found["2"], found["3"], found["4"]
 
@@ -193,17 +210,17 @@ _MEANT = {
     "0": "Use the letter o for capsules.",
     **dict.fromkeys("PG", "Use the digits 1 to 4 for the agents' start positions."),
 }
-"""What to do about characters that people use for something."""
+"""Advice for invalid characters that users commonly put in a layout."""
 
 
 def _check_characters(rows: list[str]) -> None:
     for number, row in enumerate(rows, start=1):
-        for column, here in enumerate(row, start=1):
-            if here not in _CHARACTERS:
-                what = "a tab" if here == "\t" else f"the character {here!r}"
+        for column, char in enumerate(row, start=1):
+            if char not in _CHARACTERS:
+                what = "a tab" if char == "\t" else f"the character {char!r}"
                 raise LayoutError(
                     f"Line {number}, column {column} of the layout contains {what}. "
-                    f"{_MEANT.get(here, _DRAW)}"
+                    f"{_MEANT.get(char, _DRAW)}"
                 )
 
 
@@ -228,7 +245,7 @@ def _check_shape(rows: list[str]) -> None:
 def _check_border(rows: list[str]) -> None:
     for number, row in enumerate(rows, start=1):
         border = row if number in (1, len(rows)) else row[0] + "%" * (len(row) - 2) + row[-1]
-        gap = next((column for column, here in enumerate(border, start=1) if here != "%"), None)
+        gap = next((column for column, char in enumerate(border, start=1) if char != "%"), None)
         if gap is not None:
             raise LayoutError(
                 f"The layout's outer wall has a gap at line {number}, column {gap}. Enclose the "
@@ -254,18 +271,18 @@ def _check_starts(rows: list[str]) -> None:
 
 
 def layout_names() -> list[str]:
-    """The names of the shipped layouts, sorted."""
+    """Return the sorted names of the built-in layouts."""
     folder = _shipped()
     return sorted(f.name[: -len(".lay")] for f in folder.iterdir() if f.name.endswith(".lay"))
 
 
 def load_layout(name: str) -> Layout:
-    """A shipped layout by name, or the maze of `RANDOM<seed>` (digits).
+    """Return the built-in layout with this name, or the generated maze for `RANDOM<seed>`.
 
-    Raises `LayoutError` naming what there is.
+    Raises `LayoutError`, listing the available layouts, if the name is unknown.
     """
     if name.startswith(RANDOM_PREFIX):
-        from pacman_engine.mazes import generate_maze  # late: see _shipped
+        from pacman_engine.mazes import generate_maze  # lazy: see _builtin_folder
 
         return Layout.parse(generate_maze(_maze_seed(name)), name)
     if name not in layout_names():
@@ -278,9 +295,10 @@ def load_layout(name: str) -> Layout:
 
 
 def _shipped() -> Traversable:
-    """The folder of the shipped layouts.
+    """Return the folder that contains the built-in layouts.
 
-    Imported late: every child that runs agents imports this module, and none needs the folder.
+    `importlib.resources` is imported lazily, because every process that runs agents imports this
+    module and none of them needs the folder.
     """
     from importlib import resources
 

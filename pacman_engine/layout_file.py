@@ -1,6 +1,7 @@
-"""Boards as people bring them: files of any editor, and text out of a form.
+"""Reading layouts from users' files and form fields, whatever their encoding.
 
-What they mean is read by `Layout.parse`. Documents have canonical text, which needs none of this.
+This module only decodes and normalises the text, which `Layout.parse` then interprets. Layouts in
+replays and job specs are already canonical and do not need this step.
 """
 
 from __future__ import annotations
@@ -13,25 +14,31 @@ from pacman_engine.layout import MAX_SIDE, Layout, LayoutError
 
 MAX_BYTES = 10 * MAX_SIDE**2
 _OLD = "cp1252"
-"""Boards are ASCII but for spaces and dots that an editor has made nicer."""
+"""Encoding for files that are not valid Unicode.
+
+Layouts are ASCII, except for typographic spaces and dots inserted by an editor.
+"""
 _UTF16 = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
 
 
 def layout_file(path: Path, name: str = "") -> Layout:
-    """The board in a file; raises `LayoutError` with what to change, OSError if it is not there."""
+    """Read a layout from a file.
+
+    Raises `LayoutError` if it is invalid, or `OSError` if it cannot be read.
+    """
     with path.open("rb") as file:
         return read_layout(file.read(MAX_BYTES + 1), name)
 
 
 def read_layout(data: bytes | str, name: str = "") -> Layout:
-    """The board that somebody wrote; raises `LayoutError` with what to change."""
+    """Decode and parse a layout supplied by a user. Raises `LayoutError` if it is invalid."""
     return Layout.parse(layout_text(data), name)
 
 
 def layout_text(data: bytes | str) -> str:
-    """The text in a file, with plain characters for those that editors and web pages put there.
+    """Decode a layout and replace typographic characters with their plain equivalents.
 
-    Raises `LayoutError` if it is no text or too large.
+    Raises `LayoutError` if the data is too large or is not text.
     """
     if len(data) > MAX_BYTES:
         raise LayoutError(
@@ -39,7 +46,7 @@ def layout_text(data: bytes | str) -> str:
             f"{MAX_SIDE} characters."
         )
     text = data if isinstance(data, str) else _decoded(data)
-    # The compatible form of a no-break space is a space, that of an ellipsis three dots.
+    # NFKC turns a no-break space into a space and an ellipsis into three dots.
     text = unicodedata.normalize("NFKC", text.removeprefix("\ufeff"))
     if "\0" in text or text.startswith("PK\3\4"):
         raise LayoutError("A layout must be plain text. Save it as a .txt or .lay file.")
@@ -54,7 +61,10 @@ def _decoded(data: bytes) -> str:
 
 
 def _without_mark(data: bytes) -> str:
-    """The encoding of a file that does not say it; every other byte of UTF-16 is zero here."""
+    """Guess the encoding of a file without a byte-order mark.
+
+    In a UTF-16 layout, every second byte is zero.
+    """
     if data[1:2] == b"\0":
         return "utf-16-le"
     return "utf-16-be" if data[:1] == b"\0" else "utf-8"

@@ -1,4 +1,4 @@
-"""Why a board that can be read is no good to play on: nobody could win there, or not both alike."""
+"""Detection of flaws that make a syntactically valid layout unwinnable or unfair."""
 
 from __future__ import annotations
 
@@ -22,7 +22,10 @@ _SWAPPED = str.maketrans("1234", "2121")
 
 @dataclass(frozen=True)
 class Flaws:
-    """Sentences that name the place: what makes a board useless, and what only unfair."""
+    """Messages about the flaws of a layout.
+
+    `unplayable` flaws make winning impossible, while `unfair` flaws may favour one side.
+    """
 
     useless: list[str]
     unfair: list[str]
@@ -32,7 +35,7 @@ class Flaws:
 
 
 def flaws(layout: Layout) -> Flaws:
-    """What speaks against playing on a board; nothing does against those that are shipped."""
+    """Return the flaws of a layout. The built-in layouts have none."""
     useless = [*_without_dots(layout), *_shut_in(layout)]
     return Flaws(useless, [*_out_of_reach(layout), *_odd(layout), *_unequal(layout)])
 
@@ -46,7 +49,7 @@ def _without_dots(layout: Layout) -> Iterator[str]:
 
 
 def _shut_in(layout: Layout) -> Iterator[str]:
-    """The starts without a way to the other side's dots."""
+    """Yield a message for each team with a start that has no path to the opponent's food."""
     for side, dots in enumerate(reversed(_dots(layout))):
         starts = range(side, len(layout.starts), 2)
         shut = [i for i in starts if not dots & _within_reach(layout, layout.starts[i])]
@@ -79,7 +82,9 @@ def _odd(layout: Layout) -> Iterator[str]:
 
 
 def _unequal(layout: Layout) -> Iterator[str]:
-    """The first place where the right half is not the left one, mirrored or turned."""
+    """Yield a message about the first asymmetry, unless the halves are mirror images or 180-degree
+    rotations.
+    """
     rows = [row.translate(_SIDES) for row in layout.text.split("\n")]
     swapped = [row[::-1].translate(_SWAPPED) for row in layout.text.split("\n")]
     mirrored, turned = _differences(rows, swapped), _differences(rows, swapped[::-1])
@@ -113,7 +118,10 @@ def _dots(layout: Layout) -> tuple[int, int]:
 
 
 def _within_reach(layout: Layout, start: Cell) -> int:
-    """The cells to which a way leads; the border keeps a step from leaving its column."""
+    """Return the bitboard of the cells reachable from `start`.
+
+    The outer wall keeps bit shifts from wrapping to the next column.
+    """
     seen, grown = 0, layout.bit(*start)
     while grown != seen:
         seen = grown

@@ -1,4 +1,4 @@
-"""What is kept of a match for a team's authors: output, fault, times. Private to them."""
+"""A team's private log of a match, with its output, fault and move times."""
 
 from __future__ import annotations
 
@@ -16,7 +16,11 @@ _AS_A_WHOLE = ("stdout", "stderr", "truncated")
 
 
 def stored_log(log: LogDoc, *, by_call: bool) -> LogDoc:
-    """A log as results keep it: the output by call or, as older jobs have it, as a whole."""
+    """Return a log in the form stored in job results.
+
+    The output is kept per call if `by_call` is true, and otherwise as whole streams, as in the
+    older result format.
+    """
     left_out = _AS_A_WHOLE if by_call else ("calls",)
     return {name: value for name, value in log.items() if name not in left_out}
 
@@ -37,7 +41,7 @@ def opened_log(log: LogDoc) -> LogDoc:
 
 
 class TeamLog:
-    """Collects one team's log during a match."""
+    """Collects one team's output, fault and move times during a match."""
 
     def __init__(self) -> None:
         self._fault: dict[str, Any] | None = None
@@ -48,18 +52,18 @@ class TeamLog:
         self._output = Output()
 
     def moved(self, move: int, seconds: float) -> None:
-        """Note how long the team took for move number ``move`` (0: the first of the match)."""
+        """Record the seconds that the team took for a move. Moves are numbered from 0."""
         self._total += seconds
         if seconds > self._slowest:
             self._slowest, self._slowest_move = seconds, move
 
     def warn(self, agent: int, move: int, seconds: float) -> None:
-        """Note a move that was slow enough for a warning."""
+        """Record a move that got a time warning."""
         if len(self._warnings) < MAX_WARNINGS:
             self._warnings.append({"agent": agent, "move": move, "seconds": round(seconds, 3)})
 
     def fault(self, fault: TeamFault, agent: int, move: int) -> None:
-        """Note why the team forfeits."""
+        """Record the fault by which the team forfeits, with a hint on how to fix it."""
         self._fault = {
             "kind": str(fault.kind),
             "agent": agent,
@@ -70,11 +74,11 @@ class TeamLog:
         }
 
     def printed(self, output: Output) -> None:
-        """Keep what the team printed."""
+        """Store everything that the team has printed so far."""
         self._output = output
 
     def document(self) -> LogDoc:
-        """The log as plain JSON."""
+        """Return the log as plain JSON."""
         return {
             "stdout": self._output.stdout,
             "stderr": self._output.stderr,

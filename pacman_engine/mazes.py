@@ -1,8 +1,8 @@
-"""Seeded mazes: the left half is made of corridors and rooms, the right half is its rotation.
+"""Generator of random mazes. The right half of a maze is the left half rotated by 180 degrees.
 
-The numbers come from our own counter stream (blake2b), not from `random`, so that a seed means
-one board on every machine and in every version of Python. Rows count from the top here, as in
-the text.
+Random numbers come from BLAKE2b in counter mode rather than from `random`, so that a seed gives the
+same maze on every machine and Python version. In this module rows are counted from the top, as in
+layout text.
 """
 
 from __future__ import annotations
@@ -13,11 +13,16 @@ from typing import TypeVar
 
 MIN_WIDTH, MIN_HEIGHT, MAX_SIDE = 12, 6, 64
 CELLS_PER_PAIR = 17
-"""Of dots, one on each side: this much of the board makes 60 dots on 32x16."""
+"""Number of cells for each pair of food pieces, one on each side.
+
+This gives 60 pieces on a 32x16 maze.
+"""
 MIN_DOTS_PER_SIDE, MAX_DOTS_PER_SIDE = 6, 120
 MIN_CROSSINGS = 2
 SAFE_DISTANCE = 4
-"""Nothing to eat nearer than this to a start, so that a respawned ghost does not sit on dots."""
+"""Minimum distance of food and capsules from a start cell, so that a respawned ghost is not already
+guarding food.
+"""
 
 WALL, FLOOR, DOT, CAPSULE = "%", " ", ".", "o"
 Spot = tuple[int, int]
@@ -26,19 +31,20 @@ T = TypeVar("T")
 
 
 def generate_maze(seed: int, width: int = 32, height: int = 16) -> str:
-    """The text of the maze of this seed: lines joined by newlines, border included.
+    """Return the layout text of the maze for this seed, including the outer wall.
 
-    It is its own image when turned by 180 degrees (1 <-> 2, 3 <-> 4), all floor is reachable,
-    there are at least two ways across, and each side has one or two capsules and as many dots as
-    the other (60 in all on 32x16). Raises `ValueError` for an odd width or sides outside
-    12..64 x 6..64.
+    The maze is symmetric under rotation by 180 degrees, which swaps start 1 with 2 and 3 with 4.
+    All floor is reachable, and at least two passages connect the halves. Each side has one or two
+    capsules and the same amount of food (60 in total on 32x16).
+
+    Raises `ValueError` unless the width is even and from 12 to 64, and the height is from 6 to 64.
     """
     _check_size(width, height)
-    lots = _Lots(f"{seed}/{width}x{height}")
-    half = _carve(lots, width // 2, height)
-    _braid(lots, half)
-    _open_front(lots, half)
-    _furnish(lots, half)
+    rng = _Lots(f"{seed}/{width}x{height}")
+    half = _carve(rng, width // 2, height)
+    _braid(rng, half)
+    _open_front(rng, half)
+    _furnish(rng, half)
     return "\n".join(row + twin for row, twin in zip(_texts(half), _turned(half), strict=True))
 
 
@@ -51,24 +57,23 @@ def _check_size(width: int, height: int) -> None:
 
 
 class _Lots:
-    """Draws that depend on nothing but the key."""
+    """Random number generator whose output depends only on its key."""
 
     def __init__(self, key: str) -> None:
         self._key = f"pacman-maze/1/{key}".encode("ascii")
         self._drawn = 0
 
     def below(self, limit: int) -> int:
-        """A whole number from 0 to limit - 1. The bias of 2**64 % limit is beyond notice."""
+        """Return a random integer from 0 to `limit` - 1. The modulo bias is negligible."""
         self._drawn += 1
         block = blake2b(b"%s/%d" % (self._key, self._drawn), digest_size=8).digest()
         return int.from_bytes(block, "big") % limit
 
     def one(self, options: list[T]) -> T:
-        """One of the options."""
         return options[self.below(len(options))]
 
     def some(self, options: list[T], count: int) -> list[T]:
-        """At most `count` different options, in the order drawn."""
+        """Return up to `count` of the options, picked at random without replacement."""
         rest = list(options)
         return [rest.pop(self.below(len(rest))) for _ in range(min(count, len(rest)))]
 
@@ -76,96 +81,107 @@ class _Lots:
 # --- walls -------------------------------------------------------------------------------------
 
 
-def _carve(lots: _Lots, columns: int, rows: int) -> Grid:
-    """The left half with its walls; its last column is the front, where both sides meet."""
+def _carve(rng: _Lots, columns: int, rows: int) -> Grid:
+    """Return the left half of a maze with only its walls.
+
+    The last column, the *front*, borders the right half.
+    """
     inside = [WALL] + [FLOOR] * (columns - 1)
     half = [[WALL] * columns, *(list(inside) for _ in range(rows - 2)), [WALL] * columns]
-    has_front_wall = columns > 8 and lots.below(3) > 0
+    has_front_wall = columns > 8 and rng.below(3) > 0
     if has_front_wall:
-        _build_front(lots, half)
+        _build_front(rng, half)
     last = columns - 2 if has_front_wall else columns - 1
-    _divide(lots, half, (1, 1, rows - 2, last), lots.below(2) == 0)
+    _divide(rng, half, (1, 1, rows - 2, last), rng.below(2) == 0)
     return half
 
 
-def _build_front(lots: _Lots, half: Grid) -> None:
-    """Wall up the front but for two to four gaps, which the turned half meets in its own."""
+def _build_front(rng: _Lots, half: Grid) -> None:
+    """Build a wall along the centre line, leaving two or four gaps that line up with the gaps of
+    the rotated half.
+    """
     rows = len(half)
     upper = list(range(1, rows // 2))
     for row in range(1, rows - 1):
         half[row][-1] = WALL
-    for row in lots.some(upper, 1 + lots.below(2)):
+    for row in rng.some(upper, 1 + rng.below(2)):
         half[row][-1] = half[rows - 1 - row][-1] = FLOOR
 
 
-def _divide(lots: _Lots, half: Grid, room: tuple[int, int, int, int], upright: bool) -> None:
-    """Cut the room (top, left, bottom, right, all inside) by walls until only corridors stay."""
-    for turned in (upright, not upright):
+def _divide(rng: _Lots, half: Grid, room: tuple[int, int, int, int], vertical: bool) -> None:
+    """Divide a rectangle recursively with walls until only corridors and small rooms remain.
+
+    `room` is (top, left, bottom, right), all inclusive.
+    """
+    for turned in (vertical, not vertical):
         options = _places(half, room, turned)
-        if options and _is_wide(room, lots):
-            place = lots.one(options)
-            _build_wall(lots, half, room, turned, place)
-            for part in _parts(room, turned, place):
-                _divide(lots, half, part, _longer_side(lots, part))
+        if options and _is_wide(room, rng):
+            position = rng.one(options)
+            _build_wall(rng, half, room, turned, position)
+            for part in _parts(room, turned, position):
+                _divide(rng, half, part, _longer_side(rng, part))
             return
 
 
-def _is_wide(room: tuple[int, int, int, int], lots: _Lots) -> bool:
-    """Small rooms are left open now and then: a maze of corridors alone is dull."""
+def _is_wide(room: tuple[int, int, int, int], rng: _Lots) -> bool:
+    """Return True if the room should be divided.
+
+    Some small rooms stay open, because a maze of only corridors is dull.
+    """
     top, left, bottom, right = room
     size = (bottom - top + 1) * (right - left + 1)
-    return size > 12 or lots.below(4) > 0
+    return size > 12 or rng.below(4) > 0
 
 
-def _longer_side(lots: _Lots, room: tuple[int, int, int, int]) -> bool:
+def _longer_side(rng: _Lots, room: tuple[int, int, int, int]) -> bool:
     top, left, bottom, right = room
     wide, high = right - left, bottom - top
-    return wide > high if wide != high else lots.below(2) == 0
+    return wide > high if wide != high else rng.below(2) == 0
 
 
-def _places(half: Grid, room: tuple[int, int, int, int], upright: bool) -> list[int]:
-    """Where a wall leaves a lane on either side and does not run into a gap."""
+def _places(half: Grid, room: tuple[int, int, int, int], vertical: bool) -> list[int]:
+    """Return the columns or rows where a new wall leaves two corridors and blocks no gap."""
     top, left, bottom, right = room
-    if upright:
+    if vertical:
         return [x for x in range(left + 1, right) if _ends(half, top - 1, x, bottom + 1, x)]
     return [y for y in range(top + 1, bottom) if _ends(half, y, left - 1, y, right + 1)]
 
 
 def _ends(half: Grid, top: int, left: int, bottom: int, right: int) -> bool:
-    """Whether a wall between these two spots leans on wall, or on the middle, at either end."""
+    """Return True if both ends of a new wall would touch an existing wall or the centre line."""
     middle = len(half[0])
     return half[top][left] == WALL and (right == middle or half[bottom][right] == WALL)
 
 
 def _build_wall(
-    lots: _Lots, half: Grid, room: tuple[int, int, int, int], upright: bool, place: int
+    rng: _Lots, half: Grid, room: tuple[int, int, int, int], vertical: bool, position: int
 ) -> None:
     top, left, bottom, right = room
-    if upright:
-        spots = [(row, place) for row in range(top, bottom + 1)]
+    if vertical:
+        spots = [(row, position) for row in range(top, bottom + 1)]
     else:
-        spots = [(place, column) for column in range(left, right + 1)]
-    gaps = lots.some(spots, 1 + (len(spots) > 5) + (len(spots) > 11))
+        spots = [(position, column) for column in range(left, right + 1)]
+    gaps = rng.some(spots, 1 + (len(spots) > 5) + (len(spots) > 11))
     for row, column in spots:
         half[row][column] = FLOOR if (row, column) in gaps else WALL
 
 
 def _parts(
-    room: tuple[int, int, int, int], upright: bool, place: int
+    room: tuple[int, int, int, int], vertical: bool, position: int
 ) -> list[tuple[int, int, int, int]]:
     top, left, bottom, right = room
-    if upright:
-        return [(top, left, bottom, place - 1), (top, place + 1, bottom, right)]
-    return [(top, left, place - 1, right), (place + 1, left, bottom, right)]
+    if vertical:
+        return [(top, left, bottom, position - 1), (top, position + 1, bottom, right)]
+    return [(top, left, position - 1, right), (position + 1, left, bottom, right)]
 
 
-def _braid(lots: _Lots, half: Grid) -> None:
-    """Open two of three dead ends, so that a chase seldom ends by itself."""
+def _braid(rng: _Lots, half: Grid) -> None:
+    """Open about two thirds of the dead ends, so that a chased agent is seldom trapped."""
     for spot in _floor(half):
-        if len(_steps(half, spot)) == 1 and lots.below(3) > 0:
+        if len(_steps(half, spot)) == 1 and rng.below(3) > 0:
             walls = [w for w in _beside(spot) if _is_inner_wall(half, w) and _opens(half, w, spot)]
             if walls:
-                row, column = lots.one(walls)
+                row, column = rng.one(walls)
                 half[row][column] = FLOOR
 
 
@@ -178,31 +194,37 @@ def _opens(half: Grid, wall: Spot, spot: Spot) -> bool:
     return any(other != spot for other in _steps(half, wall))
 
 
-def _open_front(lots: _Lots, half: Grid) -> None:
-    """See to it that there are two ways across: a row is open where its twin is open too."""
+def _open_front(rng: _Lots, half: Grid) -> None:
+    """Ensure that at least two passages connect the halves.
+
+    A row is a passage only if its rotated counterpart is open too.
+    """
     rows = list(range(1, len(half) - 1))
     open_rows = [r for r in rows if half[r][-1] != WALL and half[-1 - r][-1] != WALL]
     shut = [r for r in rows if r not in open_rows and half[r][-2] != WALL]
     while len(open_rows) < MIN_CROSSINGS and shut:
-        row = shut.pop(lots.below(len(shut)))
+        row = shut.pop(rng.below(len(shut)))
         half[row][-1] = half[-1 - row][-1] = FLOOR
         open_rows += [row, len(half) - 1 - row]
 
 
-# --- what stands on the floor ------------------------------------------------------------------
+# --- start cells, capsules and food ------------------------------------------------------------
 
 
-def _furnish(lots: _Lots, half: Grid) -> None:
-    """Starts farthest from the front, then capsules, then dots: dead ends first."""
+def _furnish(rng: _Lots, half: Grid) -> None:
+    """Place the start cells, capsules and food.
+
+    Starts are farthest from the centre line, and food fills dead ends first.
+    """
     first, second = _start_spots(half)
     wanted = _dots_per_side(half)
     free = _away_from(half, (first, second), wanted)
-    for row, column in lots.some(free, 1 + lots.below(2)):
+    for row, column in rng.some(free, 1 + rng.below(2)):
         half[row][column] = CAPSULE
     free = [s for s in free if half[s[0]][s[1]] == FLOOR]
     ends = [s for s in free if len(_steps(half, s)) == 1][:wanted]
     others = [s for s in free if s not in ends]
-    for row, column in ends + lots.some(others, wanted - len(ends)):
+    for row, column in ends + rng.some(others, wanted - len(ends)):
         half[row][column] = DOT
     half[first[0]][first[1]], half[second[0]][second[1]] = "1", "3"
 
@@ -213,7 +235,9 @@ def _dots_per_side(half: Grid) -> int:
 
 
 def _away_from(half: Grid, starts: tuple[Spot, Spot], wanted: int) -> list[Spot]:
-    """The floor at a distance from the starts, or all of it where that would be too little."""
+    """Return the floor cells at least `SAFE_DISTANCE` from the starts, or all free floor cells if
+    there are too few.
+    """
     to_start = _walk(half, list(starts))
     free = [spot for spot in _floor(half) if spot not in starts]
     far = [spot for spot in free if to_start[spot] >= SAFE_DISTANCE]
@@ -228,7 +252,7 @@ def _start_spots(half: Grid) -> tuple[Spot, Spot]:
 
 
 def _walk(half: Grid, sources: list[Spot]) -> dict[Spot, int]:
-    """Steps from the nearest source to every floor spot of the half."""
+    """Return the distance of each reachable floor cell from the nearest of `sources`."""
     steps = dict.fromkeys(sources, 0)
     queue = deque(sources)
     while queue:
@@ -250,7 +274,7 @@ def _beside(spot: Spot) -> list[Spot]:
 
 
 def _steps(half: Grid, spot: Spot) -> list[Spot]:
-    """The floor spots next to this one that are in the half."""
+    """Return the floor cells next to `spot` within the half."""
     return [(y, x) for y, x in _beside(spot) if x < len(half[0]) and half[y][x] != WALL]
 
 

@@ -1,7 +1,7 @@
-"""The runtime image that has numpy: made of PyPI's packages on this machine, when it is needed.
+"""The optional runtime image that includes numpy, built on demand from PyPI packages.
 
-Everything else works without it. Whoever starts something new asks `newest_image` what to play it
-in; whoever needs numpy says so with `want`.
+Everything else works without this image. Call `newest_image` to choose the image for new matches,
+and `want` to request the numpy build.
 """
 
 from __future__ import annotations
@@ -35,41 +35,46 @@ __all__ = [
 ]
 
 LATER_THAN_MATCHES = 5
-"""Added to its niceness. Uploads wait for it, so even on a busy server it has to get on."""
+"""Added to the niceness of the build process.
+
+The value is moderate because uploads wait for the build, even on a busy server.
+"""
 
 
 def newest_image(
     progress: Progress | None = None, *, build: bool = True, numpy: bool = True
 ) -> Image:
-    """What new matches are to be played in: the image with numpy if it lies ready, else the plain.
+    """Return the image for new matches: the numpy image if it exists, otherwise the plain image.
 
-    With ``numpy`` False, for agents that have no use for it, it is the other way round. The plain
-    one is built if there is none, and ``build`` allows it; `ImageError` if not.
+    If `numpy` is false, the plain image is preferred instead. If neither image exists, the plain
+    image is built. Raises `ImageError` if that is needed but `build` is false.
     """
     plain = None if numpy else store().of_recipe(recipe().key)
     return plain or find() or current_image(progress, build=build)
 
 
 def find() -> Image | None:
-    """The image with numpy, if it lies ready."""
+    """Return the numpy image, or None if it has not been built."""
     return store().of_recipe(numpy_recipe().key)
 
 
 @cache
 def numpy_recipe() -> Recipe:
-    """What goes into the image with numpy."""
+    """Return the build recipe of the numpy image."""
     return replace(recipe(), packages=numpy.key())
 
 
 def standing() -> Standing:
-    """Whether the image with numpy is there, on its way, or what keeps it from being built."""
+    """Return the build status of the numpy image, including the reason for a failure."""
     return _work().standing() if find() is None else Standing(Phase.READY)
 
 
 def want() -> Standing:
-    """Ask for it, unless it is there, on its way or has failed; returns how it stands then.
+    """Request a build of the numpy image and return the resulting build status.
 
-    Whoever looks for such work calls `build`. Who goes on waiting asks again from time to time.
+    Nothing is requested if the image exists, is being built or has failed to build. A background
+    worker that sees the request calls `build`. A caller that keeps waiting should repeat the
+    request periodically.
     """
     if find() is None:
         _work().want()
@@ -77,40 +82,42 @@ def want() -> Standing:
 
 
 def forget() -> None:
-    """Forget who wanted it and why it failed: the next one who needs it has it tried again."""
+    """Clear the build request and any recorded failure, so that the next request retries."""
     _work().forget()
 
 
 def build(progress: Progress | None = None) -> Image:
-    """Make the image with numpy and its code for this machine, unless both are there.
+    """Build the numpy image and compile it for this machine, skipping whatever is already done.
 
-    For a process of its own, whose priority it lowers for good: it takes minutes, and downloads
-    the tools that it needs. One that was killed is gone on with. Of several of a user one builds
-    and the others wait. `standing` tells other processes how it gets on. Raises `ImageError` with
-    the reason if this machine cannot do it.
+    Call this in a dedicated process, because it permanently lowers the process's priority. The
+    build takes minutes and downloads the tools that it needs. An interrupted build is resumed. If
+    several processes of one user call this, one builds and the others wait. Other processes can
+    follow the progress with `standing`.
+
+    Raises `ImageError` with the reason if this machine cannot build the image.
     """
     found = find()
     if found is not None and wasm.is_compiled(found):
         return found
     if hasattr(os, "nice"):
         os.nice(LATER_THAN_MATCHES)
-    with _work().working(progress) as tell:
+    with _work().working(progress) as report:
         image = find()
         if image is None:
-            packages = _packages(tell)
-            image = ensure(numpy_recipe(), store(), tell, packages)
+            packages = _packages(report)
+            image = ensure(numpy_recipe(), store(), report, packages)
         if not wasm.is_compiled(image):
-            tell("Compiling the runtime image with numpy for this computer")
+            report("Compiling the runtime image with numpy for this computer")
             wasm.prepare(image)
     return image
 
 
-def _packages(tell: Progress) -> Path:
-    """The folder with numpy to bake in, made unless this user has made it before."""
+def _packages(report: Progress) -> Path:
+    """Return the folder with numpy for the image, building it unless it is already cached."""
     folder = images_folder() / "packages"
     made = folder / numpy.key()[:32]
     cache = PackageCache(user_cache_path("pacman-tournament") / "packages")
-    cache.obtain(made, lambda say: numpy.make(folder, say), tell)
+    cache.obtain(made, lambda say: numpy.make(folder, say), report)
     return made
 
 

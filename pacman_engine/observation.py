@@ -1,6 +1,7 @@
-"""What one agent may see: enemies in sight, and noisy distances to everybody.
+"""An agent's partial view of the game: the enemies in sight, and noisy distances to all agents.
 
-Cut here, in the referee's process: what an agent may not know never reaches its sandbox.
+Observations are computed in the referee's process, so hidden information never reaches the agent's
+sandbox.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ _FOUR_NUMBERS = Struct(">4Q")
 
 @dataclass(frozen=True, slots=True)
 class Observation:
-    """A state with unseen enemies' positions removed, and one noisy distance per agent."""
+    """A game state without the positions of unseen enemies, plus one noisy distance per agent."""
 
     state: State
     agent: int
@@ -27,10 +28,11 @@ class Observation:
 
 
 def observe(state: State, agent: int, noise: Sequence[int]) -> Observation:
-    """The observation of `agent`; `noise` holds four values of -6..6, one per agent.
+    """Return the view of `state` that `agent` is allowed to see.
 
-    Distances are Manhattan distances by true positions plus noise, own team included. An enemy is
-    in sight when the observer or a mate is at most the rules' sight range away, through walls.
+    `noise` has one value from -6 to 6 per agent, which is added to the true Manhattan distance to
+    that agent, including teammates. An enemy is visible if it is within the sight range of the
+    agent or its teammate. Walls do not block sight.
     """
     agents = state.agents
     me = agents[agent]
@@ -48,7 +50,7 @@ def observe(state: State, agent: int, noise: Sequence[int]) -> Observation:
 
 
 def in_sight(state: State, agent: int, enemy: int) -> bool:
-    """Whether the team of `agent` sees `enemy`."""
+    """Return True if `enemy` is within the sight range of `agent` or its teammate."""
     x, y = state.agents[enemy].cell
     sight = state.rules.sight_range
     me, mate = state.agents[agent], state.agents[(agent + 2) % AGENTS]
@@ -57,9 +59,10 @@ def in_sight(state: State, agent: int, enemy: int) -> bool:
 
 
 def match_noise(seed: str, move: int, agent: int) -> tuple[int, ...]:
-    """The four errors of one observation: a pure function of the match, on every machine.
+    """Return the four noise values for an agent's distance readings at a move.
 
-    A counter stream: blake2b keyed by the match's seed over domain, move and agent.
+    The values are a BLAKE2b hash of the move and the agent, keyed by the match seed, so they are
+    the same on every machine.
     """
     block = blake2b(
         f"{move}:{agent}".encode(),
@@ -67,8 +70,8 @@ def match_noise(seed: str, move: int, agent: int) -> tuple[int, ...]:
         digest_size=_FOUR_NUMBERS.size,
         person=b"pacman-noise",
     ).digest()
-    values, least = len(NOISE_VALUES), NOISE_VALUES[0]
-    return tuple([number % values + least for number in _FOUR_NUMBERS.unpack(block)])
+    values, lowest = len(NOISE_VALUES), NOISE_VALUES[0]
+    return tuple([number % values + lowest for number in _FOUR_NUMBERS.unpack(block)])
 
 
 @lru_cache(maxsize=64)

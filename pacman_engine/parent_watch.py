@@ -1,4 +1,4 @@
-"""Processes of a pool that end with whoever began them, and only by their will."""
+"""Ties the lifetime of `multiprocessing` pool workers to their parent process."""
 
 from __future__ import annotations
 
@@ -9,14 +9,21 @@ from threading import Thread
 
 
 def follow_parent() -> None:
-    """Call it first in a process of `multiprocessing`."""
-    # Ctrl-C reaches the whole group; the parent decides when its helpers end.
+    """Make this `multiprocessing` child ignore Ctrl-C and exit when its parent dies.
+
+    Call it first in the child.
+    """
+    # Ctrl-C reaches the whole process group, but the parent decides when its workers stop.
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     Thread(target=_end_with_parent, name="lifeline", daemon=True).start()
 
 
 def _end_with_parent() -> None:
-    """A killed parent ends nobody, and a pool waits for its next task for ever."""
+    """Wait for the parent process to die, then exit.
+
+    A killed parent cannot stop its pool workers, which would otherwise wait for the next task
+    forever.
+    """
     parent = multiprocessing.parent_process()
     if parent is not None:
         parent.join()

@@ -1,7 +1,7 @@
-"""The runtime that a job or a replay is pinned to, and whether this machine has that very one.
+"""Finding the exact runtime that a job or replay requires.
 
-Only teams in `wasm` have one: the image with the interpreter they run in, by its SHA-256, and the
-version of wasmtime that runs it. What a match comes to depends on both.
+Only the `wasm` backend has a runtime. It consists of the interpreter image, identified by its
+SHA-256, and the version of wasmtime that runs the image. The result of a match depends on both.
 """
 
 from __future__ import annotations
@@ -20,18 +20,22 @@ _SHA256_DIGITS = frozenset("0123456789abcdef")
 
 
 class RuntimeMissing(Exception):
-    """This machine has not the runtime that is needed; the text names it and what to do."""
+    """Raised when this machine lacks the required runtime.
+
+    The message names the runtime and explains what to do.
+    """
 
 
 class ImageMissing(RuntimeMissing):
-    """There is no such image here."""
+    """Raised when the requested runtime image is not on this machine."""
 
 
 def runtime_of(backend: str, image: str) -> dict[str, str]:
-    """What a match in ``backend`` is pinned to here; ``image`` is a SHA-256 (hex).
+    """Return the `image` and `wasmtime` values that identify the runtime of a new match.
 
-    An empty ``image`` is none or, in `wasm`, the current one, which is built if it is missing.
-    Raises ValueError for an image that cannot be one.
+    `image` is a SHA-256 hex digest. If it is empty, the `wasm` backend uses the current image,
+    which is built if necessary. Other backends have no runtime and get empty values. Raises
+    `ValueError` if `image` is malformed or the backend does not use one.
     """
     if backend != METERED_BACKEND:
         if image:
@@ -46,12 +50,14 @@ def runtime_of(backend: str, image: str) -> dict[str, str]:
 
 
 def is_sha256(text: str) -> bool:
-    """Whether it is a whole SHA-256, in small hexadecimal digits."""
+    """Return True if `text` is a complete SHA-256 digest in lower-case hexadecimal."""
     return len(text) == 64 and _SHA256_DIGITS.issuperset(text)
 
 
 def version_for(runtime: Mapping[str, str]) -> str:
-    """The engine version of what is played in a runtime: that of its image, if that is here."""
+    """Return the engine version in the runtime's image, or this engine's version if the image is
+    not available.
+    """
     if not runtime["image"]:
         return version_of(None)
     from pacman_engine.runtime import store
@@ -62,11 +68,11 @@ def version_for(runtime: Mapping[str, str]) -> str:
 def image_for(
     backend: str, version: str, runtime: Mapping[str, str], given: Image | None = None
 ) -> Image | None:
-    """The image of a runtime as `runtime_of` gives it, None where teams run without one.
+    """Return the image for a result of `runtime_of`, or None if the backend does not use an image.
 
-    ``version`` is the engine version that the match is pinned to. ``given`` is an image that has
-    been found already, to be used if it is the right one. Raises `RuntimeMissing` unless teams
-    would run here in exactly this runtime.
+    `version` is the engine version that the match requires. `given` is an image that the caller has
+    already found, and it must be the right image. Raises `RuntimeMissing` unless this machine can
+    provide exactly this runtime.
     """
     if backend != METERED_BACKEND:
         if any(runtime.values()):
@@ -82,7 +88,7 @@ def image_for(
             f"The match needs fuel table {wanted[:20]!r}, but this engine uses {ours!r}. "
             "A fuel table defines how much computing time each instruction costs."
         )
-    if not is_sha256(runtime["image"]):  # what came from outside must name no file of ours
+    if not is_sha256(runtime["image"]):  # untrusted input must not be read as a local path
         raise RuntimeMissing("The match does not specify a runtime image by its SHA-256.")
     image = given or named_image(runtime["image"])
     if image.sha256 != runtime["image"]:
@@ -99,7 +105,7 @@ def image_for(
 
 
 def named_image(text: str) -> Image:
-    """The image that a file's name or a SHA-256 means; raises `ImageMissing`."""
+    """Return the image with this file name or SHA-256. Raises `ImageMissing` if there is none."""
     from pacman_engine.runtime import ImageError, find_image
 
     try:

@@ -1,4 +1,4 @@
-"""A match for the author of one of its teams: shown while it is played, told of when it is over."""
+"""Practice matches that a team's author runs, with live updates and warnings at the end."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ if TYPE_CHECKING:
 LENGTH = 1200
 OWN_NAME = "Your team"
 _LIMITS = TimeLimits()
-_REST = 0.3  # seconds between two films of a match that goes on
-_SHARE = 0.05  # of the time, at most, is for making them
+_REST = 0.3  # minimum seconds between two live updates
+_SHARE = 0.05  # maximum fraction of the time spent on live updates
 _GOES_ON = {
     "decided": None,
     "end": {"score": 0, "winner": "", "headline": ("", "Still playing"), "reason": ("", "")},
@@ -47,20 +47,25 @@ def practise(
     image: Image,
     show: Callable[[Document], None],
 ) -> Document:
-    """Play as the command `play` does with the same seed; without an opponent against itself.
+    """Play a practice match with live updates, and return its playback, logs and warnings.
 
-    ``match`` has ``board`` and ``layout`` (name and text), ``seed``, the team's ``side`` and the
-    name of the ``opponent``. ``show`` gets ``film``, ``notes`` (by side) and ``replay`` so far;
-    what is returned also has the team's ``fault`` and ``warnings``.
+    The match is the same as that of the `play` command with the same seed. If `opponent` is None,
+    the team plays against itself. `match` has `board` (the layout name), `layout` (its text),
+    `seed`, the team's `side` and the name of the `opponent`.
+
+    During the match, `show` receives dicts with `film` (the playback), `notes` (debug logs by side)
+    and `replay`. The returned dict also has the team's `fault` and `warnings`.
     """
-    side, told = Side(match["side"]), list(team.notes)
+    side, messages = Side(match["side"]), list(team.notes)
     own = [side] if opponent else list(Side)
     archives = [team if one is side else opponent or team for one in Side]
-    watched = Watching(telling_of_files(opener(METERED_BACKEND, team, image), team, told.append))
+    watched = Watching(
+        telling_of_files(opener(METERED_BACKEND, team, image), team, messages.append)
+    )
     other = Contestant(match["opponent"], opener(METERED_BACKEND, opponent or team, image), {})
     red, blue = (Contestant(OWN_NAME, watched, {}) if one is side else other for one in Side)
 
-    def shown(record: MatchRecord) -> Document:
+    def snapshot(record: MatchRecord) -> Document:
         replay = with_evidence(record, archives, image, _LIMITS)
         notes = {str(one): notes_of(replay, one, record.logs[one]) for one in own}
         return {"film": film_of(replay), "notes": notes, "replay": replay}
@@ -70,26 +75,30 @@ def practise(
     def follow(so_far: Callable[[], MatchRecord]) -> None:
         nonlocal due
         if (began := monotonic()) >= due:
-            part = shown(so_far())
+            part = snapshot(so_far())
             show({**part, "film": {**part["film"], **_GOES_ON}})
             due = began + max(_REST, (monotonic() - began) / _SHARE)
 
     record = play_match(spec_of(match, image), red, blue, limits=_LIMITS, follow=follow)
     slow = [move["move"] for move in record.logs[side]["warnings"]]
-    told += [
+    messages += [
         idle_imports(watched.account.spared),
         *warnings(times(watched.account, _LIMITS, LENGTH), _LIMITS),
         slow_moves(slow, "practice", _LIMITS) if slow else "",
         *standing(record.replay, side),
     ]
     fault = readable_fault(next(filter(None, (record.logs[one]["fault"] for one in own)), None))
-    return {**shown(record), "fault": fault, "warnings": list(filter(None, told))}
+    return {**snapshot(record), "fault": fault, "warnings": list(filter(None, messages))}
 
 
 def play_unseen(
     match: Mapping[str, Any], team: TeamArchive, opponent: TeamArchive, image: Image
 ) -> MatchRecord:
-    """The same with nobody watching. ``match`` may have the team's ``name``, and ``limits``."""
+    """Play a practice match without live updates and return its record.
+
+    `match` has the same keys as for `practise`, and optionally the team's `name` and the time
+    `limits`.
+    """
     own = Contestant(match.get("name", OWN_NAME), opener(METERED_BACKEND, team, image), {})
     other = Contestant(
         match.get("opponent", "Opponent"), opener(METERED_BACKEND, opponent, image), {}
@@ -100,7 +109,10 @@ def play_unseen(
 
 
 def spec_of(match: Mapping[str, Any], image: Image | None) -> MatchSpec:
-    """Of a match outside of any job; ``rules`` and ``length`` may be left out."""
+    """Return the `MatchSpec` for a match that is not part of a job.
+
+    The keys `rules` and `length` are optional.
+    """
     return MatchSpec(
         layout=Layout.stored(match["layout"], match["board"]),
         rules=Rules.named(match.get("rules", "modern")),

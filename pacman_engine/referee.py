@@ -1,12 +1,12 @@
-"""Plays one match between two teams: order, clock, faults, end.
+"""The referee, which plays one match and enforces the turn order, time limits and forfeits.
 
-The referee alone knows the true state; a team gets observations cut here and answers with short
-strings. What it may do to a team is the `Team` protocol; what a team may do to it is nothing.
+Only the referee has the true game state. Teams receive filtered observations and reply with short
+strings. The referee calls them through the `Team` protocol, and they cannot call the referee.
 
-Against the original engines a fault arises at the same point of the same game. Two things differ
-on purpose: a forfeit counts min(the guilty team's score on the board, -1) instead of always -1, so
-that crashing is never better than losing; and limits are enforced from outside, so that an agent
-that swallows the timeout exception, which the originals then merely warned, forfeits too.
+A fault occurs at the same point of a game as in the original engines, with two deliberate
+differences. First, a forfeit scores the team's current score or -1, whichever is lower, so that
+crashing is never better than losing. Second, time limits are enforced from outside the agent. An
+agent that catches the timeout exception forfeits, whereas the original engines only warned it.
 """
 
 from __future__ import annotations
@@ -34,7 +34,11 @@ from pymw_bridge.interpreter.errors import WallClock
 from pymw_bridge.interpreter.guest_thread import in_guest_thread, outside
 
 Opener = Callable[[TeamSetup], Team]
-"""Opens a team; its attribute ``needs_guest_thread``, if any, says whether that is so."""
+"""A function that starts a team.
+
+It may have a true `needs_guest_thread` attribute, if the team must run in the sandbox's guest
+thread.
+"""
 A = TypeVar("A")
 R = TypeVar("R")
 MAX_SHOWN_ACTION = 80
@@ -43,9 +47,9 @@ _PROGRESS_EVERY = 20
 
 @dataclass(frozen=True)
 class MatchSpec:
-    """What a match is a function of, besides the two teams and the image that they run in.
+    """All inputs that determine a match, apart from the two teams and their runtime image.
 
-    ``engine_version`` is that image's (see `pacman_engine.versions`).
+    `engine_version` is the engine version in that image (see `pacman_engine.versions`).
     """
 
     layout: Layout
@@ -58,7 +62,9 @@ class MatchSpec:
 
 @dataclass(frozen=True)
 class Contestant:
-    """One side: its name for people, how to open it, the options of its createTeam."""
+    """One team in a match: its display name, the function that starts it, and the options for its
+    `createTeam`.
+    """
 
     name: str
     open: Opener
@@ -67,9 +73,10 @@ class Contestant:
 
 @dataclass(frozen=True)
 class MatchRecord:
-    """A finished match: its replay document, its private logs, and the wall seconds it took.
+    """A finished match: its replay, the teams' private logs, and its wall-clock seconds.
 
-    ``fuel`` is its fuel record (see `pacman_engine.fuel`), None where fuel is not counted.
+    `fuel` is the fuel record (see `pacman_engine.fuel`), or None if the backend does not count
+    fuel.
     """
 
     replay: Replay
@@ -79,12 +86,16 @@ class MatchRecord:
 
     @property
     def winner(self) -> Winner:
-        """Who won, forfeits counted."""
+        """The winner of the match, taking forfeits into account."""
         return Winner.by_score(self.replay["score"])
 
 
 def random_key(seed: str, side: Side) -> str:
-    """What seeds a team's ``random``: tells nothing of the match's seed, from which noise comes."""
+    """Return the seed for a team's `random` module.
+
+    It is a one-way hash of the match seed, so the team cannot predict the noise in its distance
+    readings.
+    """
     return blake2b(f"{seed}:{side}".encode(), digest_size=16, person=b"pacman-agents").hexdigest()
 
 
@@ -99,12 +110,14 @@ def play_match(
     watch: Callable[[State], None] | None = None,
     follow: Callable[[Callable[[], MatchRecord]], None] | None = None,
 ) -> MatchRecord:
-    """Play a match to its end; both teams are closed afterwards, whatever happens.
+    """Play a match and return its record. Both teams are always closed afterwards.
 
-    ``cut(moves)`` may end it early, after at least one move; the replay then has the length that
-    was played. ``watch`` is shown the true state before the first move and after each, between the
-    teams' own times; ``follow`` is then given a function that makes the record so far. Raises
-    `HostFault` or `BackendUnavailable` when this machine cannot play it.
+    If `cut(moves)` returns True, the match ends early and the replay's length is the number of
+    moves played. At least one move is played. `watch` receives the true state before the first move
+    and after every move, outside the teams' time. At the same points, `follow` receives a function
+    that returns the record so far.
+
+    Raises `HostFault` or `BackendUnavailable` if this machine cannot play the match.
     """
     match = _Match(spec, {Side.RED: red, Side.BLUE: blue}, limits or TimeLimits())
     match.watch, match.follow = _outside(watch), _outside(follow)
@@ -113,24 +126,26 @@ def play_match(
 
 
 def _perform(match: _Match, play: Callable[[], None]) -> None:
-    """In a guest thread if a team needs one, else right here."""
-    apart = any(getattr(c.open, "needs_guest_thread", False) for c in match.contestants.values())
+    """Call `play` in the sandbox's guest thread if a team needs one, otherwise directly."""
+    needs_thread = any(
+        getattr(c.open, "needs_guest_thread", False) for c in match.contestants.values()
+    )
     try:
-        in_guest_thread(play) if apart else play()
+        in_guest_thread(play) if needs_thread else play()
     except WallClock as error:
         raise HostFault(str(error)) from error
 
 
 def _outside(function: Callable[[A], R] | None) -> Callable[[A], R] | None:
-    """What is told to others is told in the thread of whoever asked for the match."""
+    """Wrap a callback so that it runs in the thread of `play_match`, not in the guest thread."""
     if function is None:
         return None
-    tell = function
-    return lambda argument: outside(lambda: tell(argument))
+    callback = function
+    return lambda argument: outside(lambda: callback(argument))
 
 
 class _Forfeit(Exception):
-    """A fault was noted; the match is over."""
+    """Raised to end the match after a fault has been recorded."""
 
 
 class _Match:
@@ -173,7 +188,10 @@ class _Match:
             return
 
     def _load_teams(self) -> None:
-        """Both teams get to load, so that a match between two broken ones is void."""
+        """Start and load both teams.
+
+        Blue is loaded even if red fails, so that a match between two broken teams is void.
+        """
         for side in Side:
             self.teams[side] = self.contestants[side].open(self._setup(side))
             self.fuel.opened(self.teams[side].fuel)
@@ -253,7 +271,10 @@ class _Match:
         return self.record()
 
     def _timed_action(self, agent: int) -> str:
-        """The agent's answer, if it came in time; raises TeamFault."""
+        """Return the agent's next action.
+
+        Raises `TeamFault` if the agent fails or exceeds a time limit.
+        """
         number = len(self.actions)
         noise = match_noise(self.spec.seed, number, agent)
         log = self.team_logs[Side.of(agent)]
@@ -291,7 +312,7 @@ class _Match:
         self.team_logs[side].fault(fault, agent, len(self.actions))
 
     def close(self) -> None:
-        with ExitStack() as stack:  # what goes wrong with one team must not leave the other open
+        with ExitStack() as stack:  # an error in closing one team must not leave the other open
             for side, team in self.teams.items():
                 stack.callback(self._close_team, side, team)
 

@@ -1,9 +1,9 @@
-"""The replay document: everything needed to play a match again without its agents.
+"""The replay document, a JSON record from which a match can be re-simulated without its agents.
 
-Plain JSON. `moves` has one letter a move (`N S E W`, `-` for Stop); the agents follow the turn
-order starter, starter + 1, … modulo 4. `digest` is the SHA-256 of the canonical JSON of what the
-match was (not of names, versions or times), so two honest machines get the same one. `evidence`
-(see `pacman_engine.evidence`) may say how the match was played.
+`moves` has one letter per move: `N`, `S`, `E`, `W`, or `-` for Stop. The agents take turns in index
+order, beginning with `starter`. `digest` is the SHA-256 of the canonical JSON of the match. It
+excludes names, the engine version and times, so any two honest machines compute the same digest.
+The optional `evidence` records how the match was computed (see `pacman_engine.evidence`).
 """
 
 from __future__ import annotations
@@ -42,11 +42,11 @@ ACTIONS = {letter: action for action, letter in LETTERS.items()}
 
 
 class ReplayError(ValueError):
-    """The document is no replay, or tells of a match that cannot have happened."""
+    """Raised when a document is not a valid replay, or describes an impossible match."""
 
 
 class End(StrEnum):
-    """How a match ended."""
+    """The reason why a match ended. `RETURNED` means that a team brought enough food home."""
 
     RETURNED = "returned"
     LENGTH = "length"
@@ -55,7 +55,7 @@ class End(StrEnum):
 
 
 class Winner(StrEnum):
-    """Who won a match."""
+    """The side that won a match, or a draw."""
 
     RED = "red"
     BLUE = "blue"
@@ -63,7 +63,7 @@ class Winner(StrEnum):
 
     @classmethod
     def by_score(cls, score: int) -> Winner:
-        """The winner of a score in red's view."""
+        """Return the winner for a score from red's point of view."""
         if score == 0:
             return cls.DRAW
         return cls.RED if score > 0 else cls.BLUE
@@ -71,7 +71,7 @@ class Winner(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class MatchOutcome:
-    """What a match came to; `score` is red's view, after a forfeit."""
+    """The result of a match. `score` is from red's point of view and is adjusted for forfeits."""
 
     score: int
     end: End
@@ -93,7 +93,7 @@ def build_replay(
     faults: Sequence[Fault],
     engine_version: str = ENGINE_VERSION,
 ) -> Replay:
-    """The document of a finished match, with its digest. `names` are red's and blue's."""
+    """Return the replay of a finished match, including its digest. `names` is (red, blue)."""
     replay: Replay = {
         "format": FORMAT,
         "rules": rules,
@@ -116,7 +116,10 @@ def build_replay(
 
 
 def actions_md5(replay: Mapping[str, Any]) -> str:
-    """md5 over agent digit and first letter of each action (`S` for both Stop and South)."""
+    """Return the MD5 hex digest of the moves, each written as agent index plus action letter.
+
+    Stop and South are both written as `S`.
+    """
     text = "".join(
         f"{(replay['starter'] + n) % AGENTS}{'S' if letter == '-' else letter}"
         for n, letter in enumerate(replay["moves"])
@@ -125,9 +128,11 @@ def actions_md5(replay: Mapping[str, Any]) -> str:
 
 
 def fingerprint(replay: Mapping[str, Any]) -> str:
-    """The same for matches that went alike, move by move, whatever their seeds were."""
-    course = [replay[name] for name in ("layout", "starter", "moves", "score")]
-    return hashlib.sha256(repr(course).encode()).hexdigest()[:16]
+    """Return a short hash that is equal for matches with the same layout, moves and score, whatever
+    their seeds.
+    """
+    values = [replay[name] for name in ("layout", "starter", "moves", "score")]
+    return hashlib.sha256(repr(values).encode()).hexdigest()[:16]
 
 
 _FIELDS: dict[str, type] = {
@@ -152,9 +157,9 @@ _EVIDENCE = "evidence"
 
 
 def parse_replay(data: bytes | str | Mapping[str, Any]) -> Replay:
-    """Read a replay from outside. Raises `ReplayError` for anything but the exact schema.
+    """Parse an untrusted replay. Raises `ReplayError` unless it matches the schema exactly.
 
-    Checks form and limits only; `verify` or `resimulate` check the play.
+    This checks only structure and size limits. Use `verify` or `resimulate` to check the moves.
     """
     document = _decode(data) if isinstance(data, bytes | str) else dict(data)
     _check_format(document.get("format"))
@@ -190,7 +195,10 @@ def _decode(data: bytes | str) -> dict[str, Any]:
 
 
 def _check_format(found: object) -> None:
-    """The format says what the other fields mean, so it is read first."""
+    """Raise `ReplayError` for an unsupported format.
+
+    This is checked first, because the format defines the other fields.
+    """
     if found == FORMAT:
         return
     if str(found).startswith("pacman-replay/"):
@@ -238,12 +246,14 @@ def _parse_fault(document: object) -> Fault:
 
 
 def faults_of(replay: Mapping[str, Any]) -> list[Fault]:
-    """The replay's faults as objects; raises `ReplayError` when one is not well formed."""
+    """Return the replay's faults as `Fault` objects. Raises `ReplayError` if one is malformed."""
     return [_parse_fault(fault) for fault in replay["faults"]]
 
 
 def foreign_rules(replay: Mapping[str, Any]) -> str | None:
-    """Why this engine cannot say whether a replay holds, as a sentence; None if it can."""
+    """Return an error message if the replay uses another rules version and so cannot be verified,
+    otherwise None.
+    """
     if replay["rules_version"] == RULES_VERSION:
         return None
     return (
@@ -254,7 +264,10 @@ def foreign_rules(replay: Mapping[str, Any]) -> str | None:
 
 
 def initial_state(replay: Mapping[str, Any]) -> State:
-    """The position before the first move; raises `ReplayError` for bad rules or layout."""
+    """Return the state before the first move.
+
+    Raises `ReplayError` if the layout or rule set is invalid.
+    """
     try:
         layout = Layout.stored(replay["layout"], replay["layout_name"])
         return State.initial(layout, Rules.named(replay["rules"]), replay["length"])
@@ -263,9 +276,12 @@ def initial_state(replay: Mapping[str, Any]) -> State:
 
 
 def play_through(replay: Mapping[str, Any]) -> Iterator[State]:
-    """The initial state, then the state after each move. Raises `ReplayError` at an illegal one.
+    """Yield the initial state and then the state after each move.
 
-    A match under other rules is shown as far as today's allow: what they forbid is left out.
+    Raises `ReplayError` at an illegal move.
+
+    If the replay uses another rules version, moves that the current rules forbid leave the state
+    unchanged instead.
     """
     state = initial_state(replay)
     ours = foreign_rules(replay) is None
@@ -285,15 +301,15 @@ def play_through(replay: Mapping[str, Any]) -> Iterator[State]:
 
 
 def resimulate(replay: Mapping[str, Any]) -> MatchOutcome:
-    """Play the moves again and derive the outcome, trusting only moves and faults.
+    """Simulate the replay's moves and return the outcome, ignoring the recorded score.
 
-    Raises `ReplayError` when a move is illegal, the match cannot have ended as it says, or was
-    played under other rules.
+    Raises `ReplayError` if a move is illegal, the recorded ending is impossible, or the replay uses
+    another rules version.
     """
-    if sentence := foreign_rules(replay):
-        raise ReplayError(sentence)
+    if message := foreign_rules(replay):
+        raise ReplayError(message)
     state = initial_state(replay)
-    for state in play_through(replay):  # noqa: B007 - the last one is what counts
+    for state in play_through(replay):  # noqa: B007 - only the last state is needed
         pass
     faults = faults_of(replay)
     end = End(replay["end"])
@@ -307,12 +323,12 @@ def resimulate(replay: Mapping[str, Any]) -> MatchOutcome:
 
 def _check_end(end: End, state: State, moves: int, replay: Mapping[str, Any]) -> None:
     faults = len(replay["faults"])
-    guilty = {fault["team"] for fault in replay["faults"]}
+    forfeiting = {fault["team"] for fault in replay["faults"]}
     fits = {
         End.RETURNED: state.over and faults == 0,
         End.LENGTH: not state.over and moves == replay["length"] and faults == 0,
         End.FAULT: faults == 1,
-        End.VOID: guilty == set(Side) and moves == 0,
+        End.VOID: forfeiting == set(Side) and moves == 0,
     }
     if not fits[end]:
         raise ReplayError(
@@ -322,7 +338,9 @@ def _check_end(end: End, state: State, moves: int, replay: Mapping[str, Any]) ->
 
 
 def _check_fault(fault: Fault, state: State, moves: int, replay: Mapping[str, Any]) -> None:
-    """A fault must stand at the end of the moves, be its agent's turn, and fit the game's phase."""
+    """Raise `ReplayError` unless the fault follows the last move, on its agent's turn and in a
+    phase that allows its kind.
+    """
     ended = state.over or moves == replay["length"]
     if fault.kind is FaultKind.FINAL:
         fits = ended
@@ -338,7 +356,10 @@ def _check_fault(fault: Fault, state: State, moves: int, replay: Mapping[str, An
 
 
 def verify(replay: Mapping[str, Any]) -> list[str]:
-    """What does not fit, as sentences; empty when the replay holds."""
+    """Re-simulate a replay and return a message for each problem.
+
+    The list is empty if the replay is valid.
+    """
     try:
         document = parse_replay(replay)
         outcome = resimulate(document)
@@ -348,7 +369,10 @@ def verify(replay: Mapping[str, Any]) -> list[str]:
 
 
 def misfits(document: Mapping[str, Any], outcome: MatchOutcome) -> list[str]:
-    """The same for a document of `parse_replay` and the outcome that `resimulate` gave for it."""
+    """Return a message for each way in which a parsed replay's score, digest or evidence is wrong.
+
+    `outcome` is the result of `resimulate` for the replay.
+    """
     problems = []
     if outcome.score != document["score"]:
         problems.append(

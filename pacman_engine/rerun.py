@@ -1,6 +1,7 @@
-"""Playing a recorded match again with its agents, and finding where it comes out differently.
+"""Re-running a recorded match with its agents, and finding the first difference from the replay.
 
-Re-simulation shows that a match was legal; only this shows that these agents played it.
+Re-simulating the moves shows only that a match was legal. A re-run also shows that these agents
+made the moves.
 """
 
 from __future__ import annotations
@@ -27,7 +28,9 @@ if TYPE_CHECKING:
 
 
 def foreign_version(replay: Replay) -> str | None:
-    """What this engine lacks to play the match again, as a sentence; None if it can."""
+    """Return an error message if this engine does not support the replay's rules or engine version,
+    otherwise None.
+    """
     rules, runtime = replay["rules_version"], replay["evidence"]["runtime"]
     if rules != RULES_VERSION:
         return f"The match needs rules version {rules!r}, but this engine has {RULES_VERSION!r}."
@@ -46,10 +49,10 @@ def play_again(
     *,
     progress: Callable[[float], None] | None = None,
 ) -> Replay:
-    """The replay, with evidence, of the same match played by ``teams``, red's and blue's.
+    """Re-run a match with `teams` (red, blue), and return the new replay with its evidence.
 
-    ``replay`` has been verified and has evidence. Raises `HostFault` or `BackendUnavailable` when
-    this machine cannot play it.
+    `replay` must already be verified and contain evidence. Raises `HostFault` or
+    `BackendUnavailable` if this machine cannot play the match.
     """
     evidence = replay["evidence"]
     backend = evidence["runtime"]["backend"]
@@ -73,15 +76,15 @@ def _spec(replay: Replay) -> MatchSpec:
     )
 
 
-def _as_told(record: MatchRecord, told: Mapping[str, Any]) -> Replay:
-    runtime = told["runtime"]
+def _as_told(record: MatchRecord, recorded: Mapping[str, Any]) -> Replay:
+    runtime = recorded["runtime"]
     evidence = build_evidence(
         record.replay,
         backend=runtime["backend"],
         pinned={name: runtime[name] for name in ("image", "wasmtime")},
-        archives=told["archives"],
-        options=told["options"],
-        limits=TimeLimits.parse(told["limits"]),
+        archives=recorded["archives"],
+        options=recorded["options"],
+        limits=TimeLimits.parse(recorded["limits"]),
         fuel=record.fuel,
     )
     return {**record.replay, "evidence": evidence}
@@ -90,7 +93,10 @@ def _as_told(record: MatchRecord, told: Mapping[str, Any]) -> Replay:
 def with_evidence(
     record: MatchRecord, teams: Sequence[TeamArchive], image: Image, limits: TimeLimits
 ) -> Replay:
-    """The replay of a match in the sandbox, of teams without options, as it can be played again."""
+    """Return the replay of a match with the evidence needed to re-run it.
+
+    The match must have been played in the sandbox, by teams without options.
+    """
     how = {
         "runtime": {"backend": METERED_BACKEND, **runtime_of(METERED_BACKEND, image.sha256)},
         "archives": [team.sha256 for team in teams],
@@ -101,21 +107,23 @@ def with_evidence(
 
 
 def first_difference(told: Replay, played: Replay) -> str | None:
-    """Where a match that was played again first differs from its replay; None if nowhere."""
+    """Describe the first difference between a replay and its re-run, or return None."""
     return next(_differences(told, played), None)
 
 
-def _differences(told: Replay, played: Replay) -> Iterator[str]:
-    """In the order of the match: start-up, then move by move what it took and what it was."""
-    one, other = (replay["evidence"]["fuel"] for replay in (told, played))
+def _differences(recorded: Replay, played: Replay) -> Iterator[str]:
+    """Yield the differences between a replay and its re-run in match order: start-up fuel, each
+    move and its fuel, then the ending.
+    """
+    one, other = (replay["evidence"]["fuel"] for replay in (recorded, played))
     for agent in range(AGENTS if one and other else 0):
         if one["startup"][agent] != other["startup"][agent]:
             yield (
                 f"Agent {agent} used {other['startup'][agent]} units of fuel to start up in the "
                 f"re-run, but the replay records {one['startup'][agent]}."
             )
-    for number, (was, now) in enumerate(zip(told["moves"], played["moves"], strict=False)):
-        agent = (told["starter"] + number) % AGENTS
+    for number, (was, now) in enumerate(zip(recorded["moves"], played["moves"], strict=False)):
+        agent = (recorded["starter"] + number) % AGENTS
         if was != now:
             yield (
                 f"Move {number} (agent {agent}) is {now} in the re-run, but the replay records "
@@ -126,18 +134,21 @@ def _differences(told: Replay, played: Replay) -> Iterator[str]:
                 f"Move {number} (agent {agent}) used {other['moves'][number]} units of fuel in "
                 f"the re-run, but the replay records {one['moves'][number]}."
             )
-    yield from _different_ends(told, played)
+    yield from _different_ends(recorded, played)
 
 
-def _different_ends(told: Replay, played: Replay) -> Iterator[str]:
-    if len(told["moves"]) != len(played["moves"]):
+def _different_ends(recorded: Replay, played: Replay) -> Iterator[str]:
+    if len(recorded["moves"]) != len(played["moves"]):
         yield (
             f"The re-run ended after {len(played['moves'])} moves, but the replay has "
-            f"{len(told['moves'])}."
+            f"{len(recorded['moves'])}."
         )
     for what in ("end", "faults", "score", "digest"):
-        if told[what] != played[what]:
-            yield f"The re-run has {what} {played[what]!r}, but the replay records {told[what]!r}."
-    one, other = (replay["evidence"]["evidence_digest"] for replay in (told, played))
+        if recorded[what] != played[what]:
+            yield (
+                f"The re-run has {what} {played[what]!r}, but the replay records "
+                f"{recorded[what]!r}."
+            )
+    one, other = (replay["evidence"]["evidence_digest"] for replay in (recorded, played))
     if one != other:
         yield f"The re-run has the evidence digest {other}, but the replay records {one}."

@@ -1,9 +1,11 @@
-"""Holding the result of a job against its own spec: nothing is taken from the result on trust.
+"""Validation of an untrusted job result against its spec.
 
-What a match is a function of must be what the spec says; the moves are played again by this
-engine; every number that follows from them must be the one that follows; fuel must fit moves and
-limits. Not decided here: whether the teams really chose these moves, used this fuel and made these
-faults (that takes a second host), and what no score depends on: seconds, printed output, messages.
+The inputs of each match must equal those in the spec. The moves are re-simulated, and every value
+derived from them must match. The fuel record must fit the moves and the time limits.
+
+This cannot show that the teams really chose these moves, used this fuel or caused these faults.
+That needs a result from a second host. Data that affects no score, such as seconds, printed output
+and messages, is not verified either.
 """
 
 from __future__ import annotations
@@ -27,7 +29,12 @@ _REPLAY_FROM_MATCH = ("layout_name", "layout", "seed", "starter")
 
 
 def check_result(spec: Doc, result: Any) -> list[str]:
-    """What is wrong with a result, as sentences; empty if it holds. Never raises for a result."""
+    """Return a message for each problem with a job result.
+
+    The list is empty if the result is valid.
+
+    This function never raises because of a malformed result.
+    """
     found = list(problems(result, RESULT[result_format(spec)], "The result"))
     if found:
         return found
@@ -37,13 +44,16 @@ def check_result(spec: Doc, result: Any) -> list[str]:
 
 
 def check_match(spec: Doc, match_spec: Doc, match: Any) -> list[str]:
-    """The same for one match of a result."""
+    """Return a message for each problem with one match of a job result.
+
+    The list is empty if the match is valid.
+    """
     shape = MATCH[result_format(spec)]
     return list(problems(match, shape, "The match")) or list(_in_match(spec, match_spec, match))
 
 
 def evidence_of(spec: Doc, match: Doc, replay: Doc, fuel: FuelDoc | None) -> Evidence:
-    """The evidence of a match that was played by a spec and came to that fuel record."""
+    """Return the expected evidence for a match, given the job's spec, replay and fuel record."""
     teams = [spec["teams"][k] for k in (match["red"], 1 - match["red"])]
     return build_evidence(
         replay,
@@ -110,11 +120,11 @@ def _not_from_spec(spec: Doc, match_spec: Doc, replay: Doc) -> Iterator[str]:
 def _fuel_that_cannot_be(spec: Doc, match: Doc, replay: Doc) -> Iterator[str]:
     fuel, starter = match["fuel"], replay["starter"]
     moves = len(replay["moves"])
-    told = list(inconsistencies(fuel, backend=spec["backend"], moves=moves, starter=starter))
-    if not told and fuel is not None:
+    errors = list(inconsistencies(fuel, backend=spec["backend"], moves=moves, starter=starter))
+    if not errors and fuel is not None:
         limits = TimeLimits.parse(spec["limits"])
-        told = list(beyond_limits(fuel, starter=starter, limits=limits))
-    yield from told
+        errors = list(beyond_limits(fuel, starter=starter, limits=limits))
+    yield from errors
 
 
 def _not_derived(
@@ -140,8 +150,8 @@ def _not_derived(
 def _logs_that_disagree(match: Doc) -> Iterator[str]:
     faults = {fault["team"]: fault for fault in match["faults"]}
     for side, log in match["logs"].items():
-        told, noted = log["fault"], faults.get(side)
-        if _what(told) != _what(noted):
+        logged, recorded = log["fault"], faults.get(side)
+        if _what(logged) != _what(recorded):
             yield f"the {side} team's log does not agree with the match's faults."
 
 

@@ -1,7 +1,8 @@
-"""The rules of one move, in both families.
+"""The game rules: legal actions and the effect of a move, for the two rule sets.
 
-Source of every rule: the specification of the game, sections 0.1 and 3, measured on the original
-engines. `classic` is family A (with its quirks), `modern` family F.
+All rules were derived from the behaviour of the original engines. `classic` reproduces the engines
+of family A, including their quirks, and `modern` those of family F. The families are described in
+`tests/data/golden/README.md`.
 """
 
 from __future__ import annotations
@@ -14,7 +15,10 @@ from pacman_engine.layout import STEPS, Cell
 from pacman_engine.state import AgentState, State, is_red_agent, new_agent
 
 RULES_VERSION = "1"
-"""Part of every spec, replay and digest; changes whenever a rule does."""
+"""The version of the rules, stored in every spec, replay and digest.
+
+Change it whenever a rule changes.
+"""
 
 SCARED_TIME = 40
 MIN_FOOD = 2
@@ -22,28 +26,36 @@ SIGHT_RANGE = 5
 
 
 class IllegalAction(Exception):
-    """The action is not in the agent's legal list; the text is that of the original."""
+    """Raised when an agent's action is not legal.
+
+    The message is the same as in the original engine.
+    """
 
     def __init__(self, action: object) -> None:
         super().__init__(f"Illegal action {action}")
 
 
 class UnknownPosition(Exception):
-    """The agent's position is hidden in this observation, so it cannot be moved."""
+    """Raised on an attempt to move an agent whose position is hidden in an observation."""
 
 
 class UnknownRules(ValueError):
-    """No rule family has this name."""
+    """Raised when no rule set has the given name."""
 
 
 @dataclass(frozen=True, slots=True)
 class Rules:
-    """A rule family and its course options.
+    """A rule set, with the parameters that a course can change.
 
-    `credits_own_food`: the returning agent eats by agent 3's Pacman flag (a quirk of family A);
-    `middle_capsule_is_red`: a capsule in column width/2 is nobody's (family A);
-    `registers_team`: agents are told the indices of their team before the game (not in family A);
-    `keeps_all_added`: all dots dispersed in a move are remembered, not only the last victim's.
+    These flags distinguish the two rule sets:
+
+    - `credits_own_food` (classic): an agent that has just brought food home eats on that cell if
+      agent 3 is a Pacman.
+    - `middle_capsule_is_red` (classic): a capsule in column `width / 2` counts as red's, so neither
+      team can eat it.
+    - `keeps_all_added` (modern): `food_added` lists the food dropped by every agent eaten in a
+      move, not only by the last.
+    - `registers_team` (modern): agents receive the indices of their team before the game.
     """
 
     name: str
@@ -57,7 +69,7 @@ class Rules:
 
     @staticmethod
     def named(name: str) -> Rules:
-        """`classic` or `modern`; raises `UnknownRules` otherwise."""
+        """Return the "classic" or "modern" rule set. Raises `UnknownRules` for other names."""
         for rules in (CLASSIC, MODERN):
             if rules.name == name:
                 return rules
@@ -69,9 +81,9 @@ MODERN = Rules("modern", False, False, True, True)
 
 
 def legal_actions(state: State, agent: int) -> list[str]:
-    """A fresh list in the order North, South, East, West, Stop; Stop is always in it.
+    """Return a new list of the agent's legal actions, in the order North, South, East, West, Stop.
 
-    Raises `UnknownPosition` when the agent is hidden.
+    Stop is always legal. Raises `UnknownPosition` if the agent is hidden.
     """
     return list(_legal(state, agent))
 
@@ -88,11 +100,11 @@ def _unknown(agent: int) -> str:
 
 
 def successor(state: State, agent: int, action: str) -> State:
-    """The state after `agent` did `action`; `state` itself does not change.
+    """Return the state after `agent` takes `action`, leaving `state` unchanged.
 
-    Raises `IllegalAction`, or `UnknownPosition` when the agent is hidden.
+    Raises `IllegalAction` if the action is not legal, or `UnknownPosition` if the agent is hidden.
     """
-    # Written out as far as most moves go: every simulation comes here again and again.
+    # The common case is inlined, because every simulation calls this function very often.
     layout = state.layout
     x, y, direction, _, scared, carrying, returned, _, visible = state.agents[agent]
     if not visible:
@@ -115,7 +127,7 @@ def successor(state: State, agent: int, action: str) -> State:
         if other[0] == x and other[1] == y:
             _collide(new, agent)
             break
-    if agents[agent][4] > 0:  # the timer: a death has stopped it
+    if agents[agent][4] > 0:  # the scared timer, which is 0 if the agent has just died
         _count_down(new, agent)
     new.agent_moved = agent
     new.score += new.score_change
@@ -124,11 +136,14 @@ def successor(state: State, agent: int, action: str) -> State:
 
 
 _ENEMIES = (1, 3), (0, 2)
-"""Those of red agents, those of blue ones."""
+"""The indices of the enemies of red and of blue."""
 
 
 def _bring_home(state: State, agent: int) -> bool:
-    """Book the dots that an agent carried home; tell whether it may eat where it is."""
+    """Score the food that an agent has carried home.
+
+    Return True if the agent may also eat on its current cell.
+    """
     me = state.agents[agent]
     state.agents[agent] = me._replace(carrying=0, returned=me.returned + me.carrying)
     state.score_change = me.carrying if is_red_agent(agent) else -me.carrying
@@ -137,7 +152,10 @@ def _bring_home(state: State, agent: int) -> bool:
 
 
 def _on_red_half(state: State, x: int) -> bool:
-    """Family A counts the middle column of an odd board as red's, family F as blue's."""
+    """Return True if column x is red's.
+
+    With an odd width, the middle column is red's only under the classic rules.
+    """
     width = state.layout.width
     return x * 2 < width if state.rules.middle_capsule_is_red else x < width // 2
 
@@ -164,7 +182,7 @@ def _eat(state: State, agent: int) -> None:
 
 
 def _credit(state: State, agent: int) -> None:
-    """The first agent of the mover's team standing on the cell carries the dot."""
+    """Give the eaten food to the first agent of the mover's team that is on the mover's cell."""
     cell = state.agents[agent].cell
     for mate in (agent % 2, agent % 2 + 2):
         other = state.agents[mate]
@@ -180,7 +198,7 @@ def _is_enemy_capsule(state: State, x: int, agent: int) -> bool:
 
 
 def _collide(state: State, agent: int) -> None:
-    """Deaths: only between the mover and enemies on the mover's cell, in index order."""
+    """Resolve collisions between the moving agent and the enemies on its cell, in order."""
     agents = state.agents
     mover_is_pacman = agents[agent].is_pacman
     for enemy in _ENEMIES[agent % 2]:
@@ -191,7 +209,7 @@ def _collide(state: State, agent: int) -> None:
 
 
 def _fight(state: State, ghost: int, pacman: int) -> None:
-    """A ghost and a Pacman on one cell: the Pacman dies, or the ghost if it is scared."""
+    """Resolve a collision between a ghost and a Pacman, which dies unless the ghost is scared."""
     if state.agents[ghost].scared > 0:
         _respawn(state, ghost)
     else:
@@ -208,26 +226,26 @@ def _respawn(state: State, agent: int) -> None:
 
 
 def _disperse(state: State, victim: int) -> None:
-    """Scatter the victim's dots around the death cell, by an 8-connected breadth-first search.
+    """Drop an eaten agent's food around its cell, using an 8-connected breadth-first search.
 
-    The search runs through walls and over the border as on the original (its order depends on
-    that). It ends when all dots are placed, or (where the original never ends) when the half
-    has no room left.
+    The search passes through walls and beyond the border, as in the original engine, because the
+    order of the cells depends on that. It ends when all food is placed or the half has no free cell
+    left. In the second case the original engine loops forever.
     """
     old = state.agents[victim]
     if old.carrying == 0:
         return
-    room = _room_for_dots(state, old.x)
+    free = _room_for_dots(state, old.x)
     added: list[Cell] = []
     queue, seen = deque([old.cell]), set[Cell]()
-    while len(added) < old.carrying and room:
+    while len(added) < old.carrying and free:
         cell = queue.popleft()
         if cell in seen:
             continue
         seen.add(cell)
         here = _bit_on_board(state, cell)
-        if room & here:
-            room ^= here
+        if free & here:
+            free ^= here
             state.food |= here
             added.append(cell)
         x, y = cell
@@ -238,7 +256,7 @@ def _disperse(state: State, victim: int) -> None:
 
 
 def _room_for_dots(state: State, x: int) -> int:
-    """The cells of the half with column x that can take a dot."""
+    """Return the bitboard of the cells that can take dropped food, in the half with column x."""
     layout = state.layout
     columns = [
         c for c in range(1, layout.width) if _on_red_half(state, c) == _on_red_half(state, x)
@@ -261,7 +279,10 @@ def _bit_on_board(state: State, cell: Cell) -> int:
 
 
 def _count_down(state: State, agent: int) -> None:
-    """One step of a running timer; when it runs out the position becomes whole numbers again."""
+    """Decrement the agent's scared timer.
+
+    When it reaches 0, the position is reported as integers again.
+    """
     me = state.agents[agent]
     is_float = me.is_float and me.scared != 1
     state.agents[agent] = me._replace(scared=me.scared - 1, is_float=is_float)

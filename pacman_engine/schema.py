@@ -1,4 +1,7 @@
-"""Exact shapes of JSON documents from outside: nothing missing, nothing more, within limits."""
+"""A small, strict schema validator for untrusted JSON.
+
+It rejects missing keys, extra keys and oversized values.
+"""
 
 from __future__ import annotations
 
@@ -6,35 +9,35 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-Shape = Any  # a type, a dict of shapes (all keys, no others), or one of the classes below
+Shape = Any  # a type, a dict with a schema for each key, or one of the classes below
 MAX_NUMBER = 10**12
 _DIGITS = frozenset("0123456789abcdef")
 
 
 @dataclass(frozen=True)
 class Text:
-    """A string of at most ``limit`` characters, that can be stored and shown."""
+    """Schema for a valid Unicode string of at most `limit` characters."""
 
     limit: int
 
 
 @dataclass(frozen=True)
 class Hex:
-    """A string of exactly ``length`` hexadecimal digits, the letters small."""
+    """Schema for a string of exactly `length` lower-case hexadecimal digits."""
 
     length: int
 
 
 @dataclass(frozen=True)
 class Count:
-    """A whole number from 0 to ``limit``."""
+    """Schema for an integer from 0 to `limit`."""
 
     limit: int
 
 
 @dataclass(frozen=True)
 class Each:
-    """A list of at most ``limit`` documents of one shape, and at least ``least``."""
+    """Schema for a list of `minimum` to `limit` items that all match `shape`."""
 
     shape: Shape
     limit: int
@@ -43,18 +46,18 @@ class Each:
 
 @dataclass(frozen=True)
 class Maybe:
-    """A document of a shape, or null."""
+    """Schema for a value that is null or matches `shape`."""
 
     shape: Shape
 
 
 @dataclass(frozen=True)
 class Seconds:
-    """A finite number, not negative."""
+    """Schema for a finite, non-negative number."""
 
 
 def problems(document: object, shape: Shape, where: str = "the document") -> Iterator[str]:
-    """Sentences on what does not fit; none if the document has exactly this shape."""
+    """Yield a message for each way in which `document` violates the schema `shape`."""
     if isinstance(shape, Maybe):
         if document is not None:
             yield from problems(document, shape.shape, where)
@@ -96,7 +99,7 @@ def _fits(document: object, shape: Shape) -> bool:
     if isinstance(shape, Count):
         return type(document) is int and 0 <= document <= shape.limit
     if isinstance(shape, Seconds):
-        # In this order: NaN fails any comparison, and huge integers are never made floats.
+        # NaN fails the comparison, and huge integers are never converted to float.
         return type(document) in (int, float) and 0 <= document < MAX_NUMBER  # type: ignore
     if shape is int:
         return type(document) is int and abs(document) < MAX_NUMBER
@@ -104,7 +107,7 @@ def _fits(document: object, shape: Shape) -> bool:
 
 
 def is_whole(text: str) -> bool:
-    """Whether no character of it is half of one: such a text cannot be stored or shown."""
+    """Return True if `text` has no lone surrogates, which cannot be stored or displayed."""
     try:
         text.encode()
     except UnicodeEncodeError:

@@ -1,7 +1,8 @@
-"""Identity mode: a game in this process with the original's order of random draws.
+"""Plays a game in this process, drawing random numbers in the same order as the original engine.
 
-Only for comparisons with the original and for tests: both teams' code runs right here, shares the
-global `random`, and an agent's own `observationFunction` gets the true state.
+Use this mode only for tests and for comparisons with the original engine. Both teams run without a
+sandbox and share the global `random` module, and an agent's own `observationFunction` receives the
+true state.
 """
 
 from __future__ import annotations
@@ -24,16 +25,17 @@ from pacman_engine.teams.runners.rpc_server import shown_action
 
 Loader = Callable[[], Any]
 Home = Callable[[], AbstractContextManager[object]]
-"""Where a team's code runs: entered around each of its calls."""
+"""Returns the context manager that is entered around every call into a team's code."""
 
 Options = Sequence[Mapping[str, Any]]
 
 
 class IdentityGame:
-    """One game. The order of draws is that of the original:
+    """A game that uses the global random number generator in the same order as the original engine.
 
-    `random.seed(seed)`, red's file, blue's file, both factories, the board, `random.seed(seed +
-    "/game")`, the starter, `registerInitialState` 0..3, the moves.
+    The order is `random.seed(seed)`, loading red's file and then blue's, both `createTeam` calls,
+    the layout, `random.seed(seed + "/game")`, the choice of the first agent, `registerInitialState`
+    for agents 0 to 3, and the moves.
     """
 
     def __init__(self, rules: Rules, layout: Layout, seed: str, length: int) -> None:
@@ -53,10 +55,10 @@ class IdentityGame:
         options: Options = ({}, {}),
         homes: tuple[Home, Home] = (nullcontext, nullcontext),
     ) -> float:
-        """Load and play; `red` and `blue` each run a team file and return its module.
+        """Load both teams, play the game, and return the next `random.random()` value after it.
 
-        Returns `random.random()` after the game. A fault of an agent ends the game; whatever goes
-        wrong in loading and in the factories is raised.
+        `red` and `blue` each execute a team's file and return its module. An agent's fault ends the
+        game. Exceptions from loading or from `createTeam` propagate.
         """
         self._homes = homes
         random.seed(self.seed)
@@ -70,12 +72,12 @@ class IdentityGame:
 
     def _load(self, loaders: tuple[Loader, Loader], options: Options) -> list[HookedAgent]:
         modules = []
-        for home, load in zip(self._homes, loaders, strict=True):
-            with home():
+        for context, load in zip(self._homes, loaders, strict=True):
+            with context():
                 modules.append(load())
         teams = []
-        for side, home in enumerate(self._homes):
-            with home():
+        for side, context in enumerate(self._homes):
+            with context():
                 made = make_team(modules[side], side, side + 2, side == 0, options[side])
                 teams.append(made)
         return [teams[0][0], teams[1][0], teams[0][1], teams[1][1]]
@@ -86,7 +88,7 @@ class IdentityGame:
         hook: Callable[[HookedAgent, GameState], None],
         kind: FaultKind,
     ) -> None:
-        """Call a hook of all agents in their order, until one of them fails."""
+        """Call `hook` on each agent in index order, stopping at the first fault."""
         for index, agent in enumerate(agents):
             if not self.faults:
                 self._ask(index, kind, partial(hook, agent, full_state(self.state)))
@@ -110,7 +112,10 @@ class IdentityGame:
             self.actions.append(shown_action(action))
 
     def _ask(self, index: int, kind: FaultKind, call: Callable[[], Any]) -> Any:
-        """What an agent answers, at its home; blame for whatever it raises."""
+        """Run `call` in the context of the agent's team and return its result.
+
+        If it raises, record a fault and return None.
+        """
         try:
             with self._homes[index % 2]():
                 return call()
@@ -124,7 +129,7 @@ class IdentityGame:
         self.faults.append(Fault(Side.of(agent), agent, len(self.actions), kind))
 
     def replay(self, names: tuple[str, str]) -> Replay:
-        """The replay document of the game."""
+        """Return the replay of the game. `names` is (red, blue)."""
         return build_replay(
             rules=self.rules.name,
             layout=self.layout,

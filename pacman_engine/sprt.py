@@ -1,8 +1,9 @@
-"""A sequential test on pairs of matches: better, worse, or no difference that matters.
+"""Sequential probability ratio test (SPRT) for whether a team is better, worse or equal.
 
-A pair scores 0, 1/4, 1/2, 3/4 or 1, on average 1/2 for equal players; `counts` says how often each.
-The likelihood ratio is the exact, generalised one: its popular short form is made for tens of
-thousands of games, and decides far too soon.
+Each pair of matches scores 0, 1/4, 1/2, 3/4 or 1, with a mean of 1/2 for equally strong teams.
+`counts` holds the number of pairs with each score. The test uses the exact generalised likelihood
+ratio. The popular approximation is designed for tens of thousands of games and would decide far too
+early.
 """
 
 from __future__ import annotations
@@ -14,11 +15,11 @@ from math import log, log1p, sqrt
 SCORES = (0.0, 0.25, 0.5, 0.75, 1.0)
 EQUAL = 0.5
 MATTERS = 0.1
-"""So far from EQUAL a difference is to be found."""
+"""The smallest difference from `EQUAL` in the mean score that the test should detect."""
 FALSE_ALARM, MISS = 0.02, 0.05
-"""The rates of errors, for each of the two directions."""
+"""The false positive and false negative rates, for each of the two directions."""
 _ACCEPT, _REFUSE = log((1 - MISS) / FALSE_ALARM), log(MISS / (1 - FALSE_ALARM))
-_SELDOM = 0.001  # stands for a count of 0
+_SELDOM = 0.001  # replaces a count of 0
 _HALVINGS = 40
 
 
@@ -29,7 +30,10 @@ class Verdict(StrEnum):
 
 
 def verdict_of(counts: Sequence[int]) -> Verdict | None:
-    """None while it is open. Stop at the first verdict."""
+    """Return the verdict of the test, or None if more pairs are needed.
+
+    Stop sampling at the first verdict.
+    """
     better, worse = (
         log_likelihood_ratio(counts, EQUAL, EQUAL + way) for way in (MATTERS, -MATTERS)
     )
@@ -39,12 +43,12 @@ def verdict_of(counts: Sequence[int]) -> Verdict | None:
 
 
 def log_likelihood_ratio(counts: Sequence[int], null: float, alternative: float) -> float:
-    """How much more the counts speak for a mean score of `alternative` than for one of `null`."""
+    """Return the log-likelihood ratio of the mean scores `alternative` and `null`."""
     return _log_likelihood(counts, alternative) - _log_likelihood(counts, null)
 
 
 def _log_likelihood(counts: Sequence[int], mean: float) -> float:
-    """Of the likeliest distribution with this mean, but for a constant."""
+    """Return the maximum log-likelihood (up to a constant) of distributions with this mean."""
     cells = [(count or _SELDOM, score - mean) for count, score in zip(counts, SCORES, strict=True)]
     low, high = -1 / (1 - mean), 1 / mean
     for _ in range(_HALVINGS):
@@ -57,9 +61,10 @@ def _log_likelihood(counts: Sequence[int], mean: float) -> float:
 
 
 def estimate(counts: Sequence[int]) -> tuple[float, float]:
-    """The mean score, and half the width of its 95 % interval.
+    """Return the mean score and the half-width of its 95% confidence interval.
 
-    The spread is reckoned with one more pair at either end: a few equal pairs are no certainty.
+    The variance includes one extra pair at each extreme, so that a few identical results do not
+    give a zero-width interval.
     """
     pairs = sum(counts)
     if not pairs:

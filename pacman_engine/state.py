@@ -1,4 +1,4 @@
-"""The game state: small, cheap to copy, changed only by `rules`."""
+"""The game state, which is compact and cheap to copy. Only `pacman_engine.rules` may modify it."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ AGENTS = 4
 
 
 class AgentState(NamedTuple):
-    """One player. Immutable: a change makes a new one.
+    """The immutable state of one agent.
 
-    `is_float` says that the original engine would print the position as floats (after any own
-    action until a respawn, or until the scared timer runs out). Where `visible` is False the
-    position is not known, and x and y are -1.
+    `is_float` is True when the original engine would report the position as floats. That is the
+    case after any action by the agent, until it respawns or its scared timer runs out. If `visible`
+    is False, the position is unknown and x and y are -1.
     """
 
     x: int
@@ -35,27 +35,30 @@ class AgentState(NamedTuple):
 
     @property
     def cell(self) -> Cell:
-        """The position; only meaningful where `visible`."""
+        """The position as (x, y). It is meaningful only if the agent is `visible`."""
         return self.x, self.y
 
     def hidden(self) -> AgentState:
-        """The same agent, its position unknown."""
+        """Return a copy of this agent with its position hidden."""
         return AgentState(-1, -1, *self[2:8], False)
 
 
 new_agent: Callable[[tuple[int, int, str, bool, int, int, int, bool, bool]], AgentState] = partial(
     tuple.__new__, AgentState
 )
-"""An AgentState of its nine values, quicker than calling the class: every move needs one."""
+"""Builds an `AgentState` from a tuple of its nine fields.
+
+This is faster than calling the class, which matters on every move.
+"""
 
 
 class State:
-    """A position of the game. Treat it as immutable outside `rules`.
+    """The state of a game. Treat it as immutable outside `pacman_engine.rules`.
 
-    `food` is a bitboard, `capsules` keep the layout's order, `score` is red's view, `timeleft`
-    counts moves still to come (it may go below 0 in simulations). `over` is the win flag: it is
-    True only in the state right after the deciding return. `food_eaten`, `food_added`,
-    `capsule_eaten`, `score_change` and `agent_moved` describe the last move alone.
+    `food` is a bitboard, `capsules` is in the layout's order, and `score` is from red's point of
+    view. `timeleft` is the number of remaining moves and may be negative in simulations. `over` is
+    True only in the state right after a team has brought enough food home to win. `food_eaten`,
+    `food_added`, `capsule_eaten`, `score_change` and `agent_moved` describe only the last move.
     """
 
     __slots__ = (
@@ -90,7 +93,7 @@ class State:
 
     @classmethod
     def initial(cls, layout: Layout, rules: Rules, length: int) -> State:
-        """Everybody at the start cell, all dots on the board, `length` moves to go."""
+        """Return the state at the start of a match of `length` moves."""
         state = cls()
         state.layout = layout
         state.rules = rules
@@ -108,7 +111,7 @@ class State:
         return state
 
     def copy(self) -> State:
-        """A state that can be changed without this one changing; the win flag is kept."""
+        """Return an independent copy, including `over` and the details of the last move."""
         new = self.fresh_copy()
         new.over = self.over
         new.food_eaten = self.food_eaten
@@ -119,9 +122,9 @@ class State:
         return new
 
     def fresh_copy(self) -> State:
-        """A copy that has forgotten the last move: what a successor starts from.
+        """Return the basis for a successor state: a copy without `over` or last-move details.
 
-        Written out in one piece, because every move of every simulation begins here.
+        The copying is inlined because every simulated move calls this method.
         """
         new = State.__new__(State)
         new.layout = self.layout
@@ -139,5 +142,5 @@ class State:
 
 
 def is_red_agent(agent: int) -> bool:
-    """Agents 0 and 2 are red, 1 and 3 blue."""
+    """Return True for red's agents, 0 and 2."""
     return agent % 2 == 0

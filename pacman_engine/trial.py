@@ -1,8 +1,9 @@
-"""Whole matches of a team that may play: what shows only late in a match, or on another board.
+"""Trial matches: full-length matches that follow a successful upload check.
 
-They follow the check of an upload and reject nobody: they warn. Board, opponent, side and seed of
-each stand in the document of the trial, so it can be made again, and `play` with the same seed
-plays the same match. A match is stopped when the team's moves have taken `MOST_SECONDS`.
+They find problems that appear only late in a match or on another layout. They produce warnings and
+never reject a team. The trial document records the layout, opponent, side and seed of each match,
+so the `play` command can reproduce it. A match is stopped once the team's moves have taken
+`MAX_TEAM_SECONDS`.
 """
 
 from __future__ import annotations
@@ -36,13 +37,13 @@ if TYPE_CHECKING:
 
 FORMAT = "pacman-trial/1"
 BOARDS = ("citadel", "glowworm")
-"""The largest of our boards and the smallest, where no others matter."""
+"""The largest and smallest built-in layouts, used when the caller specifies none."""
 OPPONENTS = ("baseline", "self")
 LENGTH = 1200
 MOST_SECONDS = 60.0
-"""So long the moves of a team may take in one match, in the seconds of its backend."""
+"""Maximum total seconds for a team's moves in one trial match, as measured by the backend."""
 MOST_WALL_SECONDS = 120.0
-"""After so long a match is given up, on a machine that is too busy for it."""
+"""Wall-clock seconds after which a trial match is abandoned because the machine is too busy."""
 _LOOK = 0.5  # seconds
 Document = dict[str, Any]
 Watch = Callable[[float], None]
@@ -50,12 +51,14 @@ Keep = Callable[[Replay, Mapping[Side, LogDoc]], Document]
 
 
 def new_trial(layouts: Sequence[Layout] = ()) -> Document:
-    """The document of a trial of which nothing has been played.
+    """Return a trial document in which all matches are planned but not yet played.
 
-    ``layouts`` are the boards that matter to the team: it plays on the first two, and on no other.
+    If `layouts` is given, the team plays only on its first two layouts.
     """
-    places = [_place(layout) for layout in layouts[: len(BOARDS)]] or [{"board": b} for b in BOARDS]
-    pairs = list(product(OPPONENTS, places * (len(BOARDS) // len(places))))
+    layout_fields = [_place(layout) for layout in layouts[: len(BOARDS)]] or [
+        {"board": b} for b in BOARDS
+    ]
+    pairs = list(product(OPPONENTS, layout_fields * (len(BOARDS) // len(layout_fields))))
     return {
         "format": FORMAT,
         "matches": [_planned(number, *pair) for number, pair in enumerate(pairs, start=1)],
@@ -63,16 +66,16 @@ def new_trial(layouts: Sequence[Layout] = ()) -> Document:
 
 
 def _place(layout: Layout) -> Document:
-    """The name of a board and, unless it is one of ours, its text."""
+    """Return a dict with the layout's name and, unless it is a built-in layout, its text."""
     with suppress(LayoutError):
         if load_layout(layout.name) == layout:
             return {"board": layout.name}
     return {"board": layout.name, "layout": layout.text}
 
 
-def _planned(number: int, opponent: str, place: Document) -> Document:
+def _planned(number: int, opponent: str, layout_fields: Document) -> Document:
     return {
-        **place,
+        **layout_fields,
         "opponent": opponent,
         "side": str(Side.RED if number % 2 or opponent == "self" else Side.BLUE),
         "seed": str(number),
@@ -87,12 +90,12 @@ def _planned(number: int, opponent: str, place: Document) -> Document:
 
 
 def waiting(trial: Mapping[str, Any]) -> list[int]:
-    """The places of the matches that have not been played."""
+    """Return the indices of the trial's matches that have not been played yet."""
     return [n for n, match in enumerate(trial["matches"]) if match["state"] == "waiting"]
 
 
 def faults(trial: Mapping[str, Any]) -> list[Document]:
-    """The first match of each different fault."""
+    """Return the trial's forfeited matches, keeping only the first for each distinct fault."""
     found: dict[str, Document] = {}
     for match in trial["matches"]:
         if match["fault"]:
@@ -111,13 +114,14 @@ def play(
     watch: Watch | None = None,
     keep: Keep | None = None,
 ) -> Document:
-    """Play a match of a trial; returns its document with what it came to.
+    """Play one trial match and return a copy of `match` with the results filled in.
 
-    ``keep`` gets the replay and the team's own logs; what it returns is added to the document.
-    ``watch`` is told the share that is done, about twice a second and in the caller's thread; what
-    it raises ends the match. With ``nice`` the match gives way to other programs of this machine,
-    where it has such an order. Raises `BackendUnavailable` or `HostFault` when it cannot be played
-    here.
+    `keep` receives the replay and the team's own logs, and the dict that it returns is merged into
+    the result. `watch` is called in the caller's thread about twice a second with the completed
+    fraction. An exception from `watch` aborts the match. `nice` lowers the match's CPU priority on
+    systems that support it.
+
+    Raises `BackendUnavailable` or `HostFault` if this machine cannot play the match.
     """
     game = _Game(match, archive, backend, image, limits or TimeLimits())
     record = game.played(nice, watch or (lambda share: None))
@@ -128,7 +132,10 @@ def play(
 
 
 class _Game:
-    """One match, played in a thread of its own: a call of a team cannot be ended from outside."""
+    """One trial match.
+
+    It runs in a background thread, because a call into a team cannot be interrupted.
+    """
 
     def __init__(
         self,
@@ -163,7 +170,7 @@ class _Game:
         self._error: BaseException | None = None
 
     def played(self, nice: int, watch: Watch) -> MatchRecord | None:
-        """The finished match; None if this machine took too long for it."""
+        """Play the match and return its record, or None if it exceeds `MAX_WALL_SECONDS`."""
         thread = threading.Thread(target=self._run, args=(nice,), name="trial", daemon=True)
         thread.start()
         until = monotonic() + MOST_WALL_SECONDS
@@ -175,7 +182,7 @@ class _Game:
         finally:
             self._left.set()
         if not self._over.is_set():
-            if self._in_this_process:  # its folder and modules are in the way of the next match
+            if self._in_this_process:  # its folder and modules would disturb the next match
                 thread.join()
             return None
         if self._error is not None:
@@ -185,40 +192,48 @@ class _Game:
     def _run(self, nice: int) -> None:
         try:
             if nice:
-                with suppress(AttributeError, OSError):  # other systems have no such order
+                with suppress(AttributeError, OSError):  # not supported on every system
                     os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), nice)
             red, blue = self._seats[Side.RED], self._seats[Side.BLUE]
             self._record = play_match(self._spec, red, blue, limits=self._limits, cut=self._enough)
-        except BaseException as error:  # raised again where the match was asked for
+        except BaseException as error:  # re-raised in the caller's thread
             self._error = error
         finally:
             self._over.set()
 
     def _enough(self, moves: int) -> bool:
         self._moves = moves
-        thought = sum(team.account.calls.get("act", 0.0) for team in self._own.values())
-        return self._left.is_set() or thought > MOST_SECONDS
+        used = sum(team.account.calls.get("act", 0.0) for team in self._own.values())
+        return self._left.is_set() or used > MOST_SECONDS
 
     def _thought(self) -> float:
         return sum(sum(team.account.calls.values()) for team in self._own.values())
 
     def replay(self, record: MatchRecord) -> Replay:
-        """With evidence, unless it was stopped: its agents reckoned with another length then."""
+        """Return the replay, with evidence for a re-run if the match was played in the sandbox.
+
+        A match that was stopped early gets no evidence, because its agents were given a different
+        length from the one recorded.
+        """
         if self._image is None or record.fuel is None or record.replay["length"] < LENGTH:
             return record.replay
         return with_evidence(record, self._archives, self._image, self._limits)
 
     def own_logs(self, record: MatchRecord) -> dict[Side, LogDoc]:
-        """The logs of the team: two where it played against itself."""
+        """Return the team's logs by side. There are two if the team played against itself."""
         return {side: record.logs[side] for side in self._own}
 
     def outcome(self, record: MatchRecord) -> Document:
-        """What the match came to, in the view of the team."""
+        """Return the result fields of the match, from the point of view of the team on trial."""
         replay = record.replay
         side = next(iter(self._own))
         logs = self.own_logs(record)
-        guilty = next((one for one, log in logs.items() if log["fault"]), None)
-        fault = self._fault(guilty, readable_fault(logs[guilty]["fault"])) if guilty else None
+        forfeiting = next((one for one, log in logs.items() if log["fault"]), None)
+        fault = (
+            self._fault(forfeiting, readable_fault(logs[forfeiting]["fault"]))
+            if forfeiting
+            else None
+        )
         stopped = replay["end"] == End.LENGTH and replay["length"] < LENGTH
         return {
             "end": STOPPED if stopped else replay["end"],
@@ -230,7 +245,7 @@ class _Game:
         }
 
     def _fault(self, side: Side, fault: Document) -> Document:
-        """A fault of a log, with ``own_move``: the number of the agent's move, None if in none."""
+        """Return the fault plus `own_move`, the agent's move count (None outside a move)."""
         return {**fault, "own_move": own_move(fault, self._own[side].account.calls)}
 
     def _weaknesses(self, replay: Replay, logs: Mapping[Side, LogDoc]) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""What a whole match came to and what it warns of, in words: the same at home and on a site."""
+"""Messages about the results and warnings of trial matches, for the command line and the site."""
 
 from __future__ import annotations
 
@@ -11,10 +11,12 @@ from pacman_engine.replay import LETTERS, Replay
 from pacman_engine.state import AGENTS
 
 STILL = 150
-"""An agent that stops so often in a row is worth a warning: half of a match."""
+"""An agent gets a warning if it chooses Stop this many times in a row, which is half of its moves
+in a match.
+"""
 STOPPED, GIVEN_UP = "stopped", "given up"
-"""How a match of a trial can end, besides the ends of `replay.End`."""
-_SHOWN = 200  # characters of a message
+"""The ways in which a trial match can end, in addition to the values of `replay.End`."""
+_SHOWN = 200  # characters
 _STOPS = re.compile(re.escape(LETTERS["Stop"]) + "+")
 _DOES = {
     FaultKind.LOAD: "Your code could not be loaded",
@@ -33,13 +35,13 @@ _DOES = {
 
 
 def title(match: Mapping[str, Any]) -> str:
-    """Where and against whom: "Against the baseline on citadel"."""
+    """Return a title for a trial match, such as "Against the baseline on citadel"."""
     opponent = "itself" if match["opponent"] == "self" else f"the {match['opponent']}"
     return f"Against {opponent} on {match['board']}"
 
 
 def outcome(match: Mapping[str, Any]) -> str:
-    """How a match ended, in the view of the team."""
+    """Describe how a trial match ended for the team, such as "won by 3 after 1200 moves"."""
     moves = f"after {counted(match['moves'], 'move')}"
     if match["end"] == GIVEN_UP:
         return "not finished because the computer was too busy"
@@ -57,7 +59,7 @@ def outcome(match: Mapping[str, Any]) -> str:
 
 
 def told(fault: Mapping[str, Any]) -> str:
-    """A fault in one sentence: what, at which move of its own, in which line, and why."""
+    """Describe a fault in one line, with the agent's move, the source line and the error."""
     what = _DOES[FaultKind(fault["kind"])]
     if fault["own_move"]:
         what += f" on its {ordinal(fault['own_move'])} move"
@@ -69,7 +71,10 @@ def told(fault: Mapping[str, Any]) -> str:
 
 
 def traceback_entries(frames: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str, str]]:
-    """Yield the location and the code of each frame. Frames outside the team's files say so."""
+    """Yield the location and source code of each traceback frame.
+
+    Frames outside the team's files are labelled as engine or library code.
+    """
     has_own = any(frame["own"] for frame in frames)
     for frame in frames:
         function = f" in {frame['function']}" if frame["function"] else ""
@@ -81,16 +86,19 @@ def traceback_entries(frames: Sequence[Mapping[str, Any]]) -> Iterator[tuple[str
 
 
 def own_move(fault: Mapping[str, Any], calls: Container[str]) -> int | None:
-    """The number of the agent's own move in which a fault arose; None if in none.
+    """Return which of the agent's own moves (from 1) had the fault, or None outside a move.
 
-    ``calls`` are the kinds of calls that the team had until then.
+    `calls` contains the kinds of calls that the team had received by then.
     """
     in_a_move = "act" in calls and fault["kind"] != FaultKind.FINAL
     return fault["move"] // AGENTS + 1 if in_a_move else None
 
 
 def loses_on(boards: Sequence[str], fault: Mapping[str, Any]) -> str:
-    """What a team is told that plays, but not on these boards; ``fault`` is that on the first."""
+    """Return the warning for a team that passed the check but failed on `boards`.
+
+    `fault` is from the first of these layouts.
+    """
     return (
         f"Your team would forfeit on {_listed(boards)}, although it passed on another layout. "
         f"{told(fault)}"
@@ -111,7 +119,7 @@ def _listed(names: Sequence[str]) -> str:
 
 
 def again(match: Mapping[str, Any], team: str) -> list[str]:
-    """The arguments of the command that plays a match again, to be watched."""
+    """Return the arguments of the `play` command that re-runs and displays a trial match."""
     red, blue = team, team if match["opponent"] == "self" else match["opponent"]
     if match["side"] == Side.BLUE:
         red, blue = blue, red
@@ -121,7 +129,7 @@ def again(match: Mapping[str, Any], team: str) -> list[str]:
 
 
 def standing(replay: Replay, side: Side) -> Iterator[str]:
-    """A sentence if agents of a side stood still for a large part of the match."""
+    """Yield a warning if an agent of `side` stood still for `IDLE_WARNING_MOVES` moves."""
     still = {}
     for agent in range(AGENTS):
         if Side.of(agent) is side:
@@ -134,11 +142,11 @@ def standing(replay: Replay, side: Side) -> Iterator[str]:
 
 
 def counted(number: int, noun: str, plural: str = "") -> str:
-    """Return a number with its noun: "1 move", "2 moves". Pass ``plural`` if it is irregular."""
+    """Return a number with its noun, such as "2 moves". Pass `plural` if it is irregular."""
     return f"1 {noun}" if number == 1 else f"{number} {plural or noun + 's'}"
 
 
 def ordinal(number: int) -> str:
-    """1st, 2nd, 3rd, 4th, 11th ..."""
+    """Return a number as an English ordinal, such as "1st", "2nd" or "11th"."""
     ending = "th" if number % 100 in (11, 12, 13) else {1: "st", 2: "nd", 3: "rd"}.get(number % 10)
     return f"{number}{ending or 'th'}"

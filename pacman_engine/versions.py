@@ -1,8 +1,9 @@
-"""The versions of the engine whose matches this one plays: its own, and older ones in their images.
+"""The supported engine versions: the current version, and older ones through their images.
 
-What agents see of a version is in its runtime images. What the host does around an image is written
-here, and stays as it was for as long as somebody may want to play in it. So older versions are
-played in the sandbox only: elsewhere agents would see this engine.
+Everything that agents see of a version is in its runtime images. This module holds the settings
+that apply outside the image. They must not change while anybody may still play in that version.
+Older versions run only in the sandbox, because with other backends the agents would see the current
+engine.
 """
 
 from __future__ import annotations
@@ -21,17 +22,18 @@ if TYPE_CHECKING:
 
 _MAKER = "pacman_engine"
 LABEL = f"{_MAKER} {ENGINE_VERSION}"
-"""What an image of this engine says of itself."""
+"""The label embedded in runtime images built from this engine."""
 _UNLABELLED = "1"
 
 
 @dataclass(frozen=True)
 class Version:
-    """What the host keeps to for the images of one engine version.
+    """The sandbox settings for the runtime images of one engine version.
 
-    ``protocol`` is that of the messages between referee and guest, ``memory`` the most bytes of a
-    guest, ``metering`` what it pays for host functions. ``tells_memory``: whether a guest that
-    breaks down for want of memory has a fault of that kind, not ``exit``.
+    `protocol` is the version of the messages between the referee and the sandboxed guest. `memory`
+    is the guest's limit in bytes, and `metering` is the fuel cost of host functions. If
+    `reports_memory_faults` is true, a guest that dies from lack of memory gets a `memory` fault
+    instead of an `exit` fault.
     """
 
     protocol: int
@@ -55,12 +57,17 @@ VERSIONS = {
 
 
 def is_played(version: str, backend: str) -> bool:
-    """Whether matches of an engine version are played here exactly as by that engine."""
+    """Return True if this engine can reproduce matches of the given engine version exactly with
+    this backend.
+    """
     return version == ENGINE_VERSION or (backend == METERED_BACKEND and version in VERSIONS)
 
 
 def version_of(image: Image | None) -> str:
-    """The engine version of what is played in an image, or in none; empty if that is no game."""
+    """Return the engine version in a runtime image, or this engine's version if `image` is None.
+
+    Returns an empty string if the image contains a different program.
+    """
     if image is None:
         return ENGINE_VERSION
     maker, _, version = image.label.partition(" ")

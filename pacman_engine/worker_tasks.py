@@ -1,7 +1,7 @@
-"""What a site has done on machines that have nothing of it: plain JSON in and out.
+"""Tasks that the site runs on machines with no access to its database or files.
 
-Whoever reaches the site's broker can ask for it, so agents run in the sandbox and nowhere else, and
-no file is read but those that came with the task.
+Arguments and results are plain JSON. Anyone who can reach the broker can submit these tasks, so
+they run agents only in the sandbox and read only the files sent with the task.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ __all__ = ["check", "draw", "play", "practise", "report_at"]
 
 
 def play(spec: dict[str, Any], *, progress: Callable[[float], None]) -> dict[str, Any]:
-    """`job.play_job`, for matches in the sandbox only."""
+    """Play a job with `job.play_job`. Raises `JobError` unless the job uses the sandbox backend."""
     from pacman_engine.job import JobError, play_job
 
     if spec.get("backend") != METERED_BACKEND:
@@ -27,9 +27,10 @@ def play(spec: dict[str, Any], *, progress: Callable[[float], None]) -> dict[str
 
 
 def practise(match: dict[str, Any], files: Sequence[str], image: str) -> dict[str, Any]:
-    """``replay`` and ``logs`` of a match as `practice` takes it, and the ``seconds`` that it took.
+    """Play a practice match and return its `replay`, `logs` and duration in `seconds`.
 
-    ``files`` are the archives of the team and of its opponent, in the current directory.
+    `match` has the keys described in `pacman_engine.practice`. `files` names the archives of the
+    team and its opponent, in the current directory.
     """
     from pacman_engine.practice import play_unseen
     from pacman_engine.rerun import with_evidence
@@ -53,10 +54,11 @@ def check(
     *,
     progress: Callable[[float], None],
 ) -> Report:
-    """The report of the check of the team in an archive that lies in the current directory.
+    """Check the team archive `file` in the current directory and return the report.
 
-    ``image`` is the SHA-256 of the runtime image, ``boards`` are the names and texts of those that
-    matter to the team. ``progress`` says how many of its steps the team has passed.
+    `image` is the SHA-256 of the runtime image. `boards` has the name and text of each layout that
+    the team is expected to play on. `progress` is called with the fraction of the steps that the
+    team has passed.
     """
     from pacman_engine.check import check_agent
     from pacman_engine.layout import Layout
@@ -77,7 +79,7 @@ def check(
 
 
 def report_at(share: float) -> Report:
-    """What is known of a check whose team has passed this share of the steps."""
+    """Return a partial check report for a team that has passed this fraction of the steps."""
     passed = round(share * len(STEPS))
     states = ["passed"] * passed + ["running"] + ["waiting"] * len(STEPS)
     steps = [{"name": name, "state": state} for name, state in zip(STEPS, states, strict=False)]
@@ -85,7 +87,7 @@ def report_at(share: float) -> Report:
 
 
 def draw(replay: dict[str, Any]) -> dict[str, str]:
-    """GIF and still of a match, in base64."""
+    """Render a replay and return its `gif` and its `still` (a PNG), both encoded in Base64."""
     from pacman_engine.render import render_gif, render_still
 
     pictures = {"gif": render_gif(replay), "still": render_still(replay)}

@@ -1,7 +1,8 @@
-"""Our own teams, written as students write theirs: to beat, to learn from, for checks and demos.
+"""The built-in teams, which serve as opponents and examples and are used in checks and demos.
 
-A team is a file `<name>.py` here, or a directory `<name>/` with a `myTeam.py`. They are data, not
-modules of the engine: they are loaded like any upload. Nothing else may lie in this directory.
+Each team is a file `<name>.py` or a folder `<name>/` with a `myTeam.py`, written like a student's
+team. Start with `baseline`. The teams are data, not engine modules, and are loaded like any upload.
+This folder must contain nothing else.
 """
 
 from __future__ import annotations
@@ -15,19 +16,19 @@ BAD_TEAMS = frozenset({"crasher", "rulebreaker", "sleeper"})
 
 
 def team_names() -> list[str]:
-    """The names of all our teams, sorted, the bad ones included."""
+    """Return the sorted names of all built-in teams, including those that forfeit on purpose."""
     files = [path.stem for path in _HOME.glob("*.py") if not path.stem.startswith("_")]
     directories = [path.parent.name for path in _HOME.glob("*/myTeam.py")]
     return sorted(files + directories)
 
 
 def good_team_names() -> list[str]:
-    """The names of the teams that play by the rules, sorted."""
+    """Return the sorted names of the built-in teams that do not forfeit on purpose."""
     return [name for name in team_names() if name not in BAD_TEAMS]
 
 
 def team_path(name: str) -> Path:
-    """The file or directory of a team. Raises KeyError for an unknown name."""
+    """Return the file or folder of a built-in team. Raises `KeyError` if the name is unknown."""
     if name not in team_names():
         raise KeyError(name)
     directory = _HOME / name

@@ -1,7 +1,8 @@
-"""The command line: `python -m pacman_engine new|play|check|verify|gif|watch|…`.
+"""The engine's command line, `python -m pacman_engine COMMAND`.
 
-Exit code 0: done; 1: the answer is no (rejected, mismatch); 2: bad input or something missing,
-with one sentence on stderr that says what to do.
+Start with `parser`, which defines the commands and names the module that implements each one. The
+exit code is 0 for success and 1 for a rejected team or a failed verification. It is 2 for invalid
+input or a missing requirement, with a message on stderr that explains what to do.
 """
 
 from __future__ import annotations
@@ -31,10 +32,10 @@ _EXPECTED = (
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Run one command; returns its exit code (argparse itself exits with 2 on bad options)."""
+    """Run one command and return its exit code. For invalid options, argparse exits with 2."""
     options = build_parser().parse_args(arguments)
     if isinstance(sys.stdout, io.TextIOWrapper):
-        sys.stdout.reconfigure(errors="backslashreplace")  # names need not fit the terminal
+        sys.stdout.reconfigure(errors="backslashreplace")  # the terminal may lack some characters
     try:
         code: int = options.run(options)
         sys.stdout.flush()
@@ -49,13 +50,13 @@ def main(arguments: Sequence[str] | None = None) -> int:
 
 
 def _is_question(error: Exception) -> bool:
-    """Whether somebody only has to say which file plays."""
+    """Return True if the error only means that the user must choose the team's main file."""
     return isinstance(error, ArchiveError) and bool(error.choices)
 
 
 def _system_error(error: OSError) -> int:
     if isinstance(error, BrokenPipeError):
-        # The reader (`| head`) has seen enough; keep Python from complaining at its exit.
+        # The reader (such as `| head`) closed the pipe. Avoid another error when Python exits.
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return 0
     name = f"{error.filename}: " if error.filename else ""

@@ -1,4 +1,4 @@
-"""The very archives that a match was played with, found by their SHA-256."""
+"""Finding the exact team archives that played a recorded match, by their SHA-256."""
 
 from __future__ import annotations
 
@@ -22,15 +22,17 @@ MAX_BYTES = 50_000_000
 
 
 class OtherArchive(Exception):
-    """The team that was given is not the one that played."""
+    """Raised when the team specified by the user is not the one that played the match."""
 
 
 def archive_of(
     side: str, sha256: str, *, given: str | None, main: str, folder: str | None
 ) -> TeamArchive:
-    """The archive of a side: the team ``given``, else one in ``folder``, else one of our own teams.
+    """Return the team archive with this SHA-256.
 
-    Raises `OtherArchive` if ``given`` has another SHA-256, UsageError if there is none to be found.
+    Uses the team `given` if there is one. Otherwise searches `folder` and then the built-in teams.
+    Raises `ArchiveMismatch` if `given` has a different SHA-256, or `UsageError` if no archive is
+    found.
     """
     if given is not None:
         return _checked(side, sha256, given, main)
@@ -57,7 +59,7 @@ def _checked(side: str, sha256: str, given: str, main: str) -> TeamArchive:
 
 
 def _in_folder(sha256: str, folder: Path) -> TeamArchive | None:
-    """The archive in a folder, whatever its name is there; only zips are looked at."""
+    """Return the team with this SHA-256 from any zip file in `folder`, or None."""
     if not folder.is_dir():
         raise UsageError(
             f"The folder {folder} does not exist. Set --archives to a folder that contains team "
@@ -66,7 +68,7 @@ def _in_folder(sha256: str, folder: Path) -> TeamArchive | None:
     paths = sorted(path for path in folder.glob("*.zip") if path.is_file())
     if len(paths) > MAX_FILES:
         raise UsageError(f"The folder {folder} contains more than {MAX_FILES} archives.")
-    # The likely name first: with it, no other file has to be read.
+    # Try `<sha256>.zip` first, so that usually no other file has to be read.
     for path in sorted(paths, key=lambda path: path.stem != sha256):
         team = _team_in(path, sha256)
         if team is not None:
@@ -75,7 +77,10 @@ def _in_folder(sha256: str, folder: Path) -> TeamArchive | None:
 
 
 def _team_in(path: Path, sha256: str) -> TeamArchive | None:
-    """The team in a zip: as the store keeps it, or one as it was uploaded."""
+    """Return the team in a zip file if it has this SHA-256, otherwise None.
+
+    The file may be a normalised archive as stored by the site, or the original upload.
+    """
     if path.stat().st_size > MAX_BYTES:
         return None
     try:

@@ -1,8 +1,9 @@
-"""A position of the game as lines of text, in colours or without.
+"""Rendering of a game state as lines of text, with or without ANSI colours.
 
-A cell is two characters wide where there is room, else one. Red's agents are 0 and 2, blue's 1 and
-3: on the board an agent is its number, in wide cells after a sign for what it is: G a ghost, s a
-scared one, and an open mouth (> < ^ v) a Pacman. So the teams can be told apart without colours.
+A cell is two characters wide if the terminal has enough columns, and one otherwise. Each agent is
+shown as its index, so the teams can be told apart without colours: 0 and 2 are red, 1 and 3 blue.
+In wide cells a symbol precedes the index: G for a ghost, s for a scared ghost, and an open mouth (>
+< ^ v) for a Pacman.
 """
 
 from __future__ import annotations
@@ -12,7 +13,7 @@ from pacman_engine.layout import Cell
 from pacman_engine.replay import Winner
 from pacman_engine.state import AgentState, State
 
-LINES_AROUND = 3  # the head above the board, one line a team below it
+LINES_AROUND = 3  # the header above the board, and one line per team below it
 _WALL, _DOT, _CAPSULE = "#", ".", "o"
 _MOUTHS = {"East": "<", "West": ">", "North": "v", "South": "^", "Stop": "<"}
 _RESET = "\x1b[0m"
@@ -22,9 +23,9 @@ _SCARED, _BRIGHT = "\x1b[7m", "\x1b[1;93m"
 
 
 class BoardText:
-    """Draws the states of one match. ``names`` are red's and blue's; all text is plain ASCII.
+    """Renders the states of one match as ASCII text. `names` is (red, blue).
 
-    No line takes more than ``columns``, if the board itself does not.
+    No line is wider than `columns`, unless the board itself is.
     """
 
     def __init__(self, names: tuple[str, str], length: int, *, colours: bool, columns: int) -> None:
@@ -35,7 +36,7 @@ class BoardText:
         self._wide = False
 
     def lines(self, state: State) -> list[str]:
-        """The frame of a state, top line first."""
+        """Return the lines that show a state, from top to bottom."""
         self._wide = 2 * state.layout.width <= self._columns
         return [self._head(state), *self._board(state), *(self._team(state, s) for s in Side)]
 
@@ -49,8 +50,8 @@ class BoardText:
 
     def _team(self, state: State, side: Side) -> str:
         agents = [n for n in range(len(state.agents)) if Side.of(n) is side]
-        told = "; ".join(f"{n} {_condition(state.agents[n])}" for n in agents)
-        text = f"{side.name.title():5}{self._names[side]:.12}: {told}"
+        conditions = "; ".join(f"{n} {_condition(state.agents[n])}" for n in agents)
+        text = f"{side.name.title():5}{self._names[side]:.12}: {conditions}"
         return self._painted(_HALF[side], text[: self._columns])
 
     def _board(self, state: State) -> list[str]:
@@ -76,7 +77,10 @@ class BoardText:
         return " " + self._gap
 
     def _agents(self, state: State, numbers: list[int]) -> str:
-        """One agent with its sign, or the numbers of two; who shares a cell last is shown first."""
+        """Return the text of a cell with agents in it.
+
+        A wide cell shows one agent's symbol and index, or the indices of two agents.
+        """
         first = numbers[0]
         if not self._wide:
             return self._agent(state, first, str(first))
@@ -85,15 +89,15 @@ class BoardText:
         return self._agent(state, first, f"{_sign(state.agents[first])}{first}")
 
     def _agent(self, state: State, number: int, text: str) -> str:
-        look = _AGENT[Side.of(number)]
-        return self._painted(look + (_SCARED if state.agents[number].scared else ""), text)
+        style = _AGENT[Side.of(number)]
+        return self._painted(style + (_SCARED if state.agents[number].scared else ""), text)
 
     @property
     def _gap(self) -> str:
         return " " if self._wide else ""
 
-    def _painted(self, look: str, text: str) -> str:
-        return f"{look}{text}{_RESET}" if self._colours else text
+    def _painted(self, style: str, text: str) -> str:
+        return f"{style}{text}{_RESET}" if self._colours else text
 
 
 def _sign(agent: AgentState) -> str:
@@ -103,14 +107,14 @@ def _sign(agent: AgentState) -> str:
 
 
 def _condition(agent: AgentState) -> str:
-    words = "Pacman" if agent.is_pacman else "ghost"
+    text = "Pacman" if agent.is_pacman else "ghost"
     if agent.carrying:
-        words += f" carrying {agent.carrying}"
+        text += f" carrying {agent.carrying}"
     if agent.scared:
-        words += f" scared {agent.scared}"
-    return words
+        text += f" scared {agent.scared}"
+    return text
 
 
 def _plain(name: str) -> str:
-    """A name that can do nothing to a terminal."""
+    """Replace everything but printable ASCII with "?", so that the name is safe to print."""
     return "".join(letter if " " <= letter <= "~" else "?" for letter in name)

@@ -1,4 +1,4 @@
-"""`check`: what an upload check does."""
+"""The `check` command, which runs the site's upload check locally."""
 
 from __future__ import annotations
 
@@ -29,7 +29,10 @@ _NEEDS_NUMPY = (
 
 
 def run(options: argparse.Namespace) -> int:
-    """Check, print the report, write it if asked for; 1 if the team is rejected."""
+    """Check a team and print the report or save it as JSON.
+
+    Return 1 if the team is rejected, otherwise 0.
+    """
     check_writable(options.json)
     archive = find_team(options.team, options.main)
     layouts = [find_layout(text) for text in options.layout]
@@ -49,12 +52,12 @@ def run(options: argparse.Namespace) -> int:
     finally:
         progress.done()
     report["warnings"] = [*archive.notes, *report["warnings"]]
-    told = options.json != "-"
-    if told:
+    verbose = options.json != "-"
+    if verbose:
         _print_report(report)
     if report["verdict"] == "ready" and not options.quick:
-        report["trial"] = play_trial(archive, options, image, layouts, told=told)
-    if told:
+        report["trial"] = play_trial(archive, options, image, layouts, told=verbose)
+    if verbose:
         but = (
             ", but the team failed on every real layout that was tried"
             if report["layout_fault"]

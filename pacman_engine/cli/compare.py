@@ -1,4 +1,6 @@
-"""`compare`: is the new version better than the old one? Plays on all cores until it is decided."""
+"""The `compare` command, which plays matches on all cores until it is clear which of two team
+versions is stronger.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +33,7 @@ _LONGEST_SEED = 40
 
 
 def run(options: argparse.Namespace) -> int:
-    """Exit code 0, whatever the verdict."""
+    """Compare two versions of a team and print the verdict. Return 0, whatever the verdict."""
     check_seed(options.seed, _LONGEST_SEED)
     check_writable(options.json)
     against = _listed(options.against or OPPONENTS)
@@ -51,16 +53,16 @@ def run(options: argparse.Namespace) -> int:
     stopped = _play(comparison, teams, layouts, options)
     found = comparison.document()
     if options.json:
-        told = ("verdict", "matches", "score", "margin")
-        figures = {name: found[name] for name in told}
+        keys = ("verdict", "matches", "score", "margin")
+        figures = {name: found[name] for name in keys}
         write_json(options.json, {**figures, "counts": comparison.counts, "seed": plan.seed})
     if options.json != "-":
         _print(comparison, found)
-        places = [
+        layout_arguments = [
             text if Path(text).is_file() else one.name
             for text, one in zip(boards, layouts, strict=True)
         ]
-        for line in _to_watch(comparison, against, places, options):
+        for line in _to_watch(comparison, against, layout_arguments, options):
             print(line)
     if stopped:
         raise KeyboardInterrupt
@@ -68,7 +70,10 @@ def run(options: argparse.Namespace) -> int:
 
 
 def _listed(texts: Sequence[str]) -> list[str]:
-    """Each once. Commas separate, but not in the name of something that is there."""
+    """Split comma-separated option values and remove duplicates.
+
+    The name of an existing file is not split.
+    """
     parts = (
         part for text in texts for part in ([text] if os.path.exists(text) else text.split(","))
     )
@@ -82,7 +87,7 @@ def _listed(texts: Sequence[str]) -> list[str]:
 
 
 def _names(versions: Sequence[str]) -> list[str]:
-    """The shortest that tell the two apart."""
+    """Return the shortest display names that distinguish the two versions."""
     names = [Path(os.path.abspath(text)).name for text in versions]
     for found in (names, versions):
         if len(set(found)) == _VERSIONS:
@@ -96,11 +101,11 @@ def _play(
     layouts: Sequence[Layout],
     options: argparse.Namespace,
 ) -> bool:
-    """Returns whether Ctrl-C ended it."""
+    """Play matches until the comparison is finished. Return True if Ctrl-C interrupted it."""
     image = chosen_image(METERED_BACKEND, options.image)
     assert image is not None  # noqa: S101 - the sandbox always has one
 
-    def orders() -> Iterator[Order]:
+    def requests() -> Iterator[Order]:
         for number in count():
             setup = comparison.plan[number]
             match = {"board": layouts[setup.board].name, "layout": layouts[setup.board].text}
@@ -112,7 +117,7 @@ def _play(
     progress = Progress("Playing", patience=0.0, bar=True)
     progress(0.0, STARTING)
     try:
-        with closing(results_of(orders(), teams, image, options.cores)) as results:
+        with closing(results_of(requests(), teams, image, options.cores)) as results:
             while not comparison.is_over:
                 comparison.add((next(results), next(results)))
                 now = comparison.document()
@@ -137,7 +142,9 @@ def _to_watch(
     boards: Sequence[str],
     options: argparse.Namespace,
 ) -> Iterator[str]:
-    """The command for the match from which the new version has most to learn, if there is one."""
+    """Yield a line with the command that shows the new version's worst match, if it forfeited or
+    did worse than the old version.
+    """
     behind = {
         number: (new.forfeited, old.score - new.score)
         for number, (old, new) in enumerate(comparison.pairs)
@@ -156,5 +163,5 @@ def _to_watch(
         "rules": options.rules != "modern" and options.rules,
         "image": options.image,
     }
-    words = [word for name, value in given.items() if value for word in (f"--{name}", str(value))]
-    yield f"Watch the worst match of {comparison.new}: {command()} play {shlex.join(words)} --view"
+    args = [word for name, value in given.items() if value for word in (f"--{name}", str(value))]
+    yield f"Watch the worst match of {comparison.new}: {command()} play {shlex.join(args)} --view"

@@ -1,6 +1,6 @@
-"""`breakpoint()` in an agent that runs in this process: the debugger talks to the terminal.
+"""Support for `breakpoint()` in agents that run without a sandbox.
 
-What agents print is collected, so a debugger that printed as they do would never be seen.
+An agent's output is captured, so the debugger must use the real terminal streams to be visible.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from typing import Any
 
 @contextlib.contextmanager
 def breakpoints() -> Iterator[None]:
-    """Within it `breakpoint()` opens a debugger on the real streams (or what the user has set)."""
+    """Make `breakpoint()` open pdb on the real terminal, unless `PYTHONBREAKPOINT` is set."""
     before = sys.breakpointhook
     if "PYTHONBREAKPOINT" not in os.environ:
         sys.breakpointhook = _stop
@@ -25,6 +25,6 @@ def breakpoints() -> Iterator[None]:
 
 
 def _stop(*arguments: Any, **options: Any) -> None:
-    import pdb  # slow to import, and few matches stop
+    import pdb  # slow to import and rarely needed
 
     pdb.Pdb(stdin=sys.__stdin__, stdout=sys.__stdout__).set_trace(sys._getframe(1))

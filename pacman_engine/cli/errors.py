@@ -1,7 +1,7 @@
-"""What the user of the command line can put right."""
+"""The exception for command-line mistakes that the user can fix."""
 
 from __future__ import annotations
 
 
 class UsageError(Exception):
-    """An argument that cannot be used; the text says which, and what to do."""
+    """Raised for an invalid argument. The message names the argument and explains what to do."""

@@ -1,4 +1,4 @@
-"""Files that commands read and write."""
+"""Helpers for reading and writing the files named on the command line."""
 
 from __future__ import annotations
 
@@ -12,7 +12,10 @@ from pacman_engine.replay import MAX_BYTES, Replay, ReplayError, parse_replay
 
 
 def check_writable(*names: str | None) -> None:
-    """UsageError for a name that cannot become a file: better now than after a long match."""
+    """Raise `UsageError` if an output path is a folder or its parent is missing.
+
+    Call this before a long match, to fail early.
+    """
     for name in names:
         if name is None or name == "-":
             continue
@@ -26,7 +29,7 @@ def check_writable(*names: str | None) -> None:
 
 
 def write_json(name: str, document: Any) -> None:
-    """Write a JSON document to a file, or to stdout for ``-``."""
+    """Write a JSON document to a file, or to stdout if `name` is "-"."""
     text = json.dumps(document, indent=2, sort_keys=True) + "\n"
     if name == "-":
         sys.stdout.write(text)
@@ -35,7 +38,10 @@ def write_json(name: str, document: Any) -> None:
 
 
 def read_replay(name: str) -> Replay:
-    """The replay in a file; ReplayError, which names the file, or OSError if there is none."""
+    """Read a replay file.
+
+    Raises `ReplayError`, naming the file, if it is invalid, or `OSError` if it cannot be read.
+    """
     with open(name, "rb") as file:
         data = file.read(MAX_BYTES + 1)
     if b'"actions_md5"' in data:  # play --json and play --replay are easily mixed up

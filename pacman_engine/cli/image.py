@@ -1,4 +1,4 @@
-"""`image`: build, list and find the runtime images of this machine."""
+"""The `image` command, which builds, lists and locates the runtime images on this machine."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from pymw_bridge.interpreter import wasm
 
 
 def build(options: argparse.Namespace) -> int:
-    """Make an image and its code for this machine, unless both are there."""
+    """Build the runtime image and compile it for this machine, unless already done."""
     began = monotonic()
     try:
         image = numpy_image.build(_tell) if options.numpy else _plain()
@@ -34,7 +34,7 @@ def _plain() -> Image:
 
 
 def show(options: argparse.Namespace) -> int:
-    """List all images: SHA-256, size, engine version, which ones are of this engine."""
+    """Print each runtime image's SHA-256, size and engine version, and mark the current images."""
     current, with_numpy = store().of_recipe(recipe().key), numpy_image.find()
     for image in store().all():
         version = version_of(image)
@@ -51,7 +51,7 @@ def show(options: argparse.Namespace) -> int:
 
 
 def path(options: argparse.Namespace) -> int:
-    """Print where the current image lies."""
+    """Print the path of the current runtime image."""
     try:
         print(current_image(build=False).path)
     except ImageError as error:
@@ -59,5 +59,5 @@ def path(options: argparse.Namespace) -> int:
     return 0
 
 
-def _tell(sentence: str) -> None:
-    print(sentence, file=sys.stderr, flush=True)
+def _tell(message: str) -> None:
+    print(message, file=sys.stderr, flush=True)

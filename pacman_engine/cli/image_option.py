@@ -1,4 +1,4 @@
-"""The option `--image`: in which runtime image teams are to run."""
+"""Handling of the `--image` option, which selects the runtime image that teams run in."""
 
 from __future__ import annotations
 
@@ -15,11 +15,13 @@ if TYPE_CHECKING:
 
 
 def chosen_image(sandbox: str, text: str | None) -> Image | None:
-    """The image of ``--image``, else the newest one; None where teams need none.
+    """Return the image named by `--image`, or else the newest image.
 
-    It is ready to be used afterwards: built and compiled if it was not, with a line on stderr for
-    each. UsageError for an image that is not there or that ``sandbox`` has no use for,
-    `BackendUnavailable` where that cannot be used.
+    Return None if the backend needs no image.
+
+    The image is built and compiled if necessary, with a message on stderr for each step. Raises
+    `UsageError` if the image does not exist or the backend does not use one, and
+    `BackendUnavailable` if the backend cannot run on this machine.
     """
     if text is not None and sandbox != METERED_BACKEND:
         raise UsageError("--image can only be used with --sandbox wasm.")
@@ -32,7 +34,10 @@ def chosen_image(sandbox: str, text: str | None) -> Image | None:
 
 
 def given_image(text: str) -> Image:
-    """The image that ``--image`` names, as it is; UsageError if it is not there."""
+    """Return the image named by `--image` without compiling it.
+
+    Raises `UsageError` if it does not exist.
+    """
     try:
         return named_image(text)
     except RuntimeMissing as error:
@@ -50,7 +55,10 @@ def _newest_image() -> Image:
 
 
 def make_ready(image: Image) -> None:
-    """Compile an image for this machine, unless that has been done; UsageError if it is none."""
+    """Compile an image for this machine unless it is already compiled.
+
+    Raises `UsageError` if the image is invalid.
+    """
     from pymw_bridge.interpreter import wasm
     from pymw_bridge.interpreter.errors import ImageError
 
@@ -63,5 +71,5 @@ def make_ready(image: Image) -> None:
         raise UsageError(str(error)) from error
 
 
-def _tell(sentence: str) -> None:
-    print(sentence, file=sys.stderr, flush=True)
+def _tell(message: str) -> None:
+    print(message, file=sys.stderr, flush=True)

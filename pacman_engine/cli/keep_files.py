@@ -1,4 +1,6 @@
-"""The folder of a team on its author's computer, where what it writes can stay."""
+"""Support for `--keep-files`, which copies the files that a team writes during a match into its
+source folder.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +25,10 @@ _TEXT = re.compile(rb"[\"']([^\"'\r\n\\]{1,200})[\"']")
 
 
 class HomeFolder:
-    """A team as its author has it; ``keeps`` says whether its files come back from a match."""
+    """A team on the user's computer, with its source folder if it has one.
+
+    If `keeps` is true, files that the team writes during a match are saved in that folder.
+    """
 
     def __init__(self, text: str, main: str, *, keeps: bool) -> None:
         path = Path(text)
@@ -39,7 +44,9 @@ class HomeFolder:
                 self.archive = _with_named_files(self.archive, self.folder)
 
     def visited(self, open_team: Open) -> Open:
-        """An opener of the team that sees to its files, or tells that they are gone."""
+        """Wrap `open_team` so that the team's written files are saved, or reported as discarded,
+        before the team is closed.
+        """
         return open_team if self.folder is None else Visiting(open_team, self._see_to)
 
     def _see_to(self, team: CallingTeam) -> None:
@@ -53,7 +60,9 @@ class HomeFolder:
             )
 
     def keep(self, files: dict[str, bytes]) -> None:
-        """Put files that the team wrote where they would be if it had run here."""
+        """Save files written by the team in its source folder, skipping any path that leads outside
+        the folder.
+        """
         kept = []
         for name, data in files.items():
             path = Path(self.folder or "", name)
@@ -66,7 +75,7 @@ class HomeFolder:
 
 
 def check_keeps(*teams: HomeFolder) -> None:
-    """UsageError if there is no folder to which files could come back."""
+    """Raise `UsageError` if no team has a source folder in which files could be saved."""
     if all(team.folder is None for team in teams):
         raise UsageError(
             "--keep-files needs a team that is a folder or a .py file. If your team is a zip "
@@ -75,7 +84,9 @@ def check_keeps(*teams: HomeFolder) -> None:
 
 
 def _top(folder: Path, archive: TeamArchive) -> Path:
-    """Where the top of the archive lies: below folders that hold nothing else of the team."""
+    """Return the directory in `folder` that corresponds to the archive's root, which may be nested
+    in wrapper folders.
+    """
     for path in sorted(folder.rglob(Path(archive.main).name), key=lambda path: len(path.parts)):
         top = path.absolute().parents[archive.main.count("/")]
         if all((top / name).is_file() for name in archive.files):
@@ -84,7 +95,9 @@ def _top(folder: Path, archive: TeamArchive) -> Path:
 
 
 def _with_named_files(archive: TeamArchive, folder: Path) -> TeamArchive:
-    """The team of one source with the files beside it that this names, such as its weights."""
+    """Return a single-file team's archive, extended by the data files (such as weights) named in
+    its string literals.
+    """
     files = dict(archive.files)
     for found in _TEXT.findall(files[archive.main]):
         name = found.decode("utf-8", "replace").removeprefix("./")

@@ -1,4 +1,4 @@
-"""`layouts` and `teams`: what there is to choose from."""
+"""The `layouts` and `teams` commands, which list the built-in layouts and teams."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ LIST = "list"
 
 
 def layouts(options: argparse.Namespace) -> int:
-    """List the shipped boards with their sizes, or look at files with boards."""
+    """List the built-in layouts, or check layout files. Return 1 if a file is unplayable."""
     if options.what in ([], [LIST]):
         for name in layout_names():
             _print_layout(load_layout(name))
@@ -25,7 +25,7 @@ def layouts(options: argparse.Namespace) -> int:
 
 
 def _is_good(file: Path) -> bool:
-    """Whether a board can be played on; says what it is, and all that is wrong with it."""
+    """Print a summary of a layout file and all its flaws. Return True if the layout is playable."""
     try:
         layout = layout_file(file, file.name)
     except LayoutError as error:
@@ -44,7 +44,7 @@ def _print_layout(layout: Layout) -> None:
 
 
 def teams(options: argparse.Namespace) -> int:
-    """List our own teams."""
+    """List the built-in teams."""
     for name in team_names():
         print(f"{name:16}{'forfeits on purpose' if name in BAD_TEAMS else ''}".rstrip())
     return 0

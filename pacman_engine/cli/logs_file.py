@@ -1,4 +1,4 @@
-"""What the teams of a local match told, kept in a file beside its replay."""
+"""The `.logs.json` file that stores the teams' logs next to the replay of a local match."""
 
 from __future__ import annotations
 
@@ -21,22 +21,25 @@ Logs = Mapping[Side, LogDoc]
 
 
 def logs_beside(replay: str) -> Path:
-    """Where the logs of a replay lie: ``match.logs.json`` beside ``match.json``."""
+    """Return the path of a replay's log file, such as `match.logs.json` for `match.json`."""
     path = Path(replay)
     return path.with_name(f"{path.name.removesuffix('.json')}.logs.json")
 
 
 def write_logs(name: str, replay: Replay, logs: Logs) -> None:
-    """Keep the logs beside a replay that was written, if that is a file."""
+    """Write the logs next to the replay file `name`. Do nothing if `name` is not a regular file."""
     if not logs or not Path(name).is_file():
         return
-    told = {str(side): stored_log(log, by_call=True) for side, log in logs.items()}
-    document = {"format": LOGS_FORMAT, "digest": replay["digest"], "logs": told}
+    stored = {str(side): stored_log(log, by_call=True) for side, log in logs.items()}
+    document = {"format": LOGS_FORMAT, "digest": replay["digest"], "logs": stored}
     write_json(str(logs_beside(name)), document)
 
 
 def read_logs(name: str, replay: Replay) -> Logs:
-    """The logs beside a replay; none, with a word about it, if they are not of that match."""
+    """Return the logs stored next to the replay file `name`, or an empty dict if there are none.
+
+    A log file that is invalid or belongs to another match is ignored, with a message on stderr.
+    """
     path = logs_beside(name)
     try:
         with path.open("rb") as file:

@@ -1,4 +1,4 @@
-"""`new`: a team to start from, in a folder of its own."""
+"""The `new` command, which creates a starter team in a new folder."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ To submit, drop the folder on the "My team" page of your course's site.
 
 
 def run(options: argparse.Namespace) -> int:
-    """Make the folder with the starter in it; UsageError if there is anything of that name."""
+    """Create a folder with the starter team. Raises `UsageError` if the path already exists."""
     folder = _new_folder(options.team)
     text = starter(options.style)
     folder.mkdir()
@@ -38,7 +38,7 @@ def run(options: argparse.Namespace) -> int:
 
 
 def starter(style: str) -> str:
-    """The source of the starter team in one of the ``STYLES``."""
+    """Return the source code of the starter team in one of the `STYLES`."""
     return (_STARTERS / style / _FILE).read_text(encoding="utf-8")
 
 

@@ -1,4 +1,4 @@
-"""The commands and their options."""
+"""The argparse definitions of all commands and their options."""
 
 from __future__ import annotations
 
@@ -39,7 +39,10 @@ Run = Callable[[argparse.Namespace], int]
 
 
 def build_parser() -> argparse.ArgumentParser:
-    """The parser of all commands; ``run`` of what it returns carries one out."""
+    """Return the parser for all commands.
+
+    The parsed options have a `run` function that executes the command.
+    """
     parser = argparse.ArgumentParser(
         prog=command(),
         description="Play, check and replay matches of Pacman capture the flag.",
@@ -59,7 +62,7 @@ def build_parser() -> argparse.ArgumentParser:
 
 
 def _later(module: str, function: str = "run") -> Run:
-    """A function of the command line; what it needs is imported only when it is called."""
+    """Return a wrapper that imports a command's module only when its function is called."""
 
     def run(options: argparse.Namespace) -> int:
         found: Run = getattr(import_module(f"pacman_engine.cli.{module}"), function)
@@ -351,10 +354,10 @@ def _length(text: str) -> int:
     return int(text)
 
 
-def _at_least(least: int) -> Callable[[str], int]:
+def _at_least(minimum: int) -> Callable[[str], int]:
     def number(text: str) -> int:
-        if not text.isascii() or not text.isdigit() or int(text[:9]) < least:
-            raise argparse.ArgumentTypeError(f"must be a whole number, at least {least}")
+        if not text.isascii() or not text.isdigit() or int(text[:9]) < minimum:
+            raise argparse.ArgumentTypeError(f"must be a whole number, at least {minimum}")
         return int(text[:9])
 
     return number

@@ -1,4 +1,4 @@
-"""`play`: one match between two teams."""
+"""The `play` command, which plays one match between two teams."""
 
 from __future__ import annotations
 
@@ -43,31 +43,31 @@ if TYPE_CHECKING:
 
 Homes = tuple[HomeFolder, HomeFolder]
 _MAZES = 1_000_000
-_JOINERS = dict.fromkeys(map(ord, "\u200c\u200d"))  # of letters, and of emoji
+_JOINERS = dict.fromkeys(map(ord, "\u200c\u200d"))  # zero-width joiners in text and emoji
 
 
 def run(options: argparse.Namespace) -> int:
-    """Play, print the result, write what was asked for."""
+    """Play a match, print the result and write the requested files."""
     _check_options(options)
     keeps = options.keep_files or options.sandbox == "none"
-    homes = (
+    teams = (
         HomeFolder(options.red, options.red_main, keeps=keeps),
         HomeFolder(options.blue, options.blue_main, keeps=keeps),
     )
     if options.keep_files:
-        check_keeps(*homes)
+        check_keeps(*teams)
     layout = find_layout(options.layout)
     image = chosen_image(options.sandbox, options.image)
     options.seed = options.seed or secrets.token_hex(8)
     if options.rng == "shared":
-        _play_shared(options, homes, layout)
+        _play_shared(options, teams, layout)
     else:
-        _play_own(options, homes, layout, image)
+        _play_own(options, teams, layout, image)
     return 0
 
 
 def _play_shared(options: argparse.Namespace, teams: Homes, layout: Layout) -> None:
-    from pacman_engine.cli import shared_rng  # the whole agent API comes with it
+    from pacman_engine.cli import shared_rng  # lazy: imports the whole agent API
 
     with breakpoints():
         replay, extra = shared_rng.play(options, teams, layout)
@@ -119,18 +119,18 @@ def _check_options(options: argparse.Namespace) -> None:
 
 
 def check_seed(seed: str | None, longest: int = MAX_NAME) -> None:
-    """UsageError unless a replay can hold it."""
+    """Raise `UsageError` if the seed is empty, too long for a replay or not printable."""
     if seed is not None and not (_is_text(seed) and len(seed) <= longest):
         raise UsageError(f"The seed must consist of 1 to {longest} printable characters.")
 
 
 def _is_text(value: str) -> bool:
-    """Whether it is not too long, printable, and no bytes of a broken encoding."""
+    """Return True if `value` is 1 to `MAX_NAME_LENGTH` valid, printable characters."""
     return 0 < len(value) <= MAX_NAME and value.translate(_JOINERS).isprintable()
 
 
 def find_layout(text: str) -> Layout:
-    """The board that a user means: a name, a file, ``RANDOM``, or ``RANDOM`` with a number."""
+    """Return the layout for a `--layout` value: a name, a file, "RANDOM" or "RANDOM<seed>"."""
     if text == RANDOM_PREFIX:
         return load_layout(f"{RANDOM_PREFIX}{secrets.randbelow(_MAZES)}")
     path = Path(text)
@@ -212,7 +212,7 @@ def _print_logs(record: MatchRecord, *, everything: bool) -> None:
 
 def _view(options: argparse.Namespace, replay: Replay, logs: Logs) -> None:
     if options.view:
-        from pacman_engine.cli import view  # a server and a page that few matches need
+        from pacman_engine.cli import view  # lazy: few matches need the web server
 
         view.serve(view.page_of(replay, logs))
 

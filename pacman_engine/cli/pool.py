@@ -1,4 +1,4 @@
-"""Many matches on all cores, in the sandbox; their results in the order of asking."""
+"""A process pool that plays many sandboxed matches in parallel and returns the results in order."""
 
 from __future__ import annotations
 
@@ -19,13 +19,13 @@ from pacman_engine.runtime import Image
 from pacman_engine.teams.interface import HostFault
 from pacman_engine.teams.upload.canonical_zip import TeamArchive
 
-_AHEAD = 3  # matches for each process, so that none waits for a long one of another
-_MOST_PROCESSES = 61  # Windows waits for no more
+_AHEAD = 3  # matches queued per process, so that one long match does not idle the others
+_MOST_PROCESSES = 61  # the limit on Windows
 _given: dict[str, Any] = {}
 
 
 class Order(NamedTuple):
-    """A match as `practice` takes it, and the places of its two teams."""
+    """A match to play: its settings as used by `practice`, and the indices of its two teams."""
 
     match: dict[str, Any]
     team: int
@@ -35,16 +35,20 @@ class Order(NamedTuple):
 def results_of(
     orders: Iterator[Order], teams: Sequence[TeamArchive], image: Image, cores: int | None
 ) -> Generator[Result, None, None]:
-    """Closing it ends the matches that are under way. Raises `HostFault`."""
+    """Play the requested matches in parallel and yield their results in request order.
+
+    Closing the generator kills the running matches. Raises `HostFault` if a process of the pool
+    dies.
+    """
     processes = min(_MOST_PROCESSES, cores or os.cpu_count() or 1)
     others = set(multiprocessing.active_children())
     spawning = multiprocessing.get_context("spawn")
     pool = ProcessPoolExecutor(processes, spawning, _begin, (teams, image))
     try:
-        ahead = deque(pool.submit(_play, order) for order in islice(orders, _AHEAD * processes))
+        ahead = deque(pool.submit(_play, request) for request in islice(orders, _AHEAD * processes))
         while ahead:
             yield ahead.popleft().result()
-            ahead.extend(pool.submit(_play, order) for order in islice(orders, 1))
+            ahead.extend(pool.submit(_play, request) for request in islice(orders, 1))
     except BrokenProcessPool as error:
         raise HostFault(
             "A process was killed while it was playing a match. Try a lower number for --cores."
@@ -60,7 +64,7 @@ def _begin(teams: Sequence[TeamArchive], image: Image) -> None:
     _given.update(teams=teams, image=image)
 
 
-def _play(order: Order) -> Result:
-    team, opponent = (_given["teams"][place] for place in (order.team, order.opponent))
-    record = play_unseen(order.match, team, opponent, _given["image"])
-    return Result.of(record.replay, Side(order.match["side"]))
+def _play(request: Order) -> Result:
+    team, opponent = (_given["teams"][index] for index in (request.team, request.opponent))
+    record = play_unseen(request.match, team, opponent, _given["image"])
+    return Result.of(record.replay, Side(request.match["side"]))

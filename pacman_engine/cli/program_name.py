@@ -1,4 +1,4 @@
-"""How whoever runs this calls it: sentences and examples can then be copied as they stand."""
+"""Detects how the program was started, so that commands in messages can be pasted and run."""
 
 from __future__ import annotations
 
@@ -11,7 +11,9 @@ _SCRIPT = "pacman-engine"
 
 
 def command() -> str:
-    """`python -m pacman_engine`, or the installed script as it is typed in this folder."""
+    """Return the command that starts this program: `python -m pacman_engine`, or the installed
+    script's name or path.
+    """
     called = Path(sys.argv[0]).with_suffix("")
     if called.name != _SCRIPT:
         return "python -m pacman_engine"
@@ -20,5 +22,5 @@ def command() -> str:
         return _SCRIPT
     try:
         return os.path.relpath(called)
-    except ValueError:  # on another drive
+    except ValueError:  # on another Windows drive
         return str(called)

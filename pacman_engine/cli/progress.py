@@ -1,4 +1,4 @@
-"""What people see while they wait."""
+"""A one-line progress indicator for the terminal."""
 
 from __future__ import annotations
 
@@ -12,10 +12,10 @@ _BAR = 24  # characters
 
 
 class Progress:
-    """One line on stderr that shows how far a longer task is; silent when that is no terminal.
+    """A progress line on stderr, shown only if stderr is a terminal.
 
-    It appears when the task has lasted ``patience`` seconds: none for a task that may stay long in
-    its first step.
+    The line first appears after `patience` seconds. Pass 0 for a task whose first step may take a
+    long time.
     """
 
     def __init__(self, label: str, patience: float = _PATIENCE, *, bar: bool = False) -> None:
@@ -27,7 +27,7 @@ class Progress:
         self._width = 0
 
     def __call__(self, share: float, note: str = "") -> None:
-        """Show that ``share`` (0 to 1) is done."""
+        """Update the line to show that the fraction `share` (0 to 1) is complete."""
         now = monotonic()
         wanted = sys.stderr.isatty() and now - self._began >= self._patience
         if not wanted or now - self._shown < min(_EVERY, self._patience):
@@ -40,7 +40,7 @@ class Progress:
         sys.stderr.flush()
 
     def done(self) -> None:
-        """Take the line away."""
+        """Erase the progress line."""
         if self._width:
             sys.stderr.write("\r" + " " * self._width + "\r")
             sys.stderr.flush()

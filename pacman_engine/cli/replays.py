@@ -1,4 +1,4 @@
-"""`gif` and `conform`: playing recorded matches again."""
+"""The `gif` and `conform` commands, which both work on recorded matches."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _SHOWN = 10
 
 
 def gif(options: argparse.Namespace) -> int:
-    """Draw the film of a replay."""
+    """Render a replay as an animated GIF."""
     from pacman_engine.render import render_gif  # Pillow is slow to import
 
     check_writable(options.out)
@@ -26,7 +26,7 @@ def gif(options: argparse.Namespace) -> int:
 
 
 def conform(options: argparse.Namespace) -> int:
-    """Replay recordings of the original engines; 1 if a file has a mismatch."""
+    """Compare this engine with recordings of the original engines. Return 1 on a mismatch."""
     progress = Progress("Comparing")
     moves = mismatches = 0
     for number, name in enumerate(options.files):

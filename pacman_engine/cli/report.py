@@ -1,7 +1,4 @@
-"""Faults in words, for people.
-
-What a match came to, in two lines.
-"""
+"""Printing of match results, faults, timings and team output to the terminal."""
 
 from __future__ import annotations
 
@@ -34,12 +31,14 @@ _BEFORE_PLAY = {
 
 
 def shown(text: str) -> str:
-    """What a team wrote, fit for a terminal: its control characters are spelled out."""
+    """Escape the control characters in untrusted text, except newlines and tabs, so that it is safe
+    to print.
+    """
     return "".join(c if c.isprintable() or c in "\n\t" else ascii(c)[1:-1] for c in text)
 
 
 def print_fault(team: str, fault: Mapping[str, Any]) -> None:
-    """Say what a team did, where, and what to change."""
+    """Print why a team forfeited, with the traceback and a hint on how to fix it."""
     print(f"\n{shown(team)} forfeits: {_what(fault)}.")
     for location, code in traceback_entries(fault["traceback"]):
         print(shown(f"  {location}"))
@@ -58,16 +57,16 @@ def _what(fault: Mapping[str, Any]) -> str:
 
 
 def print_output(team: str, log: Mapping[str, Any]) -> None:
-    """The end of what a team has printed on each stream, if it has."""
+    """Print the end of a team's stdout and stderr, skipping empty streams."""
     for name, text in (("stdout", log["stdout"]), ("stderr", readable_stderr(log["stderr"]))):
         if text:
             print(f"\n{shown(team)} {name}:\n{shown(text[-_SHOWN_OUTPUT:].rstrip())}")
 
 
 def print_times(team: str, log: Mapping[str, Any], fuel: Mapping[str, int] | None = None) -> None:
-    """How long a team's moves took, and which were slow enough for a warning.
+    """Print a team's total time, its slowest move and its time warnings.
 
-    ``fuel`` is the team's part of the fuel record: with it, all times are reference seconds.
+    If `fuel`, the team's part of the fuel record, is given, all times are in reference seconds.
     """
     if fuel is None:
         taken = log["seconds"]
@@ -102,7 +101,7 @@ _ENDS = {
 
 
 def print_summary(replay: Replay) -> None:
-    """Say who played where, who won, and how it ended."""
+    """Print the teams and layout of a match, its winner and how it ended."""
     red, blue, board, seed = (replay[name] for name in ("red", "blue", "layout_name", "seed"))
     print(shown(f"{red} (red) vs {blue} (blue) on {board}, {replay['rules']} rules, seed {seed}"))
     winner = Winner.by_score(replay["score"])
@@ -114,7 +113,7 @@ def print_summary(replay: Replay) -> None:
 
 
 def print_forfeits(replay: Replay) -> None:
-    """Say which team forfeited, for all that a replay knows of it."""
+    """Print the kind, agent and move of each forfeit recorded in a replay."""
     for fault in replay["faults"]:
-        place = f"agent {fault['agent']}, move {fault['move']}"
-        print(f"The {fault['team']} team forfeits: {fault['kind']} ({place}).")
+        location = f"agent {fault['agent']}, move {fault['move']}"
+        print(f"The {fault['team']} team forfeits: {fault['kind']} ({location}).")

@@ -1,7 +1,7 @@
-"""Shows a match on standard output: as a moving picture on a terminal, else frame after frame.
+"""Display of a match on stdout, animated if stdout is a terminal.
 
-On a terminal each frame is drawn over the last one, at a steady pace; elsewhere (a file, a pipe)
-frames are written one below the other without waiting and without control characters.
+On a terminal, each frame replaces the previous frame at a steady rate. In a file or pipe, the
+frames are written one after another, without delays or control characters.
 """
 
 from __future__ import annotations
@@ -20,11 +20,14 @@ DEFAULT_FPS = 20.0
 _FIRST, _HOME = "\x1b[2J\x1b[H", "\x1b[H"
 _END_OF_LINE, _REST = "\x1b[K", "\x1b[J"
 _PLAIN_COLUMNS = 100
-_BELOW = 1  # the line that the cursor rests in
+_BELOW = 1  # the line that the cursor stays on
 
 
 class Screen:
-    """Where the frames of one match go; UsageError if a terminal is too small for them."""
+    """Displays the states of one match on stdout.
+
+    Raises `UsageError` if the terminal is too small for the layout.
+    """
 
     def __init__(
         self, layout: Layout, names: tuple[str, str], length: int, fps: float | None = None
@@ -35,7 +38,7 @@ class Screen:
         if self._moving:
             _check_size(layout)
             if os.name == "nt":
-                os.system("")  # noqa: S605, S607 - makes older consoles obey control sequences
+                os.system("")  # noqa: S605, S607 - enables ANSI codes in older consoles
         self._text = BoardText(
             names,
             length,
@@ -47,7 +50,7 @@ class Screen:
         self._drawn = False
 
     def show(self, state: State) -> None:
-        """Draw a state, once it is time for it."""
+        """Wait until the next frame is due, then draw the state."""
         self._wait()
         lines = self._text.lines(state)
         if self._moving:

@@ -1,4 +1,4 @@
-"""`play --rng shared`: the original's order of random draws, in this process."""
+"""The `play --rng shared` mode, which uses random numbers in the original engine's order."""
 
 from __future__ import annotations
 
@@ -26,9 +26,11 @@ from pymw_bridge.interpreter.native import workdir
 def play(
     options: argparse.Namespace, teams: tuple[HomeFolder, HomeFolder], layout: Layout
 ) -> tuple[Replay, dict[str, Any]]:
-    """Play; returns the replay and ``rng_after``, the next number of the shared generator.
+    """Play a match in this process.
 
-    UsageError when a team cannot be started: there is nothing to compare then.
+    Return the replay and a dict with `rng_after`, the generator's next number.
+
+    Raises `UsageError` if a team cannot be started, because there is then nothing to compare.
     """
     game = IdentityGame(Rules.named(options.rules), layout, options.seed, options.length)
     passed = (options_for(options.red_opts), options_for(options.blue_opts))
@@ -49,7 +51,10 @@ def play(
 
 @contextlib.contextmanager
 def _workshop(teams: tuple[HomeFolder, HomeFolder]) -> Iterator[tuple[Home, Home]]:
-    """Homes of both teams, the contest's modules importable; all undone afterwards."""
+    """Unpack both teams and make the agent API importable.
+
+    Yield each team's environment, and undo everything on exit.
+    """
     state = random.getstate()
     with contextlib.ExitStack() as stack:
         stack.enter_context(importing.installed())

@@ -1,4 +1,4 @@
-"""What a user says about the two seats of a match: names, and options to createTeam."""
+"""Parsing of the command-line options for team names and `createTeam` arguments."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pacman_engine.replay import MAX_NAME
 
 
 def options_for(text: str) -> dict[str, str | int]:
-    """``a=b,c`` as createTeam gets it: {"a": "b", "c": 1}."""
+    """Parse `a=b,c` into the `createTeam` arguments `{"a": "b", "c": 1}`."""
     pairs = (item.partition("=") for item in text.split(",") if item)
     found: dict[str, str | int] = {
         name.strip(): value if sign else 1 for name, sign, value in pairs
@@ -24,11 +24,11 @@ def options_for(text: str) -> dict[str, str | int]:
 
 
 def names_of(options: argparse.Namespace) -> tuple[str, str]:
-    """What to call the two teams."""
+    """Return the display names of the red and blue teams."""
     return _name(options.red_name, options.red), _name(options.blue_name, options.blue)
 
 
 def _name(given: str | None, team: str) -> str:
-    """The name that was given, or else a printable one from where the team lies."""
+    """Return the name `given`, or else a printable name derived from the team's path."""
     stem = "".join(c for c in Path(team).absolute().stem if c.isprintable())
     return given or stem[:MAX_NAME] or "team"

@@ -1,4 +1,4 @@
-"""The whole matches that follow a check: played one by one, each told as soon as it is over."""
+"""The trial matches of the `check` command, played one at a time and reported as they finish."""
 
 from __future__ import annotations
 
@@ -29,23 +29,23 @@ def play_trial(
     *,
     told: bool,
 ) -> dict[str, Any]:
-    """Play all matches; returns the document of the trial. Prints what it finds if ``told``."""
+    """Play all trial matches and return the trial document. Print the results if `verbose`."""
     trial = new_trial(layouts)
     matches = trial["matches"]
     if told:
         print(f"\nPlaying {len(matches)} trial matches (use --quick to skip them):", flush=True)
     progress = Progress("Playing", patience=0.0)
-    for place, match in enumerate(matches):
+    for index, match in enumerate(matches):
 
-        def watch(share: float, match: Any = match, place: int = place) -> None:
-            progress((place + share) / len(matches), title(match))
+        def watch(share: float, match: Any = match, index: int = index) -> None:
+            progress((index + share) / len(matches), title(match))
 
         try:
-            matches[place] = play(match, archive, backend=options.sandbox, image=image, watch=watch)
+            matches[index] = play(match, archive, backend=options.sandbox, image=image, watch=watch)
         finally:
             progress.done()
         if told:
-            _print_match(matches[place])
+            _print_match(matches[index])
     for match in faults(trial) if told else ():
         print_fault("The team", match["fault"])
         print(f"To watch this match, run: {_command(match, options)}")
@@ -60,12 +60,12 @@ def _print_match(match: dict[str, Any]) -> None:
 
 def _command(match: dict[str, Any], options: argparse.Namespace) -> str:
     files = {f"{Path(text).stem}.lay": text for text in options.layout}
-    words = [files.get(word, word) for word in again(match, options.team)]
+    arguments = [files.get(word, word) for word in again(match, options.team)]
     if options.main:
         sides = ("red", "blue") if match["opponent"] == "self" else (match["side"],)
-        words += [word for side in sides for word in (f"--{side}-main", options.main)]
+        arguments += [word for side in sides for word in (f"--{side}-main", options.main)]
     if options.sandbox != DEFAULT:
-        words += ["--sandbox", options.sandbox]
+        arguments += ["--sandbox", options.sandbox]
     if options.image:
-        words += ["--image", options.image]
-    return f"{command()} {shlex.join(words)}"
+        arguments += ["--image", options.image]
+    return f"{command()} {shlex.join(arguments)}"

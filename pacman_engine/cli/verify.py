@@ -1,4 +1,4 @@
-"""`verify`: does a replay hold, and, with ``--replay-agents``, did these agents play it?"""
+"""The `verify` command, which checks that replays are valid and can also re-run their agents."""
 
 from __future__ import annotations
 
@@ -25,7 +25,10 @@ _UNSAFE = "none"
 
 
 def run(options: argparse.Namespace) -> int:
-    """Verify each replay; 1 if any does not hold, else 2 if any cannot be checked here."""
+    """Verify each replay.
+
+    Return 1 if any fails, otherwise 2 if any uses another rules version, otherwise 0.
+    """
     _check_options(options)
     progress, bad, unknown = Progress("Verifying"), 0, 0
     for number, name in enumerate(options.replays):
@@ -49,7 +52,7 @@ def run(options: argparse.Namespace) -> int:
 
 
 class _Lacking(Exception):
-    """What this machine does not have of what the match was played with."""
+    """Raised when this machine lacks the engine version or runtime needed to re-run a match."""
 
 
 def _check_options(options: argparse.Namespace) -> None:
@@ -76,7 +79,10 @@ def _print(name: str, replay: Replay, verdict: str, problems: list[str], *, repl
 
 
 def _differences(options: argparse.Namespace, name: str, replay: Replay) -> list[str]:
-    """How the match that these agents play differs: one sentence, or none; or it is `_Lacking`."""
+    """Re-run the agents and return a list with the first difference from the replay, if any.
+
+    Raises `_CannotRerun` if the required engine version or runtime is missing.
+    """
     if "evidence" not in replay:
         raise UsageError(
             f"{name} has no evidence (the record of its teams and runtime), so the agents cannot "
@@ -97,7 +103,11 @@ def _differences(options: argparse.Namespace, name: str, replay: Replay) -> list
 
 
 def _check_sandbox(options: argparse.Namespace, backend: str) -> None:
-    """A document from elsewhere must not talk this machine into running agents unprotected."""
+    """Raise an error unless the replay's backend is available and agrees with `--sandbox`.
+
+    An untrusted replay must not be able to run agents without a sandbox, so `none` needs the user's
+    explicit consent.
+    """
     if options.sandbox not in (None, backend):
         raise UsageError(
             f"This match was played with --sandbox {backend}, so it must be verified with the "

@@ -1,4 +1,4 @@
-"""`view`: a match in the browser, move by move."""
+"""The `view` command, which opens a replay in the browser."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _LOOPBACK = "127.0.0.1"
 
 
 def run(options: argparse.Namespace) -> int:
-    """Show a replay, or write the page that shows it."""
+    """Serve the viewer page for one or two replays, or write the page to a file."""
     check_writable(options.output)
     names = [options.replay, *([options.other] if options.other else [])]
     matches = [
@@ -35,7 +35,7 @@ def run(options: argparse.Namespace) -> int:
 
 
 def page_of(replay: Replay, logs: Logs) -> str:
-    """The page of a match, with what its teams told."""
+    """Return the HTML of the viewer page for a match, including the teams' logs."""
     return page(*_told((replay, logs)))
 
 
@@ -45,12 +45,12 @@ def _told(match: tuple[Replay, Logs]) -> tuple[Film, list[Notes]]:
 
 
 def serve(text: str, port: int = 0) -> None:
-    """Serve a page to the browsers of this computer until Ctrl-C."""
+    """Serve an HTML page on localhost until Ctrl-C, and open it in a browser if possible."""
     with server_of(text, port) as server:
-        address = f"http://{_LOOPBACK}:{server.server_port}/"
-        print(f"Watch the match at {address} (press Ctrl+C to stop).", flush=True)
+        url = f"http://{_LOOPBACK}:{server.server_port}/"
+        print(f"Watch the match at {url} (press Ctrl+C to stop).", flush=True)
         if _has_windows():
-            webbrowser.open(address)
+            webbrowser.open(url)
         try:
             server.serve_forever()
         except KeyboardInterrupt:
@@ -58,12 +58,15 @@ def serve(text: str, port: int = 0) -> None:
 
 
 def server_of(text: str, port: int = 0) -> ThreadingHTTPServer:
-    """A server of this one page, for this computer only."""
+    """Return an HTTP server that serves a single HTML page on the loopback interface."""
     return ThreadingHTTPServer((_LOOPBACK, port), _handler(text.encode()))
 
 
 def _has_windows() -> bool:
-    """Whether a browser has somewhere to appear: else one may open in this very terminal."""
+    """Return True if there is a graphical display.
+
+    Without one, `webbrowser` may start a text browser in this terminal.
+    """
     if sys.platform in ("win32", "darwin"):
         return True
     return bool(os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY"))
@@ -71,7 +74,7 @@ def _has_windows() -> bool:
 
 def _handler(body: bytes) -> type[BaseHTTPRequestHandler]:
     class Handler(BaseHTTPRequestHandler):
-        """Answers with the page, and only to who asks for this computer by its address."""
+        """Serves the page at `/`, but only if the Host header is `localhost` or 127.0.0.1."""
 
         def do_GET(self) -> None:
             host = self.headers.get("Host", "").partition(":")[0]
@@ -85,6 +88,6 @@ def _handler(body: bytes) -> type[BaseHTTPRequestHandler]:
             self.wfile.write(body)
 
         def log_message(self, format: str, *arguments: object) -> None:
-            """Say nothing of each request."""
+            """Suppress the request log."""
 
     return Handler

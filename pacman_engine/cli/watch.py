@@ -1,4 +1,4 @@
-"""`watch`: a recorded match in the terminal."""
+"""The `watch` command, which shows a replay in the terminal."""
 
 from __future__ import annotations
 
@@ -13,7 +13,10 @@ from pacman_engine.replay import Replay, foreign_rules, initial_state, play_thro
 
 
 def run(options: argparse.Namespace) -> int:
-    """Show the replay from a move on; ReplayError if it cannot be played, 1 if it does not hold."""
+    """Show a replay in the terminal, then verify it. Return 1 if verification fails.
+
+    Raises `ReplayError` if the moves cannot be simulated.
+    """
     replay = read_replay(options.replay)
     if options.start > len(replay["moves"]):
         raise UsageError(
@@ -32,7 +35,7 @@ def run(options: argparse.Namespace) -> int:
 
 
 def show_replay(replay: Replay, fps: float | None, start: int = 0) -> None:
-    """Show a match, from the position after ``start`` moves on."""
+    """Show a replay in the terminal, skipping the first `start` moves."""
     layout = initial_state(replay).layout
     screen = Screen(layout, (replay["red"], replay["blue"]), replay["length"], fps)
     for state in islice(play_through(replay), start, None):

@@ -1,9 +1,8 @@
 """Archives of the built-in teams as earlier releases shipped them.
 
 A replay identifies each team by the SHA-256 of its archive, which changes with every edit, even to
-a comment. Before you edit a built-in team, save its ``to_zip()`` in this folder as
-``NAME-SHA.zip`` (with the first 8 digits of the SHA-256), so that the matches it has played can
-still be verified.
+a comment. Before you edit a built-in team, save its `to_zip()` in this folder as `NAME-SHA.zip`
+(with the first 8 digits of the SHA-256), so that the matches it has played can still be verified.
 """
 
 from __future__ import annotations

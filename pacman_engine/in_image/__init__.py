@@ -1,6 +1,7 @@
-"""Jobs on volunteers' computers: what any program for them keeps to.
+"""Code that runs jobs inside the WebAssembly image, on volunteers' computers and in browsers.
 
-`program` is one that runs in a runtime image, with the teams in guests of the same host.
+Start with `job_main`, the image's entry point. This module holds the checks shared by all programs
+that play jobs for volunteers.
 """
 
 from __future__ import annotations
@@ -10,11 +11,16 @@ from typing import Any
 from pacman_engine.teams.interface import BackendUnavailable, HostFault
 
 IMPORTED_LATE = ("pacman_engine.runtime", "pacman_engine.teams.runners.wasm")
-"""Modules that are imported only when a job is played, and which an image must have before."""
+"""Modules that are imported lazily when a job is played, and must therefore be added to the image
+explicitly.
+"""
 
 
 def refusal(args: list[Any], kwargs: dict[str, Any]) -> str:
-    """A job is played in the sandbox or not at all: the code of its teams is anybody's."""
+    """Return the reason to reject a job with these arguments, or an empty string to accept it.
+
+    Only jobs for the sandbox backend are accepted, because the teams' code is untrusted.
+    """
     if len(args) != 1 or kwargs or not isinstance(args[0], dict):
         return "A job takes exactly one argument, its spec."
     backend = args[0].get("backend")
@@ -29,5 +35,5 @@ def refusal(args: list[Any], kwargs: dict[str, Any]) -> str:
 
 
 def is_of_machine(error: Exception) -> bool:
-    """Whether it is this machine that cannot play."""
+    """Return True if the error was caused by this machine rather than by the job."""
     return isinstance(error, HostFault | BackendUnavailable)

@@ -1,7 +1,8 @@
-"""What a page in a browser asks of the program in an image: to open, play, check, compare, prove.
+"""The requests that a web page can send to the engine running inside the browser's runtime image.
 
-A question is plain JSON with the name of one of these under ``do``; teams are files of the slot. So
-is the answer, and what is told of it on the way. Files that are no team are ``refused``.
+A request is a JSON object whose `do` key is "open", "play", "check", "compare" or "prove". Team
+archives are passed as files. Responses and progress updates are also JSON. If a file is not a valid
+team, the response has a `refused` message.
 """
 
 from __future__ import annotations
@@ -22,13 +23,13 @@ from pacman_engine.teams.upload.archive import ArchiveError, TeamArchive, read_u
 from pacman_engine.teams.upload.canonical_zip import parse_archive
 
 Document = dict[str, Any]
-_AT_A_TIME = 10  # pairs; the page asks again, with fresh memory
+_AT_A_TIME = 10  # the page requests the next batch with fresh memory
 _NO_CODEC = "A source file uses an encoding that this page cannot read. Save the file as UTF-8."
 
 
 @dataclass(frozen=True)
 class Slot:
-    """Where files come from, and who hears how it gets on."""
+    """Callbacks to read a request's files, send partial results and report progress."""
 
     read: Callable[[str], bytes]
     tell: Callable[[Document], None]
@@ -36,62 +37,67 @@ class Slot:
 
 
 def answer(question: Document, slot: Slot) -> Document:
-    """Do what is asked. Raises `HostFault` when this machine cannot."""
+    """Handle a request from the page and return the response.
+
+    Raises `HostFault` if this machine cannot run it.
+    """
     try:
         return _ANSWERS[question["do"]](question, slot)
     except ArchiveError as error:
         return {"refused": error.sentence, "choices": error.choices}
 
 
-def _team(question: Document, slot: Slot, file: str = "upload") -> TeamArchive:
-    """A file, read as the site would."""
-    name, main = question["name"], question["main"]
+def _team(request: Document, slot: Slot, file: str = "upload") -> TeamArchive:
+    """Read a team from one of the request's files, validating it like an upload to the site."""
+    name, main = request["name"], request["main"]
     try:
         return read_upload(slot.read(file), name, main=main)
     except LookupError as error:
         raise ArchiveError("source_encoding", _NO_CODEC) from error
 
 
-def _open(question: Document, slot: Slot) -> Document:
-    team = _team(question, slot)
+def _open(request: Document, slot: Slot) -> Document:
+    team = _team(request, slot)
     files = [[name, base64.b64encode(data).decode()] for name, data in sorted(team.files.items())]
     return {"files": files, "main": team.main, "warnings": team.notes}
 
 
-def _play(question: Document, slot: Slot) -> Document:
+def _play(request: Document, slot: Slot) -> Document:
     stored = slot.read("opponent")
-    team, opponent = _team(question, slot), parse_archive(stored) if stored else None
-    return practise(question["match"], team, opponent, find_image(question["image"]), slot.tell)
+    team, opponent = _team(request, slot), parse_archive(stored) if stored else None
+    return practise(request["match"], team, opponent, find_image(request["image"]), slot.tell)
 
 
-def _check(question: Document, slot: Slot) -> Document:
+def _check(request: Document, slot: Slot) -> Document:
     return check_in_turn(
-        _team(question, slot),
+        _team(request, slot),
         baseline=parse_archive(slot.read("opponent")),
-        image=find_image(question["image"]),
-        layouts=[Layout.stored(text, name) for name, text in question["layouts"]],
+        image=find_image(request["image"]),
+        layouts=[Layout.stored(text, name) for name, text in request["layouts"]],
         on_step=slot.tell,
     )
 
 
-def _compare(question: Document, slot: Slot) -> Document:
-    """Goes on from the ``pairs`` that were played with a few more, and tells each.
+def _compare(request: Document, slot: Slot) -> Document:
+    """Continue a comparison of two team versions with a few more pairs of matches, sending an
+    update before each pair.
 
-    ``versions`` are the files ``old`` and ``new``; the ``opponents`` are files by their numbers.
+    The request's `pairs` are the results so far. Its `versions` describe the files `old` and `new`.
+    The opponents are in the files `opponent-0`, `opponent-1` and so on.
     """
-    plan = Plan(question["opponents"], len(question["layouts"]), question["seed"])
-    before = ((Result(*old), Result(*new)) for old, new in question["pairs"])
-    comparison = Comparison(plan, question["names"], before)
-    files = zip(question["versions"], ("old", "new"), strict=True)
+    plan = Plan(request["opponents"], len(request["layouts"]), request["seed"])
+    before = ((Result(*old), Result(*new)) for old, new in request["pairs"])
+    comparison = Comparison(plan, request["names"], before)
+    files = zip(request["versions"], ("old", "new"), strict=True)
     teams = [_team(version, slot, file) for version, file in files]
-    image, until = find_image(question["image"]), len(comparison.pairs) + _AT_A_TIME
+    image, until = find_image(request["image"]), len(comparison.pairs) + _AT_A_TIME
     found = {**comparison.document(), "pairs": comparison.pairs}
     while not comparison.is_over and len(comparison.pairs) < until:
         slot.tell(found)
         setup = plan[len(comparison.pairs)]
-        board, layout = question["layouts"][setup.board]
+        board, layout = request["layouts"][setup.board]
         match = {"board": board, "layout": layout, "side": setup.side, "seed": setup.seed}
-        match |= question["conditions"]
+        match |= request["conditions"]
         opponent = parse_archive(slot.read(f"opponent-{setup.opponent}"))
         old, new = (play_unseen(match, team, opponent, image).replay for team in teams)
         comparison.add((Result.of(old, setup.side), Result.of(new, setup.side)))
@@ -99,14 +105,17 @@ def _compare(question: Document, slot: Slot) -> Document:
     return found
 
 
-def _prove(question: Document, slot: Slot) -> Document:
-    """The first ``difference`` from a replay, if any; with ``agents`` it is played by them."""
-    replay = question["replay"]
-    if foreign := foreign_version(replay) if question["agents"] else foreign_rules(replay):
+def _prove(request: Document, slot: Slot) -> Document:
+    """Verify a replay and return a dict with the first `difference` (None if it is valid).
+
+    If the request's `agents` is true, the agents are re-run as well.
+    """
+    replay = request["replay"]
+    if foreign := foreign_version(replay) if request["agents"] else foreign_rules(replay):
         return {"refused": foreign}
     if problems := verify(replay):
         return {"difference": problems[0]}
-    if not question["agents"]:
+    if not request["agents"]:
         return {"difference": None}
     teams = [parse_archive(slot.read(side)) for side in ("red", "blue")]
     if [team.sha256 for team in teams] != replay["evidence"]["archives"]:

@@ -1,7 +1,8 @@
-"""A runtime image as the program of a job: plays the slot's task, with the teams in other guests.
+"""Entry point of the runtime image. It plays a job, handles a browser request or runs a team.
 
-For a host that gives the first guest of a job more functions than the teams' (`world.wit`). For any
-other request this is a team's side, as in each guest.
+To play a job, the sandbox runtime starts a first guest with extra host functions (see `world.wit`).
+That guest acts as referee and runs the teams in further guests. All other requests are passed on to
+the code that runs a team.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ from pymw_bridge.interpreter.errors import InterpreterError
 
 FUNCTION = "pacman_engine.job:play_job"
 QUESTION = "question"
-"""The request of a `page`, and the file in which it says more."""
+"""The request sent by a web page, and also the name of the file with the request's details."""
 _LIMITS = Limits(size=32_000_000)
 _files: list[Any] = []
 
@@ -32,7 +33,7 @@ rehearse = wasm_guest.rehearse
 
 
 def prepare(machine: Any) -> None:
-    """See `teams/inside.py`."""
+    """Import everything that a job needs, and prepare this guest to run a team."""
     for module in IMPORTED_LATE:
         import_module(module)
     wasm_guest.prepare(machine)
@@ -40,14 +41,14 @@ def prepare(machine: Any) -> None:
 
 
 def answer(request: str) -> str:
-    """Play the task of the slot or answer its question if that is the request, else be a team."""
+    """Handle a request to this guest: play the job, serve a web page, or act as a team."""
     if request == QUESTION:
         return _ending(_answered)
     return _task() if request == TASK_NAME else wasm_guest.answer(request)
 
 
 class _Checkpoint:
-    """See `job_checkpoint.Checkpoint`."""
+    """A `job_checkpoint.Checkpoint` that the sandbox runtime stores on behalf of this guest."""
 
     def load(self) -> Any:
         text = wit_world.checkpoint_load()
@@ -61,10 +62,12 @@ class _Checkpoint:
 
 
 def _task() -> str:
-    """A word, a line feed, and what belongs to it.
+    """Play the job in the task file. Return a status word, a newline and the details.
 
-    "done": the content of the output file. "refused": why this program can never play it. "later":
-    why this machine cannot play it now. "failed": the error of the job.
+    - "done": the details are the content of the output file.
+    - "refused": the details explain why this program can never play the job.
+    - "later": the details explain why this machine cannot play the job at the moment.
+    - "failed": the details are the error raised by the job.
     """
     try:
         document = WorkunitDocument.load(_read(TASK_NAME), _LIMITS)
@@ -102,7 +105,10 @@ def _played(document: WorkunitDocument) -> bytes:
 
 
 def _read(name: str) -> bytes:
-    """A file of the slot; the host answers "ok", a line feed, its content, or "no"."""
+    """Return the content of one of the task's input files. Raises `OSError` if it cannot be read.
+
+    The host function returns "ok", a newline and the content, or "no".
+    """
     word, _, content = wit_world.file_read(name).partition("\n")
     if word != "ok":
         raise OSError(f"{name} cannot be read")

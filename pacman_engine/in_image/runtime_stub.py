@@ -1,4 +1,4 @@
-"""Stands for `pacman_engine/runtime.py` inside an image: the host has the images of a job."""
+"""Replaces `pacman_engine.runtime` inside an image, where the sandbox runtime manages images."""
 
 from __future__ import annotations
 
@@ -14,19 +14,22 @@ __all__ = ["WASMTIME_VERSION", "HostImage", "ImageError", "current_image", "find
 
 
 class HostImage(Image):
-    """An image by its SHA-256 alone."""
+    """A runtime image held by the sandbox runtime, of which this guest has only the SHA-256."""
 
     @property
     def label(self) -> str:
-        """What it says that it is; empty if nothing."""
+        """The label embedded in the image, or an empty string if it has none."""
         return str(wit_world.image_label(self.sha256))
 
 
 def current_image() -> Image:
-    """There is none: a job names its image."""
+    """Always raise `ImageError`, because a job inside an image must name its image explicitly."""
     raise ImageError("The runtime image must be specified by its SHA-256.")
 
 
 def find_image(sha256: str) -> Image:
-    """The image of a job; whether the host has it shows when a guest is opened."""
+    """Return a reference to the image with this SHA-256.
+
+    A missing image is detected only when a guest is started.
+    """
     return HostImage(sha256, Path(sha256))

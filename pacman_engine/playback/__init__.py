@@ -1,8 +1,8 @@
-"""A match as what is seen of it, move by move: for all who show it and need not know the rules.
+"""Converts replays into frame-by-frame documents, so that viewers need not implement the rules.
 
-`film_of` makes the film document of a replay, `notes_of` what one team may know beside it. Frame n
-of a match is the position after n moves; the output of a call with ``move`` n was written by an
-agent that looked at it.
+Start with `document.build_playback`, then `debug_log.build_debug_log` for a team's private data.
+Frame n is the state after n moves. An agent call whose `move` is n was made while the game was in
+frame n.
 """
 
 from __future__ import annotations

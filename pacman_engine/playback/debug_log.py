@@ -1,10 +1,11 @@
-"""The notes of one team on a match: what its authors may know beside the film.
+"""A team's debug log, the JSON document with the private match details shown in the viewer.
 
-Plain JSON, private like the log it is made of. ``agents`` has for both of the team's agents its
-``turns`` (frames at which it looked and chose), the ``seconds`` that each took (None: not known)
-and, for each enemy, the noisy distance that it was ``told``. ``seen`` says for each enemy over the
-frames, as runs, whether the team saw it. ``calls`` are those in which something was printed or
-drawn.
+It must be kept as private as the match log that it is built from. Its main keys are:
+
+- `agents`: for both of the team's agents, the frames of its `turns`, the `seconds` that each turn
+  took (None if unknown), and in `told` its noisy distance readings for each enemy.
+- `seen`: for each enemy, whether the team could see it in each frame, run-length encoded.
+- `calls`: the agent calls that printed or drew something.
 """
 
 from __future__ import annotations
@@ -29,17 +30,18 @@ from pacman_engine.trial_text import traceback_entries
 NOTES_FORMAT = "pacman-notes/1"
 Notes = dict[str, Any]
 SHOWN_TEXT = 8_000
-"""Characters of one stream of one call: half of them from its beginning, half from its end."""
+"""Maximum characters shown per stream and call. Longer output keeps its beginning and its end."""
 SLOW = 0.5
-"""The part of a warning's time from which on a move is marked as slow."""
+"""A move is marked as slow if it takes more than this fraction of the time that earns a warning."""
 MOST_SLOW = 20
 _NOT_IN_A_MOVE = BEFORE_THE_GAME | {FaultKind.FINAL}
 
 
 def notes_of(replay: Mapping[str, Any], side: Side, log: LogDoc) -> Notes:
-    """What ``log``, the log of one side in a match, comes to at its frames.
+    """Build the debug log for one side from a replay and that side's match log.
 
-    Times are those of the replay's evidence. Raises `ReplayError` when it cannot be played.
+    Move times and limits come from the replay's evidence. Raises `ReplayError` if the moves cannot
+    be simulated.
     """
     states, log = list(play_through(replay)), opened_log(log)
     evidence = replay.get("evidence") or {}
@@ -66,7 +68,10 @@ def notes_of(replay: Mapping[str, Any], side: Side, log: LogDoc) -> Notes:
 def _times(
     replay: Mapping[str, Any], fuel: Mapping[str, Any] | None, log: LogDoc
 ) -> dict[int, float]:
-    """The seconds of moves, as far as they are known. The last one may have been too many."""
+    """Return the known move times in seconds, by move number.
+
+    This includes a last, unfinished move that timed out.
+    """
     known = {} if fuel is None else dict(enumerate(map(seconds_of, fuel["moves"])))
     taken = log["seconds"]
     if taken["slowest_move"] == len(replay["moves"]) or fuel is None:
@@ -82,19 +87,21 @@ def _agent(
     times: Mapping[int, float],
 ) -> dict[str, Any]:
     turns = range((agent - replay["starter"]) % AGENTS, _turns(replay), AGENTS)
-    heard = [
+    readings = [
         observe(states[turn], agent, match_noise(replay["seed"], turn, agent)).distances
         for turn in turns
     ]
     return {
         "turns": list(turns),
         "seconds": [round(times[turn], 4) if turn in times else None for turn in turns],
-        "told": {str(enemy): [distances[enemy] for distances in heard] for enemy in enemies},
+        "told": {str(enemy): [distances[enemy] for distances in readings] for enemy in enemies},
     }
 
 
 def _turns(replay: Mapping[str, Any]) -> int:
-    """How often an agent was asked: one that forfeits in its turn makes no move."""
+    """Return the number of turns in the match, including a last turn in which an agent forfeited
+    instead of moving.
+    """
     in_turn = any(fault.kind not in _NOT_IN_A_MOVE for fault in faults_of(replay))
     return len(replay["moves"]) + in_turn
 
@@ -103,7 +110,7 @@ def _calls(
     log: LogDoc, layout: Layout, own: Sequence[int], frames: int
 ) -> Iterator[dict[str, Any]]:
     calls = log["calls"]
-    if not calls and (log["stdout"] or log["stderr"]):  # an older log
+    if not calls and (log["stdout"] or log["stderr"]):  # older format, not split by call
         calls = [{**log, "call": "match", "agent": own[0], "move": 0, "drawn": ""}]
     for call in sorted(calls, key=lambda call: call["move"]):
         if call["agent"] not in own or not 0 <= call["move"] < frames:
@@ -118,7 +125,7 @@ def _calls(
 
 
 def _cut(text: str) -> tuple[str, bool]:
-    """The text, without its middle where it is long, and whether that is so."""
+    """Remove the middle of a long text. Return the text and whether anything was removed."""
     if len(text) <= SHOWN_TEXT:
         return text, False
     half = SHOWN_TEXT // 2
@@ -127,9 +134,10 @@ def _cut(text: str) -> tuple[str, bool]:
 
 
 def _drawing(text: str, layout: Layout) -> dict[str, Any]:
-    """What a call drew on this board: ``cleared``, ``coloured`` (cells by colour), ``maybe``.
+    """Convert a call's drawing to a dict with the optional keys `cleared`, `coloured`, `maybe`.
 
-    The last has for each agent the cells where it may be, each followed by ten thousandths.
+    `coloured` maps colours to cell numbers. `maybe` has a flat list for each agent, in which each
+    cell number is followed by the probability that the agent is there, in ten-thousandths.
     """
     drawing, found = read_drawing(text), dict[str, Any]()
     if drawing.cleared:
@@ -174,14 +182,14 @@ def _fault(fault: Mapping[str, Any] | None) -> dict[str, Any] | None:
 
 
 def _slow_moves(log: LogDoc, agents: Mapping[str, Any], limits: TimeLimits) -> Iterator[list[Any]]:
-    """Moments like those of the film, of the kinds warning and slow."""
+    """Yield timeline highlights `[move, kind, agent, text]` for slow moves and time warnings."""
     warned = {warning["move"] for warning in log["warnings"]}
     for warning in log["warnings"]:
         yield _slow(warning["move"], "warning", warning["agent"], warning["seconds"])
     taken = [
         (seconds, turn, int(agent))
-        for agent, told in agents.items()
-        for turn, seconds in zip(told["turns"], told["seconds"], strict=True)
+        for agent, details in agents.items()
+        for turn, seconds in zip(details["turns"], details["seconds"], strict=True)
         if seconds is not None and seconds > SLOW * limits.warning and turn not in warned
     ]
     for seconds, turn, agent in sorted(taken, reverse=True)[:MOST_SLOW]:

@@ -1,10 +1,11 @@
-"""The film document: a match as what changes at each move.
+"""The playback document, the JSON from which the viewer draws a match frame by frame.
 
-Plain JSON. ``agents`` has for each of the four what is seen of it, over the frames, as runs (see
-`runs`): its ``cell`` (x * height + y), the letter of the way it ``faces``, whether it is a
-``pacman``, for how many of its moves it is still ``scared``, how many dots it is ``carrying``.
-``dots`` and ``capsules`` are ``[cell, first frame, first frame without it]``. ``order`` says who
-moves: at frame n it is the turn of ``order[n % 4]``.
+`agents` has these run-length encoded values (see `rle`) for each of the four agents: its `cell` (x
+* height + y), the letter of the direction that it `faces`, whether it is a `pacman`, its `scared`
+timer and how much food it is `carrying`.
+
+`dots` and `capsules` are lists of `[cell, first frame with the item, first frame without
+it]`. The agent to move at frame n is `order[n % 4]`.
 """
 
 from __future__ import annotations
@@ -26,9 +27,9 @@ _TAKEN_OVER = ("red", "blue", "layout_name", "layout", "length", "digest")
 
 
 def film_of(replay: Mapping[str, Any]) -> Film:
-    """The film of a replay (in the form that `parse_replay` checks).
+    """Build the playback document for a replay that has passed `parse_replay`.
 
-    Raises `ReplayError` when it cannot be played.
+    Raises `ReplayError` if the moves cannot be simulated.
     """
     states = list(play_through(replay))
     decided = what_decided(replay, states)
@@ -50,7 +51,7 @@ def film_of(replay: Mapping[str, Any]) -> Film:
 
 
 def as_json(document: Mapping[str, Any]) -> bytes:
-    """The document as it is kept and sent: the same bytes for the same match."""
+    """Serialise a playback document or debug log. The same match always gives the same bytes."""
     return canonical_json(document)
 
 
@@ -70,7 +71,9 @@ def _capsules(state: State) -> int:
 
 
 def _stays(boards: Sequence[int]) -> Iterator[list[int]]:
-    """From when to when something lies on a cell, by the bitboards of all frames."""
+    """Yield `[cell, first frame, end frame]` for each period in which a cell is set, given one
+    bitboard per frame.
+    """
     since: dict[int, int] = {}
     before = 0
     for frame, board in enumerate([*boards, 0]):

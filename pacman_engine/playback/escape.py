@@ -1,8 +1,8 @@
-"""Text that agents wrote, for people's eyes."""
+"""Escaping of untrusted agent output for display."""
 
 from __future__ import annotations
 
 
 def shown(text: str) -> str:
-    """The text with its control characters spelled out, so that it can do nothing but be read."""
+    """Escape control characters, except newlines and tabs, so that `text` is safe to display."""
     return "".join(c if c.isprintable() or c in "\n\t" else ascii(c)[1:-1] for c in text)

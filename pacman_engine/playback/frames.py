@@ -1,4 +1,4 @@
-"""The frames of a film document, for those who draw them in Python."""
+"""Decoding of a playback document into frames, for renderers written in Python."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from pacman_engine.state import AgentState
 
 
 class Frame(NamedTuple):
-    """What is seen of a position. Its parts are those of a `State` with the same names."""
+    """The visible part of a game state. The fields have the same meaning as in `State`."""
 
     layout: Layout
     food: int
@@ -22,30 +22,30 @@ class Frame(NamedTuple):
 
 
 def frames(film: Mapping[str, Any]) -> Iterator[Frame]:
-    """Each position of a film, from before the first move on."""
+    """Yield every frame of a playback document, starting with the frame before the first move."""
     layout = Layout.parse(film["layout"], film["layout_name"])
-    agents = zip(*(_agents(layout, told) for told in film["agents"]), strict=True)
+    agents = zip(*(_agents(layout, tracks) for tracks in film["agents"]), strict=True)
     food, capsules = (_boards(film[name], film["moves"] + 1) for name in ("dots", "capsules"))
     for parts in zip(food, capsules, agents, unpacked(film["score"]), strict=True):
         here, there, players, score = parts
         yield Frame(layout, here, tuple(layout.cells(there)), players, score)
 
 
-def _agents(layout: Layout, told: Mapping[str, Any]) -> Iterator[AgentState]:
-    columns = (unpacked(told[name]) for name in ("cell", "faces", "pacman", "scared", "carrying"))
+def _agents(layout: Layout, tracks: Mapping[str, Any]) -> Iterator[AgentState]:
+    columns = (unpacked(tracks[name]) for name in ("cell", "faces", "pacman", "scared", "carrying"))
     for number, faces, pacman, scared, carrying in zip(*columns, strict=True):
         x, y = layout.cell(number)
         facing = ACTIONS[faces]
         yield AgentState(x, y, facing, bool(pacman), scared, carrying, 0, False, True)
 
 
-def _boards(stays: list[list[int]], count: int) -> Iterator[int]:
-    """The bitboard of each frame: a cell turns whenever something comes or goes."""
-    turns = [0] * (count + 1)
-    for cell, since, until in stays:
-        turns[since] ^= 1 << cell
-        turns[until] ^= 1 << cell
+def _boards(intervals: list[list[int]], count: int) -> Iterator[int]:
+    """Yield one bitboard per frame from `[cell, first frame, end frame]` intervals."""
+    toggles = [0] * (count + 1)
+    for cell, since, until in intervals:
+        toggles[since] ^= 1 << cell
+        toggles[until] ^= 1 << cell
     board = 0
-    for turn in turns[:count]:
-        board ^= turn
+    for toggle in toggles[:count]:
+        board ^= toggle
         yield board

@@ -1,4 +1,4 @@
-"""The moments of a match that people look for: dots brought home, deaths, capsules, faults."""
+"""Match highlights for the viewer's timeline: food brought home, deaths, capsules and faults."""
 
 from __future__ import annotations
 
@@ -14,9 +14,10 @@ from pacman_engine.state import State
 
 
 class Moment(NamedTuple):
-    """What is seen first at a frame, whose doing (or end) it was, and what to call it.
+    """A notable event in a match, with its first frame, the agent concerned and a description.
 
-    ``kind`` is home, lead (dots that change who leads), death, capsule or fault.
+    `kind` is "home" (food brought home), "lead" (food that changes the lead), "death", "capsule" or
+    "fault".
     """
 
     move: int
@@ -26,10 +27,10 @@ class Moment(NamedTuple):
 
 
 def moments(replay: Mapping[str, Any], states: Sequence[State]) -> Iterator[Moment]:
-    """The moments of a match in their order, from the state of each of its frames."""
+    """Yield the highlights of a match in order. `states` has the state of each frame."""
     for move, letter in enumerate(replay["moves"], start=1):
         before, after = states[move - 1], states[move]
-        if after is before:  # a move under other rules, which today's forbid
+        if after is before:  # a move from another rules version that is illegal here
             continue
         if after.capsule_eaten and after.agent_moved is not None:
             eater = after.agent_moved
@@ -62,7 +63,7 @@ def _standing(score: int) -> str:
 
 
 def lead_of(score: int) -> str:
-    """The side that a score (red's view) has in front; empty if none."""
+    """Return the leading side for a score from red's point of view, or "" for a tie."""
     return "" if score == 0 else str(Side.RED if score > 0 else Side.BLUE)
 
 
@@ -75,7 +76,7 @@ def _deaths(move: int, before: State, after: State, action: str) -> Iterator[Mom
 
 
 def _died(agent: int, before: State, after: State, action: str) -> bool:
-    """Whether an agent began again at its start, which may be where it was."""
+    """Return True if the agent was eaten in this move, even if it was already on its start cell."""
     then, now = before.agents[agent], after.agents[agent]
     if after.agent_moved != agent:
         return now.cell != then.cell or now.scared < then.scared
@@ -85,9 +86,10 @@ def _died(agent: int, before: State, after: State, action: str) -> bool:
 
 
 def what_decided(replay: Mapping[str, Any], states: Sequence[State]) -> tuple[int, Sentence] | None:
-    """The frame at which a match that somebody won was decided, and how.
+    """Return the frame that decided the match and a description of it, or None if nobody won.
 
-    That is the fault, or else the largest return of the winner, the last one of equals.
+    This is the fault if there is one, and otherwise the move in which the winner brought the most
+    food home. The latest such move wins a tie.
     """
     faults = faults_of(replay)
     if replay["end"] == End.VOID or replay["score"] == 0:

@@ -1,9 +1,9 @@
-"""The viewer of the site for one match, as a single page that asks nobody for anything.
+"""Export of the site's match viewer as a self-contained HTML page that makes no network requests.
 
-The modules of the viewer as one script, for a page that cannot fetch them.
-
-Each module becomes a function of its own that returns what it exports. That takes modules as ours
-are: an import is a line with names from a file beside it, an export stands before what it names.
+The viewer's JavaScript modules are bundled into one script, in which each module becomes a function
+that returns its exports. The bundler supports only the syntax that the viewer uses. An import must
+be a single line with named imports from a file in the same folder, and `export` must directly
+precede a declaration.
 """
 
 from __future__ import annotations
@@ -23,14 +23,14 @@ _EXPORT = re.compile(r"^export ((?:async )?function|class|const) (\w+)", re.MULT
 
 
 def joined(entry: Path) -> str:
-    """The script that does what the module ``entry`` does with all that it imports."""
+    """Bundle the JavaScript module `entry` and everything that it imports into one script."""
     parts: dict[str, str] = {}
     _add(entry, parts)
     return "\n".join(["const modules = {};", *parts.values()])
 
 
 def _add(path: Path, parts: dict[str, str]) -> None:
-    """Add a module after those that it needs."""
+    """Add a JavaScript module to `parts`, after the modules that it imports."""
     text = path.read_text("utf-8")
     for _, name in _IMPORT.findall(text):
         if name not in parts:
@@ -46,42 +46,44 @@ def _add(path: Path, parts: dict[str, str]) -> None:
 _ROOT = Path(__file__).parents[2]
 _IS_CHECKOUT = (_ROOT / "manage.py").is_file()
 STATIC = _ROOT / "static" if _IS_CHECKOUT else _ROOT / "tournament" / "static"
-"""Where the scripts and styles of the site lie."""
+"""The folder with the site's scripts and style sheets."""
 _SHEETS = ("tokens", "base", "frame", "viewer")
 _NOTHING_ELSE = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'"
 
 
 def page(film: Film, notes: Iterable[Notes] = ()) -> str:
-    """The HTML of a page that shows a film, with the notes that are there."""
-    place, documents = _match("", film, notes)
-    return _html(_title(film), place, documents)
+    """Return a self-contained HTML page that shows one match, with any debug logs."""
+    element, documents = _match("", film, notes)
+    return _html(_title(film), element, documents)
 
 
 def comparison(matches: Iterable[tuple[Film, Iterable[Notes]]]) -> str:
-    """The same with two films side by side that move together."""
-    shown = list(matches)
-    places = [_match(f"match{number}-", *match) for number, match in enumerate(shown, start=1)]
-    documents = {name: document for _, told in places for name, document in told.items()}
-    title = ", ".join(_title(film) for film, _ in shown)
-    return _html(title, f"<div data-compare>{''.join(p for p, _ in places)}</div>", documents)
+    """Return a self-contained HTML page that shows synchronised matches side by side."""
+    pairs = list(matches)
+    elements = [_match(f"match{number}-", *match) for number, match in enumerate(pairs, start=1)]
+    documents = {name: document for _, by_id in elements for name, document in by_id.items()}
+    title = ", ".join(_title(playback) for playback, _ in pairs)
+    return _html(title, f"<div data-compare>{''.join(p for p, _ in elements)}</div>", documents)
 
 
-def _title(film: Film) -> str:
-    return f"{film['red'] or 'Red'} vs {film['blue'] or 'Blue'}"
+def _title(playback: Film) -> str:
+    return f"{playback['red'] or 'Red'} vs {playback['blue'] or 'Blue'}"
 
 
-def _match(prefix: str, film: Film, notes: Iterable[Notes]) -> tuple[str, dict[str, Any]]:
-    """The element of a match, and its documents by the names that it gives them."""
-    told = {one["side"]: one for one in notes}
-    names = {side: f"{prefix}notes-{side}" for side in told}
-    place = {
+def _match(prefix: str, playback: Film, debug_logs: Iterable[Notes]) -> tuple[str, dict[str, Any]]:
+    """Return the viewer's HTML element for a match, and the JSON documents that it needs, keyed by
+    element ID.
+    """
+    by_side = {one["side"]: one for one in debug_logs}
+    names = {side: f"{prefix}notes-{side}" for side in by_side}
+    attributes = {
         "viewer": f"#{prefix}film",
         **{f"notes-{side}": f"#{name}" for side, name in names.items()},
-        "own": " ".join(told),
-        "open": next((side for side in told if side != film["end"]["winner"]), ""),
+        "own": " ".join(by_side),
+        "open": next((side for side in by_side if side != playback["end"]["winner"]), ""),
     }
-    data = " ".join(f'data-{name}="{value}"' for name, value in place.items())
-    documents = {f"{prefix}film": film, **{names[side]: one for side, one in told.items()}}
+    data = " ".join(f'data-{name}="{value}"' for name, value in attributes.items())
+    documents = {f"{prefix}film": playback, **{names[side]: one for side, one in by_side.items()}}
     return f"<div {data}></div>", documents
 
 
@@ -107,6 +109,8 @@ def _styles() -> str:
 
 
 def _inline(name: str, document: Mapping[str, Any]) -> str:
-    """A document as an element; no text in it can end the element."""
+    """Return a `<script>` element that contains a JSON document, escaped so that its content cannot
+    close the element.
+    """
     text = json.dumps(document, separators=(",", ":")).replace("<", "\\u003c")
     return f'<script type="application/json" id="{name}">{text}</script>\n'

@@ -1,7 +1,8 @@
-"""How a match ended, in words.
+"""Texts that describe how a match ended.
 
-A sentence is a pair: the side with whose team's name it begins (empty: none), and the rest. So
-whoever shows it can cut a long name and keep what happened.
+Each text is a pair `(side, rest)`. The displayed sentence is the name of that side's team followed
+by `rest`, or only `rest` if `side` is empty. A renderer can therefore shorten a long team name
+without cutting off the rest.
 """
 
 from __future__ import annotations
@@ -31,9 +32,9 @@ _FAILED: dict[FaultKind, str] = {
 
 
 def ending(replay: Mapping[str, Any]) -> dict[str, Any]:
-    """Score and winner (empty: nobody) of a replay, who won by how much, and how it came.
+    """Return the `score`, `winner` (empty if none), `headline` and `reason` for the end of a match.
 
-    Raises `ReplayError` when a fault is not well formed.
+    Raises `ReplayError` if a fault in the replay is malformed.
     """
     winner = "" if replay["score"] == 0 else str(Winner.by_score(replay["score"]))
     return {
@@ -65,7 +66,7 @@ def _reason(replay: Mapping[str, Any]) -> Sentence:
 
 
 def what_failed(fault: Fault) -> Sentence:
-    """What a team did to forfeit, and when."""
+    """Describe a forfeit as `(side, text)`, such as `("red", " crashed at move 12")`."""
     has_move = fault.move > 0 and fault.kind is not FaultKind.FINAL
     when = f" at move {fault.move}" if has_move else ""
     return str(fault.team), f" {_FAILED[fault.kind]}{when}"

@@ -1,4 +1,4 @@
-"""Values over the frames of a match, as runs: ``[value, frames, value, frames, …]``."""
+"""Run-length encoding of per-frame values as a flat list, `[value, count, value, count, …]`."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ V = TypeVar("V", int, str)
 
 
 def packed(values: Iterable[V]) -> list[V | int]:
-    """The runs of equal values."""
+    """Run-length encode `values` as `[value, count, value, count, …]`."""
     return [part for value, run in groupby(values) for part in (value, len(list(run)))]
 
 
 def unpacked(runs: Sequence[V | int]) -> Iterator[V]:
-    """The value of each frame."""
+    """Expand `[value, count, value, count, …]` into one value per frame."""
     pairs = zip(runs[::2], runs[1::2], strict=True)
     return chain.from_iterable(repeat(value, frames) for value, frames in pairs)  # type: ignore[arg-type]

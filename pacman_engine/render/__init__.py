@@ -1,4 +1,7 @@
-"""Pictures of matches: GIFs, stills and single states, drawn by our own code."""
+"""Renders matches as animated GIFs and PNG stills. All graphics are drawn in code.
+
+Start with `animation`, which has `render_gif` and `render_still`. `frame` renders a single state.
+"""
 
 from __future__ import annotations
 

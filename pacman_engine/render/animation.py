@@ -1,4 +1,4 @@
-"""A match as a moving picture: one frame at the start, one for every move, one with the result."""
+"""Rendering of a replay as an animated GIF or as a still PNG."""
 
 from __future__ import annotations
 
@@ -20,33 +20,36 @@ from pacman_engine.render.sprites import draw_look
 from pacman_engine.replay import MAX_LENGTH, ReplayError
 
 CLOCK_STEP = 10
-"""The clock is drawn anew every so many moves, and whenever the score changes."""
+"""The move counter is redrawn after this many moves, and whenever the score changes."""
 
 START_DELAY, END_DELAY = 100, 500
-"""How long the first and the last frame are shown, in hundredths of a second."""
+"""The durations of the first and the last frame, in hundredths of a second."""
 
 WHOLE_FILM = 4800
 SHORTEST_DELAY, LONGEST_DELAY = 3, 12
-"""Browsers make ten hundredths of a delay below two."""
+"""Limits for the duration of a move, in hundredths of a second.
+
+Browsers treat a delay below 2 as 10.
+"""
 
 _NOTHING = Patch(0, 0, 1, 1, bytes([Ink.UNCHANGED]))
 Box = tuple[int, int, int, int]
 
 
 def render_gif(replay: Mapping[str, Any], *, max_moves: int = MAX_LENGTH) -> bytes:
-    """The GIF of a match: `len(moves) + 2` frames, about 50 seconds for 1200 moves, looping.
+    """Render a replay as a looping GIF with `len(moves) + 2` frames (about 50 s for 1200 moves).
 
-    Frame n shows the state after n moves; the last one lays the result over the board. Takes a
-    replay in the form that `parse_replay` checks. Raises `ReplayError` when it cannot be played
-    or is longer than `max_moves`.
+    Frame n shows the state after n moves, and the last frame adds a banner with the result. The
+    replay must have passed `parse_replay`. Raises `ReplayError` if its moves cannot be simulated or
+    there are more than `max_moves`.
     """
     moves = len(replay["moves"])
     if moves > max_moves:
         raise ReplayError(f"The match has {moves} moves, but a GIF can show at most {max_moves}.")
-    film = film_of(replay)
-    positions = frames(film)
+    playback = film_of(replay)
+    positions = frames(playback)
     before = next(positions)
-    moving = _MovingPicture(before, film)
+    moving = _MovingPicture(before, playback)
     for number, after in enumerate(positions, start=1):
         moving.show_move(before, after, number)
         before = after
@@ -54,37 +57,39 @@ def render_gif(replay: Mapping[str, Any], *, max_moves: int = MAX_LENGTH) -> byt
 
 
 def render_still(replay: Mapping[str, Any], move: int | None = None) -> bytes:
-    """A PNG of the match after `move` moves, or of its end with the result (None).
+    """Render the state after `move` moves as a PNG.
 
-    Raises `ReplayError` when the replay cannot be played or has no such move.
+    If `move` is None, render the final state with the result.
+
+    Raises `ReplayError` if the moves cannot be simulated or `move` is out of range.
     """
     last = len(replay["moves"])
     wanted = last if move is None else move
     if not 0 <= wanted <= last:
         raise ReplayError(f"There is no move {wanted}. The match has moves 0 to {last}.")
-    film = film_of(replay)
-    position = next(islice(frames(film), wanted, None))
-    picture, header = _picture_of(position, film)
+    playback = film_of(replay)
+    position = next(islice(frames(playback), wanted, None))
+    picture, header = _picture_of(position, playback)
     canvas = picture.draw(position, header, wanted)
     if move is None:
-        canvas.put(header.score(film["end"]["score"]))
-        canvas.lay(_banner(picture, film))
+        canvas.put(header.score(playback["end"]["score"]))
+        canvas.lay(_banner(picture, playback))
     out = BytesIO()
     canvas.image().save(out, "PNG", optimize=True)
     return out.getvalue()
 
 
-def _picture_of(position: Frame, film: Film) -> tuple[Picture, Header]:
+def _picture_of(position: Frame, playback: Film) -> tuple[Picture, Header]:
     picture = Picture(position.layout)
-    return picture, Header(picture.width, film["red"], film["blue"], film["length"])
+    return picture, Header(picture.width, playback["red"], playback["blue"], playback["length"])
 
 
-def _banner(picture: Picture, film: Film) -> Patch:
-    return banner(verdict(film), picture.width, picture.middle())
+def _banner(picture: Picture, playback: Film) -> Patch:
+    return banner(verdict(playback), picture.width, picture.middle())
 
 
 class _MovingPicture:
-    """The frames of one match. What moves look like is packed once and used again and again."""
+    """Builds the GIF of a match frame by frame, caching the data of moves that look alike."""
 
     def __init__(self, first: Frame, film: Film) -> None:
         self._film = film
@@ -96,7 +101,7 @@ class _MovingPicture:
         self._writer.add(self._picture.draw(first, self._header, 0).whole(), START_DELAY)
 
     def show_move(self, before: Frame, after: Frame, number: int) -> None:
-        """Add the frame after move `number`."""
+        """Add the frame that shows the state after move `number`."""
         changed = changes(before, after)
         scored = before.score != after.score
         if scored or number % CLOCK_STEP == 0:
@@ -116,7 +121,10 @@ class _MovingPicture:
         return [self._picture.patch(c.cell, draw_look(size, c.after)) for c in changed]
 
     def _add_packed(self, changed: list[Change]) -> None:
-        """A step to the next cell: looks the same wherever it happens."""
+        """Add a frame for a change of one or two adjacent cells.
+
+        The compressed data is cached, as it does not depend on the location.
+        """
         first, last = changed[0], changed[-1]
         is_upright = first.cell[0] == last.cell[0]
         key = (is_upright, *((c.before, c.after) for c in changed))
@@ -127,7 +135,7 @@ class _MovingPicture:
         self._writer.add_packed((x + left, y + top, width, height), data, self._delay)
 
     def _pack(self, changed: list[Change]) -> tuple[Box, bytes]:
-        """The changed rectangle, relative to the corner of the first cell, and its data."""
+        """Return the changed box, relative to the first cell, and its compressed pixels."""
         size = self._picture.cell
         olds = [self._picture.patch(c.cell, draw_look(size, c.before)) for c in changed]
         patch = crop_to_change(join(olds), join(self._cells(changed)))
@@ -135,7 +143,7 @@ class _MovingPicture:
         return (patch.left - x, patch.top - y, patch.width, patch.height), image_data(patch.pixels)
 
     def finish(self) -> bytes:
-        """Add the frame with the result; the file."""
+        """Add the final frame with the result banner and return the GIF file's bytes."""
         score, moves = self._film["end"]["score"], self._film["moves"]
         header = [*self._header.clock(moves), self._header.score(score)]
         plate = _banner(self._picture, self._film)
@@ -144,6 +152,6 @@ class _MovingPicture:
 
 
 def _lie_together(changed: list[Change]) -> bool:
-    """Whether it is one cell, or two side by side."""
+    """Return True if the change covers one cell or two adjacent cells."""
     (x, y), (x2, y2) = changed[0].cell, changed[-1].cell
     return len(changed) <= 2 and abs(x - x2) + abs(y - y2) <= 1

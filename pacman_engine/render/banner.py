@@ -1,4 +1,4 @@
-"""The plate with the result that the last frame lays over the board."""
+"""The result banner that is drawn over the board in the last frame."""
 
 from __future__ import annotations
 
@@ -19,18 +19,21 @@ BANNER_HEIGHT = 76
 
 
 class Line(NamedTuple):
-    """A sentence that begins with a team's name, which is cut where there is too little room."""
+    """A line of banner text that starts with a team name, which can be shortened to fit."""
 
     name: str
     rest: str
 
     def fitted(self, size: int, room: int) -> str:
-        """The sentence in at most `room` pixels, as far as only the name has to give way."""
+        """Return the line with the team name shortened to fit `max_width` pixels.
+
+        The rest is never shortened.
+        """
         return fitting(self.name, size, room - text_width(self.rest, size)) + self.rest
 
 
 class Verdict(NamedTuple):
-    """The banner's words: who won (None: nobody), and how it came."""
+    """The content of the result banner: the winning side (or None), the headline and the reason."""
 
     winner: Side | None
     headline: Line
@@ -38,25 +41,25 @@ class Verdict(NamedTuple):
 
 
 def verdict(film: Mapping[str, Any]) -> Verdict:
-    """What to say at the end of a film."""
+    """Return the banner text for the end of a playback document."""
     end = film["end"]
     winner = Side(end["winner"]) if end["winner"] else None
     return Verdict(winner, _line(film, end["headline"]), _line(film, end["reason"]))
 
 
-def _line(film: Mapping[str, Any], sentence: Sentence) -> Line:
+def _line(playback: Mapping[str, Any], sentence: Sentence) -> Line:
     side, rest = sentence
-    return Line(name_of(film[side], Side(side)) if side else "", rest)
+    return Line(name_of(playback[side], Side(side)) if side else "", rest)
 
 
 def banner(words: Verdict, canvas_width: int, middle: tuple[int, int]) -> Patch:
-    """The verdict on a plate, centred on `middle` and inside the canvas' width."""
+    """Render the result banner, centred on the pixel `middle` and no wider than the canvas."""
     mark = MARK + GAP if words.winner else 0
-    room = canvas_width - 2 * MARGIN - 2 * PADDING
-    headline = words.headline.fitted(HEADLINE_SIZE, room - mark)
-    reason = words.reason.fitted(REASON_SIZE, room)
+    max_width = canvas_width - 2 * MARGIN - 2 * PADDING
+    headline = words.headline.fitted(HEADLINE_SIZE, max_width - mark)
+    reason = words.reason.fitted(REASON_SIZE, max_width)
     head_width = text_width(headline, HEADLINE_SIZE) + mark
-    inner = min(room, max(head_width, text_width(reason, REASON_SIZE)))
+    inner = min(max_width, max(head_width, text_width(reason, REASON_SIZE)))
     plate = _plate(words.winner, inner + 2 * PADDING)
     left = (plate.width - head_width) // 2
     letters = text_mask(headline, HEADLINE_SIZE, head_width - mark, 30)
@@ -69,7 +72,7 @@ def banner(words: Verdict, canvas_width: int, middle: tuple[int, int]) -> Patch:
 
 
 def _plate(winner: Side | None, width: int) -> Image.Image:
-    """The empty plate, in palette indices; outside its round corners it is `UNCHANGED`."""
+    """Return the banner's background as palette indices, with transparent rounded corners."""
     plate = Image.new("L", (width, BANNER_HEIGHT), int(Ink.UNCHANGED))
     rim = side_ink(winner) if winner else Ink.SOFT
     box = (0, 0, width - 1, BANNER_HEIGHT - 1)
@@ -78,7 +81,7 @@ def _plate(winner: Side | None, width: int) -> Image.Image:
     return plate
 
 
-def _stamp(plate: Image.Image, mask: Image.Image, place: tuple[int, int], ink: Ink) -> None:
-    """Set the mask's shape on the plate's surface."""
+def _stamp(plate: Image.Image, mask: Image.Image, position: tuple[int, int], ink: Ink) -> None:
+    """Draw the shape of `mask` in the colour `ink` onto the banner, at the pixel `position`."""
     indices = mask.tobytes().translate(ramp(ink, Ink.SURFACE))
-    plate.paste(Image.frombytes("L", mask.size, indices), place)
+    plate.paste(Image.frombytes("L", mask.size, indices), position)

@@ -1,4 +1,4 @@
-"""Pictures of palette indices: a canvas, and the patches that are put on it."""
+"""A canvas of palette indices, and the rectangular patches that are drawn onto it."""
 
 from __future__ import annotations
 
@@ -10,7 +10,10 @@ from pacman_engine.render.palette import Ink, table
 
 
 class Patch(NamedTuple):
-    """A rectangle of palette indices, row by row from the top, and where it belongs."""
+    """A rectangle of pixels and its position on the canvas.
+
+    `pixels` holds palette indices, row by row from the top.
+    """
 
     left: int
     top: int
@@ -20,14 +23,14 @@ class Patch(NamedTuple):
 
 
 class Canvas:
-    """A picture of `width` x `height` palette indices."""
+    """A mutable image of `width` x `height` palette indices."""
 
     def __init__(self, width: int, height: int, ink: Ink) -> None:
         self.width, self.height = width, height
         self._pixels = bytearray([ink]) * (width * height)
 
     def put(self, patch: Patch) -> None:
-        """Copy the patch, which must lie inside, on the canvas."""
+        """Copy a patch onto the canvas. The patch must be entirely inside the canvas."""
         left, top, width, height, pixels = patch
         start = top * self.width + left
         for row in range(height):
@@ -35,7 +38,10 @@ class Canvas:
             start += self.width
 
     def lay(self, patch: Patch) -> None:
-        """Copy what is not `UNCHANGED` of the patch, which must lie inside."""
+        """Copy a patch onto the canvas, skipping its `UNCHANGED` pixels.
+
+        The patch must be entirely inside the canvas.
+        """
         for row in range(patch.height):
             start = (patch.top + row) * self.width + patch.left
             for column, index in enumerate(_row(patch, row), start):
@@ -43,18 +49,18 @@ class Canvas:
                     self._pixels[column] = index
 
     def whole(self) -> Patch:
-        """The canvas as one patch."""
+        """Return the whole canvas as one patch."""
         return Patch(0, 0, self.width, self.height, bytes(self._pixels))
 
     def image(self) -> Image.Image:
-        """The canvas as an image of mode P."""
+        """Return the canvas as a Pillow image in palette mode."""
         image = Image.frombytes("P", (self.width, self.height), bytes(self._pixels))
         image.putpalette(table())
         return image
 
 
 def join(patches: list[Patch]) -> Patch:
-    """The smallest patch that holds all of these; what lies between is `UNCHANGED`."""
+    """Merge patches into the smallest patch that covers them, filling gaps with `UNCHANGED`."""
     left = min(patch.left for patch in patches)
     top = min(patch.top for patch in patches)
     right = max(patch.left + patch.width for patch in patches)
@@ -66,9 +72,9 @@ def join(patches: list[Patch]) -> Patch:
 
 
 def crop_to_change(before: Patch, after: Patch) -> Patch:
-    """The part of `after` that holds all pixels which differ from `before` (same rectangle).
+    """Crop `after` to the bounding box of the pixels that differ from `before`.
 
-    Where none does, that is one pixel.
+    Both patches must cover the same rectangle. If they are equal, the result is a single pixel.
     """
     if before.pixels == after.pixels:
         return after._replace(width=1, height=1, pixels=after.pixels[:1])

@@ -1,4 +1,4 @@
-"""From a state to what is seen in its cells."""
+"""Computes the appearance of each cell in a game state, and the changes between two states."""
 
 from __future__ import annotations
 
@@ -11,17 +11,17 @@ from pacman_engine.render.sprites import Figure, Form, Item, Look
 from pacman_engine.state import AgentState, State, is_red_agent
 
 Position = Frame | State
-"""What can be drawn."""
+"""A state that can be rendered, from either a playback document or the engine."""
 
 CALMING_MOVES = 6
-"""A scared ghost flickers during its last so many moves."""
+"""A scared ghost flickers when its scared timer is at most this many moves."""
 
 LOADS = (1, 3, 6)
-"""From so many carried dots on, the load looks one size larger."""
+"""The amounts of carried food at which the food marker on a Pacman grows by one size."""
 
 
 def look_at(state: Position, cell: Cell) -> Look:
-    """What is seen in a floor cell of a position."""
+    """Return the appearance of a floor cell, including the item and agents in it."""
     item = Item.NOTHING
     if state.food & state.layout.bit(*cell):
         item = Item.DOT
@@ -36,7 +36,7 @@ def look_at(state: Position, cell: Cell) -> Look:
 
 
 def figure_of(agent: AgentState, index: int) -> Figure:
-    """How an agent looks."""
+    """Return the sprite parameters for the agent with this index."""
     form, stride = Form.GHOST, (agent.x + agent.y) & 1
     if agent.is_pacman:
         form = Form.PACMAN
@@ -48,7 +48,7 @@ def figure_of(agent: AgentState, index: int) -> Figure:
 
 
 class Change(NamedTuple):
-    """A floor cell that looks different than before."""
+    """A floor cell with its appearance before and after a move."""
 
     cell: Cell
     before: Look
@@ -56,9 +56,9 @@ class Change(NamedTuple):
 
 
 def changes(before: Position, after: Position) -> list[Change]:
-    """The floor cells that look different, sorted; `after` is a move or so later.
+    """Return the floor cells whose appearance differs between two states, sorted by cell.
 
-    Looks only where agents stand or stood and where food or capsules came or went.
+    Only cells with an agent in either state, or whose food or capsule changed, are compared.
     """
     cells = {a.cell for a in (*before.agents, *after.agents) if a.visible}
     cells.update(_as_cells(after, before.food ^ after.food))

@@ -1,4 +1,4 @@
-"""Where everything stands in the picture, and pictures of single states."""
+"""The geometry of a rendered frame, and the rendering of a single game state."""
 
 from __future__ import annotations
 
@@ -14,21 +14,26 @@ from pacman_engine.render.walls import draw_wall, neighbours
 from pacman_engine.state import State
 
 BOARD_SIDE = 660
-"""Cells shrink so that the board's longer side stays within this, but never below the least."""
+"""Maximum length of the board's longer side in pixels.
+
+Cells shrink to fit, but not below `MIN_CELL_SIZE`.
+"""
 LEAST_CELL, LARGEST_CELL = 11, 21
 LEAST_WIDTH, LEAST_HEIGHT = 340, 80
-"""Of the picture, and of the room for the board in it: names and banner must have place."""
+"""Minimum width of the image and minimum height of the board area, so that the team names and the
+banner fit.
+"""
 
 
 def cell_size(layout: Layout) -> int:
-    """The side of a cell in pixels: odd, so that every cell has a pixel in its centre."""
+    """Return the size of a cell in pixels, which is odd so that the cell has a centre pixel."""
     fitting = BOARD_SIDE // max(layout.width, layout.height)
     size = max(LEAST_CELL, min(LARGEST_CELL, fitting))
     return size if size % 2 else size - 1
 
 
 class Picture:
-    """The picture of one board: the line with the names above, a margin around."""
+    """Renders the states of one layout, with a header above the board and a margin around it."""
 
     def __init__(self, layout: Layout) -> None:
         self.layout = layout
@@ -36,36 +41,39 @@ class Picture:
         self.board_width = layout.width * self.cell
         self.board_height = layout.height * self.cell
         self.width = max(self.board_width + 2 * MARGIN, LEAST_WIDTH)
-        room = max(self.board_height, LEAST_HEIGHT)
-        self.height = HEADER + room + MARGIN
+        area_height = max(self.board_height, LEAST_HEIGHT)
+        self.height = HEADER + area_height + MARGIN
         self._left = (self.width - self.board_width) // 2
-        self._top = HEADER + (room - self.board_height) // 2
+        self._top = HEADER + (area_height - self.board_height) // 2
 
     def corner(self, cell: Cell) -> tuple[int, int]:
-        """The top left pixel (x, y) of a cell."""
+        """Return the top-left pixel (x, y) of a cell."""
         x, y = cell
         return self._left + x * self.cell, self._top + (self.layout.height - 1 - y) * self.cell
 
     def centre(self, cell: Cell) -> tuple[int, int]:
-        """The pixel (x, y) in the centre of a cell."""
+        """Return the centre pixel (x, y) of a cell."""
         x, y = self.corner(cell)
         return x + self.cell // 2, y + self.cell // 2
 
     def middle(self) -> tuple[int, int]:
-        """The pixel in the middle of the board."""
+        """Return the centre pixel (x, y) of the board."""
         return self.width // 2, self._top + self.board_height // 2
 
     def patch(self, cell: Cell, pixels: bytes) -> Patch:
-        """The pixels of a cell at their place."""
+        """Return a patch that places `pixels` on the given cell."""
         left, top = self.corner(cell)
         return Patch(left, top, self.cell, self.cell, pixels)
 
     def cell_patch(self, state: Position, cell: Cell) -> Patch:
-        """A floor cell of a state."""
+        """Render one floor cell of a state as a patch."""
         return self.patch(cell, draw_look(self.cell, look_at(state, cell)))
 
     def draw(self, state: Position, header: Header, move: int, score: int | None = None) -> Canvas:
-        """The whole picture of a state; `score` replaces that of the board where it differs."""
+        """Render a complete frame for a state.
+
+        If `score` is given, the header shows it instead of the state's score.
+        """
         canvas = Canvas(self.width, self.height, Ink.GROUND)
         for x in range(self.layout.width):
             for y in range(self.layout.height):
@@ -86,7 +94,10 @@ class Picture:
 def render_frame(
     state: State, *, red: str = "Red", blue: str = "Blue", move: int = 0
 ) -> Image.Image:
-    """The picture (mode P) of one state, `move` moves after the start."""
+    """Render one state as a Pillow image in palette mode.
+
+    `move` is the number of moves played so far.
+    """
     picture = Picture(state.layout)
     header = Header(picture.width, red, blue, move + max(0, state.timeleft))
     return picture.draw(state, header, move).image()

@@ -1,4 +1,4 @@
-"""The GIF container: written by hand, because every byte of 1200 frames counts."""
+"""A minimal GIF writer, implemented here to keep animations of 1200 frames as small as possible."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from pacman_engine.render.lzw import compress
 _LOOP_FOR_EVER = b"\x21\xff\x0bNETSCAPE2.0\x03\x01\x00\x00\x00"
 _TRAILER = b"\x3b"
 _KEEP_AND_SEE_THROUGH = 0b0000_0101
-"""Disposal: leave the picture as it is; index 0 is transparent."""
+"""Graphic control flags: keep the previous frame, and treat index 0 as transparent."""
 
 
 def image_data(pixels: bytes) -> bytes:
-    """The compressed pixels of a frame, with as few bits a pixel as they need."""
+    """Return a frame's pixels as compressed GIF image data, with the fewest bits per pixel."""
     bits = max(2, max(pixels).bit_length())
     stream = compress(pixels, bits)
     blocks = (stream[start : start + 255] for start in range(0, len(stream), 255))
@@ -20,9 +20,10 @@ def image_data(pixels: bytes) -> bytes:
 
 
 class GifWriter:
-    """A GIF under construction; frames add up, each tells only what changed.
+    """Builds an animated GIF in which each frame contains only the changes from the previous frame.
 
-    `table` is the colour table of all frames: 3 bytes for each of 2**n colours (n from 1 to 8).
+    `table` is the global colour table, with 3 bytes for each of 2**n colours, where n is from 1 to
+    8.
     """
 
     def __init__(self, width: int, height: int, table: bytes) -> None:
@@ -37,13 +38,16 @@ class GifWriter:
         ]
 
     def add(self, patch: Patch, delay: int) -> None:
-        """A frame that shows for `delay` hundredths of a second."""
+        """Append a frame that is shown for `delay` hundredths of a second."""
         self.add_packed(
             (patch.left, patch.top, patch.width, patch.height), image_data(patch.pixels), delay
         )
 
     def add_packed(self, box: tuple[int, int, int, int], data: bytes, delay: int) -> None:
-        """A frame from `image_data` for the box (left, top, width, height)."""
+        """Append a frame that was already compressed with `image_data`.
+
+        `box` is (left, top, width, height).
+        """
         self._parts += [
             b"\x21\xf9\x04",
             bytes([_KEEP_AND_SEE_THROUGH]),
@@ -55,5 +59,5 @@ class GifWriter:
         ]
 
     def finish(self) -> bytes:
-        """The file."""
+        """Return the bytes of the finished GIF file."""
         return b"".join([*self._parts, _TRAILER])

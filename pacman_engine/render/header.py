@@ -1,6 +1,6 @@
-"""The line above the board: both names, who leads by how much, and how far the match is.
+"""The header above the board, with the team names, the score and the move counter.
 
-Sizes are in pixels.
+All sizes are in pixels.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from pacman_engine.render.text import fitting, printable, text_mask, text_width
 HEADER = 48
 MARGIN = 8
 MIDDLE = 112
-"""The width of the part with score and clock."""
+"""The width of the central area with the score and the move counter."""
 NAME_SIZE, SCORE_SIZE, CLOCK_SIZE = 15, 20, 11
 MARK = 11
 GAP = 8
@@ -27,12 +27,12 @@ def _inked(mask: Image.Image, ink: Ink, left: int, top: int, ground: Ink = Ink.G
 
 
 def side_ink(side: Side) -> Ink:
-    """The colour of a side."""
+    """Return the palette colour of a side."""
     return Ink.RED if side is Side.RED else Ink.BLUE
 
 
 def mark_mask(side: Side, size: int) -> Image.Image:
-    """Red's round mark or blue's square one."""
+    """Return the mask of a side's symbol, a circle for red or a square for blue."""
     fine = size * 8
     mask = Image.new("L", (fine, fine), 0)
     draw = ImageDraw.Draw(mask)
@@ -46,12 +46,14 @@ def mark_mask(side: Side, size: int) -> Image.Image:
 
 
 def name_of(text: str, side: Side) -> str:
-    """A team's name as it can be shown."""
+    """Return a team's name in characters that the font supports, or "Red team" or "Blue team" if
+    none remain.
+    """
     return printable(text) or f"{side.value.title()} team"
 
 
 class Header:
-    """The line above a board on a canvas `width` wide."""
+    """Renders the header above the board, for a canvas that is `width` pixels wide."""
 
     def __init__(self, width: int, red: str, blue: str, length: int) -> None:
         self._width = width
@@ -60,15 +62,18 @@ class Header:
         self._left = (width - MIDDLE) // 2
 
     def names(self) -> list[Patch]:
-        """Both names with their marks; they never change."""
+        """Render both team names with their symbols.
+
+        These patches stay the same throughout a match.
+        """
         return [patch for side in Side for patch in self._name(side)]
 
     def _name(self, side: Side) -> list[Patch]:
-        room = (self._width - MIDDLE) // 2 - MARGIN - MARK - 2 * GAP
-        text = fitting(self._names[side], NAME_SIZE, room)
+        max_width = (self._width - MIDDLE) // 2 - MARGIN - MARK - 2 * GAP
+        text = fitting(self._names[side], NAME_SIZE, max_width)
         is_red = side is Side.RED
-        mask = text_mask(text, NAME_SIZE, room, HEADER - 12, "l" if is_red else "r")
-        left = MARGIN + MARK + GAP if is_red else self._width - MARGIN - MARK - GAP - room
+        mask = text_mask(text, NAME_SIZE, max_width, HEADER - 12, "l" if is_red else "r")
+        left = MARGIN + MARK + GAP if is_red else self._width - MARGIN - MARK - GAP - max_width
         mark = MARGIN if is_red else self._width - MARGIN - MARK
         mark_top = (HEADER - 12 - MARK) // 2 + 6
         return [
@@ -77,7 +82,7 @@ class Header:
         ]
 
     def score(self, score: int) -> Patch:
-        """How much the leader is ahead, in the leader's colour behind the leader's mark."""
+        """Render the size of the lead, with the leading side's colour and symbol."""
         height = 24
         ink = Ink.TEXT if score == 0 else side_ink(leader(score))
         text = f"+{abs(score)}" if score else "0"
@@ -93,7 +98,7 @@ class Header:
         return _inked(mask, ink, self._left, 3)
 
     def clock(self, move: int) -> list[Patch]:
-        """The number of moves made, as text and as a bar."""
+        """Render the move counter as text and as a progress bar."""
         text = text_mask(f"{move} / {self._length}", CLOCK_SIZE, MIDDLE, 12, "m")
         bar_width = MIDDLE - 16
         done = bar_width * min(move, self._length) // max(1, self._length)
@@ -105,5 +110,5 @@ class Header:
 
 
 def leader(score: int) -> Side:
-    """Who is ahead; `score` is red's view and not 0."""
+    """Return the leading side for a non-zero score from red's point of view."""
     return Side.RED if score > 0 else Side.BLUE

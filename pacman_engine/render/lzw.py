@@ -1,4 +1,4 @@
-"""LZW as GIF wants it, quick on pictures that are mostly runs of one colour."""
+"""LZW compression for GIF, optimised for images that consist mostly of runs of one colour."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ _RUNS = re.compile(rb"(.)\1*", re.DOTALL)
 
 
 def compress(pixels: bytes, bits: int) -> bytes:
-    """The LZW stream of pixel indices below 2**bits (2 <= bits <= 8), without sub-blocks."""
+    """Return the LZW stream for `pixels`, not yet split into GIF sub-blocks.
+
+    `bits` is from 2 to 8, and every pixel must be below 2**bits.
+    """
     packer = _Packer(bits)
     for run in _RUNS.finditer(pixels):
         packer.take(run.group(1)[0], run.end() - run.start())
@@ -17,10 +20,10 @@ def compress(pixels: bytes, bits: int) -> bytes:
 
 
 class _Packer:
-    """One stream under construction.
+    """Incremental encoder for one LZW stream.
 
-    Within a run of one colour the strings in the table are that colour 1, 2, 3 ... times;
-    `_chains` remembers their codes, so that a run costs a step per code and not per pixel.
+    Within a run of one colour, the table's strings are that colour repeated 1, 2, 3, … times.
+    `_chains` stores their codes, so that a run costs one step per code instead of one per pixel.
     """
 
     def __init__(self, bits: int) -> None:
@@ -41,7 +44,7 @@ class _Packer:
         self._width = self._start_width
 
     def take(self, pixel: int, count: int) -> None:
-        """Add `count` pixels of one colour."""
+        """Encode a run of `count` pixels of one colour."""
         if self._prefix < 0:
             self._prefix, count = pixel, count - 1
         while count:
@@ -53,7 +56,10 @@ class _Packer:
             count = self._leap(pixel, count - 1)
 
     def _leap(self, pixel: int, count: int) -> int:
-        """Take as much of the run as the table knows at once; tell what is left of it."""
+        """Consume the longest part of a run that is already in the code table.
+
+        Return the number of pixels left.
+        """
         chain = self._chains.get(pixel)
         if not chain:
             return count
@@ -63,7 +69,9 @@ class _Packer:
         return count - known
 
     def _learn(self, pixel: int) -> None:
-        """Write the prefix and remember it followed by `pixel`, which is the new prefix."""
+        """Emit the current prefix, add the prefix plus `pixel` to the code table, and make `pixel`
+        the new prefix.
+        """
         prefix = self._prefix
         self._emit(prefix)
         if self._next < MAX_CODES:
@@ -92,7 +100,7 @@ class _Packer:
             self._pending_bits -= 8
 
     def finish(self) -> bytes:
-        """Close the stream."""
+        """Write the end code and return the stream."""
         if self._prefix >= 0:
             self._emit(self._prefix)
             self._grow_for_end()
@@ -102,6 +110,8 @@ class _Packer:
         return bytes(self._out)
 
     def _grow_for_end(self) -> None:
-        """The reader learns one more string after the last code, which can widen the next."""
+        """Widen the end code if necessary, because the decoder adds one more table entry after the
+        last data code.
+        """
         if self._next < MAX_CODES and self._next == 1 << self._width:
             self._width += 1

@@ -1,8 +1,8 @@
-"""The night palette: 64 colours for everything that is drawn.
+"""The dark 64-colour palette used for all rendered images.
 
-A colour is its index. Index 0 is never seen: it is the "as before" of a frame that only tells
-what changed. Between a colour and the ground stand two mixtures, so that edges are smooth without
-every frame needing colours of its own.
+Colours are referred to by their index. Index 0 is transparent and marks the pixels of a frame that
+are unchanged. The main colours each have two blends with the background, so that edges can be
+anti-aliased without a separate palette per frame.
 """
 
 from __future__ import annotations
@@ -15,9 +15,12 @@ COLOURS = 64
 
 
 class Ink(IntEnum):
-    """The colours by name; `_1` and `_2` are one and two thirds of the way from the ground.
+    """Named palette indices.
 
-    What moves has the small numbers, because a frame of small numbers packs smaller.
+    The suffixes `_1` and `_2` mark blends one and two thirds of the way from the background.
+
+    The colours of moving objects have the lowest indices, because frames with low indices compress
+    better.
     """
 
     UNCHANGED = 0
@@ -103,7 +106,7 @@ _MIXED: dict[Ink, tuple[Ink, Ink, float]] = {
 
 @cache
 def rgb(ink: Ink) -> RGB:
-    """The colour of an index, 0..255 each."""
+    """Return the (red, green, blue) values of a palette colour, each from 0 to 255."""
     if ink in _PLAIN:
         value = int(_PLAIN[ink], 16)
         return value >> 16, value >> 8 & 255, value & 255
@@ -116,19 +119,19 @@ def rgb(ink: Ink) -> RGB:
 
 @cache
 def table() -> bytes:
-    """The colour table of a GIF or PNG: 64 times red, green, blue."""
+    """Return the palette as the colour table of a GIF or PNG, with 64 RGB triples."""
     return b"".join(bytes(rgb(ink)) for ink in Ink).ljust(COLOURS * 3, b"\0")
 
 
 @cache
 def nearest(colour: RGB) -> int:
-    """The index of the colour that looks most like this one (never `UNCHANGED`)."""
+    """Return the index of the palette colour closest to `colour`, which is never `UNCHANGED`."""
     seen = [ink for ink in Ink if ink is not Ink.UNCHANGED]
     return min(seen, key=lambda ink: (_difference(rgb(ink), colour), ink))
 
 
 def _difference(one: RGB, other: RGB) -> int:
-    """Squared, green counting most, as eyes do."""
+    """Return the squared distance between two colours, weighted by the eye's sensitivity."""
     (r, g, b), (s, h, c) = one, other
     return 3 * (r - s) ** 2 + 4 * (g - h) ** 2 + 2 * (b - c) ** 2
 
@@ -144,9 +147,9 @@ _STEPS: dict[Ink, tuple[Ink, Ink]] = {
 
 @cache
 def ramp(ink: Ink, ground: Ink = Ink.GROUND) -> bytes:
-    """From coverage (0..255) to index, for masks of text and shapes in `ink` on `ground`.
+    """Return a `bytes.translate` table from mask values (0-255) to shades of `ink` on `ground`.
 
-    `ink` must be TEXT, SOFT, RED, BLUE or DOT.
+    `ink` must be `TEXT`, `SOFT`, `RED`, `BLUE` or `DOT`.
     """
     low, high = _STEPS[ink]
     return bytes([ground] * 43 + [low] * 85 + [high] * 85 + [ink] * 43)

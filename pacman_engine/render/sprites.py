@@ -1,10 +1,11 @@
-"""What stands in one cell, drawn by our own code.
+"""Procedural drawing of the agents, food and capsules in a floor cell.
 
-A `Look` says all there is to see in a floor cell; `draw_look` turns it into pixels. It is a pure
-function, so equal cells are drawn once and frames can be compared by their looks. Red is round
-and blue is square in everything, so that colour is never the only sign. Drawing happens at
-`FINE` times the size and is averaged down, which makes smooth edges; the unit of all lengths
-below is the side of the cell, (0, 0) its centre, y down.
+An `Appearance` describes everything visible in a cell, and `draw_cell` turns it into pixels. That
+function is pure, so equal cells are drawn only once and frames can be compared without rendering
+them. Red shapes are round and blue shapes are square, so that the teams differ in more than colour.
+
+Cells are drawn at `SUPERSAMPLING` times their size and scaled down, which smooths the edges.
+Lengths are fractions of the cell size, with (0, 0) at the centre and y pointing down.
 """
 
 from __future__ import annotations
@@ -29,7 +30,10 @@ AHEAD: dict[str, Point] = {
 
 
 class Form(Enum):
-    """What an agent is at the moment."""
+    """The shape in which an agent is drawn.
+
+    `CALMING` is a scared ghost whose timer is about to run out.
+    """
 
     PACMAN = "pacman"
     GHOST = "ghost"
@@ -38,7 +42,7 @@ class Form(Enum):
 
 
 class Item(Enum):
-    """What lies on the floor."""
+    """The edible item in a cell, if any."""
 
     NOTHING = "nothing"
     DOT = "dot"
@@ -46,8 +50,11 @@ class Item(Enum):
 
 
 class Figure(NamedTuple):
-    """One agent as it looks: `second` is the team's second player, `load` 0..3 pips of carried
-    dots, `stride` 0 or 1, which alternates from cell to cell."""
+    """The parameters for drawing one agent.
+
+    `second` is True for the team's second agent. `load` (0 to 3) is the size of the marker for
+    carried food. `stride` (0 or 1) is the animation phase, which alternates from cell to cell.
+    """
 
     is_red: bool
     second: bool
@@ -58,7 +65,7 @@ class Figure(NamedTuple):
 
 
 class Look(NamedTuple):
-    """All that is seen in a floor cell; figures are drawn in order, the last on top."""
+    """Everything visible in a floor cell. The figures are drawn in order, so the last is on top."""
 
     on_red: bool
     item: Item
@@ -66,10 +73,7 @@ class Look(NamedTuple):
 
 
 class Brush:
-    """A fine canvas for one cell, in units of the cell.
-
-    `place` shifts and shrinks what is drawn from then on.
-    """
+    """A supersampled drawing surface for one cell, with coordinates in fractions of a cell."""
 
     def __init__(self, size: int, ground: Ink) -> None:
         self.ground = ground
@@ -79,7 +83,7 @@ class Brush:
         self.place((0.0, 0.0), 1.0)
 
     def place(self, centre: Point, scale: float) -> None:
-        """Let (0, 0) mean `centre`, and make everything `scale` times as large."""
+        """Move the origin to `centre` and scale all subsequent drawing by `scale`."""
         self._centre, self._scale = centre, scale
 
     def _at(self, point: Point) -> Point:
@@ -91,20 +95,22 @@ class Brush:
         return self._at((x - rx, y - ry)), self._at((x + rx, y + ry))
 
     def ellipse(self, centre: Point, rx: float, ry: float, ink: Ink) -> None:
-        """A filled ellipse."""
+        """Draw a filled ellipse with the radii `rx` and `ry`."""
         self._draw.ellipse(self._box(centre, rx, ry), fill=rgb(ink))
 
     def block(self, centre: Point, rx: float, ry: float, ink: Ink, corner: float = 0.0) -> None:
-        """A filled rectangle with rounded corners."""
+        """Draw a filled, rounded rectangle with the half-width `rx` and the half-height `ry`."""
         radius = corner * self._unit * self._scale
         self._draw.rounded_rectangle(self._box(centre, rx, ry), radius=radius, fill=rgb(ink))
 
     def polygon(self, points: list[Point], ink: Ink) -> None:
-        """A filled polygon."""
+        """Draw a filled polygon."""
         self._draw.polygon([self._at(point) for point in points], fill=rgb(ink))
 
     def squares(self, places: list[tuple[int, int]], ink: Ink) -> None:
-        """Crisp little squares, a sixteenth of the cell wide, on a raster round the centre."""
+        """Draw small, sharp squares at the given (column, row) offsets from the centre, on a grid
+        of sixteenths of the cell.
+        """
         side = FINE * round(self._unit / FINE / 16 * self._scale) or FINE
         x, y = self._at((0.0, 0.0))
         for column, row in places:
@@ -112,12 +118,12 @@ class Brush:
             self._draw.rectangle((left, top, left + side - 1, top + side - 1), fill=rgb(ink))
 
     def pixels(self) -> bytes:
-        """The cell in palette indices, row by row from the top."""
+        """Scale the drawing down and return it as palette indices, row by row from the top."""
         return indexed(self._image.reduce(FINE))
 
 
 def indexed(image: Image.Image) -> bytes:
-    """The pixels of an RGB image as the nearest palette indices."""
+    """Convert an RGB image to bytes that hold the nearest palette index for each pixel."""
     data = image.tobytes()
     colours: zip[RGB] = zip(data[0::3], data[1::3], data[2::3], strict=True)
     return bytes(map(nearest, colours))
@@ -129,14 +135,17 @@ _PLACES: dict[int, tuple[list[Point], float]] = {
     3: ([(-0.18, -0.16), (0.18, -0.16), (0.0, 0.17)], 0.62),
     4: ([(-0.19, -0.19), (0.19, -0.19), (-0.19, 0.19), (0.19, 0.19)], 0.58),
 }
-"""Where the figures of a cell stand, and their scale, by how many they are."""
+"""The positions and scale of the agents in a cell, by the number of agents."""
 
 
 @lru_cache(maxsize=4096)
 def draw_look(size: int, look: Look) -> bytes:
-    """The `size` x `size` palette indices of a floor cell. `size` is odd, so a cell has a centre.
+    """Render a floor cell as `size` x `size` palette indices.
 
-    One figure alone has its team's colour in the centre (a scared ghost its fear's).
+    `size` must be odd, so that the cell has a centre pixel.
+
+    If the cell has exactly one agent, the centre pixel has its team's colour, or the dimmed colour
+    for a scared ghost.
     """
     brush = Brush(size, Ink.RED_FLOOR if look.on_red else Ink.BLUE_FLOOR)
     _draw_item(brush, look.item)
@@ -149,7 +158,7 @@ def draw_look(size: int, look: Look) -> bytes:
 
 
 def _draw_item(brush: Brush, item: Item) -> None:
-    """A small dot; the capsule is a large one in a ring."""
+    """Draw food as a small dot, or a capsule as a large dot inside a ring."""
     if item is Item.DOT:
         brush.ellipse((0, 0), 0.125, 0.125, Ink.DOT)
     elif item is Item.CAPSULE:
@@ -169,19 +178,21 @@ def _draw_figure(brush: Brush, figure: Figure) -> None:
 
 
 def team_ink(is_red: bool, second: bool = False) -> Ink:
-    """The colour of a player: the team's own for the first, a paler one for the second."""
+    """Return an agent's colour: the team colour, or a paler shade for the second agent."""
     if second:
         return Ink.PALE_RED if is_red else Ink.PALE_BLUE
     return Ink.RED if is_red else Ink.BLUE
 
 
 def fear_ink(is_red: bool) -> Ink:
-    """The body of a scared ghost: dim, whoever it is."""
+    """Return the dimmed body colour of a team's scared ghosts."""
     return Ink.RED_FEAR if is_red else Ink.BLUE_FEAR
 
 
 def _turned(ahead: Point, forward: float, sideward: float) -> Point:
-    """The point so far ahead and to the right, for somebody who looks `ahead`."""
+    """Return the point `forward` ahead and `sideward` to the right of an agent that faces the
+    direction `ahead`.
+    """
     dx, dy = ahead
     return dx * forward - dy * sideward, dy * forward + dx * sideward
 
@@ -205,7 +216,9 @@ def _draw_pacman(brush: Brush, figure: Figure) -> None:
 
 
 def _draw_body(brush: Brush, figure: Figure, ink: Ink, inset: float = 0.0) -> None:
-    """A dome for red, a block for blue, on a skirt that swings with the stride."""
+    """Draw a ghost's body, domed for red and square for blue, with a hem that alternates with
+    `figure.stride`.
+    """
     half, hem = 0.39 - inset, 0.42 - inset
     if figure.is_red:
         brush.ellipse((0, half - hem), half, half, ink)
@@ -232,7 +245,10 @@ _CROOKED_MOUTH = [(-3, 2), (-2, 1), (-1, 2), (0, 1), (1, 2), (2, 1), (3, 2)]
 
 
 def _draw_scared(brush: Brush, figure: Figure) -> None:
-    """Hollow: a bright rim round a dim body. A calming one flickers back to its colour."""
+    """Draw a scared ghost with a bright outline and a dim body.
+
+    Near the end of its timer it flickers to its team colour.
+    """
     flickers = figure.form is Form.CALMING and figure.stride == 1
     rim, body = Ink.SOFT, fear_ink(figure.is_red)
     if flickers:

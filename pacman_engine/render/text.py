@@ -1,4 +1,4 @@
-"""Words on the canvas, in the one font that comes with Pillow."""
+"""Text rendering with Pillow's built-in font."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ MAX_LETTERS = 80
 
 
 def printable(text: str) -> str:
-    """The text in letters that the font has: accents go, other scripts go."""
+    """Reduce text to the ASCII that the font supports, dropping accents and other scripts."""
     words = " ".join(text[: 4 * MAX_LETTERS].translate(_RESPELLED).split())
     plain = unicodedata.normalize("NFKD", words)
     return "".join(letter for letter in plain if " " <= letter <= "~").strip()[:MAX_LETTERS]
@@ -26,12 +26,12 @@ def _font(size: int) -> ImageFont.FreeTypeFont | ImageFont.ImageFont:
 
 
 def text_width(text: str, size: int) -> int:
-    """The width of the text in pixels."""
+    """Return the width of the text in pixels."""
     return round(_font(size).getlength(text))
 
 
 def fitting(text: str, size: int, width: int) -> str:
-    """The text, cut and ended by an ellipsis where it is wider than `width` pixels."""
+    """Truncate the text with an ellipsis if it is wider than `width` pixels."""
     if text_width(text, size) <= width:
         return text
     while text and text_width(text + "…", size) > width:
@@ -40,10 +40,13 @@ def fitting(text: str, size: int, width: int) -> str:
 
 
 def text_mask(text: str, size: int, width: int, height: int, align: str = "l") -> Image.Image:
-    """Coverage (mode L, 0..255) of a line set in a box, halfway up; `align` is l, m or r."""
+    """Return a greyscale mask of one line of text, centred vertically in a `width` x `height` box.
+
+    `align` is "l" (left), "m" (middle) or "r" (right).
+    """
     mask = Image.new("L", (width, height), 0)
     x = {"l": 0, "m": width // 2, "r": width}[align]
-    # The middle of a capital letter, not of the line, has to sit in the middle of the box.
+    # Centre the capital letters in the box, rather than the full line height.
     baseline = height / 2 + size * 0.36
     ImageDraw.Draw(mask).text((x, baseline), text, fill=255, font=_font(size), anchor=f"{align}s")
     return mask

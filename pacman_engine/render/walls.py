@@ -1,7 +1,7 @@
-"""Maze lines: walls are soft bodies with a thin bright edge, drawn cell by cell.
+"""Rendering of walls, cell by cell, as rounded shapes with a thin bright edge.
 
-How a wall cell looks depends on its eight neighbours only, so a board needs a few dozen
-drawings. Each quarter of a cell is one of five things: full, a flat edge (two ways), an outer
+The appearance of a wall cell depends only on its eight neighbours, so a layout needs just a few
+dozen distinct drawings. Each quarter of a cell is solid, a horizontal or vertical edge, an outer
 corner or an inner corner.
 """
 
@@ -17,13 +17,13 @@ from pacman_engine.render.palette import Ink, rgb
 from pacman_engine.render.sprites import FINE, indexed
 
 INSET, EDGE = 0.2, 0.085
-"""In cells: how far the edge stands back from the floor, and how thick it is."""
+"""The gap between a wall's edge and the floor, and the edge's thickness, in fractions of a cell."""
 
 Neighbours = frozenset[tuple[int, int]]
 
 
 def neighbours(layout: Layout, x: int, y: int) -> Neighbours:
-    """The directions (dx, dy), y up, in which a wall is next to (x, y)."""
+    """Return the offsets (dx, dy) of the walls in the 3 x 3 block around (x, y). y points up."""
     return frozenset(
         (dx, dy)
         for dx, dy in product((-1, 0, 1), repeat=2)
@@ -35,7 +35,7 @@ def neighbours(layout: Layout, x: int, y: int) -> Neighbours:
 
 @lru_cache(maxsize=4096)
 def draw_wall(size: int, on_red: bool, walls: Neighbours) -> bytes:
-    """The `size` x `size` palette indices of a wall cell."""
+    """Render a wall cell as `size` x `size` palette indices, given its neighbouring walls."""
     floor, edge, body = (
         (Ink.RED_FLOOR, Ink.RED_EDGE, Ink.RED_WALL)
         if on_red
@@ -49,7 +49,7 @@ def draw_wall(size: int, on_red: bool, walls: Neighbours) -> bytes:
 
 
 def _body(unit: int, walls: Neighbours, inset: float) -> Image.Image:
-    """Where the wall is when it stands back so far from the floor."""
+    """Return the mask of a wall cell's shape, set back from the adjacent floor by `inset`."""
     mask = Image.new("L", (unit, unit), 0)
     for dx, dy in product((-1, 1), repeat=2):
         quarter = _quarter(unit, inset, ((dx, 0) in walls, (0, dy) in walls, (dx, dy) in walls))
@@ -63,7 +63,10 @@ def _body(unit: int, walls: Neighbours, inset: float) -> Image.Image:
 
 
 def _quarter(unit: int, inset: float, walls: tuple[bool, bool, bool]) -> Image.Image:
-    """The top left quarter; `walls` are beside, above and diagonal."""
+    """Return the mask of a wall cell's top-left quarter.
+
+    `walls` marks the neighbouring walls to the left, above and diagonally.
+    """
     beside, above, diagonal = walls
     half, gap = unit // 2, round(inset * unit)
     image = Image.new("L", (half, half), 255)
