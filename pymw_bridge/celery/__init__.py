@@ -1,1 +1,5 @@
-"""Tasks on the Celery workers of other machines: what master and workers do with a broker."""
+"""Runs PyMW tasks on Celery workers on other machines, through a Redis or RabbitMQ broker.
+
+Start with `messages`, which describes the protocol. `server` is the master's side of the protocol,
+and `executor` is the worker's side.
+"""

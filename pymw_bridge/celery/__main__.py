@@ -1,6 +1,7 @@
-"""The command line of a machine that computes: `python -m pymw_bridge.celery worker`.
+"""Command line that starts a worker: `python -m pymw_bridge.celery worker`.
 
-Exit code 0: ended as told; 2: bad input or something is missing, with one sentence that says what.
+The exit code is 0 after a requested shutdown. After invalid input or a missing dependency, the
+command prints a one-sentence error and exits with 2.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ BAD_INPUT = 2
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Run one command; returns its exit code (argparse itself exits with 2 on bad options)."""
+    """Run the command and return its exit code. On invalid options, argparse exits with 2."""
     options = _parser().parse_args(arguments)
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s", datefmt="%H:%M:%S")
     logging.getLogger("celery").setLevel(logging.WARNING)
@@ -43,8 +44,10 @@ def _parser() -> argparse.ArgumentParser:
         prog="python -m pymw_bridge.celery",
         description="Compute PyMW tasks received through a Redis or RabbitMQ broker.",
     )
-    kinds = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
-    worker = kinds.add_parser("worker", help="compute tasks on this machine until you press Ctrl-C")
+    commands = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
+    worker = commands.add_parser(
+        "worker", help="compute tasks on this machine until you press Ctrl-C"
+    )
     worker.description = "Compute PyMW tasks on this machine until you press Ctrl-C."
     worker.add_argument(
         "--broker",

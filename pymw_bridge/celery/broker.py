@@ -1,4 +1,4 @@
-"""The broker between a master and its workers: its address, and connections to it."""
+"""The message broker that links a master to its workers: URL validation and connections."""
 
 from __future__ import annotations
 
@@ -28,7 +28,10 @@ __all__ = ["WORK", "Broker", "broker_at", "drop"]
 _log = logging.getLogger(__name__)
 
 WORK = "pymw.work"
-"""The Celery task that wakes a worker: a master, named by its inbox, has something to compute."""
+"""Name of the Celery task that notifies a worker that a master has tasks waiting.
+
+The only argument is the name of the master's inbox queue.
+"""
 VARIABLE = "CELERY_BROKER_URL"
 _SCHEMES = ("redis", "rediss", "amqp", "amqps", "memory")
 _PROGRAM = re.compile(r"[\w.+-]{1,60}")
@@ -36,25 +39,30 @@ _PROGRAM = re.compile(r"[\w.+-]{1,60}")
 
 @dataclass(frozen=True)
 class Broker:
-    """A server for messages, and the queue there that wakes the workers of one program."""
+    """A message broker's URL, and the name of the wake-up queue for one program's workers."""
 
     url: str
     queue: str
 
     def __str__(self) -> str:
-        """The address without its password."""
+        """Return the broker URL with the password masked."""
         return str(self.connection().as_uri())
 
     def connect(self) -> Connection:
-        """A new connection, which is not thread-safe; raises what the broker's client raises."""
+        """Open and return a new connection, which is not thread-safe.
+
+        Errors from the broker's client library propagate.
+        """
         connection = self.connection()
-        connection.connect()  # later it would try again and again, without a word
+        connection.connect()  # A lazy connection would retry endlessly and silently.
         return connection
 
     def connection(self) -> Connection:
-        """A connection that is not made yet."""
+        """Return a new Kombu connection object that has not connected yet."""
         options = self._options()
-        if "socket_timeout" in options:  # pieces of files take their time; echoes check the line
+        # File chunks can be slow to transfer, and `Transport` checks the connection with echo
+        # messages.
+        if "socket_timeout" in options:
             options |= {"socket_timeout": connections.SILENCE, "health_check_interval": 0}
         return Connection(
             self.url,
@@ -64,8 +72,8 @@ class Broker:
         )
 
     def app(self) -> Celery:
-        """The Celery application of masters and workers alike."""
-        # Without fixups it lets a Django site alone that runs in this process.
+        """Create the Celery application, which is the same for masters and workers."""
+        # Disable fixups so that Celery does not interfere with a Django site in this process.
         app = Celery("pymw", broker=self.url, set_as_current=False, fixups=[])
         app.conf.update(
             **connections.worker_settings(),
@@ -86,9 +94,11 @@ class Broker:
 
 
 def broker_at(url: str | None, program: str) -> Broker:
-    """The broker at an address, by default $CELERY_BROKER_URL; connects to nothing.
+    """Validate the URL and return a `Broker` for it, without connecting.
 
-    `program` names what masters and workers must have in common. Raises InterfaceException.
+    `url` defaults to `$CELERY_BROKER_URL`. Workers only receive tasks from masters with the same
+    `program` name. Raises `InterfaceException` if an argument is invalid or a required package is
+    missing.
     """
     url = url or os.environ.get(VARIABLE, "")
     if not url:
@@ -105,24 +115,26 @@ def broker_at(url: str | None, program: str) -> Broker:
             "the broker URL must start with redis://, rediss://, amqp:// or amqps://"
         )
     try:
-        broker.connection().transport  # noqa: B018 - looks for its package
+        broker.connection().transport  # noqa: B018 - imports the transport's package
         broker.connection().info()
-    except (ImportError, AttributeError) as error:  # kombu stumbles over the missing redis
+    # Kombu may raise AttributeError if the redis package is missing.
+    except (ImportError, AttributeError) as error:
         package = "redis" if scheme.startswith("redis") else "amqp"
         raise InterfaceException(
             f"{scheme}:// brokers need an extra package; run `pip install {package}`"
         ) from error
-    except ValueError:  # its text may hold a part of the password
+    except ValueError:  # The error message may contain part of the password.
         raise InterfaceException("the host or port in the broker URL is invalid") from None
     return broker
 
 
 def drop(connection: Connection) -> None:
-    """Close it without a word to the other side, which may never answer."""
+    """Close the connection without a handshake, because the broker may never respond."""
     try:
         for channel in getattr(connection.transport, "channels", ()):
-            channel._in_poll = None  # of Redis: it would wait for its last answer
-        # Kombu makes this the default of the whole process, and threads would leave it so.
+            channel._in_poll = None  # Otherwise the Redis transport waits for its pending reply.
+        # Kombu temporarily makes this timeout the process-wide default. With several threads, a
+        # different value could stay in effect.
         connection.collect(socket_timeout=socket.getdefaulttimeout())
-    except Exception as error:  # each kind of broker has its own
+    except Exception as error:  # Each broker library has its own exception types.
         _log.debug("a broker connection did not close cleanly: %s", error)

@@ -1,6 +1,7 @@
-"""What every connection to a broker must be told: whom to believe, and how long to wait.
+"""Timeout and TLS verification settings for every connection to a message broker.
 
-A line may fall silent without being closed. Left alone, Celery would wait on it for ever.
+A connection can stop responding without being closed. With its default settings, Celery would wait
+on that connection indefinitely.
 """
 
 from __future__ import annotations
@@ -14,15 +15,15 @@ __all__ = ["CONNECT", "SILENCE", "options", "verified", "worker_settings"]
 
 CONNECT = 5.0
 SILENCE = 10
-"""Seconds without an answer after which a line is given up."""
+"""Seconds without a response after which a connection is considered dead."""
 
 
 def options(url: str) -> dict[str, Any]:
-    """Kombu's transport options for a Redis or RabbitMQ server; none for other brokers."""
+    """Return Kombu's transport options for a Redis or RabbitMQ URL, or `{}` for other brokers."""
     if url.startswith(("redis", "sentinel")):
         return {
             "socket_connect_timeout": CONNECT,
-            "socket_timeout": SILENCE / 2,  # it tries twice
+            "socket_timeout": SILENCE / 2,  # The client tries twice.
             "socket_keepalive": True,
             "health_check_interval": SILENCE // 2,
         }
@@ -32,32 +33,41 @@ def options(url: str) -> dict[str, Any]:
 
 
 def worker_settings() -> dict[str, Any]:
-    """With these settings of Celery a worker ends only when it is told to."""
+    """Return Celery settings that keep a worker running through broker outages and errors."""
     return {
-        "broker_channel_error_retry": True,  # RabbitMQ closes the channel during a long task
-        "broker_connection_max_retries": None,  # a broker may be away for a night
+        "broker_channel_error_retry": True,  # RabbitMQ closes the channel during a long task.
+        "broker_connection_max_retries": None,  # A broker may be down all night.
         "broker_connection_retry_on_startup": True,
         "broker_connection_timeout": CONNECT,
         "broker_heartbeat": SILENCE,
-        # An exclusive queue would still belong to the line that was lost.
+        # After a reconnect, an exclusive queue would still belong to the lost connection.
         "control_queue_durable": True,
         "control_queue_exclusive": False,
-        # It concerns no task of ours; without it each lost line brings a page of warning.
+        # This setting affects none of our tasks, but without it Celery logs a long warning for
+        # every lost connection.
         "worker_cancel_long_running_tasks_on_connection_loss": True,
-        # Threads of tasks would raise it again, on the line that the main thread reads.
+        # Task threads would restore the prefetch count over the connection that the main thread is
+        # reading from.
         "worker_enable_prefetch_count_reduction": False,
     }
 
 
 def verified(url: str) -> str:
-    """Kombu takes certificates of any name, unless it is told otherwise."""
+    """Add `ssl_cert_reqs=required` to a TLS broker URL, unless the URL already sets that option.
+
+    By default, Kombu accepts a certificate for any host name.
+    """
     if not url.startswith(("rediss:", "amqps:")) or "ssl_cert_reqs=" in url:
         return url
     return f"{url}{'&' if '?' in url else '?'}ssl_cert_reqs=required"
 
 
 class AmqpsTransport(pyamqp.SSLTransport):  # type: ignore[misc]
-    """Reads `?ssl_…` as for Redis. Addresses without, of whatever program, mean what they did."""
+    """AMQPS transport that reads `?ssl_…` URL options in the same way as the Redis transport.
+
+    This class replaces Kombu's transport for the whole process. URLs without these options behave
+    as they do with Kombu's transport.
+    """
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

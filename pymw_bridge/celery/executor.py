@@ -1,4 +1,4 @@
-"""A worker's side: woken by Celery, it asks the master for a task and computes it here."""
+"""Worker side of the Celery interface: requests tasks from a master and runs them locally."""
 
 from __future__ import annotations
 
@@ -31,17 +31,17 @@ _log = logging.getLogger(__name__)
 
 COMPUTE = "pymw_bridge.boinc.tasks.server_task:compute"
 BEAT = 2.0
-"""Seconds between signs of life of a task."""
-_FIRST_PATIENCE = 10.0  # a wake may have outlived its master
-_IGNORED = 10.0  # seconds in which the other wakes of such a master are thrown away
+"""Seconds between the heartbeats that a worker sends while it runs a task."""
+_FIRST_PATIENCE = 10.0  # Short, because the master that sent a wake-up may have exited.
+_IGNORED = 10.0  # How long to discard wake-ups from an unresponsive master.
 
 
 class Executor:
-    """Computes tasks of any master whose wake comes; `work` is called by many threads at once.
+    """Runs tasks for any master that sends a wake-up message. Many threads call `work` at once.
 
-    `pymw` runs them on this machine. `entries` are the "module:name" that masters may call, each
-    with what is called then; all other functions come as source and run in the interpreter.
-    `compute` is for tests.
+    `pymw` is the local master that executes the tasks. `entries` maps each "module:name" that
+    remote masters may request to the function that is actually called. All other functions arrive
+    as source code and run in the sandbox. Only tests override `compute`.
     """
 
     def __init__(
@@ -65,27 +65,30 @@ class Executor:
         self._silent: dict[str, float] = {}
 
     def app(self) -> Celery:
-        """The application of a Celery worker whose wakes reach this executor."""
+        """Create a Celery application that passes wake-up messages to `work`."""
         app = self._broker.app()
         app.task(name=WORK, shared=False)(self.work)
         return app
 
     def open(self) -> None:
-        """Begin to talk with masters."""
+        """Start receiving messages from masters."""
         self._transport.open()
 
     def leave(self) -> None:
-        """Give all tasks back, soon: their threads end by themselves."""
+        """Cancel all running tasks, without waiting.
+
+        Each task's thread then returns the task to its master and exits.
+        """
         self._questions.leave()
         for task in list(self._tasks.values()):
             task.cancel()
 
     def close(self) -> None:
-        """The end of all talk."""
+        """Stop receiving messages and disconnect from the broker."""
         self._transport.close()
 
     def work(self, master: str) -> None:
-        """Compute one task of a master, if it has one."""
+        """Request one task from the master and, if there is a task, run it and send the result."""
         silent = time.monotonic() - self._silent.get(master, -_IGNORED) < _IGNORED
         if silent or self._questions.has_ended(master):
             return
@@ -124,17 +127,19 @@ class Executor:
                 return
             result = result_of(task)
         self._deliver(master, attempt, pack_output(result))
-        word = "computed" if result.ok else "failed"
-        _log.info("%s %s in %.1f s", name, word, time.monotonic() - began)
+        outcome = "computed" if result.ok else "failed"
+        _log.info("%s %s in %.1f s", name, outcome, time.monotonic() - began)
 
     def _deliver(self, master: str, attempt: str, output: bytes) -> None:
         if len(output) > LARGEST:
             reason = too_large("the result", len(output), LARGEST)
             output = pack_output(failure("CodecError", reason))
         *parts, last = range(0, len(output), PIECE)
-        for at in parts:
-            data = packed(output[at : at + PIECE])
-            if not self._questions.ask(master, "part", attempt, offset=at, data=data).get("wanted"):
+        for offset in parts:
+            data = packed(output[offset : offset + PIECE])
+            if not self._questions.ask(master, "part", attempt, offset=offset, data=data).get(
+                "wanted"
+            ):
                 return
         self._questions.ask(master, "end", attempt, result=packed(output[last:]))
 
@@ -179,7 +184,10 @@ class Executor:
             content += piece
 
     def _accompany(self, master: str, attempt: str, task: Task) -> bool:
-        """Tell how the task gets on until it ends; False if nobody wants it any more."""
+        """Send heartbeats with the task's progress until the task ends.
+
+        Return False if the task was cancelled or the master does not need the result any more.
+        """
         done = threading.Event()
         task.add_done_callback(lambda _: done.set())
         self._tasks[attempt] = task

@@ -1,4 +1,4 @@
-"""Files of masters on a worker's machine, by their SHA-256: each is fetched once."""
+"""A worker's cache of files from masters, keyed by SHA-256 so that each file is fetched once."""
 
 from __future__ import annotations
 
@@ -18,20 +18,21 @@ __all__ = ["FileCache", "Gone"]
 
 Fetch = Callable[[str], bytes]
 Alive = Callable[[], None]
-_TURN = 2.0  # seconds between signs of life of who waits for another to fetch a file
+_TURN = 2.0  # Seconds between heartbeats while waiting for another thread's download.
 _ATTEMPTS = 2
-_KEPT = 3600.0  # seconds after its last use that a data file is removed
+_KEPT = 3600.0  # Seconds after its last use at which a data file is deleted.
 
 
 class Gone(Exception):
-    """The master has not the file any more, or another one under its name."""
+    """The master does not have the requested file, or the content does not match its hash."""
 
 
 class FileCache:
-    """Keeps data files in `folder`, and images in the store of this machine. Thread-safe.
+    """Thread-safe cache that stores data files in `folder` and runtime images in `images`.
 
-    `fetch` brings the content of a file that is not here yet. Who has to wait for another that
-    fetches it calls `alive` meanwhile, which may raise.
+    The methods call `fetch(sha256)` to download a missing file. While a thread waits for another
+    thread to download the same file, it calls `alive()` periodically. `alive` may raise to abort
+    the wait.
     """
 
     def __init__(self, folder: Path, images: ImageStore) -> None:
@@ -40,7 +41,7 @@ class FileCache:
         self._locks: defaultdict[str, threading.Lock] = defaultdict(threading.Lock)
 
     def file(self, sha256: str, fetch: Fetch, alive: Alive) -> Path:
-        """Where a data file lies."""
+        """Return the local path of the data file with this hash, downloading it if necessary."""
         path = self._folder / sha256
         with self._turn(sha256, alive):
             if path.is_file():
@@ -52,14 +53,14 @@ class FileCache:
         return path
 
     def image(self, sha256: str, fetch: Fetch, alive: Alive) -> Image:
-        """A runtime image."""
+        """Return the runtime image with this hash, downloading it if necessary."""
         with self._turn(sha256, alive):
             return self._images.get(sha256) or self._images.keep(_fetched(sha256, fetch))
 
     def _tidy(self) -> None:
-        """Remove what has not been used for long."""
+        """Delete data files that have not been used for `_MAX_IDLE_SECONDS`."""
         for path in self._folder.iterdir():
-            lock = self._locks.get(path.name)  # an unfinished file has none
+            lock = self._locks.get(path.name)  # A partially written file has no lock.
             if lock is not None and lock.acquire(blocking=False):
                 try:
                     if path.is_file() and path.stat().st_mtime < time.time() - _KEPT:

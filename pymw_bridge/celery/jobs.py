@@ -1,4 +1,4 @@
-"""What a master hands to a worker, and how the worker's own task there becomes a result."""
+"""The form in which a master sends a task to a worker, and helpers that build the result."""
 
 from __future__ import annotations
 
@@ -22,14 +22,19 @@ _SHA256 = re.compile(r"[0-9a-f]{64}")
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """A task on its way; `files` has the SHA-256 of each data file by its name."""
+    """A task as it is sent to a worker. `files` maps each data file's name to its SHA-256."""
 
     document: WorkunitDocument
     files: dict[str, str]
     timeout: float | None
 
     def content(self) -> tuple[dict[str, Any], bytes]:
-        """What stands in the message, and the document if that is too long for it."""
+        """Serialise the job and return `(message content, oversized document)`.
+
+        A task document that fits into one message is embedded in the content, and the second item
+        is empty. Otherwise the content has only the document's SHA-256, and the worker fetches the
+        document separately.
+        """
         text, rest = self.document.dump(), {"files": self.files, "timeout": self.timeout}
         if len(text) <= PIECE:
             return {"document": packed(text), **rest}, b""
@@ -39,9 +44,12 @@ class Job:
 
     @classmethod
     def read(cls, content: dict[str, Any], fetch: Callable[[str], bytes]) -> Job:
-        """Read and check it; `fetch` brings a long document. CodecError says what is wrong."""
-        long = content.get("sha256")
-        text = fetch(long) if long else unpacked(content.get("document"), _MOST_DOCUMENT)
+        """Parse and validate a job from message content. Raise `CodecError` if it is invalid.
+
+        `fetch(sha256)` downloads a task document that was too large for the message.
+        """
+        sha256 = content.get("sha256")
+        text = fetch(sha256) if sha256 else unpacked(content.get("document"), _MOST_DOCUMENT)
         document = WorkunitDocument.load(text)
         files, timeout = content.get("files"), content.get("timeout")
         if not isinstance(files, dict) or set(files) != set(document.files.values()):
@@ -54,7 +62,7 @@ class Job:
 
 
 def result_of(task: Task) -> ResultDocument:
-    """What became of a task of `server_task.compute`."""
+    """Return the result document for a finished local task that ran `server_task.compute`."""
     error = task.exception()
     if error is None:
         document: ResultDocument = task.result()
@@ -62,19 +70,19 @@ def result_of(task: Task) -> ResultDocument:
         return document if printed else replace(document, stdout=task.stdout, stderr=task.stderr)
     if not isinstance(error, TaskError):
         return failure(type(error).__name__, str(error))
-    told = failure(error.exc_type, error.message, error.traceback)
-    return replace(told, stdout=task.stdout, stderr=task.stderr)
+    failed = failure(error.exc_type, error.message, error.traceback)
+    return replace(failed, stdout=task.stdout, stderr=task.stderr)
 
 
 def failure(kind: str, message: str, traceback: str = "") -> ResultDocument:
-    """A result that is an error."""
+    """Return a result document that reports an error of the exception type named `kind`."""
     return ResultDocument(
         ok=False, error={"type": kind, "message": message, "traceback": traceback}
     )
 
 
 def too_large(what: str, size: int, most: int) -> str:
-    """Why something does not travel."""
+    """Return the error message for data that is too large to send through the broker."""
     return (
         f"cannot send {what} through the broker: the size is {size} bytes and the limit is {most}"
         " bytes"

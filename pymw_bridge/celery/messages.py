@@ -1,26 +1,26 @@
-"""What masters and workers write to each other: JSON, read with limits.
+"""The JSON messages between masters and Celery workers, parsed with size limits.
 
-A worker asks and the master answers. Either may be lost with the broker or come twice, so a worker
-repeats its question until it is answered, and the same question gets the same answer. `attempt` is
-the worker's own name for what it computes:
+The worker sends requests and the master replies. The broker may lose or duplicate any message. A
+worker therefore repeats a request until it gets a reply, and a repeated request gets the same
+reply. `attempt` is an ID that the worker chooses for one run of a task.
 
-==========  ==================================================  ====================================
-question    content                                             content of the answer
-==========  ==================================================  ====================================
-`work`      `host`: name of the machine                         `document`, `files`, `timeout`; or
-                                                                nothing: no task waits
-`piece`     `sha256` and `offset` of a file                     `data`; or nothing: it is gone
-`beat`      `progress`                                          `wanted`: whether to go on
-`part`      `data` of a long result, from `offset` on           `wanted`
-`end`       `result`, or the rest of it: see `pack_output`      nothing
-`back`      nothing: the worker ends before the task does       nothing
-==========  ==================================================  ====================================
+The requests are:
 
-Brokers limit the size of a message. So a document that is longer than a piece is fetched like a
-file: in its place stands `sha256`.
+- `work` asks for a task and contains `host`, the machine's name. The reply has `document`, `files`
+  and `timeout`, or is empty if no task is waiting.
+- `piece` asks for a chunk of a file, by `sha256` and `offset`. The reply has `data`, or is empty if
+  the file is gone.
+- `beat` is a heartbeat with the task's `progress`. The reply has `wanted`, which is false if the
+  worker should stop.
+- `part` sends the `data` of a large result, starting at `offset`. The reply has `wanted`.
+- `end` sends the `result` (see `pack_output`), or its last chunk. The reply is empty.
+- `back` returns the task because the worker is shutting down. Request and reply are empty.
 
-Two messages come from the master unasked: `stop`, nobody wants the attempt any more; `gone`, the
-master ends.
+Brokers limit the size of a message. A task document that is larger than `CHUNK_SIZE` is therefore
+replaced by its `sha256`, and the worker fetches it like a file.
+
+The master sends two messages on its own initiative: `stop` cancels an attempt, and `gone` announces
+that the master is shutting down.
 """
 
 from __future__ import annotations
@@ -37,9 +37,9 @@ from pymw_bridge.errors import CodecError
 __all__ = ["LARGEST", "PIECE", "Message", "packed", "unpacked"]
 
 PIECE = 1 << 20
-"""Bytes of a file, a document or a result in one message."""
+"""Maximum bytes of a file, task document or result that one message carries."""
 LARGEST = 128 << 20
-"""Bytes of a whole result."""
+"""Maximum size of a complete result, in bytes."""
 _FORMAT = "pymw-celery/1"
 _LIMITS = Limits(size=LARGEST)
 _SCHEMA: dict[str, Any] = {
@@ -53,7 +53,11 @@ _SCHEMA: dict[str, Any] = {
 
 @dataclass(frozen=True, slots=True)
 class Message:
-    """`number` is that of a question, and of its answer; `sender` is the inbox of who wrote it."""
+    """A message between a master and a worker.
+
+    `sender` is the name of the sender's inbox queue. `number` matches a reply to its request.
+    `attempt` identifies one run of a task.
+    """
 
     kind: str
     sender: str = ""
@@ -62,22 +66,25 @@ class Message:
     content: dict[str, Any] = field(default_factory=dict)
 
     def dump(self) -> str:
-        """The message as text."""
+        """Serialise the message as canonical JSON."""
         return canonical({"format": _FORMAT, **{name: getattr(self, name) for name in _SCHEMA}})
 
     @classmethod
     def load(cls, text: str | bytes) -> Message:
-        """Read and check a message. CodecError says what is wrong with it."""
+        """Parse and validate a message. Raise `CodecError` if it is invalid."""
         return cls(**read_document(text, _FORMAT, _SCHEMA, _LIMITS))
 
 
 def packed(data: bytes) -> str:
-    """Bytes as they travel in a message."""
+    """Compress the bytes and encode them as Base64 for use in a JSON message."""
     return base64.b64encode(zlib.compress(data, 1)).decode("ascii")
 
 
 def unpacked(text: object, most: int) -> bytes:
-    """What was `packed`, at most so many bytes; else CodecError."""
+    """Decode and decompress the output of `encode_bytes`.
+
+    Raises `CodecError` if the text is invalid or expands to more than `max_size` bytes.
+    """
     if not isinstance(text, str):
         raise CodecError("data: must be a string")
     unpacker = zlib.decompressobj()

@@ -1,4 +1,4 @@
-"""What a worker asks a master, again and again until it is answered."""
+"""Requests from a worker to a master, which are resent until the master replies."""
 
 from __future__ import annotations
 
@@ -13,20 +13,26 @@ from pymw_bridge.celery.transport import Transport
 __all__ = ["PATIENCE", "Leaving", "Questions", "Silence"]
 
 PATIENCE = 60.0
-"""Seconds without an answer after which a master counts as gone; the broker must be there."""
-_AGAIN = 5.0  # seconds after which a message counts as lost
+"""Seconds without a reply after which a master is considered gone.
+
+Time during which the broker is unreachable does not count.
+"""
+_AGAIN = 5.0  # Seconds after which a request is considered lost and is resent.
 
 
 class Silence(Exception):
-    """The master is gone."""
+    """The master has shut down or has stopped responding."""
 
 
 class Leaving(Exception):
-    """This worker is about to end."""
+    """This worker is shutting down."""
 
 
 class Questions:
-    """Asks through a `Transport`, whose messages `answered` must get. Thread-safe."""
+    """Thread-safe client that sends a worker's requests to masters and waits for the replies.
+
+    The owner must pass every reply that the `Transport` receives to `answered`.
+    """
 
     def __init__(self, transport: Transport) -> None:
         self._transport = transport
@@ -44,15 +50,17 @@ class Questions:
         patience: float = PATIENCE,
         **content: Any,
     ) -> dict[str, Any]:
-        """The content of the answer. Raises `Silence`, or `Leaving` once this worker ends.
+        """Send a request to the master and return the content of the reply.
 
-        While the broker is away this waits for it.
+        While the broker is unreachable, keep waiting. Raises `MasterUnavailable` if the master has
+        shut down or does not reply within `timeout` seconds, and `ShuttingDown` if this worker is
+        shutting down.
         """
         message = Message(kind, self._transport.inbox, str(next(self._numbers)), attempt, content)
-        question = self._open[message.number] = _Question(master)
+        request = self._open[message.number] = _Question(master)
         began = time.monotonic()
         try:
-            while not question.answered.is_set():
+            while not request.answered.is_set():
                 self.check()
                 if master in self._ended:
                     raise Silence
@@ -61,41 +69,41 @@ class Questions:
                     self._transport.forget(master)
                     raise Silence
                 sent = self._transport.send(master, message)
-                question.answered.wait(_AGAIN if sent else 1.0)
+                request.answered.wait(_AGAIN if sent else 1.0)
         finally:
             del self._open[message.number]
-        if question.content is None:
+        if request.content is None:
             self.check()
             raise Silence
-        return question.content
+        return request.content
 
     def answered(self, message: Message) -> None:
-        """A message came that may be the answer to a question."""
-        question = self._open.get(message.number)
-        if question is not None:
-            question.content = message.content
-            question.answered.set()
+        """Deliver a reply to the thread that is waiting for it. Ignore unexpected replies."""
+        request = self._open.get(message.number)
+        if request is not None:
+            request.content = message.content
+            request.answered.set()
 
     def check(self) -> None:
-        """Raise `Leaving` if this worker is about to end."""
+        """Raise `ShuttingDown` if `leave` has been called."""
         if self._leaving:
             raise Leaving
 
     def leave(self) -> None:
-        """Wait for no more answers."""
+        """Abort all pending and future requests, because the worker is shutting down."""
         self._leaving = True
-        for question in list(self._open.values()):
-            question.answered.set()
+        for request in list(self._open.values()):
+            request.answered.set()
 
     def ended(self, master: str) -> None:
-        """A master has said that it ends: nobody waits for its answers."""
+        """Record that the master has shut down, and abort the pending requests to it."""
         self._ended.add(master)
-        for question in list(self._open.values()):
-            if question.master == master:
-                question.answered.set()
+        for request in list(self._open.values()):
+            if request.master == master:
+                request.answered.set()
 
     def has_ended(self, master: str) -> bool:
-        """Whether a master has said so."""
+        """Return True if the master has announced its shutdown."""
         return master in self._ended
 
 

@@ -1,7 +1,7 @@
-"""The master's side: which tasks wait, who computes the others, and what workers are answered.
+"""Master side of the Celery interface: the task queue, leases, and replies to workers.
 
-A worker begins nothing that its master has not handed to it, and the master hands a task to one
-worker at a time. So it does no harm if a wake, a question or a result comes twice or never.
+A worker runs only tasks that the master has assigned to it, and the master assigns a task to one
+worker at a time. A lost or duplicated wake-up message, request or result therefore does no harm.
 """
 
 from __future__ import annotations
@@ -32,8 +32,8 @@ __all__ = ["TaskServer"]
 _log = logging.getLogger(__name__)
 
 LEASE = 30.0
-"""Seconds without a word after which a worker counts as lost."""
-_QUIET = 5.0  # seconds without a message on a line that works, at most
+"""Seconds without a message after which a worker is considered lost."""
+_QUIET = 5.0  # Maximum seconds between two messages on a working broker connection.
 _RECENT = 60.0
 _MOST_LOST = 3
 _OWN_ERRORS: dict[str | None, type[TaskError]] = {
@@ -44,20 +44,25 @@ _OWN_ERRORS: dict[str | None, type[TaskError]] = {
 
 @dataclass(slots=True, eq=False)
 class _Attempt:
-    """A task in the hands of a worker."""
+    """One run of a task on one worker."""
 
     task: Task
     worker: str
     host: str
     heard: float
     job: dict[str, Any]
-    document: bytes  # if it is too long to stand in `job`
-    result: bytearray = field(default_factory=bytearray)  # as far as it has come in parts
+    document: bytes  # The task document, if it is too large to embed in `job`.
+    result: bytearray = field(default_factory=bytearray)  # The chunks received so far.
 
 
 @dataclass(slots=True, eq=False)
 class _Wish:
-    """A task that is wanted, and the image it needs; `attempt`: "" = it waits."""
+    """State of an unfinished task.
+
+    `image` is the runtime image that the task needs. `attempt` is the ID of the current attempt, or
+    "" while the task is queued. `lost` lists the hosts whose workers were lost while running the
+    task.
+    """
 
     image: Image | None
     attempt: str = ""
@@ -65,27 +70,27 @@ class _Wish:
 
 
 class TaskServer:
-    """Hands tasks to workers that ask, and settles them with what these bring. Thread-safe.
+    """Assigns tasks to workers on request and completes the tasks with their results. Thread-safe.
 
-    `image_of` gives the runtime image that a worker must have for a task, if it needs one; a task
-    for which it raises an error fails at once.
+    `image_of(task)` returns the runtime image that a worker needs for the task, or None. If
+    `image_of` raises an exception, the task fails immediately.
     """
 
     def __init__(self, packer: Packer, image_of: Callable[[Task], Image | None]) -> None:
         self._packer = packer
         self._image_of = image_of
         self.news = threading.Event()
-        """Set when a task came or is wanted no more."""
+        """Event that is set when a task is added or cancelled."""
         self._lock = threading.Lock()
         self._wishes: dict[Task, _Wish] = {}
         self._line: list[tuple[float, int, int, Task]] = []
-        self._entries = itertools.count()  # a task may stand in line twice
+        self._entries = itertools.count()  # Tie-breaker, because a task may be in the heap twice.
         self._attempts: dict[str, _Attempt] = {}
         self._files: dict[str, Path] = {}
         self._unwanted: list[tuple[str, str]] = []
-        self._heard: dict[str, float] = {}  # by the worker's inbox
+        self._heard: dict[str, float] = {}  # Time of the last message, keyed by the worker's inbox.
         self.asked = 0
-        """How many workers have asked for a task so far."""
+        """Number of task requests received from workers so far."""
         self.last_asked = 0.0
         self._questions = {
             "work": self._work,
@@ -101,67 +106,68 @@ class TaskServer:
 
     @property
     def waiting(self) -> int:
-        """How many tasks no worker has."""
+        """The number of tasks that are not assigned to a worker."""
         return len(self._wishes) - len(self._attempts)
 
     @property
     def hosts(self) -> dict[str, int]:
-        """By the name of a machine, how many tasks it is at."""
+        """The number of running tasks on each machine, keyed by host name."""
         with self._lock:
             names = [attempt.host for attempt in self._attempts.values()]
         return {name: names.count(name) for name in sorted(set(names))}
 
     def add(self, tasks: Iterable[Task]) -> None:
-        """Tasks to be computed; one that was cancelled before it came is given back."""
+        """Queue the tasks. A task that has already been cancelled is returned to the master."""
         for task in tasks:
             try:
-                wish = _Wish(self._image_of(task))
+                pending = _Wish(self._image_of(task))
             except Exception as error:
                 task.task_finished(error)
             else:
-                self._add(task, wish)
+                self._add(task, pending)
         self.news.set()
 
-    def _add(self, task: Task, wish: _Wish) -> None:
+    def _add(self, task: Task, pending: _Wish) -> None:
         with self._lock:
             late = task.state.terminal
             if not late:
-                self._wishes[task] = wish
+                self._wishes[task] = pending
                 self._queue(task)
         if late:
             task.give_back()
 
     def drop(self, task: Task) -> bool:
-        """Nobody wants the task any more; False if it is not here."""
+        """Remove a cancelled task. Return False if this server does not have the task."""
         with self._lock:
-            wish = self._wishes.pop(task, None)
-            attempt = self._attempts.pop(wish.attempt, None) if wish is not None else None
-            if wish is not None and attempt is not None:
-                self._unwanted.append((attempt.worker, wish.attempt))
+            pending = self._wishes.pop(task, None)
+            attempt = self._attempts.pop(pending.attempt, None) if pending is not None else None
+            if pending is not None and attempt is not None:
+                self._unwanted.append((attempt.worker, pending.attempt))
         self.news.set()
-        return wish is not None
+        return pending is not None
 
     def is_waiting(self, task: Task) -> bool:
-        """Whether no worker has it."""
-        wish = self._wishes.get(task)
-        return wish is not None and not wish.attempt
+        """Return True if the task is queued and not assigned to a worker."""
+        pending = self._wishes.get(task)
+        return pending is not None and not pending.attempt
 
     def unwanted(self) -> list[tuple[str, str]]:
-        """Worker and attempt of what was dropped since this was asked last."""
+        """Return `(worker inbox, attempt ID)` for each attempt cancelled since the last call."""
         with self._lock:
             unwanted, self._unwanted = self._unwanted, []
             return unwanted
 
     def workers(self) -> list[str]:
-        """The inboxes of those who were heard of in the last minute."""
+        """Return the inboxes of the workers that sent a message in the last minute."""
         latest = time.monotonic() - _RECENT
         with self._lock:
             return [inbox for inbox, heard in self._heard.items() if heard > latest]
 
     def take_back(self, since: float, until: float) -> list[str]:
-        """Tasks of workers that are lost wait again; the inboxes of these workers.
+        """Requeue the tasks of workers whose lease has expired, and return those workers' inboxes.
 
-        Only the time `since` and `until` which the line is known to have worked counts.
+        The broker connection is known to have worked from `since` to `until`, and only that period
+        counts against a lease. A task that has lost `_MAX_LOST_WORKERS` workers fails instead.
         """
         latest = min(time.monotonic(), until + _QUIET) - LEASE
         with self._lock:
@@ -170,8 +176,8 @@ class TaskServer:
                 for name, attempt in self._attempts.items()
                 if max(attempt.heard, since) < latest
             ]
-            hopeless = [attempt for name, attempt in lost if not self._lose(name, attempt)]
-        for attempt in hopeless:
+            failed = [attempt for name, attempt in lost if not self._lose(name, attempt)]
+        for attempt in failed:
             text = (
                 f"{_MOST_LOST} workers were lost while running this task, the last one on"
                 f" {attempt.host}"
@@ -180,7 +186,7 @@ class TaskServer:
         return [attempt.worker for _, attempt in lost]
 
     def _lose(self, name: str, attempt: _Attempt) -> bool:
-        """Let the task wait again; False if that has happened too often."""
+        """Requeue a lost worker's task. Return False instead if it has lost too many workers."""
         _log.warning(
             "a worker on %s has not responded for %g seconds; requeueing %s",
             attempt.host,
@@ -189,10 +195,10 @@ class TaskServer:
         )
         del self._attempts[name]
         self._heard.pop(attempt.worker, None)
-        wish = self._wishes[attempt.task]
-        wish.attempt = ""
-        wish.lost.append(attempt.host)
-        if len(wish.lost) < _MOST_LOST:
+        pending = self._wishes[attempt.task]
+        pending.attempt = ""
+        pending.lost.append(attempt.host)
+        if len(pending.lost) < _MOST_LOST:
             self._queue(attempt.task)
             return True
         del self._wishes[attempt.task]
@@ -201,12 +207,14 @@ class TaskServer:
     def _queue(self, task: Task) -> None:
         heappush(self._line, (-task.priority, task.order, next(self._entries), task))
 
-    # What workers ask. Called by one thread.
+    # Handlers for workers' requests. They are all called from one thread.
 
     def answer(self, message: Message) -> dict[str, Any] | None:
-        """The content of the answer; None for what is no question."""
-        question = self._questions.get(message.kind)
-        if question is None:
+        """Handle a worker's request and return the reply's content, or None for an
+        unknown request.
+        """
+        handler = self._questions.get(message.kind)
+        if handler is None:
             _log.warning("a worker sent an unknown request: %r", message.kind[:40])
             return None
         with self._lock:
@@ -214,7 +222,7 @@ class TaskServer:
             attempt = self._attempts.get(message.attempt)
             if attempt is not None:
                 attempt.heard = now
-        return question(message, attempt)
+        return handler(message, attempt)
 
     def _work(self, message: Message, attempt: _Attempt | None) -> dict[str, Any]:
         self.last_asked = time.monotonic()
@@ -223,10 +231,10 @@ class TaskServer:
             first = self._first()
             if first is None:
                 return {}
-            task, wish = first
+            task, pending = first
             try:
-                job = self._job(task, wish.image)
-            except Exception as error:  # a file that vanished
+                job = self._job(task, pending.image)
+            except Exception as error:  # For example, a data file has been deleted.
                 _log.warning("%s cannot be sent to a worker: %s", task, error)
                 self._end(task, Ending(kind=TaskError, message=str(error), exc_type=_name(error)))
                 continue
@@ -237,16 +245,16 @@ class TaskServer:
         with self._lock:
             while self._line:
                 task = heappop(self._line)[-1]
-                wish = self._wishes.get(task)
-                if wish is not None and not wish.attempt:
-                    return task, wish
+                pending = self._wishes.get(task)
+                if pending is not None and not pending.attempt:
+                    return task, pending
         return None
 
     def _job(self, task: Task, image: Image | None) -> tuple[dict[str, Any], bytes]:
         terms = Terms(image=image)
         document = self._packer.document(task, terms, f"{task.order} {task.times.submitted}")
         paths = [Path(path) for path, _ in task.call.files]
-        image = self._packer.image(task, terms)  # a function has its own
+        image = self._packer.image(task, terms)  # A function sent as source has its own image.
         hashes = [self._packer.hashed(path).sha256 for path in paths]
         self._files.update(zip(hashes, paths, strict=True))
         if image is not None:
@@ -260,10 +268,10 @@ class TaskServer:
         host = str(message.content.get("host", "?"))[:100]
         attempt = _Attempt(task, message.sender, host, time.monotonic(), job, document)
         with self._lock:
-            wish = self._wishes.get(task)
-            if wish is None:
-                return None  # cancelled meanwhile
-            wish.attempt = message.attempt
+            pending = self._wishes.get(task)
+            if pending is None:
+                return None  # The task was cancelled in the meantime.
+            pending.attempt = message.attempt
             self._attempts[message.attempt] = attempt
         task.task_started()
         return attempt
@@ -301,7 +309,8 @@ class TaskServer:
 
     def _part(self, message: Message, attempt: _Attempt | None) -> dict[str, Any]:
         if attempt is not None and message.content.get("offset") == len(attempt.result) < LARGEST:
-            with suppress(CodecError):  # then the whole cannot be read, which is told
+            # A corrupt chunk makes the complete result unreadable, which is reported later.
+            with suppress(CodecError):
                 attempt.result += unpacked(message.content.get("data"), PIECE)
         return {"wanted": attempt is not None}
 
@@ -312,10 +321,10 @@ class TaskServer:
 
     def _end(self, task: Task, ending: Ending) -> None:
         with self._lock:
-            wish = self._wishes.pop(task, None)
-            if wish is not None:
-                self._attempts.pop(wish.attempt, None)
-        if wish is not None:
+            pending = self._wishes.pop(task, None)
+            if pending is not None:
+                self._attempts.pop(pending.attempt, None)
+        if pending is not None:
             ending.tell(task)
 
 

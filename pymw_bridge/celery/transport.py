@@ -1,6 +1,7 @@
-"""Messages through a broker that may go away and come back.
+"""Sends and receives messages through a broker, reconnecting after outages.
 
-Any message may be lost. What a `Transport` promises is to know whether the broker is there.
+Any message may be lost. A `Transport` guarantees only that it detects whether the broker is
+reachable.
 """
 
 from __future__ import annotations
@@ -21,19 +22,22 @@ __all__ = ["Transport"]
 
 _log = logging.getLogger(__name__)
 
-_ECHO = 3.0  # seconds between messages to oneself, which tell a dead line from a quiet one
+# Seconds between echo messages to our own inbox, which distinguish a dead connection from an idle
+# one.
+_ECHO = 3.0
 _DEAF = 15.0
-_PAUSES = (0.5, 1.0, 2.0, 5.0)  # seconds between attempts to reach a broker that is away
-_FORGOTTEN = 3600.0  # seconds after which RabbitMQ removes an inbox that nobody reads
+_PAUSES = (0.5, 1.0, 2.0, 5.0)  # Seconds between attempts to reconnect to the broker.
+_FORGOTTEN = 3600.0  # Seconds after which RabbitMQ deletes an inbox that has no consumer.
 _LAST_WORDS = 15.0
 
 
 class Transport:
-    """An inbox of one's own, and a way to write to others. Thread-safe.
+    """Thread-safe message endpoint that reads its own inbox queue and sends to other inboxes.
 
-    `receive` gets each message, in a thread of its own. `trouble` says why the broker cannot be
-    reached ("" = it can), `up_since` since when it can, `heard` when something came through last
-    (`time.monotonic`).
+    A background thread calls `receive` for each incoming message. `error` is the reason why the
+    broker is unreachable, or "" while connected. `up_since` is the time at which the connection was
+    established, and `last_received` is the time of the last incoming message. Both are
+    `time.monotonic` values.
     """
 
     def __init__(self, broker: Broker, inbox: str, receive: Callable[[Message], None]) -> None:
@@ -50,11 +54,14 @@ class Transport:
         self._thread = threading.Thread(target=self._run, name="pymw-transport", daemon=True)
 
     def open(self) -> None:
-        """Begin to receive, now or as soon as the broker is there."""
+        """Start the background thread, which receives messages whenever the broker is reachable."""
         self._thread.start()
 
     def send(self, to: str, message: Message) -> bool:
-        """Send a message; False if it was certainly not sent."""
+        """Send a message to the inbox `to`. Return False if sending failed.
+
+        True does not guarantee that the message is delivered.
+        """
         text = message.dump()
         with self._sending:
             try:
@@ -69,14 +76,14 @@ class Transport:
                     content_encoding="utf-8",
                     delivery_mode="transient",
                 )
-            except Exception as error:  # each kind of broker has its own
+            except Exception as error:  # Each broker library has its own exception types.
                 _log.debug("could not send a message to %s: %s", to, error)
                 self._hang_up()
                 return False
         return True
 
     def forget(self, inbox: str) -> None:
-        """Remove what lies in the inbox of somebody who is gone: Redis would keep it for ever."""
+        """Empty the inbox of a peer that is gone. Redis would otherwise keep it permanently."""
         with self._sending:
             if self._line is None or self._line.transport.driver_type == "amqp":
                 return
@@ -87,10 +94,10 @@ class Transport:
                 self._hang_up()
 
     def close(self) -> None:
-        """Receive no more, and remove the inbox."""
+        """Stop receiving messages and delete this transport's inbox."""
         self._closed.set()
         if self.up_since:
-            self.send(self.inbox, Message("echo"))  # so that it need not wait
+            self.send(self.inbox, Message("echo"))  # Wakes the receiving thread.
         if self._thread.is_alive():
             self._thread.join(_LAST_WORDS)
         with self._sending:
@@ -101,7 +108,7 @@ class Transport:
             drop(self._line)
         self._line = self._producer = None
 
-    # The thread that receives.
+    # The following methods run in the receiving thread.
 
     def _run(self) -> None:
         failures = 0
@@ -111,7 +118,7 @@ class Transport:
                 connection.connect()
                 self._listen(connection)
                 self._leave(connection)
-            except Exception as error:  # each kind of broker has its own
+            except Exception as error:  # Each broker library has its own exception types.
                 failures = 0 if self.up_since else failures + 1
                 self._lost(error)
                 self._closed.wait(_PAUSES[min(failures, len(_PAUSES) - 1)])
@@ -120,7 +127,8 @@ class Transport:
 
     def _listen(self, connection: Connection) -> None:
         if connection.transport.driver_type == "amqp":
-            # RabbitMQ may not know that a line was lost, and give it every other message.
+            # RabbitMQ may not have noticed that the previous connection was lost, and would deliver
+            # every second message to that connection.
             connection.default_channel.queue_delete(self.inbox)
         queue = Queue(self.inbox, durable=True, expires=_FORGOTTEN)
         connection.Consumer([queue], on_message=self._opened, no_ack=True).consume()

@@ -1,7 +1,7 @@
-"""Wakes: Celery tasks that say no more than that a master has something to compute.
+"""Wake-up messages: Celery tasks that notify workers that a master has tasks waiting.
 
-They are bound to no task, so those that are lost are simply sent again, and those that are too many
-find nothing.
+A wake-up message is not tied to a particular task. Lost messages can simply be resent, and a
+surplus message only makes a worker request a task and get none.
 """
 
 from __future__ import annotations
@@ -15,13 +15,13 @@ from pymw_bridge.celery.broker import WORK, Broker, drop
 
 __all__ = ["Wakes"]
 
-_MOST = 1000  # in the queue at a time
-_LOOK = 2.0  # seconds between looks at the queue
+_MOST = 1000  # Maximum number of wake-up messages in the queue at once.
+_LOOK = 2.0  # Seconds between checks of the queue's length.
 _PING = 1.0
 
 
 class Wakes:
-    """Sees to it that there are as many wakes as tasks that wait. For one thread."""
+    """Keeps one wake-up message in the broker's queue for each waiting task. Not thread-safe."""
 
     def __init__(self, broker: Broker, inbox: str) -> None:
         self._broker = broker
@@ -32,9 +32,10 @@ class Wakes:
         self._next_look = 0.0
 
     def see_to(self, waiting: int, heard: int) -> None:
-        """Send what is missing; `heard`: how many wakes have brought a worker here so far.
+        """Send wake-up messages until there is one for each of the `waiting` tasks.
 
-        Raises whatever the broker's client raises.
+        `answered` is the total number of wake-up messages that have led to a worker's request so
+        far. Errors from the broker's client library propagate.
         """
         self._sent = max(self._sent, heard)
         if not waiting:
@@ -44,7 +45,7 @@ class Wakes:
         if now >= self._next_look:
             self._next_look = now + _LOOK
             if not self._in_queue(connection):
-                self._sent = heard  # the others are lost, or lie with a worker that is busy
+                self._sent = heard  # The remaining messages were lost or are held by a busy worker.
         with self._app.amqp.Producer(connection) as producer:
             while self._sent - heard < min(waiting, _MOST):
                 self._app.send_task(
@@ -53,7 +54,7 @@ class Wakes:
                 self._sent += 1
 
     def others(self) -> list[str]:
-        """The workers at this broker that are for other programs or releases."""
+        """Return the names of connected workers that serve a different program or release."""
         replies: list[dict[str, Any]] = self._app.control.ping(
             timeout=_PING, connection=self._connection()
         )
@@ -61,7 +62,7 @@ class Wakes:
         return [name for name in names if not name.startswith(f"{self._broker.queue}@")]
 
     def hang_up(self) -> None:
-        """After an error, and at the end."""
+        """Close the broker connection. Call this after an error and at shutdown."""
         if self._line is not None:
             drop(self._line)
         self._line = None

@@ -1,4 +1,4 @@
-"""A machine that computes: a Celery worker, and the processes that it hands tasks to."""
+"""Runs a Celery worker together with the pool of local processes that execute its tasks."""
 
 from __future__ import annotations
 
@@ -37,10 +37,10 @@ def run_worker(
     nice: int = NICE,
     compute: str = COMPUTE,
 ) -> None:
-    """Compute tasks until SIGTERM or Ctrl-C; what is not done then, other workers get.
+    """Run tasks until SIGTERM or Ctrl-C. Unfinished tasks are then reassigned to other workers.
 
-    `images` is the folder for runtime images, which stay; data files go with the worker. `entries`:
-    see `Executor`.
+    `images` is the folder for runtime images, which are kept after the worker exits. Data files are
+    deleted on exit. See `Executor` for `entries`.
     """
     folder = new_directory()
     pymw = Master(MulticoreInterface(processes, nice=nice), remember=0)
@@ -56,11 +56,12 @@ def run_worker(
     def leave(**_: object) -> None:
         executor.leave()
 
-    # What stands in the environment goes before the address of an application.
+    # These environment variables take precedence over the Celery application's broker URL.
     os.environ["CELERY_BROKER_URL"] = broker.url
     for name in ("CELERY_BROKER_READ_URL", "CELERY_BROKER_WRITE_URL"):
         os.environ.pop(name, None)
-    warnings.filterwarnings("ignore", category=SecurityWarning)  # it is about pickles
+    # The warning is about pickle, and this worker accepts only JSON.
+    warnings.filterwarnings("ignore", category=SecurityWarning)
     worker_ready.connect(ready)
     worker_shutting_down.connect(leave)
     executor.open()

@@ -1,4 +1,5 @@
-"""The worker's side: what runs inside a child process of the local interfaces.
+"""Code that runs inside the worker processes of the local PyMW interfaces.
 
-These modules import as little as they can: a process per task must start in milliseconds.
+Start with `main`, the worker's main loop, and `wire`, the message format. These modules import as
+little as possible, because a new process for each task must start within milliseconds.
 """

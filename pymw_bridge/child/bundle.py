@@ -1,4 +1,6 @@
-"""Functions and classes that were shipped as source text, each set in a module of its own."""
+"""Loads functions and classes that the master sent as source code, each bundle in its
+own module.
+"""
 
 from __future__ import annotations
 
@@ -16,15 +18,19 @@ if TYPE_CHECKING:
 
     from pymw_bridge.child.progress import Report
 
-_MOST = 64  # bundles that a worker keeps; a program may ship a new one with each task
+_MOST = 64  # Limits a worker's cache, because a program may send a new bundle with every task.
 
 
 class Bundle:
-    """A loaded bundle: the file at `path` holds {imports, source, module, name, values}, pickled.
+    """Source code from the master, loaded as a module and ready to run tasks.
 
-    `name` is what to call in the module: dotted for a method, "other.module:name" for a function
-    that is imported, "" for what stands before the arguments. `values` are pickles that the source
-    asks for by number.
+    The file at `path` is a pickled dict with the keys `imports`, `source`, `module`, `name` and
+    `values`. `values` is a list of pickles that the source refers to by index. `name` identifies
+    the function to call:
+
+    - a name in the module, with dots for a method;
+    - "other.module:name" for an imported function;
+    - "" if the callable is pickled together with the task's arguments.
     """
 
     _loaded: dict[str, Bundle] = {}
@@ -42,21 +48,24 @@ class Bundle:
 
     @classmethod
     def load(cls, target: str) -> Bundle:
-        """The bundle of a file, ready for one task.
+        """Return the bundle for `target`, ready to run one task.
 
-        After the path may stand, each behind a NUL: a word if no task must have used it before,
-        and a statement that seeds its generators.
+        `target` is a file path, optionally followed by two NUL-separated fields. If the first field
+        is not empty, the bundle is loaded afresh instead of taken from the cache. The second field
+        is a statement that seeds the bundle's random number generators.
         """
         if "\0" not in target:
             return cls._kept(target)
-        path, unused, seeding = target.split("\0")
-        bundle = cls(path) if unused else cls._kept(path)
-        exec(seeding, vars(bundle._module))  # noqa: S102 - from its own master
+        path, fresh, seeding = target.split("\0")
+        bundle = cls(path) if fresh else cls._kept(path)
+        exec(seeding, vars(bundle._module))  # noqa: S102 - sent by this worker's master
         return bundle
 
     @classmethod
     def _kept(cls, path: str) -> Bundle:
-        """One process loads it once, for its name holds its hash."""
+        """Load the bundle once per process. This is safe because the file name contains
+        its hash.
+        """
         if path not in cls._loaded:
             if len(cls._loaded) >= _MOST:
                 del cls._loaded[next(iter(cls._loaded))]
@@ -64,7 +73,10 @@ class Bundle:
         return cls._loaded[path]
 
     def run(self, body: bytes, report: Report) -> bytes:
-        """Call the function; the pickle of what it emitted first, or else of what it returned."""
+        """Call the bundle's function with the pickled arguments and return the pickled result.
+
+        The result is the first value passed to `pymw_emit_result`, or else the return value.
+        """
         self._emitted, self._report = [], report
         with _Standing(self._module_name, self._module):
             *function, args, kwargs = loads(body)
@@ -79,16 +91,21 @@ class Bundle:
             pymw_set_progress=lambda ratio: self._report(ratio),
             _pymw_value=lambda number: loads(values[number]),
         )
-        exec(imports, vars(module))  # noqa: S102 - while the program's own modules are in place
+        # Run the imports before this module replaces the program's own in `sys.modules`.
+        exec(imports, vars(module))  # noqa: S102
         with _Standing(self._module_name, module):
-            # The program's own source, from its own master. Compiled with this file's future
-            # import on purpose: annotations that name what was not shipped must do no harm.
+            # The source is the user's program, sent by this worker's master. It deliberately
+            # inherits this file's `from __future__ import annotations`, so that annotations may
+            # refer to names that were not sent.
             exec(compile(self._source, self._path, "exec"), vars(module))  # noqa: S102
         return module
 
 
 class _Standing:
-    """Puts a module in the place of another, so that pickles find its classes, during a call."""
+    """Context manager that temporarily puts a module in `sys.modules` under the given name.
+
+    This lets pickle find the classes that the module defines.
+    """
 
     def __init__(self, name: str, module: ModuleType) -> None:
         self._name = name
@@ -107,7 +124,7 @@ class _Standing:
 
 
 def _ignore(ratio: float) -> None:
-    """Progress of nobody's task."""
+    """Discard a progress report. This is the callback while no task is running."""
 
 
 def _find(module: ModuleType, name: str) -> Any:

@@ -1,18 +1,18 @@
-"""What an exception was, as texts of limited length. Also part of an image."""
+"""Converts an exception to text of limited length. This module is also part of a runtime image."""
 
 from __future__ import annotations
 
 import os
 
-_TRACEBACK_LIMIT = 32 << 10  # characters; the end of a traceback says most
+_TRACEBACK_LIMIT = 32 << 10  # In characters. The end of a traceback is the most useful part.
 _MESSAGE_LIMIT = 8 << 10
 _OWN_FRAMES = os.path.dirname(os.path.abspath(__file__))
 
 
 def describe(error: BaseException, own: str = _OWN_FRAMES) -> tuple[str, str, str, str]:
-    """("error", type name, message, traceback).
+    """Return `("error", type name, message, traceback)` for an exception.
 
-    The outer frames, those of code below the folder `own`, are left out.
+    The traceback omits the outermost frames that belong to code in the folder `own`.
     """
     import traceback
 
@@ -22,7 +22,7 @@ def describe(error: BaseException, own: str = _OWN_FRAMES) -> tuple[str, str, st
     try:
         text = "".join(traceback.format_exception(type(error), error, trace))
         message = str(error)
-    except Exception as second:  # an exception whose own __str__ fails
+    except Exception as second:  # The exception's own __str__ failed.
         text, message = "", f"(message unavailable: str() raised {type(second).__name__})"
     return ("error", type(error).__qualname__, message[:_MESSAGE_LIMIT], _end_of(text))
 

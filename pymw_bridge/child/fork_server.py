@@ -1,14 +1,15 @@
-"""An interpreter that waits, with all of a worker's modules loaded, and forks workers on demand.
+"""A process that preloads the worker modules and forks a worker whenever the master requests one.
 
-Started as `python -I -c BOOT socket directory`. It runs no task and unpickles nothing but its
-master's few words, has one thread, and ends when the master closes the socket, or ends. Of the
-tasks it learns one thing: whether their modules import PyMW, which it then has ready as well.
+It is started as `python -I -c BOOT socket directory`. It has one thread, runs no tasks, and
+unpickles only the master's short commands. It exits when the master closes the socket or exits. The
+only information it gets about tasks is whether they import PyMW, in which case it preloads PyMW
+too.
 """
 
 from __future__ import annotations
 
 import contextlib
-import ctypes  # noqa: F401 - loaded here once, for all that will be forked
+import ctypes  # noqa: F401 - imported once here, so that forked workers inherit it
 import gc
 import os
 import shutil
@@ -20,17 +21,17 @@ from pymw_bridge.child.preloaded import Preloaded
 from pymw_bridge.child.wire import dumps, loads
 
 _MAX_REQUEST = 4096
-_ENDS = 6  # descriptors of a worker's own, before those for its stdout and stderr
+_ENDS = 6  # The number of descriptors that a worker receives, not counting stdout and stderr.
 
 
 def main() -> None:
-    """Serve until the socket ends."""
+    """Handle the master's requests to fork or reap workers until the socket is closed."""
     master = socket.socket(fileno=int(sys.argv[1]))
     master.set_inheritable(False)
     directory = sys.argv[2]
     preloaded = Preloaded()
-    gc.freeze()  # what is shared stays shared
-    with contextlib.suppress(OSError):  # the master has ended before it took an answer
+    gc.freeze()  # Stop the garbage collector from writing to pages shared with forked workers.
+    with contextlib.suppress(OSError):  # The master may exit before it reads a reply.
         while True:
             request, descriptors, _, _ = socket.recv_fds(master, _MAX_REQUEST, _ENDS + 2)
             if not request:
@@ -42,7 +43,7 @@ def main() -> None:
                 answer = _fork(master, descriptors, directory, preloaded)
             master.send(dumps(answer))
             preloaded.load_if_told()
-    shutil.rmtree(directory, ignore_errors=True)  # a master that was killed could not
+    shutil.rmtree(directory, ignore_errors=True)  # A killed master cannot clean up.
     os._exit(0)
 
 

@@ -1,7 +1,8 @@
-"""The main loop of a worker process.
+"""The main loop of a local worker process.
 
-Started as `python -I -c BOOT inbox outbox lifeline out_pipe err_pipe tails directory`, all
-but the last numbers of inherited descriptors. The first message on the inbox is the configuration.
+It is started as `python -I -c BOOT inbox outbox lifeline out_pipe err_pipe tails directory`. All
+arguments but the last are inherited file descriptors. The first message on the inbox is the
+configuration.
 """
 
 from __future__ import annotations
@@ -35,17 +36,20 @@ if TYPE_CHECKING:
     from pymw_bridge.child.preloaded import Preloaded
     from pymw_bridge.child.wire import Order
 
-_PROGRESS_INTERVAL = 0.05  # seconds between two progress messages of a task
+_PROGRESS_INTERVAL = 0.05  # Minimum seconds between two progress messages of a task.
 _SUBREAPER = 36  # PR_SET_CHILD_SUBREAPER
 
 
 def main() -> None:
-    """Be a worker with the descriptors and the directory that the command line names."""
+    """Run a worker with the file descriptors and the directory given on the command line."""
     work([int(word) for word in sys.argv[1:7]], sys.argv[7])
 
 
 def work(descriptors: list[int], directory: str, preloaded: Preloaded | None = None) -> None:
-    """Serve until the master closes the inbox or `tasks` orders are done; then end at once."""
+    """Run tasks for the master, then exit the process.
+
+    The worker stops when the master closes the inbox, or after the configured number of tasks.
+    """
     inbox, outbox, lifeline, out_pipe, err_pipe, tails = descriptors
     for descriptor in descriptors:
         os.set_inheritable(descriptor, False)
@@ -58,13 +62,13 @@ def work(descriptors: list[int], directory: str, preloaded: Preloaded | None = N
     try:
         more = _Worker(inbox, outbox, capture, config).serve(config["tasks"])
     except (BrokenPipeError, ConnectionResetError):
-        more = False  # nobody takes a reply any more
+        more = False  # The master has stopped reading replies.
     if preloaded is not None:
         preloaded.tell()
     if not more:
-        # The master has let us go, or has ended itself and can clear up nothing.
+        # The master has dismissed this worker, or has exited and cannot clean up.
         end_family(directory)
-    os._exit(0)  # nothing of ours is left to do, and a task's threads must not keep the worker
+    os._exit(0)  # Exit immediately, so that threads left by a task cannot keep the worker alive.
 
 
 def _capture(tails: int, pipes: tuple[int, int]) -> Capture:
@@ -72,7 +76,7 @@ def _capture(tails: int, pipes: tuple[int, int]) -> Capture:
     memory = mmap(tails, size)
     capacity = size // 2 - OVERHEAD
     capture = Capture(Tail(memory, 0, capacity), Tail(memory, size // 2, capacity), pipes)
-    capture.begin()  # from now on even what goes wrong here is kept
+    capture.begin()  # Also captures errors during the worker's own start-up.
     return capture
 
 
@@ -84,16 +88,19 @@ def _settle_in(config: dict[str, Any]) -> None:
     _adopt_orphans()
 
 
-def _own_library(path: list[str], masters: str) -> list[str]:
-    """The master's path, but for its standard library: another interpreter has its own."""
+def _own_library(path: list[str], master_library: str) -> list[str]:
+    """Return the master's `sys.path` with its standard library replaced by this interpreter's.
+
+    The worker may run on a different Python interpreter than the master.
+    """
     own = os.path.dirname(os.__file__)
-    changed = {masters + part: own + part for part in ("", "/lib-dynload")}
+    changed = {master_library + part: own + part for part in ("", "/lib-dynload")}
     return [changed.get(entry, entry) for entry in path]
 
 
 def _adopt_orphans() -> None:
-    """Become the parent of orphaned descendants, so that ending this worker's tree finds them."""
-    # Not passed on by fork, so it is every worker's own to do.
+    """Become the parent of orphaned descendants, so that killing the process tree finds them."""
+    # The setting is not inherited across fork, so every worker must apply it.
     if not sys.platform.startswith("linux"):
         return
     import ctypes
@@ -112,16 +119,18 @@ class _Worker:
         self._max_result: int = config["max_result"]
 
     def serve(self, tasks: int) -> bool:
-        """Do as many tasks (0: no end of them); False if there is no master any more."""
+        """Run up to `tasks` tasks (0 means no limit). Return False if the master
+        disconnects first.
+        """
         os.write(self._outbox, dumps((READY, os.getpid())))
-        done = 0
-        while done < tasks or not tasks:
+        completed = 0
+        while completed < tasks or not tasks:
             message = os.read(self._inbox, MAX_DATAGRAM)
             if not message:
                 return False
             self._serve_one(loads(message))
-            os.fchdir(self._home)  # undo a task's own change of directory
-            done += 1
+            os.fchdir(self._home)  # The task may have changed the working directory.
+            completed += 1
         return True
 
     def _serve_one(self, order: Order) -> None:
@@ -132,10 +141,10 @@ class _Worker:
         try:
             with FilesDirectory(files, directory):
                 result = perform(code, read_body(body), report)
-        except Exception as error:  # a data file that vanished, a full disk
+        except Exception as error:  # For example, a missing data file or a full disk.
             result = describe(error)
         if os.getpid() != self._pid:
-            os._exit(0)  # a fork that the task let return into our loop
+            os._exit(0)  # The task forked, and the child process returned into this loop.
         seconds = perf_counter() - begin
         report.close()
         out, err = self._capture.end()
@@ -154,7 +163,7 @@ class _Worker:
 
 
 class _Reporter:
-    """The progress function of one task."""
+    """Callback that sends one task's progress to the master."""
 
     def __init__(self, outbox: int, number: int) -> None:
         self._outbox = outbox
@@ -163,12 +172,12 @@ class _Reporter:
         self._open = True
 
     def __call__(self, ratio: float) -> None:
-        """Tell the master how much is done, 0 to 1; cheap enough to call in a loop."""
+        """Report the completed fraction, from 0 to 1. Rate-limited, so cheap to call in a loop."""
         now = perf_counter()
         if self._open and (now >= self._next or ratio >= 1):
             self._next = now + _PROGRESS_INTERVAL
             os.write(self._outbox, dumps((self._number, PROGRESS, float(ratio))))
 
     def close(self) -> None:
-        """A thread that a task left behind must not report for the next one."""
+        """Ignore further reports, so that a leftover thread cannot report during the next task."""
         self._open = False

@@ -1,4 +1,4 @@
-"""A worker must not outlive its master: one thread watches, and ends the worker with its family."""
+"""A watchdog thread that kills a worker and its descendants when the master exits."""
 
 from __future__ import annotations
 
@@ -16,11 +16,11 @@ _LOOK_MS = 1000
 
 
 def hold(lifeline: int, capture: Capture, pipes: tuple[int, int], directory: str) -> None:
-    """Start the thread that watches the lifeline and moves piped output to the tails.
+    """Start a thread that watches the master and copies output from `pipes` into `capture`.
 
-    `lifeline` is the read end of a pipe whose only writer is the master: it ends with the master,
-    however that ended. The parent's id is looked at as well, in case a fork of the master has kept
-    the other end open. `directory` is removed when the master is gone and cannot do it any more.
+    `lifeline` is the read end of a pipe whose only writer is the master, so the pipe closes however
+    the master exits. The thread also checks the parent PID, in case a fork of the master keeps the
+    write end open. When the master is gone, the thread deletes `directory` on its behalf.
     """
     start_new_thread(_watch, (lifeline, capture, pipes, directory, os.getppid()))
 
@@ -42,8 +42,8 @@ def _watch(
 
 
 def end_family(directory: str) -> NoReturn:
-    """End this worker and all that it has started; remove the workers' directory."""
-    # Imported here: a worker that ends well never pays for it.
+    """Kill this worker and all its descendants, and delete the workers' temporary directory."""
+    # Imported here so that a worker that exits normally does not spend time on these imports.
     import shutil
 
     from pymw_bridge.local.process_tree import end_descendants, end_group

@@ -1,7 +1,7 @@
-"""PyMW itself, at hand in fresh processes whose tasks import it.
+"""Preloads PyMW in the fork server, so that tasks that import PyMW start quickly.
 
-Importing the package takes ten times as long as forking a worker. Most tasks do without, so the
-fork server loads it only after a worker had to.
+Importing the package takes ten times as long as forking a worker. Most tasks do not need PyMW, so
+the fork server loads it only after a worker has imported it.
 """
 
 from __future__ import annotations
@@ -11,48 +11,53 @@ import os
 import sys
 from mmap import mmap
 
-_PARTS = {"pymw_bridge.master", "pymw_bridge.options"}  # of which workers themselves need none
-_WHOLE = "pymw_bridge.compat"  # imports all that programs use of it
+# Only tasks import these modules. The worker itself does not.
+_PARTS = {"pymw_bridge.master", "pymw_bridge.options"}
+_WHOLE = "pymw_bridge.compat"  # Imports every part of PyMW that programs use.
 
 
 class Preloaded:
-    """The modules that a fork server has loaded for its workers beyond what all of them need."""
+    """The PyMW modules that a fork server has imported on demand for its workers."""
 
     def __init__(self) -> None:
-        self._told = mmap(-1, 1)  # shared with all workers; not 0: one has imported PyMW
+        # Shared with all workers. Non-zero once a worker has imported PyMW.
+        self._told = mmap(-1, 1)
         self._tried = False
         self._modules: list[str] = []
 
     def load_if_told(self) -> None:
-        """In the fork server: import PyMW once a worker has told that it had to."""
+        """Import PyMW if a worker has reported using it. Called in the fork server."""
         if self._tried or not self._told[0]:
             return
         self._tried = True
-        before, whole = set(sys.modules), True
+        before, succeeded = set(sys.modules), True
         try:
             __import__(_WHOLE)
-        except Exception:  # an interpreter that lacks something; tasks that need it will say so
-            whole = False
+        except Exception:  # A dependency is missing. Tasks that need it will report the error.
+            succeeded = False
         self._modules = [name for name in sys.modules if name not in before]
-        if not whole:
+        if not succeeded:
             self._forget()
         gc.freeze()
 
     def take(self) -> None:
-        """In a worker that knows its path: forget the modules if the program has others.
+        """Unload the preloaded modules if a module of the user's program shadows one of them.
 
-        A program's own `statistics.py` means in its tasks what it means in the program.
+        A worker calls this after setting `sys.path`. For example, if the program has its own
+        `statistics.py`, its tasks must import that file too.
         """
         if self._modules and self._hidden():
             self._forget()
 
     def tell(self) -> None:
-        """In a worker, at its end."""
+        """Notify the fork server if this worker has imported PyMW. Called when the worker exits."""
         if _PARTS & sys.modules.keys():
             self._told[0] = 1
 
     def _hidden(self) -> bool:
-        """Whether one of the modules is found before the standard library."""
+        """Return True if a `sys.path` entry before the standard library shadows a
+        preloaded module.
+        """
         library = os.path.dirname(os.__file__)
         before = sys.path[: sys.path.index(library)] if library in sys.path else sys.path
         names = {name.partition(".")[0] for name in self._modules} - {__name__.partition(".")[0]}
@@ -68,16 +73,17 @@ class Preloaded:
 
 
 def _holds(entry: str, names: set[str]) -> bool:
-    """Whether an entry of the path has a module with one of these names."""
+    """Return True if the `sys.path` entry contains a module with one of these names."""
     try:
-        suspects = names & {file.partition(".")[0] for file in os.listdir(entry)}
+        candidates = names & {file.partition(".")[0] for file in os.listdir(entry)}
     except FileNotFoundError:
         return False
-    except OSError:  # an archive
-        suspects = names
-    if not suspects:
+    except OSError:  # The entry is an archive.
+        candidates = names
+    if not candidates:
         return False
-    from importlib.machinery import PathFinder  # takes its time, and knows what is a module
+    # Slow, but reliably distinguishes modules from other files.
+    from importlib.machinery import PathFinder
 
-    specs = (PathFinder.find_spec(name, [entry]) for name in suspects)
+    specs = (PathFinder.find_spec(name, [entry]) for name in candidates)
     return any(spec is not None and spec.loader is not None for spec in specs)

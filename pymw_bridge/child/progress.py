@@ -1,4 +1,4 @@
-"""Giving a task its progress function, and what else it may be offered."""
+"""Passes optional keyword arguments, such as the progress callback, to tasks that accept them."""
 
 from __future__ import annotations
 
@@ -13,16 +13,19 @@ if TYPE_CHECKING:
 def call_with_progress(
     function: Callable[..., Any], args: Any, kwargs: dict[str, Any], report: Report
 ) -> Any:
-    """Call, handing `report` to a function that has a keyword-only parameter `progress`."""
+    """Call `function`, passing `report` as `progress` if it has that keyword-only parameter."""
     return call_with(function, args, kwargs, {"progress": report})
 
 
 def call_with(
     function: Callable[..., Any], args: Any, kwargs: dict[str, Any], offered: dict[str, Any]
 ) -> Any:
-    """Call, handing over what is offered for those of its keyword-only parameters not given."""
+    """Call `function`, adding the items of `offered` that match its keyword-only parameters.
+
+    Arguments in `kwargs` take precedence over those in `offered`.
+    """
     wanted = _keyword_only(function)
-    taken = {name: thing for name, thing in offered.items() if name in wanted}
+    taken = {name: value for name, value in offered.items() if name in wanted}
     return function(*args, **{**taken, **kwargs})
 
 

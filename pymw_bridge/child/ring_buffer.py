@@ -1,4 +1,4 @@
-"""The last bytes of a stream, kept in memory that outlives the process that wrote them."""
+"""A ring buffer that keeps the last bytes of a process's output, even if the process is killed."""
 
 from __future__ import annotations
 
@@ -14,10 +14,11 @@ OVERHEAD = _TOTAL.size
 
 
 class Tail:
-    """A ring of `capacity` bytes at `offset` of `memory`, behind a count of all bytes written.
+    """A ring buffer of `capacity` bytes, stored at `offset` in `memory`.
 
-    Lives in a shared mmap between a worker and its master (so that output survives a worker that
-    is killed) or in a plain bytearray. Takes `OVERHEAD + capacity` bytes of the memory.
+    `memory` is either a plain bytearray or an mmap that a worker shares with its master, so that
+    the output survives if the worker is killed. A header counts all bytes written, so the buffer
+    occupies `HEADER_SIZE + capacity` bytes.
     """
 
     def __init__(self, memory: mmap | bytearray, offset: int, capacity: int) -> None:
@@ -29,28 +30,27 @@ class Tail:
 
     @property
     def total(self) -> int:
-        """Bytes written since the last `clear`, kept or not."""
+        """The number of bytes written since the last `clear`, including overwritten bytes."""
         count: int = _TOTAL.unpack_from(self._memory, self._header)[0]
         return count
 
     def clear(self) -> None:
-        """Forget everything."""
         _TOTAL.pack_into(self._memory, self._header, 0)
 
     def write(self, data: bytes) -> None:
-        """Append; what exceeds the capacity pushes out the oldest bytes."""
+        """Append the data, overwriting the oldest bytes when the buffer is full."""
         with self._lock:
             total = self.total + max(0, len(data) - self._capacity)
             data = data[-self._capacity :]
-            at = total % self._capacity
-            first = data[: self._capacity - at]
+            position = total % self._capacity
+            first = data[: self._capacity - position]
             rest = data[len(first) :]
-            self._memory[self._base + at : self._base + at + len(first)] = first
+            self._memory[self._base + position : self._base + position + len(first)] = first
             self._memory[self._base : self._base + len(rest)] = rest
             _TOTAL.pack_into(self._memory, self._header, total + len(data))
 
     def text(self) -> str:
-        """What is kept, as text; says at its beginning how many bytes were cut off."""
+        """Return the contents as text, preceded by a note if earlier bytes were overwritten."""
         total = self.total
         if not total:
             return ""
@@ -58,8 +58,10 @@ class Tail:
         cut = total - self._capacity
         if cut <= 0:
             return kept.decode("utf-8", "replace")
-        at = total % self._capacity
-        return f"[{cut} earlier bytes omitted]\n" + _whole_characters(kept[at:] + kept[:at])
+        position = total % self._capacity
+        return f"[{cut} earlier bytes omitted]\n" + _whole_characters(
+            kept[position:] + kept[:position]
+        )
 
 
 def _whole_characters(data: bytes) -> str:

@@ -1,4 +1,4 @@
-"""Running one call: find what to call, call it, describe what came of it."""
+"""Runs one task in the current process: finds the function, calls it and packs the outcome."""
 
 from __future__ import annotations
 
@@ -18,10 +18,10 @@ if TYPE_CHECKING:
 
 
 def perform(code: Code, body: bytes, report: Report) -> tuple[Any, ...]:
-    """Run a call in this process: ("ok", pickled value) or ("error", type, message, traceback).
+    """Run a task and return `("ok", pickled value)` or `("error", type, message, traceback)`.
 
-    `body` is the pickled (args, kwargs), with the callable before them for code "pickle". Whatever
-    the call raises, SystemExit too, becomes an "error".
+    `body` is the pickled `(args, kwargs)`, or `(callable, args, kwargs)` if the kind of `code` is
+    "pickle". Every exception from the task, including `SystemExit`, becomes an "error" result.
     """
     try:
         return ("ok", _dispatch(code, body, report))
@@ -30,7 +30,7 @@ def perform(code: Code, body: bytes, report: Report) -> tuple[Any, ...]:
 
 
 def perform_function(function: Callable[..., Any], body: bytes, report: Report) -> tuple[Any, ...]:
-    """Like `perform`, for a function that is at hand."""
+    """Call `function` with the pickled `(args, kwargs)` and return an outcome like `perform`."""
     try:
         args, kwargs = loads(body)
         return ("ok", dump_result(call_with_progress(function, args, kwargs, report)))
@@ -57,7 +57,10 @@ _found: dict[str, Callable[..., Any]] = {}
 
 
 def find_function(target: str) -> Callable[..., Any]:
-    """The object that "module:name.in.it" names. ImportError, AttributeError if it is not there."""
+    """Import and return the object named by "module:dotted.name".
+
+    Raises `ImportError` or `AttributeError` if the object does not exist.
+    """
     if target not in _found:
         from importlib import import_module
 
@@ -70,7 +73,10 @@ def find_function(target: str) -> Callable[..., Any]:
 
 
 def _run_script(path: str, args: tuple[Any, ...], report: Report) -> Any:
-    """Run a script as a program with `args` after its name; its result is what it emitted first."""
+    """Run a script as `__main__`, with `args` as its command-line arguments.
+
+    Return the first value that the script passes to `pymw_emit_result`, or None.
+    """
     import runpy
 
     emitted: list[Any] = []

@@ -1,4 +1,4 @@
-"""Capture of everything a task prints: through `sys.stdout`, and through descriptors 1 and 2."""
+"""Captures a task's output, whether written to the `sys` streams or to descriptors 1 and 2."""
 
 from __future__ import annotations
 
@@ -9,11 +9,14 @@ import sys
 from pymw_bridge.child.ring_buffer import Tail
 
 _CHUNK = 1 << 16
-_DRAIN_LIMIT = 64  # chunks; something that prints without end must not hold up the end of a task
+_DRAIN_LIMIT = 64  # In chunks. Endless output must not delay the end of a task.
 
 
 class _TailFile(io.RawIOBase):
-    """The binary file below `sys.stdout`: writes to a tail; subprocesses get the descriptor."""
+    """Raw file under `sys.stdout` or `sys.stderr` that writes to a ring buffer.
+
+    `fileno` returns the real descriptor, so that the stream can be passed to subprocesses.
+    """
 
     def __init__(self, tail: Tail, descriptor: int) -> None:
         self._tail = tail
@@ -32,7 +35,7 @@ class _TailFile(io.RawIOBase):
 
 
 def text_stream(tail: Tail, descriptor: int) -> io.TextIOWrapper:
-    """A text stream that writes through to `tail`."""
+    """Return an unbuffered UTF-8 text stream that writes to the ring buffer `tail`."""
     raw = _TailFile(tail, descriptor)
     return io.TextIOWrapper(
         raw,  # type: ignore[arg-type]
@@ -44,9 +47,10 @@ def text_stream(tail: Tail, descriptor: int) -> io.TextIOWrapper:
 
 
 class Capture:
-    """Output of one worker process: two tails, fed by `sys` streams and by two pipes.
+    """Collects a worker's stdout and stderr in two ring buffers.
 
-    `pipes` are the read ends (non-blocking) of the pipes whose write ends are descriptors 1 and 2.
+    Output arrives through the `sys` streams and through `pipes`. These are the non-blocking read
+    ends of the pipes whose write ends are descriptors 1 and 2.
     """
 
     def __init__(self, out: Tail, err: Tail, pipes: tuple[int, int]) -> None:
@@ -55,7 +59,7 @@ class Capture:
         self._streams = (text_stream(out, 1), text_stream(err, 2))
 
     def begin(self) -> None:
-        """Start a task with empty tails and whole streams, whatever the last task did to them."""
+        """Clear the buffers and restore the `sys` streams, which the last task may have changed."""
         for tail in self._tails:
             tail.clear()
         if self._streams[0].closed or self._streams[1].closed:
@@ -63,7 +67,7 @@ class Capture:
         sys.stdout, sys.stderr = self._streams
 
     def end(self) -> tuple[str, str]:
-        """What the task printed: (stdout, stderr)."""
+        """Flush pending output and return the task's `(stdout, stderr)`."""
         for stream in (sys.stdout, sys.stderr):
             _flush(stream)
         for pipe in self._pipes:
@@ -71,7 +75,7 @@ class Capture:
         return self._tails[0].text(), self._tails[1].text()
 
     def drain(self, pipe: int) -> bool:
-        """Move what waits in a pipe to its tail; False when the pipe has ended."""
+        """Copy the available data from a pipe to its ring buffer. Return False at end of file."""
         tail = self._pipes[pipe]
         for _ in range(_DRAIN_LIMIT):
             try:
@@ -85,7 +89,7 @@ class Capture:
 
 
 def _flush(stream: object) -> None:
-    """Flush what a task may have put in place of a stream; its errors are the task's own affair."""
+    """Flush a stream and ignore errors, because the task may have replaced or closed it."""
     try:
         stream.flush()  # type: ignore[attr-defined]
     except (AttributeError, ValueError, OSError):

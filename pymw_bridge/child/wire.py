@@ -1,13 +1,14 @@
-"""What a master and its own child say to each other, one datagram per message.
+"""Messages between a master and its local worker processes, one datagram per message.
 
-Both ends are the same user's processes on one machine, so messages are pickled. A body too large
-for a datagram travels as the path of a file that its reader deletes.
+Both processes belong to the same user on the same machine, so messages are pickled. A payload that
+is too large for a datagram is written to a file. The message then contains the path, and the
+receiver deletes the file.
 """
 
 from __future__ import annotations
 
 import os
-from _pickle import dumps, loads  # `pickle` itself would double a worker's time to start
+from _pickle import dumps, loads  # Importing `pickle` would double a worker's start-up time.
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -15,9 +16,10 @@ if TYPE_CHECKING:
 
     # ("ref", "module:name") | ("source", path of a bundle) | ("pickle", "") | ("script", path)
     Code: TypeAlias = tuple[str, str]
-    # number, code, body with (args, kwargs), [(path, name)], directory to make for them
+    # (task number, code, pickled (args, kwargs), data files as (path, name), directory to copy the
+    # data files to)
     Order: TypeAlias = tuple[int, Code, "bytes | str", tuple[tuple[str, str], ...], str]
-    # number, ("ok", body) | ("error", type, message, traceback), stdout, stderr, seconds
+    # (task number, ("ok", body) | ("error", type, message, traceback), stdout, stderr, seconds)
     Reply: TypeAlias = tuple[int, tuple[Any, ...], str, str, float]
 
 __all__ = [
@@ -34,13 +36,13 @@ __all__ = [
     "unpack",
 ]
 
-SPILL_ABOVE = 32 << 10  # bytes of a body that still travels inside a datagram
-MAX_DATAGRAM = 160 << 10  # fits the send buffer of a socket on every Linux
+SPILL_ABOVE = 32 << 10  # A payload of more bytes than this is sent in a file.
+MAX_DATAGRAM = 160 << 10  # Fits into a socket's send buffer on every Linux system.
 _SPILL_MESSAGE_ABOVE = 128 << 10
 
-READY = 0  # number of a worker's first message
+READY = 0  # Used in place of the task number in a worker's first message.
 PROGRESS = "progress"
-_SPILLED = -1  # stands for the number of a message that lies in a file
+_SPILLED = -1  # Used in place of the task number when the message is in a file.
 
 
 def dump_result(value: Any) -> bytes:
@@ -54,7 +56,9 @@ def dump_result(value: Any) -> bytes:
 
 
 def spill(body: bytes, path: str) -> bytes | str:
-    """`body` itself, or `path` after writing it there because it is too large."""
+    """Return `body` if it fits into a datagram. Otherwise write it to `path` and return
+    the path.
+    """
     if len(body) <= SPILL_ABOVE:
         return body
     with open(path, "xb") as file:
@@ -63,7 +67,7 @@ def spill(body: bytes, path: str) -> bytes | str:
 
 
 def read_body(body: bytes | str) -> bytes:
-    """The bytes of a body; deletes the file it travelled in."""
+    """Return a payload's bytes. If `body` is a path, read the file and then delete it."""
     if isinstance(body, bytes):
         return body
     with open(body, "rb") as file:
@@ -73,7 +77,10 @@ def read_body(body: bytes | str) -> bytes:
 
 
 def pack(message: tuple[Any, ...], path: str) -> bytes:
-    """A message as one datagram; lies at `path` if its texts are too large for that."""
+    """Pickle a message as one datagram.
+
+    A message that is too large is written to `path`, and the datagram refers to that file.
+    """
     data = dumps(message)
     if len(data) <= _SPILL_MESSAGE_ABOVE:
         return data
@@ -83,7 +90,7 @@ def pack(message: tuple[Any, ...], path: str) -> bytes:
 
 
 def unpack(data: bytes | memoryview) -> Any:
-    """The message of a datagram."""
+    """Unpickle a datagram created by `pack`, reading the message from its file if necessary."""
     message = loads(data)
     if isinstance(message, tuple) and message[0] == _SPILLED:
         return loads(read_body(message[1]))

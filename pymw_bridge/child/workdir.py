@@ -1,4 +1,4 @@
-"""The directory a task works in when it has data files."""
+"""The temporary working directory for a task that has data files."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ if TYPE_CHECKING:
 
 
 class FilesDirectory:
-    """A fresh directory with copies of a task's data files, current while the task runs.
+    """Context manager that runs a task in a new directory with copies of its data files.
 
-    Copies, not links: a task that writes to its data must not change the master's files. Without
-    files nothing is made and the current directory stays as it is.
+    The files are copied rather than linked, so that a task cannot change the master's originals. If
+    the task has no data files, the working directory does not change.
     """
 
     def __init__(self, files: Files, directory: str) -> None:
@@ -29,7 +29,8 @@ class FilesDirectory:
         os.mkdir(self._directory, 0o700)
         for path, name in self._files:
             shutil.copyfile(path, os.path.join(self._directory, name))
-        self._home = os.open(".", os.O_RDONLY)  # still good if someone renames or removes it
+        # A descriptor stays valid if the directory is renamed or removed.
+        self._home = os.open(".", os.O_RDONLY)
         os.chdir(self._directory)
 
     def __exit__(self, *_exc: object) -> None:

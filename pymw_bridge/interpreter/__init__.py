@@ -1,6 +1,7 @@
-"""A Python interpreter that untrusted code cannot leave, for any code.
+"""A deterministic sandbox for untrusted Python code: CPython compiled to WebAssembly.
 
-`wasm`: CPython as a WebAssembly component. It is linked to a handful of pure functions and to
-nothing else, so there is no file, network, process or environment to reach, and its clock is the
-count of executed instructions (fuel): what it computes depends on its input alone.
+A guest (one sandboxed instance) can call only a few pure host functions, so it has no access to the
+host's files, network, processes or environment. Its clock counts executed instructions (fuel), so
+its results depend only on its input. Start with `wasm`, which runs guests, and `recipe`, which
+defines their images. `native` is an alternative sandbox for Linux processes.
 """

@@ -1,4 +1,4 @@
-"""Building images: minutes saved by doing it once, under a lock."""
+"""Builds runtime images. A build can take minutes, so each image is built once, under a lock."""
 
 from __future__ import annotations
 
@@ -29,20 +29,21 @@ def ensure(
     progress: Progress | None = None,
     packages: Path | None = None,
 ) -> Image:
-    """The image of a recipe, built now if there is none yet; ImageError if it cannot be.
+    """Return the recipe's runtime image, building it first if the store does not have it.
 
-    ``packages`` is the folder with what the recipe calls so. Of several processes that want one at
-    the same time, one builds and the others wait for it.
+    `packages` is the folder with the compiled packages that `recipe.packages` names. If several
+    processes need the image at once, one builds it and the others wait. Raises `ImageError` if the
+    build fails.
     """
     found = store.of_recipe(recipe.key)
     if found is not None:
         return found
-    tell = progress or (lambda text: None)
-    with _lock(store.folder, tell):
+    report = progress or (lambda text: None)
+    with _lock(store.folder, report):
         found = store.of_recipe(recipe.key)
         if found is None:
-            took = "about ten seconds" if packages is None else "about a minute"
-            tell(f"Building the runtime image (first time only, takes {took})")
+            duration = "about ten seconds" if packages is None else "about a minute"
+            report(f"Building the runtime image (first time only, takes {duration})")
             found = store.add(_build(recipe, packages), recipe.key)
     return found
 
@@ -51,10 +52,10 @@ def ensure(
 def _lock(folder: Path, tell: Progress) -> Iterator[None]:
     try:
         import fcntl
-    except ImportError:  # not a Unix: of two that build at a time the last one is kept
+    except ImportError:  # Not Unix. If two processes build at once, the last image is kept.
         fcntl = None  # type: ignore[assignment]
     try:
-        # What is around it holds other things, such as a site's data: that is nobody else's.
+        # The parent folder must be private, because it also contains data such as a site's.
         folder.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         folder.mkdir(exist_ok=True)
         file = open(folder / "lock", "w")  # noqa: SIM115 - closed below
@@ -107,7 +108,7 @@ def _write_sources(recipe: Recipe, folder: Path) -> None:
 def _run(folder: Path) -> None:
     arguments = ["-d", "world.wit", "-w", "interpreter", "componentize"]
     program = "pymw_bridge.interpreter.guest.program"
-    # The builder looks for a virtual environment to bake in: it finds none.
+    # componentize-py would include any virtual environment that it finds, so hide ours.
     environment = {k: v for k, v in os.environ.items() if k not in ("VIRTUAL_ENV", "PYTHONPATH")}
     command = [sys.executable, "-c", _PROGRAM, *arguments, "-p", "guest", program]
     try:
@@ -124,5 +125,5 @@ def _run(folder: Path) -> None:
     except subprocess.TimeoutExpired as error:
         raise ImageError("Building the runtime image timed out.") from error
     if done.returncode != 0 or not (folder / "image.wasm").exists():
-        words = (done.stderr + done.stdout).partition("Stack backtrace:")[0].strip()[-3_000:]
-        raise ImageError(f"The runtime image could not be built: {words}")
+        output = (done.stderr + done.stdout).partition("Stack backtrace:")[0].strip()[-3_000:]
+        raise ImageError(f"The runtime image could not be built: {output}")

@@ -1,4 +1,4 @@
-"""Long work that one process does for others, who can ask for it and see how it gets on."""
+"""Shares the status of a long build between processes, through a status file and a lock file."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _SOON = "about to start"
 
 
 class Phase(StrEnum):
-    """How far the work is."""
+    """The state of a build."""
 
     MISSING = "missing"
     WANTED = "wanted"
@@ -31,16 +31,17 @@ class Phase(StrEnum):
 
 @dataclass(frozen=True)
 class Standing:
-    """`text` is the step that it is at, or the sentence that says why it failed."""
+    """A build's phase, with `text` giving the current step or the reason for a failure."""
 
     phase: Phase
     text: str = ""
 
 
 class Announced:
-    """Work on something called ``name``, whose files lie in ``folder``.
+    """A build that one process runs and that other processes can request and monitor.
 
-    What is said of it counts only for the same ``key``: another one is other work.
+    The status and lock files are stored in `folder` and named after `name`. `key` identifies the
+    version being built. A status that was recorded for a different key is ignored.
     """
 
     def __init__(self, folder: Path, name: str, key: str) -> None:
@@ -50,13 +51,13 @@ class Announced:
 
     @contextmanager
     def working(self, progress: Progress | None) -> Iterator[Progress]:
-        """Do it in the block, which gets a function for what there is to say.
+        """Lock the build for the duration of the block, and yield a callback that reports progress.
 
-        Another process that does it is waited for, and ``progress`` told how that one gets on. What
-        goes wrong is kept for others to read.
+        If another process is building, wait for it first and pass its progress to `progress`. An
+        exception from the block is recorded so that other processes can read the reason.
         """
 
-        def tell(text: str) -> None:
+        def report(text: str) -> None:
             self._say(Standing(Phase.BUILDING, text))
             if progress is not None:
                 progress(text)
@@ -65,7 +66,7 @@ class Announced:
             self._say(Standing(Phase.BUILDING, _SOON))
             end = Standing(Phase.MISSING)
             try:
-                yield tell
+                yield report
             except Exception as error:
                 end = Standing(Phase.FAILED, str(error) or type(error).__name__)
                 raise
@@ -75,7 +76,8 @@ class Announced:
     @contextmanager
     def _alone(self, progress: Progress) -> Iterator[None]:
         with ExitStack() as stack:
-            with suppress(ImportError, OSError):  # without locks, who comes second does it again
+            # Without file locks, a second process simply repeats the build.
+            with suppress(ImportError, OSError):
                 self._lock.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
                 self._wait(stack.enter_context(self._lock.open("w")), progress)
             yield
@@ -83,36 +85,41 @@ class Announced:
     def _wait(self, file: IO[str], progress: Progress) -> None:
         import fcntl
 
-        said = None
+        last_step = None
         for attempt in count():
             try:
                 return fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
                 step = self._read().text
-            if attempt and step != said:  # the first time it may be somebody who only looks
-                said = step
+            # On the first attempt, the lock may be held by a process that is only reading the
+            # status.
+            if attempt and step != last_step:
+                last_step = step
                 progress(f"Waiting for another process to finish the build: {step or 'started'}")
             sleep(_LOOK_EVERY)
 
     def want(self) -> None:
-        """Have whoever looks at `standing` begin it, unless that was done or has failed.
+        """Mark the build as wanted, so that a process that polls `status` starts it.
 
-        It may be killed: who goes on waiting asks again from time to time.
+        Does nothing if the build is already wanted, is running or has failed. The building process
+        may be killed, so callers that keep waiting should repeat the request periodically.
         """
         if self.standing().phase == Phase.MISSING:
             self._say(Standing(Phase.WANTED, _SOON))
 
     def forget(self) -> None:
-        """Forget that somebody wanted it, and why it failed; nothing happens while it is done."""
+        """Clear a recorded request or failure. Does nothing while the build is running."""
         if not self._is_locked():
             self._say(Standing(Phase.MISSING))
 
     def standing(self) -> Standing:
-        """Whether somebody is at it or should be, or what ended the last attempt."""
-        said = self._read()
+        """Return the current status. A build whose process was killed counts as missing."""
+        recorded = self._read()
         if self._is_locked():
-            return Standing(Phase.BUILDING, said.text if said.phase == Phase.BUILDING else _SOON)
-        return Standing(Phase.MISSING) if said.phase == Phase.BUILDING else said
+            return Standing(
+                Phase.BUILDING, recorded.text if recorded.phase == Phase.BUILDING else _SOON
+            )
+        return Standing(Phase.MISSING) if recorded.phase == Phase.BUILDING else recorded
 
     def _is_locked(self) -> bool:
         try:
@@ -126,9 +133,9 @@ class Announced:
             pass
         return False
 
-    def _say(self, standing: Standing) -> None:
-        document = {"key": self._key, "phase": standing.phase, "text": standing.text}
-        with suppress(OSError):  # a full disk is a reason of its own
+    def _say(self, status: Standing) -> None:
+        document = {"key": self._key, "phase": status.phase, "text": status.text}
+        with suppress(OSError):  # A full disk makes the build fail with its own error.
             write_whole(self._said, json.dumps(document).encode(), PUBLIC)
 
     def _read(self) -> Standing:

@@ -1,7 +1,7 @@
-"""Machine code of images, compiled once a machine and never taken from anywhere else.
+"""Cache of the machine code compiled from runtime images. Each machine compiles its own copy.
 
-Compiled code is trusted by whoever loads it. So it is loaded only from a folder that nobody but
-this user can write to, under a name that says for which machine it was made.
+Loading machine code means trusting it completely. Code is therefore loaded only from a folder that
+no other user can write to, and the file name identifies the machine that it was compiled for.
 """
 
 from __future__ import annotations
@@ -21,14 +21,18 @@ _PROCESSOR = Path("/proc/cpuinfo")
 
 
 def path_of(image: Image, settings: str, folder: Path) -> Path:
-    """Where the code of an image lies; ``settings`` says what else it depends on."""
+    """Return the cache path for the image's machine code.
+
+    `settings` describes everything else that the code depends on, such as the wasmtime version.
+    """
     return folder / f"{image.sha256[:32]}-{_fingerprint(settings)}.code"
 
 
 def load_or_make(path: Path, make: Callable[[], bytes]) -> bool:
-    """Make the code at ``path`` unless it is there already; whether it may be loaded from there.
+    """Write `make()` to `path` unless it is cached. Return True if the file is safe to load.
 
-    False if the folder cannot be kept private: then whoever asks must compile for himself alone.
+    Return False if the folder is not private or the file cannot be written. The caller must then
+    compile the image without using the cache.
     """
     if is_private(path):
         return True
@@ -42,7 +46,7 @@ def load_or_make(path: Path, make: Callable[[], bytes]) -> bool:
 
 
 def is_private(path: Path) -> bool:
-    """Whether file and folder are ours alone to write."""
+    """Return True if the file exists and only the current user can write to it and its folder."""
     return _ours(path.parent, stat.S_ISDIR) and _ours(path, stat.S_ISREG)
 
 
@@ -61,13 +65,15 @@ def _ours(path: Path, kind: Callable[[int], bool]) -> bool:
         return False
     if not kind(status.st_mode):
         return False
-    if not hasattr(os, "geteuid"):  # Windows: a user's own folder is closed to other users
+    if not hasattr(os, "geteuid"):  # On Windows, other users cannot access the home folder.
         return path.resolve().is_relative_to(Path.home().resolve())
     return status.st_uid == os.geteuid() and not status.st_mode & 0o022
 
 
 def _fingerprint(settings: str) -> str:
-    """What must be equal for code to be used: machine, processor, settings."""
+    """Return a hash of the machine, its processor and the settings, which cached code
+    must match.
+    """
     parts = [settings, platform.system(), platform.machine(), _read(_MACHINE_ID), _flags()]
     return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:16]
 

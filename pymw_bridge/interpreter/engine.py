@@ -1,7 +1,7 @@
-"""The engine that makes and runs the code of guests.
+"""Configuration of the wasmtime engine that compiles and runs guests.
 
-A guest holds all addresses that it could ever name: then its code need not compare any with the end
-of its memory. Addresses cost nothing.
+Each guest reserves all the virtual address space that it could ever address, so its code needs no
+bounds checks. Reserving address space uses no physical memory.
 """
 
 from __future__ import annotations
@@ -14,11 +14,11 @@ if TYPE_CHECKING:
     from wasmtime import Engine
 
 MOST = {"table_elements": 50_000, "instances": 200, "tables": 50, "memories": 10}
-"""What a guest may have beside its memory: more than any image needs."""
+"""Limits on a guest's resources other than memory. They are higher than any image needs."""
 
 
 def make_engine() -> Engine:
-    """An engine that counts fuel, and whose results are the same on all machines."""
+    """Create a wasmtime engine that meters fuel and gives identical results on all machines."""
     from wasmtime import Config, Engine, _bindings
 
     config = Config()
@@ -26,7 +26,7 @@ def make_engine() -> Engine:
     config.cranelift_nan_canonicalization = True
     config.wasm_relaxed_simd = False
     config.wasm_threads = False
-    # The library ends the process if the first is not larger than the second.
+    # wasmtime aborts the process unless the async stack is larger than `max_wasm_stack`.
     _bindings.wasmtime_config_async_stack_size_set(config.ptr(), 2 * WASM_STACK)
     config.max_wasm_stack = WASM_STACK
     return Engine(config)

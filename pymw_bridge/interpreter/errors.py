@@ -1,20 +1,20 @@
-"""What can go wrong around an interpreter, and whose doing it is."""
+"""Exceptions of the WebAssembly sandbox, which distinguish a guest's faults from the host's."""
 
 from __future__ import annotations
 
 
 class InterpreterError(Exception):
-    """Base of all below; the text says what happened and, where one can help it, what to do."""
+    """Base class of all sandbox errors. The message gives the cause and, if possible, a remedy."""
 
 
 class ImageError(InterpreterError):
-    """There is no such image, it cannot be built or read, or it is not what its name says."""
+    """A runtime image is missing, cannot be built or read, or does not match its hash."""
 
 
 class Interrupted(InterpreterError):
-    """The guest did not come back from a call. Its instance is dead.
+    """The guest was terminated during a call and cannot be used again.
 
-    ``fuel`` is what the call had used; 0 where that may differ between machines.
+    `fuel` is the fuel that the call used, or 0 if that amount could differ between machines.
     """
 
     def __init__(self, message: str, fuel: int = 0) -> None:
@@ -23,20 +23,23 @@ class Interrupted(InterpreterError):
 
 
 class OutOfFuel(Interrupted):
-    """It had used all the fuel of the call."""
+    """The guest used up the fuel (instruction budget) for the call."""
 
 
 class StackExhausted(Interrupted):
-    """It had used all of its native stack."""
+    """The guest overflowed its native stack."""
 
 
 class OutOfMemory(Interrupted):
-    """It broke down because it had used all of its memory."""
+    """The guest crashed because it reached its memory limit."""
 
 
 class Trapped(Interrupted):
-    """It ended itself: an exit, an abort, or a reach for something that it is not linked to."""
+    """The guest exited, aborted, or called a function that the sandbox does not provide."""
 
 
 class WallClock(InterpreterError):
-    """A call took far longer than its fuel should. No verdict: the machine may be at fault."""
+    """A call took far more real time than its fuel budget allows for.
+
+    The guest is not blamed, because the machine may be at fault.
+    """

@@ -1,11 +1,13 @@
-"""Threads with stacks large enough for guests, and a watch over how long a guest takes.
+"""Threads with stacks large enough to run guests, and a wall-clock watchdog for guest calls.
 
-A guest runs in the very thread that calls it: handing every call to another thread would cost more
-than the call. So whole matches run in a guest thread, and the thread that asked waits outside. What
-must happen outside (a database connection belongs to its thread) is handed back with `outside`.
+A guest runs on the thread that calls it, because passing each call to another thread would cost
+more than the call. A whole match therefore runs on a guest thread while the calling thread waits.
+Code that must run on the calling thread, for example to use that thread's database connection, goes
+through `in_calling_thread`.
 
-A process that is stopped for a while (a volunteer's client does that) takes no longer for that:
-the thread that waits wakes up often, and how much too late it does is no time of the guest.
+Time during which the process is suspended, for example by a volunteer's BOINC client, does not
+count towards a deadline. The calling thread wakes up regularly, and subtracts any long delay in
+waking up from the guest's time.
 """
 
 from __future__ import annotations
@@ -23,26 +25,26 @@ T = TypeVar("T")
 _local = threading.local()
 _starting = threading.Lock()
 _NAME = "guest"
-_WAKE = 2.0  # seconds; deadlines are never nearer than that
-_LATE = 1.0  # seconds; a busy machine delays a thread by less
+_WAKE = 2.0  # In seconds. A new deadline is always further away than this.
+_LATE = 1.0  # In seconds. A machine that is merely busy delays a thread by less.
 
 
 class _GuestThread:
-    """One thread: what it hands outside, the deadline of the guest's call it is in."""
+    """State shared by a guest thread and its caller: message queues and the current deadline."""
 
     def __init__(self) -> None:
         self.messages: SimpleQueue[tuple[str, Any]] = SimpleQueue()
         self.answers: SimpleQueue[tuple[Any, BaseException | None]] = SimpleQueue()
         self.deadline: float | None = None
         self.given_up = False
-        self.stopped = 0.0  # seconds in which the whole process stood still
+        self.stopped = 0.0  # Total seconds for which the process was suspended.
 
     def now(self) -> float:
-        """The clock of deadlines: it stands still while the process does."""
+        """Return the monotonic time in seconds, excluding time when the process was suspended."""
         return monotonic() - self.stopped
 
     def overslept(self, seconds: float) -> None:
-        """The thread that waits woke up so much too late."""
+        """Record that the calling thread woke up `seconds` late. A long delay is a suspension."""
         if seconds > _LATE:
             self.stopped += seconds
 
@@ -58,10 +60,10 @@ class _GuestThread:
 
 
 def in_guest_thread(function: Callable[[], T]) -> T:
-    """Run a function in a guest thread and return what it returns, or raise what it raises.
+    """Run `function` on a thread that can run guests, and return its result or raise its error.
 
-    Raises `WallClock` when a guest's call goes beyond its deadline. The thread is then left to
-    itself: it ends when the guest's fuel does.
+    Raises `WallClock` if a guest call misses its deadline. The thread is then abandoned, and ends
+    when the guest runs out of fuel.
     """
     if current() is not None:
         return function()
@@ -77,24 +79,27 @@ def in_guest_thread(function: Callable[[], T]) -> T:
 
 
 def outside(function: Callable[[], T]) -> T:
-    """Run a function in the thread that waits for this guest thread; right here if it is none."""
+    """Run `function` on the thread that is waiting for the current guest thread.
+
+    Outside a guest thread, call `function` directly.
+    """
     thread = current()
     return function() if thread is None else thread.ask_outside(function)
 
 
 def current() -> _GuestThread | None:
-    """The guest thread that this is, if it is one."""
+    """Return the state of the current guest thread, or None if this is not a guest thread."""
     return getattr(_local, "thread", None)
 
 
 def left_alone() -> bool:
-    """Whether a guest still runs that nobody waits for, and would keep the process from ending."""
+    """Return True if an abandoned guest thread is still running and would block process exit."""
     guests = [thread for thread in threading.enumerate() if thread.name == _NAME]
     return any(not thread.daemon for thread in guests)
 
 
 def watched(seconds: float) -> None:
-    """A guest's call begins that must be done after ``seconds``."""
+    """Start the wall-clock deadline for a guest call that must finish within `seconds`."""
     thread = current()
     if thread is not None:
         if thread.given_up:
@@ -103,7 +108,7 @@ def watched(seconds: float) -> None:
 
 
 def unwatched() -> None:
-    """The guest's call is over."""
+    """Clear the wall-clock deadline after a guest call has finished."""
     thread = current()
     if thread is not None:
         thread.deadline = None
@@ -111,7 +116,7 @@ def unwatched() -> None:
 
 def _start(thread: _GuestThread, function: Callable[[], Any]) -> None:
     started = threading.Thread(target=_perform, args=(thread, function), name=_NAME)
-    with _starting:  # the size of stacks is a setting of the whole process
+    with _starting:  # The thread stack size is a process-wide setting.
         before = threading.stack_size(THREAD_STACK)
         try:
             started.start()
@@ -131,12 +136,13 @@ def _perform(thread: _GuestThread, function: Callable[[], Any]) -> None:
 
 def _attend(thread: _GuestThread) -> Any:
     while True:
-        asked, patience = monotonic(), _patience(thread)
+        began, timeout = monotonic(), _patience(thread)
         try:
-            kind, content = thread.messages.get(timeout=patience)
+            kind, content = thread.messages.get(timeout=timeout)
         except Empty:
-            thread.overslept(monotonic() - asked - patience)
-            deadline = thread.deadline  # once: the other thread may clear it at any moment
+            thread.overslept(monotonic() - began - timeout)
+            # Read it once, because the guest thread may clear it at any moment.
+            deadline = thread.deadline
             if deadline is not None and thread.now() >= deadline:
                 raise WallClock(
                     "Code in the sandbox took far longer than expected, given its computing "

@@ -1,7 +1,8 @@
-"""All that a guest is linked to: clocks, randomness and output, as functions of fuel and seed.
+"""The only host functions that a guest can call: clocks, randomness and output.
 
-Everything else that its C library would import is a trap. Every call costs fuel, more than the time
-it takes is worth, so that no loop over host calls is cheaper than it looks.
+Their results depend only on the fuel used and on the seed. Every other import of the guest's C
+library traps. Each call is charged more fuel than its run time is worth, so a guest cannot gain
+computing time by looping over host calls.
 """
 
 from __future__ import annotations
@@ -19,21 +20,23 @@ if TYPE_CHECKING:
 
 WASI = "0.2.9"
 RESOLUTION = 1_000
-"""Nanoseconds between two values of a guest's clock."""
+"""Resolution of a guest's clock, in nanoseconds."""
 Write = Callable[[int, bytes], None]
 Functions = dict[str, Callable[..., Any]]
 
 
 class Refused(Exception):
-    """The guest asked for what it is not given; it is ended."""
+    """The guest requested something that the sandbox does not allow, and is terminated."""
 
 
 class Imports:
-    """The host functions of one guest.
+    """The host functions for one guest.
 
-    ``used`` is its fuel so far, in all calls; ``charge`` takes fuel, as ``metering``
-    says; ``write`` gets its output.
-    ``failure`` is what one of them raised, which ends the guest: `Refused` by its own doing.
+    `used()` returns the guest's total fuel over all calls. `charge(fuel)` deducts fuel, at the
+    rates in `metering`. `write(stream, data)` receives the guest's output.
+
+    An exception in a host function terminates the guest and is stored in `failure`. `Refused` means
+    that the guest is at fault.
     """
 
     def __init__(
@@ -53,7 +56,7 @@ class Imports:
         self.failure: Exception | None = None
 
     def link(self, linker: Linker) -> None:
-        """Define them all."""
+        """Register all host functions with the wasmtime linker."""
         with linker.root() as root:
             self._add(root, self._own())
             for name, functions in self._of_the_system().items():
@@ -65,10 +68,10 @@ class Imports:
             instance.add_func(name, self._guarded(function))
 
     def _guarded(self, function: Callable[..., Any]) -> Callable[..., Any]:
-        """The function, whose exceptions are kept here.
+        """Wrap a host function so that its exception is stored in `self.failure`.
 
-        The library would keep them in one place for all guests of the process, and raise one
-        guest's in the thread of another.
+        wasmtime stores exceptions in one place for all guests in the process, and could raise one
+        guest's exception in another guest's thread.
         """
         from wasmtime import WasmtimeError
 
@@ -113,41 +116,45 @@ class Imports:
         }
 
     def clock(self, context: object = None) -> int:
-        """Nanoseconds since the guest was born: a thousand millionth of a reference second each."""
+        """Return the nanoseconds since the guest started, derived from the fuel that it
+        has used.
+        """
         self._charge(self._costs.host_call)
         return self._used() // TICK
 
     def resolution(self, context: object) -> int:
-        """Nanoseconds between two values of the clock."""
+        """Return the resolution of the monotonic clock, in nanoseconds."""
         self._charge(self._costs.host_call)
         return RESOLUTION
 
     def wall(self, context: object) -> SimpleNamespace:
-        """The clock as a date."""
+        """Return the guest's wall-clock time as a WASI datetime, starting at `EPOCH`."""
         seconds, nanoseconds = divmod(self.clock(), 10**9)
         return SimpleNamespace(seconds=EPOCH + seconds, nanoseconds=nanoseconds)
 
     def wall_resolution(self, context: object) -> SimpleNamespace:
-        """The same as of the other clock."""
+        """Return the resolution of the wall clock, which equals that of the monotonic clock."""
         return SimpleNamespace(seconds=0, nanoseconds=self.resolution(context))
 
     def sleep(self, context: object, nanoseconds: int) -> None:
-        """Burn as much fuel as the time is worth."""
+        """Simulate sleeping by charging the fuel that corresponds to the duration."""
         self._charge(self._costs.host_call + nanoseconds * TICK)
 
     def random_bytes(self, context: object, count: int) -> bytes:
-        """Bytes that depend on the seed and on the number of the draw."""
+        """Return `count` pseudo-random bytes, derived from the seed and a call counter."""
         if count > self._costs.random_limit:
             raise Refused(f"more than {self._costs.random_limit} random bytes at once")
         self._charge(self._costs.host_call + self._costs.random_byte * count)
         return self._draw(count)
 
     def random_number(self, context: object) -> int:
-        """Eight of them as a number."""
+        """Return a pseudo-random unsigned 64-bit integer."""
         return int.from_bytes(self.random_bytes(context, 8), "little")
 
     def random_text(self, context: object, count: int) -> str:
-        """The same as characters, which cross the border faster."""
+        """Return `count` pseudo-random bytes as a Latin-1 string, which transfers faster than
+        bytes.
+        """
         if count > self._costs.random_limit:
             raise Refused(f"more than {self._costs.random_limit} random bytes at once")
         self._charge(self._costs.host_call + self._costs.text_byte * count)
@@ -158,7 +165,7 @@ class Imports:
         return shake_128(self._seed + self._draws.to_bytes(8, "little")).digest(count)
 
     def write(self, context: object, target: int, text: str) -> None:
-        """Output of the guest: 1 is its standard output, 2 its standard error, 3 notes."""
+        """Pass on the guest's output. `target` is 1 for stdout, 2 for stderr and 3 for notes."""
         if len(text) > self._costs.text_limit:
             raise Refused(f"writing more than {self._costs.text_limit} bytes at once")
         self._charge(self._costs.host_call + self._costs.text_byte * len(text))
@@ -168,24 +175,26 @@ class Imports:
             raise Refused("writing characters that are no bytes") from None
 
     def environment(self, context: object) -> list[Any]:
-        """A few variables that are the same everywhere; none of the host's."""
+        """Return the fixed environment variables. The host's own variables are never exposed."""
         self._charge(self._costs.host_call)
         return list(ENVIRONMENT.items())
 
     def arguments(self, context: object) -> list[str]:
-        """The name of the program, as libraries expect one."""
+        """Return a command line with only a program name, which some libraries require."""
         self._charge(self._costs.host_call)
         return ["agent"]
 
     def nothing(self, context: object) -> list[Any]:
-        """No folder."""
+        """Return an empty list of preopened directories, so that the guest can reach no
+        host files.
+        """
         self._charge(self._costs.host_call)
         return []
 
     def no_folder(self, context: object) -> None:
-        """There is no current folder outside the guest."""
+        """Return None as the initial working directory, because the guest has none on the host."""
         self._charge(self._costs.host_call)
 
     def refuse(self, *arguments: object) -> None:
-        """What there is no way to do."""
+        """Raise `Refused`, because a guest may not wait on a system clock."""
         raise Refused("waiting on a clock of the system")

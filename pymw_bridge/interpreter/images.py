@@ -1,4 +1,4 @@
-"""The images of a machine, by the SHA-256 of their content; old ones are kept."""
+"""Local store of runtime images, each named by its SHA-256. Old images are never deleted."""
 
 from __future__ import annotations
 
@@ -18,26 +18,30 @@ _MAGIC = b"\0asm"
 
 @dataclass(frozen=True)
 class Image:
-    """A runtime image: CPython and a program as one WebAssembly component."""
+    """A runtime image: CPython and a program, built into one WebAssembly component."""
 
     sha256: str
     path: Path
 
     @property
     def size(self) -> int:
-        """Bytes of the file."""
+        """The file size in bytes."""
         return self.path.stat().st_size
 
     @property
     def label(self) -> str:
-        """What it says that it is; empty if nothing, or if it cannot be read."""
+        """The label embedded in the image file, or "" if there is none or the file is
+        unreadable.
+        """
         try:
             return label_in(self.path)
         except OSError:
             return ""
 
     def read(self) -> bytes:
-        """Its content; ImageError if that is not what its name says."""
+        """Return the file's content. Raise `ImageError` if it is unreadable or has the
+        wrong hash.
+        """
         try:
             data = self.path.read_bytes()
         except OSError as error:
@@ -52,28 +56,29 @@ class Image:
 
 
 class ImageStore:
-    """A folder of images, and which of them was built by which recipe."""
+    """A folder of runtime images, with an index from recipe keys to the images built from them."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
 
     def all(self) -> list[Image]:
-        """Every image, the newest first."""
+        """Return all stored images, newest first."""
         paths = [p for p in self.folder.glob("*.wasm") if _NAME.fullmatch(p.name)]
         paths.sort(key=lambda path: path.stat().st_mtime, reverse=True)
         return [Image(path.stem, path) for path in paths]
 
     def get(self, sha256: str) -> Image | None:
-        """The image of this name, if it is there."""
+        """Return the image with this SHA-256 hex digest, or None if it is not stored."""
         path = self.folder / f"{sha256}.wasm"
         if not _NAME.fullmatch(path.name) or not path.is_file():
             return None
         return Image(sha256, path)
 
     def find(self, text: str) -> Image:
-        """A file, a SHA-256, or a beginning of one that is unique; ImageError otherwise.
+        """Return the image identified by a file path, a SHA-256 or a unique prefix of a SHA-256.
 
-        A file is kept here too, so that it is found by its name from now on.
+        A file is also copied into the store, so that it can later be found by its hash. Raises
+        `ImageError` if there is no unique match.
         """
         if re.fullmatch(r"[0-9a-f]{8,64}", text):
             found = [image for image in self.all() if image.sha256.startswith(text)]
@@ -99,11 +104,11 @@ class ImageStore:
             raise ImageError(f"{path} is not a runtime image: it is not a WebAssembly file.")
         try:
             return self.keep(data)
-        except OSError:  # nothing can be kept: then it is used from where it is
+        except OSError:  # The store is not writable, so use the file where it is.
             return Image(hashlib.sha256(data).hexdigest(), path.absolute())
 
     def of_recipe(self, key: str) -> Image | None:
-        """The image that was built by the recipe of this key."""
+        """Return the image built from the recipe with this key, or None."""
         try:
             sha256 = (self._recipes / key).read_text("ascii").strip()
         except OSError:
@@ -115,14 +120,14 @@ class ImageStore:
         return self.folder / "recipes"
 
     def add(self, data: bytes, recipe_key: str) -> Image:
-        """Keep an image that was built by a recipe."""
+        """Store an image and record which recipe it was built from."""
         image = self.keep(data)
         self._recipes.mkdir(exist_ok=True)
         write_whole(self._recipes / recipe_key, image.sha256.encode(), PUBLIC)
         return image
 
     def keep(self, data: bytes) -> Image:
-        """Keep an image, unless it is here already; raises OSError."""
+        """Store an image unless it is already stored, and return it. May raise `OSError`."""
         sha256 = hashlib.sha256(data).hexdigest()
         found = self.get(sha256)
         if found is not None:

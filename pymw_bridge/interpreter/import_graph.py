@@ -1,4 +1,4 @@
-"""Which modules a program needs: those that it imports at its top, and what they import there."""
+"""Finds the modules that a program needs by following module-level imports recursively."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ Locate = Callable[[str], "Path | None"]
 
 
 def imported(modules: Iterable[str], locate: Locate) -> dict[str, Path]:
-    """The files of these modules and of all that they need, by the names of the modules.
+    """Return the paths of these modules and of everything they import, keyed by module name.
 
-    ``locate`` says where a module lies, None for one that is not to be looked at.
+    `locate(name)` returns a module's path, or None if the module should be skipped.
     """
     found: dict[str, Path] = {}
     names = list(modules)
@@ -29,13 +29,16 @@ def imported(modules: Iterable[str], locate: Locate) -> dict[str, Path]:
 
 
 def module_file(root: Path, module: str) -> Path | None:
-    """The file of a module below an import root, if it lies there."""
+    """Return the path of a module's source file under the import root, or None."""
     path = root / module.replace(".", "/")
     return next(filter(Path.is_file, (path.with_suffix(".py"), path / "__init__.py")), None)
 
 
 def sources(modules: Iterable[str], locate: Locate) -> dict[str, bytes]:
-    """The same as files of a recipe, by their path below the import root."""
+    """Return the source of these modules and of everything they import, for use in a `Recipe`.
+
+    The keys are file paths relative to the import root.
+    """
     return {
         f"{name.replace('.', '/')}{'/__init__' * (path.stem == '__init__')}.py": path.read_bytes()
         for name, path in sorted(imported(modules, locate).items())
@@ -43,7 +46,7 @@ def sources(modules: Iterable[str], locate: Locate) -> dict[str, bytes]:
 
 
 def _named_in(source: str) -> Iterator[str]:
-    """Every name that may be one of a module."""
+    """Yield every name in the source's module-level imports that could be a module name."""
     for package, many, some, plain in _IMPORT.findall(source):
         names = [each.split()[0] for each in (many or some or plain).split(",") if each.strip()]
         yield from (f"{package}.{name}" if package else name for name in names)

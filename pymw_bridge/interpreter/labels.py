@@ -1,6 +1,6 @@
-"""What an image says of itself, to be read without running it.
+"""Labels: short descriptions embedded in runtime images, readable without running the image.
 
-A label is a custom section at the end of the file, which belongs to what its SHA-256 is over.
+A label is a WebAssembly custom section at the end of the file, so the image's SHA-256 covers it.
 """
 
 from __future__ import annotations
@@ -16,7 +16,10 @@ _SECTION = re.compile(rb"\x00.\x0a" + _NAME + rb"([ -~]+)\Z", re.DOTALL)
 
 
 def labelled(image: bytes, label: str) -> bytes:
-    """The image with a label: printable ASCII, at most `LONGEST`. An empty one leaves it as is."""
+    """Return the image with the label appended, or unchanged if the label is empty.
+
+    The label must be printable ASCII of at most `MAX_LABEL_LENGTH` characters.
+    """
     if not label:
         return image
     if len(label) > LONGEST or not (label.isascii() and label.isprintable()):
@@ -26,7 +29,7 @@ def labelled(image: bytes, label: str) -> bytes:
 
 
 def label_in(path: Path) -> str:
-    """The label of an image file, empty if it has none; OSError if it cannot be read."""
+    """Return the label of an image file, or "" if it has none. May raise `OSError`."""
     with path.open("rb") as file:
         file.seek(0, 2)
         file.seek(-min(file.tell(), 2 * LONGEST), 2)

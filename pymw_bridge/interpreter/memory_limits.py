@@ -1,7 +1,8 @@
-"""Whether this process may have the memory that guests are promised.
+"""Checks that the operating system will grant this process the memory promised to guests.
 
-A guest to which the system refuses memory sees the same as one that has used up its own: it would
-be blamed for this machine. So there is no guest where the system may refuse.
+To a guest, memory that the system denies looks the same as reaching its own limit, so the guest
+would be blamed for a problem of the machine. Guests are therefore not run where the system may deny
+memory.
 """
 
 from __future__ import annotations
@@ -13,10 +14,10 @@ _NEVER_BEYOND_WHAT_THERE_IS = "2"
 
 
 def unfit() -> str | None:
-    """What limits the memory of this process, as a sentence with what to do; None if nothing."""
+    """Return a message, with a remedy, if the system limits this process's memory, or else None."""
     try:
         import resource
-    except ImportError:  # not a Unix
+    except ImportError:  # Not Unix.
         return None
     for name, option in ((resource.RLIMIT_AS, "-v"), (resource.RLIMIT_DATA, "-d")):
         if resource.getrlimit(name)[0] != resource.RLIM_INFINITY:

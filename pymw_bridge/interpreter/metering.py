@@ -1,4 +1,4 @@
-"""What a guest pays for its host functions, and the most that one call of them may carry."""
+"""Fuel costs and size limits for a guest's calls to host functions."""
 
 from __future__ import annotations
 
@@ -9,9 +9,10 @@ from pymw_bridge.interpreter import constants
 
 @dataclass(frozen=True)
 class Metering:
-    """The numbers of `constants` of the same names, unless a guest is to be charged by others.
+    """Fuel costs and size limits for host functions. The defaults come from `constants`.
 
-    Whoever keeps results needs them as long as the images that they were computed in.
+    Code that stores results must keep these values for as long as it keeps the runtime images that
+    produced the results.
     """
 
     host_call: int = constants.HOST_CALL

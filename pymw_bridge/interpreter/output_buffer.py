@@ -1,12 +1,12 @@
-"""Output of a program, kept within limits however much it prints."""
+"""Buffers that capture a program's output in bounded memory, however much the program prints."""
 
 from __future__ import annotations
 
 
 class Captured:
-    """The head and the tail of a stream, ``limit`` bytes each; what is between is counted only.
+    """Buffer that keeps the first and last `limit` bytes of a stream and only counts the rest.
 
-    ``size`` is the number of bytes that came in.
+    `size` is the total number of bytes received.
     """
 
     def __init__(self, limit: int) -> None:
@@ -17,11 +17,11 @@ class Captured:
         self.size = 0
 
     def feed(self, piece: bytes) -> None:
-        """Add what was read."""
+        """Append bytes to the buffer."""
         self.size += len(piece)
-        room = self._limit - len(self._head)
-        self._head += piece[:room]
-        self._tail += piece[max(room, 0) :]
+        space = self._limit - len(self._head)
+        self._head += piece[:space]
+        self._tail += piece[max(space, 0) :]
         if len(self._tail) > 4 * self._limit:
             self._shorten()
 
@@ -32,13 +32,15 @@ class Captured:
 
     @property
     def truncated(self) -> bool:
-        """Whether something between head and tail is missing."""
+        """True if bytes between the head and the tail have been dropped."""
         self._shorten()
         return self._dropped > 0
 
     def text(self, limit: int | None = None) -> str:
-        """What is kept as text, with a smaller ``limit`` less of it; a line in the middle says how
-        much is left out."""
+        """Return the head and tail as text, separated by a line that gives the bytes left out.
+
+        Pass a smaller `limit` to get fewer bytes from each end.
+        """
         limit = self._limit if limit is None else min(limit, self._limit)
         self._shorten()
         if self.size <= 2 * limit:
@@ -50,9 +52,10 @@ class Captured:
 
 
 class CapturedInParts(Captured):
-    """A stream that is kept as a whole and, within the same limits, in parts.
+    """An `OutputBuffer` that also captures the current segment of the stream separately.
 
-    ``part`` is what came in since `next_part`.
+    `part` is a second buffer, with the same limit, for the bytes received since the last
+    `next_part` call.
     """
 
     def __init__(self, limit: int) -> None:
@@ -60,19 +63,21 @@ class CapturedInParts(Captured):
         self.part = Captured(limit)
 
     def feed(self, piece: bytes) -> None:
-        """Add what was read."""
+        """Append bytes to both the whole stream and the current segment."""
         super().feed(piece)
         self.part.feed(piece)
 
     def next_part(self) -> None:
-        """What comes in from now on is another part."""
+        """Start a new, empty segment."""
         if self.part.size:
             self.part = Captured(self._limit)
 
 
 class Outputs:
-    """All that a program says beside its replies: its standard output, its standard error, and
-    notes, which are what it tells whoever runs it."""
+    """Buffers for a sandboxed program's three output streams: stdout, stderr and notes.
+
+    The notes stream is a side channel from the program to the code that runs it.
+    """
 
     def __init__(self, limit: int, notes: int | None = None) -> None:
         self.stdout = CapturedInParts(limit)
@@ -81,6 +86,6 @@ class Outputs:
         self._streams = {1: self.stdout, 2: self.stderr, 3: self.notes}
 
     def keep(self, stream: int, data: bytes) -> None:
-        """Add what was written to a stream by its number; there are no others."""
+        """Append data to stream 1 (stdout), 2 (stderr) or 3 (notes). Ignore other numbers."""
         if stream in self._streams:
             self._streams[stream].feed(data)

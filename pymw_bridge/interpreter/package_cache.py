@@ -1,4 +1,4 @@
-"""Compiled packages by their names, for all checkouts of a user: making them takes minutes."""
+"""Per-user cache of compiled packages, shared by all checkouts because a build takes minutes."""
 
 from __future__ import annotations
 
@@ -16,33 +16,37 @@ from pymw_bridge.interpreter.build_status import Announced
 
 
 class PackageCache:
-    """A folder that may vanish, be full or not be writable: then it is as if there were none."""
+    """A best-effort cache of compiled package folders, keyed by folder name.
+
+    If the cache folder is missing, full or read-only, the cache behaves as if it were empty.
+    """
 
     def __init__(self, folder: Path) -> None:
         self._folder = folder
 
     def obtain(self, package: Path, make: Callable[[Progress], object], tell: Progress) -> None:
-        """Have ``package``: as it is, as it was kept, or made by ``make`` in its folder.
+        """Ensure that the folder `package` exists, copying it from the cache or calling `make`.
 
-        One process of a user makes it at a time. The others are told how it gets on, and take it
-        over. What was begun in another place is begun anew.
+        Only one process per user builds at a time. Other processes pass the build's progress to
+        `progress` and then copy the result. An unfinished build that was started in a different
+        location is restarted.
         """
         if not package.exists():
             shared = Announced(self._folder.parent, self._folder.name, package.name)
-            with shared.working(tell) as say:
+            with shared.working(tell) as report:
                 self.bring(package)
                 if not package.exists():
                     _begin_here(package.parent)
-                    make(say)
+                    make(report)
         self.keep(package)
 
     def bring(self, package: Path) -> None:
-        """Make ``package`` a copy of what was kept under its name, unless it is there."""
+        """Copy the cached folder of the same name to `package`, unless `package` already exists."""
         if not package.exists():
             _copy_whole(self._folder / package.name, package)
 
     def keep(self, package: Path) -> None:
-        """Keep a copy, in place of those of other names."""
+        """Copy the folder `package` into the cache and evict all other entries."""
         if (self._folder / package.name).exists():
             return
         _copy_whole(package, self._folder / package.name)
@@ -53,20 +57,23 @@ class PackageCache:
 
 
 def _begin_here(folder: Path) -> None:
-    """Remove unfinished work of another place or another Python, whose paths are all over it."""
-    place = json.dumps([str(folder.resolve()), str(Path(__file__).resolve()), sys.executable])
+    """Delete unfinished builds that were started in another location or by another Python.
+
+    Their files contain absolute paths, so they cannot be resumed here.
+    """
+    location = json.dumps([str(folder.resolve()), str(Path(__file__).resolve()), sys.executable])
     begun = folder / "begun.json"
     with suppress(OSError):
-        if begun.read_text("utf-8") == place:
+        if begun.read_text("utf-8") == location:
             return
     for work in folder.glob("work-*"):
         shutil.rmtree(work)
     folder.mkdir(parents=True, exist_ok=True)
-    write_whole(begun, place.encode(), PUBLIC)
+    write_whole(begun, location.encode(), PUBLIC)
 
 
 def _copy_whole(source: Path, target: Path) -> None:
-    """Copy a folder, if it is there; the copy appears whole or not at all."""
+    """Copy a folder atomically. Do nothing if the source is missing or the copy fails."""
     if not source.is_dir():
         return
     with suppress(OSError):

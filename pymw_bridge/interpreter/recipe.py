@@ -1,4 +1,4 @@
-"""What goes into an image: sources, data, and the program that answers for it."""
+"""The recipe for a runtime image: its source files, compiled packages and entry module."""
 
 from __future__ import annotations
 
@@ -18,12 +18,16 @@ _PREFIX = "pymw_bridge/interpreter"
 
 @dataclass(frozen=True)
 class Recipe:
-    """Sources by their path below the import root, and the module that answers.
+    """The inputs from which a runtime image is built.
 
-    ``entry`` is a module with `prepare(machine)` and `rehearse(machine)`, called once while the
-    image is built, before and after the machine is installed, and with `answer(request: str) ->
-    str`, called for every request of a host. ``packages`` names compiled packages that are baked in
-    too: see `interpreter/packages`. ``label`` is what the image says of itself.
+    `sources` maps paths relative to the import root to file contents. `packages` names the compiled
+    packages to include (see `interpreter/packages`). `label` is embedded in the image.
+
+    `entry` is the name of a module with three functions:
+
+    - `prepare(machine)` runs once during the build, before the emulated system is installed.
+    - `rehearse(machine)` runs once during the build, after the emulated system is installed.
+    - `answer(request: str) -> str` handles each request from the host.
     """
 
     entry: str
@@ -33,11 +37,12 @@ class Recipe:
 
     @cached_property
     def files(self) -> dict[str, bytes]:
-        """All files that are baked in, ours too, by path."""
+        """All source files of the image, including the sandbox's own, keyed by relative path."""
         ours = {f"{_PREFIX}/guest/{path.name}": path.read_bytes() for path in _GUEST.glob("*.py")}
         constants_file = Path(constants.__file__)
         return {
-            "pymw_bridge/__init__.py": b"",  # the real one imports what no guest needs
+            # The real file imports modules that guests do not need.
+            "pymw_bridge/__init__.py": b"",
             f"{_PREFIX}/__init__.py": b"",
             f"{_PREFIX}/{constants_file.name}": constants_file.read_bytes(),
             **ours,
@@ -47,12 +52,14 @@ class Recipe:
 
     @property
     def world(self) -> bytes:
-        """What a guest imports and exports, in WIT."""
+        """The content of `world.wit`, which declares the functions that a guest imports and
+        exports.
+        """
         return (_GUEST / "world.wit").read_bytes()
 
     @cached_property
     def key(self) -> str:
-        """SHA-256 over all of it: another key, another image."""
+        """The SHA-256 hex digest of all build inputs. A different key requires a new image."""
         about = f"{BUILDER} {BUILDER_VERSION}\n{fastpaths.key()}\n{self.packages}\n{self.label}\n"
         digest = hashlib.sha256(about.encode())
         for name, data in sorted({**self.files, "world.wit": self.world}.items()):

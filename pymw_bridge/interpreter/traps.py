@@ -1,4 +1,4 @@
-"""What it means that a guest did not come back from a call, whoever ran it."""
+"""Classifies a WebAssembly trap as a fault of the guest or of the host, for any kind of host."""
 
 from __future__ import annotations
 
@@ -17,10 +17,11 @@ _WITHOUT_MEMORY = ("cabi_realloc", "handle_alloc_error", "panic_on_null")
 
 @dataclass(frozen=True)
 class Ending:
-    """How a call ended.
+    """Details of a guest call that ended in a trap.
 
-    ``error`` is the text of the trap, ``left`` and ``spent`` the fuel of the call. ``refused`` says
-    what the guest asked for and is not given, ``failed`` what went wrong in a host function.
+    `error` is the trap's message. `left` and `spent` are the call's remaining and used fuel.
+    `refused` describes a forbidden request by the guest, and `failed` describes an error in a host
+    function.
     """
 
     error: str
@@ -31,7 +32,7 @@ class Ending:
 
 
 def verdict(ending: Ending) -> InterpreterError:
-    """Whose doing it was, as the error to be raised."""
+    """Return the exception to raise for a trap. Only an `Interrupted` subclass blames the guest."""
     if ending.left == 0 and not (ending.refused or ending.failed):
         return OutOfFuel("It had used all of its fuel.", ending.spent)
     if "call stack exhausted" in ending.error:
@@ -46,10 +47,11 @@ def verdict(ending: Ending) -> InterpreterError:
 
 
 def _wanted_memory(text: str) -> bool:
-    """Whether a trap's text, with the functions that it was in, tells of memory that was refused.
+    """Return True if the trap's message and backtrace show that a memory allocation failed.
 
-    The runtime breaks down when there is none for a request or a reply, CPython 3.14 when there is
-    none for ``text += more``: it then drops a text that was never made.
+    The componentize-py runtime crashes if it cannot allocate a request or a reply. CPython 3.14
+    crashes if it cannot allocate the result of `text += more`, because it then frees a string that
+    was never created.
     """
     functions = [line for line in text.splitlines() if "!" in line]
     if text.rstrip().endswith("uninitialized element"):
@@ -65,6 +67,7 @@ def _what_trapped(text: str) -> str:
         name = last.split("`")[1] if "`" in last else last
         if name.startswith("wasi:cli/exit"):
             return "It ended its own process."
-        if not name.startswith("wasi:cli/std"):  # else it prints that it is breaking down
+        # A guest uses the WASI standard streams only to print a fatal error.
+        if not name.startswith("wasi:cli/std"):
             return f"It reached for {name}, which the sandbox does not have."
     return "Its interpreter broke down."

@@ -1,4 +1,7 @@
-"""Guests: instances of an image, each with a memory of its own, called with text and fuel."""
+"""Runs guests in wasmtime. A guest is an instance of a runtime image with its own memory.
+
+Each call passes the guest a text request and a fuel budget, and returns a text reply.
+"""
 
 from __future__ import annotations
 
@@ -24,19 +27,19 @@ if TYPE_CHECKING:
     from wasmtime.component import Component, Linker
 
 BIRTH_FUEL = FUEL_PER_SECOND
-# The wall clock is only a backstop: this many times the reference time, and a minute. Programs that
-# do nothing but wait for memory take up to fourteen times as long as their fuel says, and no team
-# may get out of a loss by being one of them on a busy machine.
+# The wall-clock limit is only a safety net: `WALL_FACTOR` times the reference time, plus a minute.
+# Memory-bound programs take up to 14 times as long as their fuel suggests, and a team must not be
+# able to escape a loss by running such a program on a busy machine.
 WALL_FACTOR, WALL_SPARE = 30, 60.0
 
 
 def missing_part() -> str | None:
-    """What keeps this machine from running guests, as a sentence; None if nothing does."""
+    """Return a message that explains why this machine cannot run guests, or None if it can."""
     from importlib.metadata import PackageNotFoundError, version
 
     try:
         found = version("wasmtime")
-        import wasmtime  # noqa: F401 - its native library may be missing for this machine
+        import wasmtime  # noqa: F401 - its native library may be missing on this platform
     except PackageNotFoundError:
         return f"wasmtime is not installed. Run `pip install wasmtime=={RELEASE}`."
     except (ImportError, OSError, RuntimeError) as error:
@@ -47,11 +50,12 @@ def missing_part() -> str | None:
 
 
 class Guest:
-    """One instance of an image. Must be made and called in a guest thread; `close` it in the end.
+    """One sandboxed instance of a runtime image.
 
-    ``seed`` decides all randomness; ``write(stream, data)`` gets what it prints. ``memory`` is the
-    most that it may have, ``metering`` what it pays for host functions. ``fuel`` is what all calls
-    so far have used.
+    Create and call it on a guest thread (see `in_guest_thread`), and `close` it afterwards. `seed`
+    determines all randomness, and `write(stream, data)` receives the output. `memory` is the limit
+    in bytes, and `metering` sets the fuel cost of host functions. The attribute `fuel` is the total
+    used by all calls so far.
     """
 
     judge: Callable[[Ending], Exception] = staticmethod(verdict)
@@ -91,8 +95,8 @@ class Guest:
             instance = linker.instantiate(store, component)
         except WasmtimeError as error:
             self.close()
-            why = str(error).strip().splitlines()[-1].strip()
-            raise InterpreterError(f"this machine could not start the sandbox: {why}") from error
+            reason = str(error).strip().splitlines()[-1].strip()
+            raise InterpreterError(f"this machine could not start the sandbox: {reason}") from error
         function: Callable[..., Any] | None = instance.get_func(store, "call")
         if function is None:
             self.close()
@@ -102,11 +106,11 @@ class Guest:
         return function
 
     def call(self, request: str, fuel: int) -> str:
-        """Hand over a request with so much fuel; returns the reply.
+        """Send a request to the guest with a budget of `fuel`, and return the reply.
 
-        Raises `OutOfFuel`, `StackExhausted` or `Trapped`; then the guest is dead and can only be
-        closed. Raises `InterpreterError` if it is the host that failed. `WallClock` is raised in
-        the thread that waits for the guest thread.
+        Raises `OutOfFuel`, `StackExhausted`, `OutOfMemory` or `Trapped` if the guest is at fault.
+        The guest can then only be closed. Raises `InterpreterError` if the host failed. `WallClock`
+        is raised in the thread that is waiting for the guest thread.
         """
         store = self._living()
         self._budget = fuel
@@ -133,7 +137,8 @@ class Guest:
         left = self._left()
         spent = self._budget - left
         self.close()
-        if not isinstance(error, Trap | WasmtimeError):  # while texts crossed the border
+        # The error occurred while passing strings to or from the guest.
+        if not isinstance(error, Trap | WasmtimeError):
             return InterpreterError(f"the sandbox runtime failed: {error!r:.300}")
         failure = self._imports.failure
         if isinstance(failure, Refused):
@@ -145,7 +150,7 @@ class Guest:
         return 0 if self._store is None else self._store.get_fuel()
 
     def _used(self) -> int:
-        """Fuel of all calls, the running one too."""
+        """Return the fuel used by all calls, including the current call."""
         return self.fuel + self._budget - self._left()
 
     def _charge(self, fuel: int) -> None:
@@ -153,19 +158,19 @@ class Guest:
         store.set_fuel(max(store.get_fuel() - fuel, 0))
 
     def close(self) -> None:
-        """Give back its memory; may be called twice."""
+        """Free the guest's memory. Safe to call more than once."""
         store, self._store = self._store, None
         if store is not None:
             store.close()
 
 
 def prepare(image: Image) -> None:
-    """Load an image, compiling it first if this machine has not done so yet."""
+    """Load the runtime image, compiling it first if this machine has no cached code for it."""
     _loaded(image)
 
 
 def is_compiled(image: Image) -> bool:
-    """Whether its code for this machine lies ready."""
+    """Return True if machine code for the runtime image is cached on this machine."""
     return code_cache.is_private(_code_path(image))
 
 
@@ -175,8 +180,9 @@ def _loaded(image: Image) -> tuple[Engine, Component]:
 
 @cache
 def _load(image: Image, process: int) -> tuple[Engine, Component]:
-    # By process: a forked child must not share the threads and locks of its parent's engine.
-    # Forgotten before the interpreter takes its modules apart, which wasmtime needs to clean up.
+    # The cache is keyed by PID, because a forked child must not share the threads and locks of its
+    # parent's engine. Clear the cache before Python unloads the modules that wasmtime needs for its
+    # clean-up.
     atexit.register(_load.cache_clear)
     from wasmtime import WasmtimeError
     from wasmtime.component import Component
@@ -192,7 +198,7 @@ def _load(image: Image, process: int) -> tuple[Engine, Component]:
         return engine, Component(engine, image.read())
     except WasmtimeError as error:
         path.unlink(missing_ok=True)
-        cause = str(error).strip().splitlines()[-1].strip()  # after what wasmtime was about
+        cause = str(error).strip().splitlines()[-1].strip()  # The root cause is on the last line.
         raise ImageError(
             f"The runtime image {image.sha256[:12]} cannot be loaded: {cause}."
         ) from error

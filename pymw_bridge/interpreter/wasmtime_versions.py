@@ -1,7 +1,7 @@
-"""Which releases of wasmtime run guests: those that charge fuel by one and the same table.
+"""The wasmtime releases that may run guests. They all use the same table of fuel costs.
 
-Documents name the table, by the first release that had it: `constants.WASMTIME`. So what began with
-one of these releases goes on with another one, and comes to the same digests.
+Stored documents identify the table by the first release that used it, `constants.WASMTIME`. Work
+that was started with one of these releases can continue with another and produces the same digests.
 """
 
 from __future__ import annotations
@@ -11,14 +11,14 @@ from datetime import date
 from pymw_bridge.interpreter.constants import WASMTIME
 
 RELEASE = "51.0.0"
-"""What this version of the project is installed with."""
+"""The wasmtime release that this version of the project installs."""
 MENDED_UNTIL = date(2027, 1, 20)
-"""Until then holes in it are mended, in releases of the same line or in the next one."""
+"""The date until which security fixes for `RELEASE` appear, in its release series or the next."""
 _SAME_TABLE = (WASMTIME, RELEASE)
 
 
 def runs_guests(release: str) -> bool:
-    """Whether results of this release are comparable: it or its line is known to have the table."""
+    """Return True if the wasmtime release's major.minor series uses the expected fuel costs."""
     return _line(release) in map(_line, _SAME_TABLE)
 
 

@@ -1,4 +1,7 @@
-"""Makes the interpreter of a finished image quicker, without a compiler: it is changed in place."""
+"""Speeds up CPython in a built runtime image by patching its WebAssembly, without a C compiler.
+
+Start with `add_fast_paths` below. The replacement functions are in `comparisons.wat`.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,7 @@ _KNOWN_BY = "PyObject_RichCompare"
 
 
 def key() -> str:
-    """SHA-256 over all that decides what is changed."""
+    """Return the SHA-256 hex digest of this package's files, which determine the patches."""
     digest = hashlib.sha256()
     for path in sorted(path for path in _HERE.iterdir() if path.suffix in (".py", ".wat")):
         digest.update(f"{path.name}\0".encode() + path.read_bytes())
@@ -26,14 +29,15 @@ def key() -> str:
 
 
 def quickened(image: bytes) -> bytes:
-    """The same image with an interpreter that does the same in less time.
+    """Return a copy of the runtime image in which CPython's comparison functions are faster.
 
-    `ImageError` if it is not the interpreter that the changes were written for.
+    Python code behaves the same. Raises `ImageError` if the image does not contain the CPython
+    build that the patches were written for.
     """
     parts = list(sections(image))
-    for place, (kind, content) in enumerate(parts):
+    for index, (kind, content) in enumerate(parts):
         if kind == _MODULE and _KNOWN_BY in (module := Module(content)).exports(Kind.FUNCTION):
             replace_functions(module, (_HERE / "comparisons.wat").read_text("utf-8"))
-            parts[place] = _MODULE, bytes(module)
+            parts[index] = _MODULE, bytes(module)
             return joined(image, parts)
     raise ImageError("This runtime image contains no Python interpreter to optimise.")

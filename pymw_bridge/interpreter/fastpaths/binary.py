@@ -1,4 +1,4 @@
-"""The binary format of WebAssembly, as far as it takes to change a finished module."""
+"""Reads and writes the parts of the WebAssembly binary format needed to patch a compiled module."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ HEADER = 8
 
 
 class Section(IntEnum):
-    """Sections of a core module that are looked into."""
+    """IDs of the WebAssembly module sections that this package reads."""
 
     TYPES = 1
     IMPORTS = 2
@@ -19,13 +19,13 @@ class Section(IntEnum):
 
 
 class Kind(IntEnum):
-    """What a module imports and exports."""
+    """The kinds of item that a WebAssembly module can import or export."""
 
     FUNCTION, TABLE, MEMORY, GLOBAL = range(4)
 
 
 class Reader:
-    """Reads one thing after the other from ``at`` on."""
+    """Sequential reader for WebAssembly binary data, starting at the offset `at`."""
 
     def __init__(self, data: bytes, at: int = 0) -> None:
         self.data = data
@@ -40,7 +40,7 @@ class Reader:
         return self.data[self.at - count : self.at]
 
     def number(self) -> int:
-        """A number without a sign, seven bits a byte."""
+        """Read an unsigned LEB128 integer."""
         value = shift = 0
         while True:
             byte = self.byte()
@@ -50,11 +50,11 @@ class Reader:
                 return value
 
     def piece(self) -> bytes:
-        """So many bytes as the number says that is in front of them."""
+        """Read a length-prefixed byte string."""
         return self.take(self.number())
 
     def each(self, read: Callable[[], object]) -> Iterator[bytes]:
-        """The bytes of every item of a list, whose end ``read`` finds."""
+        """Yield the raw bytes of each item in a vector. `read` must consume exactly one item."""
         for _ in range(self.number()):
             began = self.at
             read()
@@ -62,7 +62,7 @@ class Reader:
 
 
 def number(value: int) -> bytes:
-    """What `Reader.number` reads."""
+    """Encode an unsigned integer as LEB128."""
     written = bytearray()
     while value > 127:
         written.append(value & 127 | 128)
@@ -71,23 +71,23 @@ def number(value: int) -> bytes:
 
 
 def piece(content: bytes) -> bytes:
-    """What `Reader.piece` reads."""
+    """Return the bytes prefixed with their length in LEB128."""
     return number(len(content)) + content
 
 
 def items(parts: Iterable[bytes]) -> bytes:
-    """A list of things that are written already."""
+    """Join already encoded items into a WebAssembly vector, prefixed with the item count."""
     listed = list(parts)
     return number(len(listed)) + b"".join(listed)
 
 
 def sections(binary: bytes) -> Iterator[tuple[int, bytes]]:
-    """The sections of a module or component, with their content."""
+    """Yield `(section ID, content)` for each section of a WebAssembly module or component."""
     reader = Reader(binary, HEADER)
     while reader.at < len(binary):
         yield reader.byte(), reader.piece()
 
 
 def joined(header: bytes, parts: Iterable[tuple[int, bytes]]) -> bytes:
-    """The module or component that has these sections."""
+    """Assemble a WebAssembly module or component from its header and `(ID, content)` sections."""
     return header[:HEADER] + b"".join(bytes([kind]) + piece(content) for kind, content in parts)

@@ -1,15 +1,22 @@
-;; Comparisons of small numbers, and of tuples of them such as positions, without the calls through
-;; tables that each takes otherwise. All else goes to the functions of before.
+;; Fast paths for comparing small numbers and tuples of small numbers, such as positions. They avoid
+;; the indirect calls that CPython makes for each comparison. All other cases fall back to the
+;; original functions.
 ;;
-;; A function takes the place of the one of its name, which `$plain:NAME` still calls.
+;; Each function replaces the CPython function of the same name, which remains available as
+;; `$plain:NAME`.
 ;;
-;; Objects of CPython 3.14 on 32 bits have their type at 4. An int has at 8 its sign (0 positive, 1
-;; zero, 2 negative) and from the fourth bit on the count of its digits, the first of them at 12; a
-;; float its value at 8; a list its length at 8 and the place of its items at 12; a tuple its length
-;; at 8 and its items from 16 on.
+;; Byte offsets in the objects of 32-bit CPython 3.14:
+;;
+;; - Every object has its type at 4.
+;; - An int has a tag at 8 and its first digit at 12. The tag holds the sign (0 positive, 1 zero, 2
+;;   negative) and, from the fourth bit upwards, the number of digits.
+;; - A float has its value at 8.
+;; - A list has its length at 8 and the pointer to its items at 12.
+;; - A tuple has its length at 8, and its items start at 16.
 
 (module
-  ;; 1 less, 2 equal, 4 greater, 8 in no order, as nan is to all; 0 if others have to say
+  ;; Return 1 (less), 2 (equal), 4 (greater), 8 (unordered, as with NaN), or 0 if the original
+  ;; function must decide.
   (func $relation (param $a i32) (param $b i32) (result i32)
     (local $x i32) (local $y i32) (local $left i32) (local $size i32)
     (local $v f64) (local $w f64)
@@ -26,7 +33,7 @@
           (local.set $y (i32.load offset=16 (local.get $b)))))
       (loop $next
         (block $equal
-          (if (local.get $left)  ;; an item is equal to itself, even nan
+          (if (local.get $left)  ;; A tuple item is equal to itself, even NaN.
             (then (br_if $equal (i32.eq (local.get $x) (local.get $y)))))
           (if (i32.eq (i32.load offset=4 (local.get $x)) (global.get $PyLong_Type))
             (then
@@ -66,7 +73,8 @@
       (return (i32.const 2)))
     (i32.const 0))
 
-  ;; The relations that < <= == != > >= ask for, four bits each, the first one lowest
+  ;; Return the mask of relations that satisfy an operator. The constant has four bits for each of <
+  ;; <= == != > >=, starting with the lowest bits.
   (func $asked (param $operator i32) (result i32)
     (i32.shr_u (i32.const 0x64d231) (i32.shl (local.get $operator) (i32.const 2))))
 
@@ -83,7 +91,7 @@
 
   (func $PyObject_RichCompareBool (param $a i32) (param $b i32) (param $operator i32) (result i32)
     (local $relation i32)
-    (if (i32.ne (local.get $a) (local.get $b))  ;; an object is equal to itself here, even nan
+    (if (i32.ne (local.get $a) (local.get $b))  ;; Here an object equals itself, even NaN.
       (then (local.set $relation (call $relation (local.get $a) (local.get $b)))))
     (if (i32.eqz (local.get $relation))
       (then

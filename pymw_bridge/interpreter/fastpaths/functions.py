@@ -1,4 +1,4 @@
-"""Puts functions that are written as text in the place of functions of a finished module."""
+"""Replaces functions of a compiled WebAssembly module with functions written in the text format."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ _USED = re.compile(r"\b(call|global\.get) \$([^\s()]+)")
 
 
 def replace_functions(module: Module, text: str) -> None:
-    """Change ``module`` as ``text`` says, in WebAssembly's text format.
+    """Patch `module` in place with the functions that `text` defines in WebAssembly text format.
 
-    A function of the text takes the place of the one that the module exports by its name, which is
-    `$plain:NAME` there; others are new. Globals are those that the module imports. `ImageError` if
-    it lacks one that is named.
+    A function that has the name of an export replaces that export, and can call the original as
+    `$plain:NAME`. Other functions are added. `text` may use the globals that the module imports.
+    Raises `ImageError` if `text` refers to a name that the module lacks.
     """
     from wasmtime import wat2wasm
 
@@ -38,12 +38,12 @@ def replace_functions(module: Module, text: str) -> None:
     written = Module(bytes(wat2wasm(_USED.sub(use, text)))).functions()
     for name, function in zip(defined, written, strict=True):
         if name in exported:
-            place = exported[name] - first
-            if function.signature != functions[place].signature:
+            position = exported[name] - first
+            if function.signature != functions[position].signature:
                 raise ImageError(
                     f"This build of the interpreter is not supported: {name} has an unexpected"
                     " signature."
                 )
-            functions[place], function = function, functions[place]
+            functions[position], function = function, functions[position]
         functions.append(function)
     module.replace_functions(functions)

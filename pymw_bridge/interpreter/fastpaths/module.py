@@ -1,4 +1,4 @@
-"""The parts of a finished core module, to be read and replaced."""
+"""Reads the imports, exports and functions of a WebAssembly module, and replaces its functions."""
 
 from __future__ import annotations
 
@@ -18,14 +18,16 @@ from pymw_bridge.interpreter.fastpaths.binary import (
 
 @dataclass(frozen=True)
 class Function:
-    """What a function takes and returns, and its code, both as the binary says it."""
+    """A WebAssembly function's type signature and body, both in binary encoding."""
 
     signature: bytes
     body: bytes
 
 
 class Module:
-    """A core module of WebAssembly; what is not replaced stays byte for byte."""
+    """An editable WebAssembly core module. Sections that are not replaced keep their
+    exact bytes.
+    """
 
     def __init__(self, binary: bytes) -> None:
         self._header = binary
@@ -35,22 +37,22 @@ class Module:
         return joined(self._header, self._sections)
 
     def _read(self, section: Section) -> Reader:
-        """The content of a section; an empty list if there is none."""
+        """Return a reader for the section's content. A missing section reads as an empty vector."""
         return Reader(next((content for kind, content in self._sections if kind == section), b"\0"))
 
     def _replace(self, section: Section, written: Sequence[bytes]) -> None:
-        """Give a section that is there other items."""
+        """Replace the items of an existing section."""
         kinds = [kind for kind, _ in self._sections]
         self._sections[kinds.index(section)] = (section, items(written))
 
     def imports(self, kind: Kind) -> list[str]:
-        """The names of what it is given of a kind, in the order of their indices."""
+        """Return the names of the module's imports of this kind, in index order."""
         reader = self._read(Section.IMPORTS)
         found = [_read_import(reader) for _ in range(reader.number())]
         return [name for name, of in found if of == kind]
 
     def exports(self, kind: Kind) -> dict[str, int]:
-        """The indices of what it gives of a kind, by name."""
+        """Return the indices of the module's exports of this kind, keyed by name."""
         reader, found = self._read(Section.EXPORTS), {}
         for _ in range(reader.number()):
             name, of, index = reader.piece().decode(), reader.byte(), reader.number()
@@ -59,14 +61,14 @@ class Module:
         return found
 
     def functions(self) -> list[Function]:
-        """Its own functions, whose indices begin after those of imported ones."""
+        """Return the functions that the module defines. Their indices follow the imported ones."""
         types = self._signatures()
         signatures = [types[Reader(index).number()] for index in self._items(Section.FUNCTIONS)]
         bodies = self._items(Section.CODE, Reader.piece)
         return [Function(*parts) for parts in zip(signatures, bodies, strict=True)]
 
     def replace_functions(self, functions: Sequence[Function]) -> None:
-        """Give it other functions of its own."""
+        """Replace all the functions that the module defines, adding type signatures as needed."""
         types = self._signatures()
         types += sorted({one.signature for one in functions}.difference(types))
         indices = {signature: number(index) for index, signature in enumerate(types)}

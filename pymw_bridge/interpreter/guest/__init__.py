@@ -1,5 +1,6 @@
-"""The program that is baked into an image: what untrusted code finds instead of a computer.
+"""Code that runs inside a sandboxed guest and emulates an operating system for untrusted code.
 
-Its modules run inside the guest; those that the guest alone has (`wit_world`) are imported late, so
-that everything else can also be tested outside.
+Start with `program`, the guest's main program, and `bootstrap`, which installs the emulation.
+Modules that exist only in a guest (`wit_world`) are imported late, so that the rest of this package
+can be tested outside the sandbox.
 """

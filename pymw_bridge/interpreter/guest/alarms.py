@@ -1,4 +1,4 @@
-"""What happens at a time: a queue in the order of these times."""
+"""A priority queue of callbacks that are scheduled on the guest's virtual clock."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 
 class Alarm:
-    """Something that happens at a time, unless it is dropped."""
+    """A callback, `action`, that is scheduled for the time `when` (in nanoseconds)."""
 
     __slots__ = ("action", "is_set", "of_agent", "quiet", "when")
 
@@ -20,9 +20,11 @@ class Alarm:
 
 
 class Alarms:
-    """All that is due some time. ``interrupt`` hears whether computing must be interrupted for it.
+    """Queue of scheduled callbacks, ordered by due time.
 
-    ``next`` is when the first of them is due, None if there is none.
+    `next` is the earliest due time, or None if the queue is empty. The queue calls
+    `interrupt(True)` while any alarm requires running code to be interrupted, and
+    `interrupt(False)` otherwise.
     """
 
     def __init__(self) -> None:
@@ -35,9 +37,11 @@ class Alarms:
     def at(
         self, when: int, action: Callable[[], None], *, quiet: bool = False, of_agent: bool = False
     ) -> Alarm:
-        """Let something happen: ``quiet`` if it can wait until somebody looks.
+        """Schedule `action` for the time `when` and return the alarm.
 
-        ``of_agent`` says that it belongs to the agent rather than to a thread.
+        A `quiet` alarm does not interrupt running code, and fires when the queue is next polled.
+        `of_agent` marks an alarm that belongs to the agent's main thread rather than to a thread
+        that the agent started.
         """
         alarm = Alarm(when, action, quiet, of_agent)
         self._made += 1
@@ -46,23 +50,23 @@ class Alarms:
         return alarm
 
     def drop(self, alarm: Alarm | None) -> None:
-        """Let it not happen."""
+        """Cancel the alarm, if it is still pending."""
         if alarm is not None and alarm.is_set:
             alarm.is_set = False
             self._count(alarm, -1)
 
     def is_due(self, now: int) -> bool:
-        """Whether the time of the first has come."""
+        """Return True if the earliest alarm is due at the time `now`."""
         return self.next is not None and now >= self.next
 
     def first(self) -> Alarm:
-        """The one that is due next."""
+        """Return the earliest pending alarm."""
         return self._queue[0][2]
 
-    def _count(self, alarm: Alarm, more: int) -> None:
+    def _count(self, alarm: Alarm, delta: int) -> None:
         while self._queue and not self._queue[0][2].is_set:
             heapq.heappop(self._queue)
         self.next = self._queue[0][0] if self._queue else None
         if not alarm.quiet:
-            self._loud += more
+            self._loud += delta
             self.interrupt(self._loud > 0)

@@ -1,4 +1,4 @@
-"""Processes, sockets and names of hosts, for a program that can reach none: errors that say so."""
+"""Stubs for process, socket and DNS functions that raise a clear error inside the sandbox."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ _SHARED = (
 
 
 def install() -> None:
-    """Put the stand-ins in the place of what they stand for."""
+    """Patch `subprocess`, `multiprocessing`, `socket` and `select` with the stubs."""
     process: Any = subprocess.Popen
     process.__init__ = _no_process
     process.__del__ = lambda self: None
     _close_multiprocessing()
-    plug: Any = socket.socket
-    plug.__init__ = _no_network
-    plug.close = lambda self: None
+    socket_class: Any = socket.socket
+    socket_class.__init__ = _no_network
+    socket_class.close = lambda self: None
     for name in ("create_connection", "create_server", "socketpair", "fromfd"):
         if hasattr(socket, name):
             setattr(socket, name, _no_network)
@@ -50,14 +50,14 @@ def install() -> None:
 
 
 class NoProcessPool:
-    """`concurrent.futures.ProcessPoolExecutor`, and whatever else would start processes."""
+    """Stub for `ProcessPoolExecutor` and `multiprocessing` classes that raises PermissionError."""
 
     def __init__(self, *arguments: Any, **options: Any) -> None:
         _no_process(self)
 
 
 def _close_multiprocessing() -> None:
-    """Of all that it offers only the number of processors is to be had."""
+    """Replace the `multiprocessing` API with stubs. Only `cpu_count` works, and it returns 1."""
     package: Any = multiprocessing
     context: Any = multiprocessing.context.BaseContext
     for name in [n for n in _SHARED if hasattr(package, n)]:

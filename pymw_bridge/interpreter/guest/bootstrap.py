@@ -1,8 +1,8 @@
-"""Turns the Python of an image into the guest's computer, before any untrusted code is loaded.
+"""Installs the emulated operating system in a guest, before any untrusted code is loaded.
 
-The real functions of the system are replaced wherever an imported module keeps one, by identity,
-since `from os import stat` makes a copy. Code that digs out an original reaches a system that
-holds nothing, for the guest is linked to no other.
+Each real system function is replaced in every imported module that refers to it, because
+`from os import stat` copies the reference. Code that manages to find an original function gains
+nothing, because the guest is not linked to the host's operating system.
 """
 
 from __future__ import annotations
@@ -30,7 +30,7 @@ _PIECE = 60 * 1024
 
 
 class Host(Protocol):
-    """What the host offers: the imports of the world."""
+    """The host functions that every guest can call, as declared in `world.wit`."""
 
     def host_clock(self) -> int: ...
 
@@ -42,7 +42,10 @@ class Host(Protocol):
 
 
 class Machine:
-    """The guest's computer: `files` in memory; `install` puts it in the place of the real one."""
+    """The guest's emulated operating system, including the in-memory file system `files`.
+
+    `install` makes the standard library use the emulation.
+    """
 
     def __init__(self, host: Host) -> None:
         self._host = host
@@ -53,7 +56,9 @@ class Machine:
         self.files.mount_sink(os.devnull)
 
     def install(self) -> None:
-        """Replace clocks, files, streams, randomness, threads and the like."""
+        """Replace Python's clocks, files, streams, randomness, threads and signals with
+        emulations.
+        """
         self._replace_system()
         self._replace_streams()
         for part in (threads, signals, blocked, numpy_support):
@@ -68,14 +73,18 @@ class Machine:
         self.files.enter(HOME)
 
     def note(self, text: str) -> None:
-        """Tell whoever runs the guest something beside its output."""
+        """Send text to the host on the notes stream, which is separate from stdout and stderr."""
         self._host.host_write(3, text)
 
     def settle(self) -> None:
-        """Nothing more happens before the image is taken."""
+        """Prepare the interpreter for the memory snapshot. This is the last step of an
+        image build.
+        """
         _seed_cheaply()
         gc.collect()
-        gc.freeze()  # what is baked in lives for ever: walking over it would touch all its memory
+        # Objects in the image are never freed, and scanning them would touch all their memory
+        # pages.
+        gc.freeze()
 
     def _replace_system(self) -> None:
         posix: Any = sys.modules["posix"]
@@ -101,7 +110,9 @@ class Machine:
         return {"open": opened.open, "open_code": opened.open_code}
 
     def _forget_descriptors(self) -> None:
-        """Nothing works relative to an open folder here."""
+        """Declare descriptor-based file operations unsupported, so that libraries use
+        plain paths.
+        """
         for name in ("supports_dir_fd", "supports_fd", "supports_follow_symlinks"):
             getattr(os, name).clear()
         tree: Any = shutil.rmtree
@@ -138,9 +149,10 @@ class Machine:
 
 
 def _seed_cheaply() -> None:
-    """Let the first seeding, which the runtime does before its first call, draw 32 bytes only.
+    """Make the first `random.seed()` call read only 32 random bytes.
 
-    On its own `random` draws 2 500, one by one, which takes two milliseconds.
+    The runtime makes that call before the guest's first request. By default, `random` reads 2,500
+    bytes one at a time, which takes two milliseconds.
     """
     module: Any = random
     real = random.seed
@@ -153,7 +165,7 @@ def _seed_cheaply() -> None:
 
 
 def _spread(replaced: Mapping[int, Any]) -> None:
-    """Put the new functions wherever a module has an old one."""
+    """Replace functions in all imported modules. `replaced` maps `id(old)` to the new function."""
     for module in list(sys.modules.values()):
         for name, value in list(vars(module).items()):
             if id(value) in replaced:

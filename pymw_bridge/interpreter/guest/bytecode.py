@@ -1,4 +1,7 @@
-"""What the code of agents says of how they use threads, before it is known how long these take."""
+"""Inspects an agent's bytecode to predict how it uses threads.
+
+The guest's scheduler needs these predictions before it can know how long a thread will run.
+"""
 
 from __future__ import annotations
 
@@ -10,10 +13,10 @@ from pymw_bridge.interpreter.constants import ENVIRONMENT
 
 _FOLDERS = (f"{ENVIRONMENT['HOME']}/", f"{ENVIRONMENT['TMPDIR']}/")
 _LIMITED = {"join", "result", "exception", "wait", "as_completed", "sleep"}
-"""Waits that, given an argument, say how long."""
+"""Names of blocking calls that take a timeout or duration as an argument."""
 _WAITS = ("sleep", "wait", "get", "acquire")
 _LOOKS = ("is_set", "is_alive", "empty", "locked", "time", "monotonic", "perf_counter")
-"""Calls that change nothing."""
+"""Names of calls that have no side effects."""
 _HARMLESS = (
     *("LOAD_", "STORE_FAST", "POP_JUMP_IF_", "IMPORT_", "PUSH_NULL", "RESUME", "NOP", "NOT_TAKEN"),
     *("COPY", "SWAP", "POP_TOP", "MAKE_CELL", "TO_BOOL", "UNARY_", "COMPARE_OP", "IS_OP"),
@@ -23,14 +26,15 @@ _HARMLESS = (
 
 @cache
 def is_baked(filename: str) -> bool:
-    """Whether code is part of the image, rather than an agent's."""
+    """Return True if the source file is part of the runtime image rather than an agent's code."""
     return filename.startswith(("/", "<frozen ")) and not filename.startswith(_FOLDERS)
 
 
 def will_limit(frame: FrameType | None) -> bool:
-    """Whether one of the agent's functions that are running waits for a time that it names.
+    """Return True if any of the agent's functions on the call stack contains a wait with a timeout.
 
-    What it starts must have its turn in that wait, for only then it is known how long it may take.
+    A thread that such a function starts should run during that wait, because only then is the
+    thread's time limit known.
     """
     while frame is not None:
         code = frame.f_code
@@ -45,38 +49,37 @@ def _limits(code: CodeType) -> bool:
     if _LIMITED.isdisjoint(code.co_names):
         return False
     steps = list(dis.get_instructions(code))
-    for place, step in enumerate(steps):
-        if step.argval in _LIMITED and _is_called(steps, place):
-            before, after = steps[place - 1], steps[place + 1]
-            of_text = before.opname == "LOAD_CONST" or before.argval == "path"
-            if not of_text and not (after.opname == "CALL" and after.arg == 0):
+    for index, step in enumerate(steps):
+        if step.argval in _LIMITED and _is_called(steps, index):
+            before, after = steps[index - 1], steps[index + 1]
+            is_string_join = before.opname == "LOAD_CONST" or before.argval == "path"
+            if not is_string_join and not (after.opname == "CALL" and after.arg == 0):
                 return True
     return False
 
 
-def _is_called(steps: list[dis.Instruction], place: int) -> bool:
-    """Whether what is loaded there will be called, rather than be an argument."""
-    return "NULL" in steps[place].argrepr or steps[place + 1].opname == "PUSH_NULL"
+def _is_called(steps: list[dis.Instruction], index: int) -> bool:
+    """Return True if the instruction at this index loads a callable rather than an argument."""
+    return "NULL" in steps[index].argrepr or steps[index + 1].opname == "PUSH_NULL"
 
 
 def waits_first(function: object) -> bool:
-    """Whether the first thing that a function does is to wait, such as for its time."""
+    """Return True if the function's first action is a blocking call such as `sleep` or `get`."""
     code = getattr(function, "__code__", None)
     first = _first_call(code) if isinstance(code, CodeType) else None
     return first is not None and first[1] in _WAITS
 
 
 def can_begin_again(frame: FrameType | None, bottom: CodeType) -> bool:
-    """Whether a thread that waits has done nothing yet that it would do twice, begun anew.
+    """Return True if a waiting thread can be restarted without repeating any side effect.
 
-    So it is at the first call of a function that stands in no loop over things; in a loop `while`
-    too, as long as the function remembers nothing from one round to the next::
+    This requires every agent function on the stack, from `frame` down to `bottom`, to be at its
+    first call with side effects. That call must not be in a `for` loop. It may be in a `while` loop
+    if the function keeps no state between iterations. Both of these threads can be restarted:
 
         def run(self):                        def work(self):
             time.sleep(0.9)                       while not self.stop.is_set():
             self.late = True                          self.done.put(solve(self.jobs.get()))
-
-    All functions of the thread's own, down to ``bottom``, must be there.
     """
     while frame is not None and frame.f_code is not bottom:
         code = frame.f_code
@@ -90,19 +93,22 @@ def can_begin_again(frame: FrameType | None, bottom: CodeType) -> bool:
 
 @cache
 def _first_call(code: CodeType) -> tuple[int, str] | None:
-    """Offset and name of the first call that changes anything, if one can begin again there."""
+    """Return the bytecode offset and name of the first call that has side effects.
+
+    Return None if the function cannot safely be restarted from that call.
+    """
     steps = list(dis.get_instructions(code))
     kept = set(code.co_varnames[: code.co_argcount + code.co_kwonlyargcount])
     name = ""
-    for place, step in enumerate(steps):
+    for index, step in enumerate(steps):
         if step.opname.startswith("STORE_FAST"):
             kept |= _stored(step)
         elif step.opname.startswith("CALL") and name not in _LOOKS:
-            forgets = all(kept.isdisjoint(_stored(later)) for later in steps[place:])
-            return (step.offset, name) if forgets and _can_leave(code, steps, place) else None
+            is_stateless = all(kept.isdisjoint(_stored(later)) for later in steps[index:])
+            return (step.offset, name) if is_stateless and _can_leave(code, steps, index) else None
         elif not step.opname.startswith(("CALL", *_HARMLESS)):
             return None
-        elif _is_called(steps, place):
+        elif _is_called(steps, index):
             name = str(step.argval)
     return None
 
@@ -113,12 +119,12 @@ def _stored(step: dis.Instruction) -> set[str]:
     return set(step.argval) if isinstance(step.argval, tuple) else {step.argval}
 
 
-def _can_leave(code: CodeType, steps: list[dis.Instruction], place: int) -> bool:
-    """Whether nothing of the function runs when it is left there: no `finally`, no bare except."""
-    places = {step.offset: place for place, step in enumerate(steps)}
+def _can_leave(code: CodeType, steps: list[dis.Instruction], index: int) -> bool:
+    """Return True if no `finally` or bare `except` block covers the instruction at this index."""
+    indices = {step.offset: index for index, step in enumerate(steps)}
     for entry in dis._parse_exception_table(code):  # type: ignore[attr-defined]
-        if entry.start <= steps[place].offset < entry.end:
-            handler = places[entry.target]
+        if entry.start <= steps[index].offset < entry.end:
+            handler = indices[entry.target]
             if all(step.opname != "CHECK_EXC_MATCH" for step in steps[handler : handler + 6]):
                 return False
     return True

@@ -1,4 +1,4 @@
-"""Time as a function of the instructions executed: every clock of `time` is the same one."""
+"""Replacements for the clocks in `time`, all driven by the count of executed instructions."""
 
 from __future__ import annotations
 
@@ -8,18 +8,21 @@ from typing import Any
 
 from pymw_bridge.interpreter.constants import EPOCH
 
-_LONGEST = 10**9  # seconds; nobody sleeps longer
+_LONGEST = 10**9  # Longer sleeps are cut to this many seconds.
 
 
 class Clocks:
-    """The functions of `time` for a host clock in nanoseconds and a host that lets time pass."""
+    """Implements the functions of the `time` module on a virtual clock.
+
+    `now()` returns the time in nanoseconds, and `sleep(nanoseconds)` advances the clock.
+    """
 
     def __init__(self, now: Callable[[], int], sleep: Callable[[int], None]) -> None:
         self._now = now
         self._sleep = sleep
 
     def functions(self) -> dict[str, Callable[..., Any]]:
-        """Every function that replaces one of `time`, by its name."""
+        """Return the replacement functions, keyed by their names in the `time` module."""
         now = self._now
 
         def since_start() -> float:
@@ -43,7 +46,7 @@ class Clocks:
         }
 
     def sleep(self, seconds: float, /) -> None:
-        """Let virtual time pass; it counts as time used."""
+        """Advance the virtual clock. Sleeping counts towards the time limit like computing does."""
         if isnan(seconds):
             raise ValueError("Invalid value NaN (not a number)")
         if seconds < 0:

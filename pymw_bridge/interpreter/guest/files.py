@@ -1,7 +1,8 @@
-"""A file system in memory: folders, files, and nothing of any machine.
+"""The guest's in-memory file system, which has no access to the host's files.
 
-What is mounted can be read; what is written lives in an overlay of limited size that ends with the
-guest. Listings are sorted, times are fixed, so that a program sees the same on every machine.
+Mounted files can be read. Writes go to an overlay of limited size, which is discarded with the
+guest. Directory listings are sorted and timestamps are fixed, so a program sees the same file
+system on every machine.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ import stat as kinds
 OVERLAY_BYTES = 16_000_000
 MAX_ENTRIES = 5_000
 MAX_DEPTH = 60
-MAX_LINKS = 40  # that one path may lead through, as on Linux
+MAX_LINKS = 40  # Symbolic links per path lookup, as on Linux.
 FIXED_TIME = 1_700_000_000
 _TIMES = (FIXED_TIME,) * 3
 _EXACT_TIMES = {
@@ -25,30 +26,30 @@ _EXACT_TIMES = {
     "st_rdev": 0,
 }
 _DOTS = ("", ".", "..")
-_ENTRY_BYTES = 200  # what a name costs of the overlay, so that empty files are not free
+_ENTRY_BYTES = 200  # Overlay space charged per entry, so that empty files are not free.
 _Path = str | bytes | os.PathLike[str]
 
 
 def failure(number: int, path: str | None = None) -> OSError:
-    """The OSError (or its subclass) that the system would raise."""
+    """Return the `OSError` (or subclass) for an errno value, with the standard message."""
     return OSError(number, os.strerror(number), path)
 
 
 class File:
-    """A file's content; shared and read-only until it is first written to."""
+    """A regular file. Its content is shared, immutable bytes until the first write copies it."""
 
     def __init__(self, data: bytes | bytearray, number: int) -> None:
         self.data = data
         self.number = number
-        self.opened = 0  # how often it is open now
+        self.opened = 0  # The number of open handles.
 
 
 class Sink(File):
-    """A device such as ``/dev/null``: always empty, whatever is written to it."""
+    """A device such as `/dev/null`, which discards all writes and always reads as empty."""
 
 
 class Link:
-    """A symbolic link. Only who sets up the machine makes some."""
+    """A symbolic link. Only set-up code can create links, and sandboxed code cannot."""
 
     def __init__(self, target: str, number: int) -> None:
         self.target = target
@@ -56,7 +57,7 @@ class Link:
 
 
 class Folder:
-    """Entries by name."""
+    """A directory, with its entries keyed by name."""
 
     def __init__(self, number: int) -> None:
         self.entries: dict[str, File | Folder | Link] = {}
@@ -64,7 +65,7 @@ class Folder:
 
 
 class MemoryFiles:
-    """The tree, the current folder, and how much of the overlay is used."""
+    """An in-memory file system: the directory tree, the working directory and the write quota."""
 
     def __init__(self, limit: int = OVERLAY_BYTES) -> None:
         self._numbers = 1
@@ -76,7 +77,7 @@ class MemoryFiles:
     # -- paths -----------------------------------------------------------------------------------
 
     def absolute(self, path: _Path) -> str:
-        """``path`` from the root, without dots; the empty path does not exist."""
+        """Return the normalised absolute path. Raise `FileNotFoundError` for an empty path."""
         text = os.fsdecode(path)
         if not text:
             raise failure(errno.ENOENT, text)
@@ -85,28 +86,31 @@ class MemoryFiles:
         return "/" + posixpath.normpath(posixpath.join(self.here, text)).lstrip("/")
 
     def find(self, path: _Path) -> File | Folder:
-        """What is at ``path``; FileNotFoundError or NotADirectoryError if nothing is."""
-        way: list[File | Folder] = [self.root]
+        """Return the file or folder at `path`, following symbolic links.
+
+        Raises `FileNotFoundError` or `NotADirectoryError` if the path does not exist.
+        """
+        ancestors: list[File | Folder] = [self.root]
         steps, links = self._parts(path)[::-1], 0
         while steps:
-            name, node = steps.pop(), way[-1]
+            name, node = steps.pop(), ancestors[-1]
             if not isinstance(node, Folder):
                 raise failure(errno.ENOTDIR, os.fsdecode(path))
             if name == "..":
-                del way[max(len(way) - 1, 1) :]
+                del ancestors[max(len(ancestors) - 1, 1) :]
             elif name != ".":
                 entry = self._entry(node, name, path)
                 if not isinstance(entry, Link):
-                    way.append(entry)
+                    ancestors.append(entry)
                     continue
                 links += 1
                 if links > MAX_LINKS:
                     raise failure(errno.ELOOP, os.fsdecode(path))
                 steps += entry.target.split("/")[::-1]
-        return way[-1]
+        return ancestors[-1]
 
     def entry(self, path: _Path) -> File | Folder | Link:
-        """As `find`, but a link at the end of the path is what is there."""
+        """Return the entry at `path` without following a symbolic link in the last component."""
         if self._parts(path)[-1:] not in ([], ["."], [".."]):
             folder, name = self.parent(path)
             found = folder.entries.get(name)
@@ -115,7 +119,7 @@ class MemoryFiles:
         return self.find(path)
 
     def _parts(self, path: _Path) -> list[str]:
-        """The steps from the root to ``path``; a slash at its end is a step to itself."""
+        """Return the components of the absolute path. A trailing slash adds a "." component."""
         self.absolute(path)
         text = posixpath.join(self.here, os.fsdecode(path))
         parts = [part for part in text.split("/") if part]
@@ -128,36 +132,36 @@ class MemoryFiles:
         return found
 
     def folder(self, path: _Path) -> Folder:
-        """The folder at ``path``."""
+        """Return the folder at `path`. Raise `NotADirectoryError` if the path is a file."""
         node = self.find(path)
         if not isinstance(node, Folder):
             raise failure(errno.ENOTDIR, os.fsdecode(path))
         return node
 
     def parent(self, path: _Path) -> tuple[Folder, str]:
-        """The folder that holds ``path``, and the last part of its name."""
+        """Return the folder that contains `path`, and the last component of the path."""
         self.absolute(path)
-        above, name = posixpath.split(os.fsdecode(path).rstrip("/"))
+        directory, name = posixpath.split(os.fsdecode(path).rstrip("/"))
         try:
-            folder = self.folder(above or ".")
-        except OSError as error:  # it is about the path that was asked for
+            folder = self.folder(directory or ".")
+        except OSError as error:  # Report the requested path, not its parent.
             raise failure(error.errno or errno.ENOENT, os.fsdecode(path)) from None
         if name in _DOTS:
             raise failure(errno.EBUSY, os.fsdecode(path))
         return folder, name
 
-    # -- making ----------------------------------------------------------------------------------
+    # -- creating --------------------------------------------------------------------------------
 
     def mount(self, path: str, data: bytes) -> None:
-        """Put a file there, with the folders above it, at no cost of the overlay."""
+        """Add a file and any missing parent folders, without counting them against the quota."""
         self._put(path, File(data, self._number()))
 
     def mount_sink(self, path: str) -> None:
-        """Put a device there that swallows what is written to it."""
+        """Add a device like `/dev/null` at `path`, which discards all writes."""
         self._put(path, Sink(b"", self._number()))
 
     def link(self, target: str, path: str) -> None:
-        """Put a link there; ``target`` is relative to the folder that it lies in."""
+        """Add a symbolic link at `path`. `target` is relative to the folder containing the link."""
         self._put(path, Link(target, self._number()))
 
     def _put(self, path: str, file: File | Link) -> None:
@@ -172,7 +176,7 @@ class MemoryFiles:
         node.entries[name] = file
 
     def make_file(self, path: _Path) -> File:
-        """A new empty file."""
+        """Create and return an empty file."""
         folder, name = self.parent(path)
         self._charge_entry(path)
         file = File(b"", self._number())
@@ -180,7 +184,7 @@ class MemoryFiles:
         return file
 
     def make_folder(self, path: _Path) -> None:
-        """A new empty folder."""
+        """Create an empty folder. Raise `FileExistsError` if the path exists."""
         if posixpath.basename(os.fsdecode(path).rstrip("/")) in _DOTS:
             self.find(path)
             raise failure(errno.EEXIST, os.fsdecode(path))
@@ -205,13 +209,15 @@ class MemoryFiles:
         return self._numbers
 
     def charge(self, size: int) -> None:
-        """Take from what is left of the overlay; OSError ENOSPC if it is not enough."""
+        """Deduct `size` bytes from the write quota. Raise `OSError` (ENOSPC) if too few
+        are left.
+        """
         if size > self.left:
             raise failure(errno.ENOSPC)
         self.left -= size
 
     def empty(self, file: File) -> None:
-        """Drop a file's content, and give back what it took of the overlay."""
+        """Truncate the file to zero bytes and return its space to the write quota."""
         if isinstance(file.data, bytearray):
             self._give_back(len(file.data))
         file.data = b""
@@ -220,7 +226,9 @@ class MemoryFiles:
         self.left = min(self.left + size, self._limit)
 
     def _forget(self, node: File | Folder | Link) -> None:
-        """An entry is gone; what is still open keeps what it took."""
+        """Return a deleted entry's space to the quota. The content of an open file
+        stays charged.
+        """
         self.entries_left = min(self.entries_left + 1, MAX_ENTRIES)
         self._give_back(_ENTRY_BYTES)
         if isinstance(node, File) and not node.opened:
@@ -243,7 +251,7 @@ class MemoryFiles:
         self._forget(folder.entries.pop(name))
 
     def rename(self, source: _Path, target: _Path) -> None:
-        """Move a file or a folder, over a file that is there."""
+        """Move a file or folder, replacing an existing target as `os.rename` does."""
         old, old_name = self.parent(source)
         new, new_name = self.parent(target)
         node = self.entry(source)
@@ -262,28 +270,28 @@ class MemoryFiles:
         del old.entries[old_name]
         new.entries[new_name] = node
 
-    # -- looking ---------------------------------------------------------------------------------
+    # -- inspecting ------------------------------------------------------------------------------
 
     def names(self, path: _Path = ".") -> list[str]:
-        """What a folder holds, sorted."""
+        """Return the sorted names of the folder's entries."""
         return sorted(self.folder(path).entries)
 
     def status(self, path: _Path) -> os.stat_result:
-        """Kind, size and number of what is there; everything else is fixed."""
+        """Return the `os.stat` result for `path`. Only the type, size and inode number vary."""
         return status_of(self.find(path))
 
     def status_of_entry(self, path: _Path) -> os.stat_result:
-        """As `status`, also of a link itself."""
+        """Return the `os.lstat` result for `path`, which describes a symbolic link itself."""
         return status_of(self.entry(path))
 
     def enter(self, path: _Path) -> None:
-        """Make a folder the current one."""
+        """Change the working directory."""
         self.folder(path)
         self.here = self.absolute(path)
 
 
 def _holds(folder: Folder, other: Folder) -> bool:
-    """Whether ``other`` is ``folder`` or somewhere in it."""
+    """Return True if `other` is `folder` or one of its descendants."""
     inner = (entry for entry in folder.entries.values() if isinstance(entry, Folder))
     return folder is other or any(_holds(entry, other) for entry in inner)
 
@@ -299,7 +307,7 @@ def _check_replaced(present: File | Folder | Link, new: File | Folder | Link, pa
 
 
 def status_of(node: File | Folder | Link) -> os.stat_result:
-    """What `os.stat` says of a file or a folder, and `os.lstat` of a link."""
+    """Build the `os.stat_result` for a file, folder or symbolic link."""
     size, links = 0, 1
     if isinstance(node, Folder):
         mode, links = kinds.S_IFDIR | 0o755, 2

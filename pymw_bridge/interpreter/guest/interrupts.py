@@ -1,7 +1,7 @@
-"""Interrupts an agent in the middle of computing, for as long as something is due some time.
+"""Periodically interrupts an agent's code while an alarm is pending, so that timers fire on time.
 
-`sys.monitoring` tells of every round of a loop and every function that begins. What is baked into
-the image is left out: it comes to its end by itself.
+`sys.monitoring` reports every loop iteration and function call. Code that is part of the runtime
+image is not interrupted, because it always finishes on its own.
 """
 
 from __future__ import annotations
@@ -13,11 +13,15 @@ from typing import Any
 
 from pymw_bridge.interpreter.guest.bytecode import is_baked
 
-_TOOL = 4  # one of those numbers that belong to no kind of tool
+_TOOL = 4  # A `sys.monitoring` tool ID that is not reserved for any kind of tool.
 
 
 def prepare(beat: Callable[[int], int]) -> Callable[[bool], None]:
-    """A switch: while it is on, ``beat(events)`` is called after as many events as it said last."""
+    """Register the monitoring callbacks and return a function that turns them on or off.
+
+    While they are on, `poll(events)` is called with the number of events since its last call. Its
+    return value is the number of events to skip before the next call.
+    """
     python: Any = sys
     monitoring = python.monitoring
     events = monitoring.events
@@ -36,16 +40,16 @@ def prepare(beat: Callable[[int], int]) -> Callable[[bool], None]:
     return switch
 
 
-def _counting(beat: Callable[[int], int], monitoring: Any) -> Callable[..., Any]:
-    """What is called at every event: it only counts, and thinks now and then."""
+def _counting(poll: Callable[[int], int], monitoring: Any) -> Callable[..., Any]:
+    """Return the monitoring callback, which usually only counts and occasionally calls `poll`."""
     left = step = rest = skipped = 1
 
     def tick(code: CodeType, offset: int, destination: int = 0) -> Any:
         nonlocal left
         left -= 1
-        return think(code) if left == 0 else None
+        return check(code) if left == 0 else None
 
-    def think(code: CodeType) -> Any:
+    def check(code: CodeType) -> Any:
         nonlocal left, step, rest, skipped
         left = 1
         if is_baked(code.co_filename):
@@ -54,7 +58,7 @@ def _counting(beat: Callable[[int], int], monitoring: Any) -> Callable[..., Any]
         if rest <= 0:
             step = rest = skipped = 1
             try:
-                rest = skipped = beat(skipped)
+                rest = skipped = poll(skipped)
             except BaseException as error:
                 _raise_next(error, code, monitoring)
         left = step = min(rest, 25)
@@ -64,16 +68,18 @@ def _counting(beat: Callable[[int], int], monitoring: Any) -> Callable[..., Any]
 
 
 def _raise_next(error: BaseException, code: CodeType, monitoring: Any) -> None:
-    """Raise an error at the next instruction.
+    """Raise `error` at the next bytecode instruction of `code`.
 
-    Raised at a jump it would count as raised before its target, which can be outside of the `try`.
+    An error raised in a jump event is attributed to the instruction before the jump's target, which
+    can be outside the enclosing `try` block.
     """
     instruction = monitoring.events.INSTRUCTION
 
-    def now(code: CodeType, offset: int) -> None:
+    def raise_error(code: CodeType, offset: int) -> None:
         monitoring.set_local_events(_TOOL, code, 0)
-        monitoring.register_callback(_TOOL, instruction, None)  # which would keep the error
+        # The registered callback would keep the error alive.
+        monitoring.register_callback(_TOOL, instruction, None)
         raise error
 
-    monitoring.register_callback(_TOOL, instruction, now)
+    monitoring.register_callback(_TOOL, instruction, raise_error)
     monitoring.set_local_events(_TOOL, code, instruction)

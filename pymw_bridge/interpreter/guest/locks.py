@@ -1,6 +1,7 @@
-"""Locks where all share one stack: whoever waits for one lets the others go on.
+"""Locks for the guest's emulated threads, which all share one stack.
 
-The locks of the interpreter would end the whole guest there.
+A thread that waits for a lock lets the other threads run. Blocking on one of CPython's real locks
+would terminate the guest.
 """
 
 from __future__ import annotations
@@ -17,13 +18,16 @@ from pymw_bridge.interpreter.guest.scheduler import TURNS
 
 
 class Lock:
-    """As `threading.Lock`."""
+    """Replacement for `threading.Lock` that runs other emulated threads while it waits."""
 
     def __init__(self) -> None:
         self._held = self._wanted = False
 
     def acquire(self, blocking: bool = True, timeout: float = -1) -> bool:
-        """Take the lock; False if it is held, RuntimeError if nobody could ever release it."""
+        """Acquire the lock. Return False if it is still held after any permitted wait.
+
+        Raises `RuntimeError` if no other thread could ever release the lock.
+        """
         if not blocking or timeout != -1:
             _check_wait(blocking, timeout)
         if TURNS.alarms.next is not None:
@@ -40,7 +44,7 @@ class Lock:
         return not self._held
 
     def release(self) -> None:
-        """Give it back."""
+        """Release the lock. Raise `RuntimeError` if it is not held."""
         if not self._held:
             raise RuntimeError("release unlocked lock")
         self._held = False
@@ -49,7 +53,7 @@ class Lock:
             TURNS.changes += 1
 
     def locked(self) -> bool:
-        """Whether it is held."""
+        """Return True if the lock is held."""
         return self._held
 
     def __enter__(self) -> bool:
@@ -62,7 +66,7 @@ class Lock:
 
 
 def _enter(lock: Any) -> bool:
-    """A `with` begins: timers wait for its end."""
+    """Acquire the lock for a `with` block, and delay timer threads until the block ends."""
     lock.acquire()
     TURNS.locked += 1
     return True
@@ -85,7 +89,7 @@ def _check_wait(blocking: bool, timeout: float) -> None:
 
 
 def install() -> None:
-    """Put the stand-ins in the place of what they stand for, wherever a module has it."""
+    """Replace the standard library's locks and patch its conditions, events and queues."""
     spread(
         {
             id(_thread.allocate_lock): Lock,
@@ -94,7 +98,7 @@ def install() -> None:
         }
     )
     module: Any = threading
-    module._CRLock = None  # that in Python knows who of those on the stack holds it
+    module._CRLock = None  # The pure Python RLock tracks which emulated thread holds it.
     module._PyRLock.__enter__, module._PyRLock.__exit__ = _enter, _exit
     condition: Any = threading.Condition
     condition.notify = _noting(condition.notify)
@@ -106,23 +110,23 @@ def install() -> None:
 
 
 def spread(instead: dict[int, Any]) -> None:
-    """Put new things wherever a module has the old ones, which are told by their identity."""
+    """Replace objects in all imported modules. `replacements` maps `id(old)` to the new object."""
     for module in list(sys.modules.values()):
         if module.__name__.startswith(("importlib._", "_frozen_importlib")):
-            continue  # imports never wait, and know their own locks
+            continue  # Imports never wait, and the import system relies on its own locks.
         for name, value in list(vars(module).items()):
             if id(value) in instead:
                 setattr(module, name, instead[id(value)])
 
 
 def asking(method: Callable[..., Any]) -> Callable[..., Any]:
-    """A method that tells how far others are: those who can run do so first."""
+    """Wrap a method that reports on other threads, so that runnable threads run before it."""
 
-    def asked(self: Any, *arguments: Any, **options: Any) -> Any:
+    def wrapper(self: Any, *arguments: Any, **options: Any) -> Any:
         TURNS.ask()
         return method(self, *arguments, **options)
 
-    return asked
+    return wrapper
 
 
 def _is_set(self: Any) -> bool:
@@ -133,8 +137,8 @@ def _is_set(self: Any) -> bool:
 
 
 def _noting(notify: Callable[..., None]) -> Callable[..., None]:
-    def noted(self: Any, n: int = 1) -> None:
+    def wrapper(self: Any, n: int = 1) -> None:
         TURNS.changes += 1
         notify(self, n)
 
-    return noted
+    return wrapper

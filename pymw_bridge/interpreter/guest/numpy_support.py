@@ -1,4 +1,4 @@
-"""numpy in a guest, where the image has it."""
+"""Adapts numpy to the sandbox, in runtime images that include numpy."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ MODULES = [
     "numpy.rec",
     "numpy.testing",
     "numpy.typing",
-    # What numpy itself, or an old pickle, imports only when it is needed.
+    # Modules that numpy or an old pickle imports lazily.
     "numpy.core.multiarray",
     "numpy.core.numeric",
     "numpy.random._pickle",
@@ -27,19 +27,21 @@ MODULES = [
 
 
 def modules() -> list[str]:
-    """What there is to import of it: nothing, unless it was compiled for this interpreter.
+    """Return the numpy modules to preload, or `[]` if the image does not include numpy.
 
-    The builder of images also finds the packages of the Python that runs it.
+    Being importable is not enough, because the image builder also finds the packages of the host's
+    Python, which are not compiled for WebAssembly.
     """
     if not os.path.isdir(f"{_BAKED}/numpy"):
         return []
     numpy: Any = import_module("numpy")
-    numpy.__all__.remove("f2py")  # needs a compiler; `from numpy import *` would look for it
+    # f2py needs a compiler, and `from numpy import *` would try to import it.
+    numpy.__all__.remove("f2py")
     return MODULES
 
 
 def install() -> None:
-    """Let it use Python's files: on its own it asks the C library, which has none."""
+    """Make numpy use Python's file objects, because the C library cannot see in-memory files."""
     if "numpy" in sys.modules:
         formats: Any = sys.modules["numpy.lib._format_impl"]
         formats.isfileobj = lambda file: False

@@ -1,4 +1,4 @@
-"""`open` and its relatives on files in memory."""
+"""File objects, the descriptor table and `open()` for the guest's in-memory file system."""
 
 from __future__ import annotations
 
@@ -28,10 +28,10 @@ _ACCESS = os.O_RDONLY | os.O_WRONLY | os.O_RDWR
 
 
 class OpenFile(io.RawIOBase):
-    """An open file: a position in it and what may be done. ``name`` and ``mode`` as usual."""
+    """An open in-memory file with a position and an access mode, equivalent to `io.FileIO`."""
 
     def __init__(self, table: OpenFiles, file: File, name: Any, flags: int) -> None:
-        self._number = -1  # until it has one: `close` may come first
+        self._number = -1  # Set first, because `close` runs even if no descriptor can be allocated.
         self._table = table
         self._file = file
         self.name = name
@@ -46,28 +46,24 @@ class OpenFile(io.RawIOBase):
         )
 
     def readable(self) -> bool:
-        """Whether it was opened for reading."""
         return self._may_read
 
     def writable(self) -> bool:
-        """Whether it was opened for writing."""
         return self._may_write
 
     def seekable(self) -> bool:
-        """Always."""
         return True
 
     def fileno(self) -> int:
-        """Its number among the open files."""
         self._check_open()
         return self._number
 
     def status(self) -> os.stat_result:
-        """What `os.fstat` says."""
+        """Return the `os.fstat` result for the file."""
         return status_of(self._file)
 
     def encoding(self) -> str:
-        """How its text is saved: as UTF-8, with a mark at its beginning, or as Windows does."""
+        """Guess the text encoding from a byte order mark, or else choose UTF-8 or Windows-1252."""
         data = self._file.data
         for mark, name in _MARKS:
             if data.startswith(mark):
@@ -83,7 +79,7 @@ class OpenFile(io.RawIOBase):
             raise ValueError("I/O operation on closed file")
 
     def readinto(self, buffer: Any, /) -> int:
-        """Fill ``buffer`` from the position on."""
+        """Read from the current position into `buffer` and return the number of bytes read."""
         self._check_open()
         if not self._may_read:
             raise io.UnsupportedOperation("not readable")
@@ -94,7 +90,7 @@ class OpenFile(io.RawIOBase):
         return len(piece)
 
     def write(self, data: Any, /) -> int:
-        """Write all of ``data``; OSError when the overlay is full."""
+        """Write all of `data`. Raise `OSError` if the file system's write quota is used up."""
         self._check_open()
         if not self._may_write:
             raise io.UnsupportedOperation("not writable")
@@ -109,7 +105,7 @@ class OpenFile(io.RawIOBase):
         return len(piece)
 
     def _own(self, size: int) -> bytearray:
-        """The content as the overlay's own, grown to ``size``, both paid for."""
+        """Return the content as a mutable copy of at least `size` bytes, charged to the quota."""
         data = self._file.data
         owned = isinstance(data, bytearray)
         self._table.files.charge(max(size - len(data), 0) + (0 if owned else len(data)))
@@ -120,7 +116,6 @@ class OpenFile(io.RawIOBase):
         return data
 
     def seek(self, offset: int, whence: int = 0, /) -> int:
-        """Move the position."""
         self._check_open()
         start = {0: 0, 1: self._at, 2: len(self._file.data)}[whence]
         if start + offset < 0:
@@ -129,7 +124,7 @@ class OpenFile(io.RawIOBase):
         return self._at
 
     def truncate(self, size: int | None = None, /) -> int:
-        """Cut or extend the file."""
+        """Shrink or extend the file to `size` bytes, by default to the current position."""
         self._check_open()
         if not self._may_write:
             raise io.UnsupportedOperation("not writable")
@@ -143,7 +138,7 @@ class OpenFile(io.RawIOBase):
         return size
 
     def close(self) -> None:
-        """Forget it."""
+        """Close the file and release its descriptor."""
         if not self.closed:
             self._table.leave(self._number)
             self._file.opened -= self._number >= 0
@@ -151,14 +146,14 @@ class OpenFile(io.RawIOBase):
 
 
 class OpenFiles:
-    """The open files of a guest by number; 0, 1 and 2 are its streams."""
+    """A guest's file descriptor table. Descriptors 0, 1 and 2 are the standard streams."""
 
     def __init__(self, files: MemoryFiles) -> None:
         self.files = files
         self._open: dict[int, OpenFile] = {}
 
     def enter(self, file: OpenFile) -> int:
-        """A number for a file that is being opened."""
+        """Assign the lowest free descriptor to the file and return the descriptor."""
         number = next(n for n in range(3, 4 + len(self._open)) if n not in self._open)
         if number >= MAX_OPEN:
             raise failure(errno.EMFILE)
@@ -166,17 +161,17 @@ class OpenFiles:
         return number
 
     def leave(self, number: int) -> None:
-        """The file is closed."""
+        """Free the descriptor of a closed file."""
         self._open.pop(number, None)
 
     def at(self, number: int) -> OpenFile:
-        """The open file of a number; OSError EBADF if there is none."""
+        """Return the open file for a descriptor. Raise `OSError` (EBADF) if there is none."""
         if number not in self._open:
             raise failure(errno.EBADF)
         return self._open[number]
 
     def raw(self, path: Any, flags: int) -> OpenFile:
-        """Open a path with the flags of `os.open`."""
+        """Open `path` with `os.open` flags and return the unbuffered file."""
         if flags & os.O_CREAT and os.fsdecode(path).endswith("/"):
             self.files.parent(path)
             raise failure(errno.EISDIR, os.fsdecode(path))
@@ -206,7 +201,7 @@ class OpenFiles:
         closefd: bool = True,
         opener: Callable[[Any, int], int] | None = None,
     ) -> Any:
-        """The built-in `open`."""
+        """Open an in-memory file. This method replaces the built-in `open`."""
         kind, updating = _kind(mode)
         if "b" in mode:
             _check_binary({"encoding": encoding, "errors": errors, "newline": newline})
@@ -228,7 +223,7 @@ class OpenFiles:
         return text
 
     def open_code(self, path: str) -> Any:
-        """What the import system opens source files with."""
+        """Open a source file for the import system. This method replaces `io.open_code`."""
         return self.open(path, "rb")
 
 

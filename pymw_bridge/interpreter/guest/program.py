@@ -1,7 +1,8 @@
-"""The program of the guest: imports all that may be imported, sets up its machine, and answers.
+"""The guest's main program, which sets up the sandbox and then handles the host's requests.
 
-Run once while an image is built; what it leaves in memory is the image. `wit_world` and
-`guest_entry` (of each recipe: see there) exist only inside.
+The module-level code runs once, while the runtime image is built, and the resulting memory becomes
+the image. It imports all permitted modules and installs the emulated operating system. The modules
+`wit_world` and `guest_entry` (see `Recipe`) exist only inside an image.
 """
 
 from __future__ import annotations
@@ -24,10 +25,12 @@ _machine.settle()
 
 
 class WitWorld:
-    """What the host calls."""
+    """The functions that the guest exports to the host, as declared in `world.wit`."""
 
     def call(self, request: str) -> str:
-        """Hand a request to the program that the image was made for."""
+        """Pass a request to the image's entry module, run any pending threads and
+        return the reply.
+        """
         reply: str = guest_entry.answer(request)
         TURNS.finish()
         return reply

@@ -1,15 +1,19 @@
-"""Whose turn it is, where all share one stack.
+"""Deterministic scheduler for the guest's emulated threads and timers, which share one stack.
 
-A thread runs on top of what started it, or, if that is going to wait for a time that it names, on
-top of this wait. Timers and alarms ring on top of whoever looks at the time, at a lock or at what
-others do, or waits; and in the middle of computing (`interrupts`).
+A thread runs as a nested call on top of the code that started it. If that code is about to wait
+with a timeout, the thread runs during that wait instead. Timers and alarms fire when code reads the
+clock, uses a lock, checks on another thread or waits. They also fire during long computations (see
+`interrupts`).
 
-What runs on top comes to its end before what is below goes on, with three exceptions. A thread that
-waits where it could as well begin anew is put off until its wait is over. One that was given a time
-is ended when this is over. And an error from the agent's own handler of a signal goes through all
-threads to the agent.
+A nested thread finishes before the code below it continues, with three exceptions:
 
-All times are nanoseconds of the guest's clock, so every order is a function of what agents do.
+- A waiting thread that can safely be restarted is unwound, and is restarted when its wait ends.
+- A thread with a time limit is terminated when the limit expires.
+- An exception from the agent's signal handler unwinds all threads and reaches the agent's main
+  thread.
+
+All times are nanoseconds on the guest's clock, so the order of events depends only on what the
+agent does.
 """
 
 from __future__ import annotations
@@ -28,74 +32,85 @@ ENDED = "this call was ended at the time-out of an earlier wait: nothing runs be
 
 SECOND = 10**9
 GRACE = SECOND // 4
-"""How long an agent computes before a thread that should have its turn in a wait has it anyway."""
+"""Nanoseconds after which a thread starts anyway if the expected timed wait has not begun."""
 LONG = 0.25
-"""Seconds from which on a wait gives others this time; in a shorter one they come to their end."""
+"""Minimum length, in seconds, of a wait that also limits how long other threads may run.
+
+During a shorter wait, other threads run to completion.
+"""
 IDLE = SECOND
-"""How long a thread may wait in all while the agent could go on."""
+"""Total nanoseconds that a thread may wait while the agent's main thread could continue."""
 BUSY = 2_000
-"""A round of a loop that does nothing but look at an event takes less."""
+"""A loop that polls an event in fewer nanoseconds per iteration counts as busy-waiting."""
 POLITE = SECOND // 20
-"""How long a timer waits for the end of a `with lock:`, or of what another timer does."""
+"""Maximum nanoseconds that a timer is delayed by a `with lock:` block or by another timer."""
 MOST_SKIPPED = 200
 
 
 class Control(BaseException):
-    """What unwinds threads; nobody but this module catches it."""
+    """Base class of the exceptions that unwind emulated threads. Only the scheduler
+    handles them.
+    """
 
 
 class PutOff(Control):
-    """Begin this thread anew at a time, or, if somebody can wake it, when something has changed."""
+    """Unwinds a waiting thread so that the scheduler can restart the thread later.
+
+    The thread restarts at the time `until`. If `wakes` is true, it also restarts when a lock or
+    condition changes.
+    """
 
     def __init__(self, until: int | None, wakes: bool) -> None:
         self.until, self.wakes = until, wakes
 
 
 class Ended(Control):
-    """The time that a job was given is over."""
+    """Unwinds a thread or pool call whose time limit has expired."""
 
     def __init__(self, job: Job) -> None:
         self.job = job
 
 
 class Passed(Control):
-    """An error for the agent itself, on its way through threads."""
+    """Carries a signal handler's exception through all nested threads to the agent's
+    main thread.
+    """
 
     def __init__(self, error: BaseException) -> None:
         self.error = error
 
 
 class Job:
-    """What is started and runs once: a thread, or a call given to a pool."""
+    """A unit of work for the scheduler: a thread, or a call submitted to a thread pool."""
 
-    over = False  # it has come to its end, or never will
-    quiet = False  # it can be seen only by asking, so nothing has to be interrupted for it
-    patient = True  # whoever is below waits for it, for as long as it takes
+    over = False  # The job has finished or has been abandoned.
+    quiet = False  # Its effect is visible only by polling, so it need not interrupt running code.
+    patient = True  # The code below it on the stack is waiting for it to finish.
     idle = looks = looked = 0
-    fresh = True  # it has not begun yet
-    waits = False  # it begins with a wait, so it keeps nobody when it begins
-    brief = False  # others let it come to its end
-    deaf = False  # nothing ends its wait but the time
+    fresh = True  # It has not started yet.
+    waits = False  # It begins with a wait, so starting it delays no other code.
+    brief = False  # It is allowed to run to completion, without a time limit.
+    deaf = False  # Only the timeout can end its wait.
     alarm: Alarm | None = None
     limit: Alarm | None = None
-    began: int | None = None  # from when on the wait counts that it begins with
-    until: int | None = None  # the end of the wait in which it was put off
+    began: int | None = None  # The time from which its initial wait is measured.
+    until: int | None = None  # The end of the wait during which it was unwound.
     resumes = False
-    seen = 0  # the changes that it knows
+    seen = 0  # The scheduler's `changes` counter when the job last ran.
 
     def run(self) -> None:
-        """Do it; `Control` must pass."""
+        """Do the job's work. Implementations must let `Unwind` exceptions propagate."""
         raise NotImplementedError
 
     def end(self) -> None:
-        """The time that it was given is over."""
+        """Handle the expiry of the job's time limit. Subclasses may override this hook."""
 
     def leave(self) -> None:
-        """It is over."""
+        """Clean up after the job has ended. Subclasses may override this hook."""
 
 
 class Turns:
-    """The one stack of a guest, and all that wants to run on it."""
+    """Runs a guest's emulated threads and alarms on its single stack."""
 
     def __init__(self) -> None:
         self.clock: Callable[[], int] = lambda: 0
@@ -108,12 +123,13 @@ class Turns:
         self._sleepers: list[Job] = []
         self._ended: list[Job] = []
         self._beat = self._rang = 0
-        self._given: tuple[int | None, bool] = (None, False)  # limit and patience for who begins
+        # The next job's deadline, and whether the code below it waits for it.
+        self._given: tuple[int | None, bool] = (None, False)
 
-    # What happens at a time.
+    # Alarms.
 
     def time(self) -> int:
-        """The time, after all that is due has happened."""
+        """Fire all due alarms and return the current time in nanoseconds."""
         now = self.clock()
         if not self.alarms.is_due(now):
             return now
@@ -122,7 +138,7 @@ class Turns:
         return self.clock()
 
     def look(self) -> None:
-        """Let happen what is due."""
+        """Fire all due alarms. The clock is read only if an alarm is pending."""
         if self.alarms.next is not None:
             self.time()
 
@@ -143,20 +159,27 @@ class Turns:
         return self.locked > 0 and now < alarm.when + POLITE
 
     def beat(self, events: int) -> int:
-        """Look in the middle of computing; returns how many events to skip until the next look."""
+        """Fire due alarms during a computation, and return how many monitoring events to skip.
+
+        `events` is the number of monitoring events since the previous call.
+        """
         now = self.clock()
         if self.alarms.is_due(now):
-            sys.call_tracing(self.time, ())  # what runs on top can be interrupted too
+            # Keeps monitoring active, so that nested jobs can be interrupted too.
+            sys.call_tracing(self.time, ())
             now = self.clock()
-        each = max((now - self._beat) // events, 1)
+        per_event = max((now - self._beat) // events, 1)
         self._beat = now
         left = (self.alarms.next or now) - now
-        return min(max(left // each // 2, 1), MOST_SKIPPED) if left > 0 else MOST_SKIPPED
+        return min(max(left // per_event // 2, 1), MOST_SKIPPED) if left > 0 else MOST_SKIPPED
 
-    # Who runs.
+    # Running jobs.
 
     def start(self, job: Job) -> None:
-        """Run a job now, or when it is known how long it may take; in the end without knowing."""
+        """Run a new job now, or defer it until a timed wait determines its time limit.
+
+        If no such wait begins within `START_DELAY`, the job starts without a limit.
+        """
         job.began = self._rang = self.clock()
         if job.waits or not (self.locked or will_limit(sys._getframe(1))):
             self.begin(job)
@@ -165,18 +188,22 @@ class Turns:
             self._fresh.append(job)
 
     def ask(self) -> None:
-        """Somebody asks how far the others are: those who can run do so."""
+        """Fire due alarms and, on the main thread, run all runnable jobs.
+
+        Called when code checks on the progress of other threads.
+        """
         self.look()
         if self.current is None and (self._fresh or self._sleepers):
             while (job := self._runnable()) is not None:
                 self.begin(job)
 
     def finish(self) -> None:
-        """The agent is done for now: who can run does so before its next move."""
+        """Run all runnable jobs at the end of a request, before the agent's next move."""
         while (job := self._runnable()) is not None:
             try:
                 self.begin(job)
-            except BaseException:  # of a handler of signals, for an agent that is not there
+            # Raised by a signal handler, but the agent's call has already returned.
+            except BaseException:
                 sys.excepthook(*sys.exc_info())
 
     def _runnable(self) -> Job | None:
@@ -190,20 +217,20 @@ class Turns:
         return None
 
     def begin(self, job: Job, *, alone: bool = False) -> None:
-        """Run a job on top, until its end, until it is put off, or until who waits has enough.
+        """Run a job as a nested call until it finishes, is deferred or reaches its time limit.
 
-        It shares what time it is given with those that have not begun, unless it is asked for
-        ``alone``.
+        The available time is shared equally with the jobs that have not started yet, unless `alone`
+        is true.
         """
         self._take(job)
-        below = self.current, self.locked, self._given
-        limit, patient = self._given
+        saved = self.current, self.locked, self._given
+        limit, awaited = self._given
         if job.brief:
             limit = None
         if limit is not None and not alone:
             now = self.clock()
             limit = now + (limit - now) // (len(self._fresh) + 1)
-        job.patient = patient and (self.current is None or self.current.patient)
+        job.patient = awaited and (self.current is None or self.current.patient)
         job.seen = self.changes
         self.current, self.locked, self._given = job, 0, (None, False)
         if limit is not None:
@@ -219,19 +246,19 @@ class Turns:
                 raise
         except Passed as passed:
             self.close(job)
-            if below[0] is None:
+            if saved[0] is None:
                 raise passed.error from None
             raise
         else:
             self.close(job)
         finally:
             self.alarms.drop(job.limit)
-            self.current, self.locked, self._given = below
+            self.current, self.locked, self._given = saved
 
     def _end(self, job: Job) -> None:
         job.limit = self.alarms.at(
             self.clock() + SECOND // 1_000, partial(self._end, job)
-        )  # if it stays
+        )  # Repeat if the job catches the exception.
         raise Ended(job)
 
     def _take(self, job: Job) -> None:
@@ -241,7 +268,7 @@ class Turns:
             self._sleepers.remove(job)
 
     def close(self, job: Job) -> None:
-        """Have done with a job."""
+        """Mark the job as finished, unschedule it and call its clean-up hook."""
         self._take(job)
         if not job.over:
             job.over = True
@@ -265,18 +292,21 @@ class Turns:
         wakes: bool = True,
         of: Job | None = None,
     ) -> bool:
-        """Let others go on until ``done()``; whether it is, when the time is over.
+        """Run other jobs until `done()` is true or `seconds` have passed, and return `done()`.
 
-        Nobody can end a wait that does not ``wake``. In one for the end ``of`` a job, or one that
-        is `LONG`, others are ended when the time is over.
+        `wakes=False` means that other threads cannot end the wait. `of` is the job whose completion
+        is awaited. If `of` is given or the wait lasts at least `LONG_WAIT_SECONDS`, jobs that run
+        during the wait are terminated at the timeout.
         """
         if done():
             return True
         until = self._until(seconds, wakes)
         if self.current is None and (seconds is None or of is not None or not wakes):
-            while self._ended:  # whoever waits again has told them to stop, or asks in vain
+            # A caller that waits again has either asked these terminated jobs to stop, or would
+            # wait in vain.
+            while self._ended:
                 self.close(self._ended.pop())
-        given = self._given
+        saved = self._given
         if until is None:
             self._given = None, True
         elif of is not None or (seconds is not None and seconds >= LONG):
@@ -291,10 +321,10 @@ class Turns:
                     return done()
             return True
         finally:
-            self._given = given
+            self._given = saved
 
     def sleep(self, nanoseconds: int) -> None:
-        """Let time pass."""
+        """Advance the virtual clock, running other jobs and alarms in the meantime."""
         if self.alarms.next is None and not (self.current or self._fresh or self._sleepers):
             self.let_pass(nanoseconds)
             return
@@ -304,7 +334,10 @@ class Turns:
         self.wait(lambda: False, seconds, wakes=False)
 
     def _until(self, seconds: float | None, wakes: bool) -> int | None:
-        """The end of a wait that begins now; `PutOff` if it can be waited for from outside."""
+        """Return the deadline of a wait that starts now, or None if the wait has no timeout.
+
+        Raises `Deferred` if the current job can instead be unwound and restarted after the wait.
+        """
         now, job = self.clock(), self.current
         length = None if seconds is None else round(seconds * SECOND)
         if job is None or length == 0 or not can_begin_again(sys._getframe(1), _BEGIN):
@@ -319,7 +352,9 @@ class Turns:
         raise PutOff(until, wakes)
 
     def _step(self, until: int | None) -> bool:
-        """Let one thing happen, or time pass; False if the time is over."""
+        """Fire one alarm, run one job or advance the clock. Return False once `until`
+        has passed.
+        """
         now = self.clock()
         if until is not None and now >= until:
             return False
@@ -344,7 +379,7 @@ class Turns:
                 raise RuntimeError(BESIDE)
 
     def look_in_vain(self) -> None:
-        """An event is not set; a thread that only looks until the agent sets it waits, too."""
+        """Record that an event was polled while unset, and count busy-waiting as idle time."""
         job = self.current
         if job is None or self.alarms.next is not None:
             return
@@ -356,7 +391,7 @@ class Turns:
             job.looked = now
 
     def tell_agent(self, function: Callable[[], None]) -> None:
-        """Call what belongs to the agent; what it raises goes through all threads."""
+        """Call a signal handler, and send any exception from it to the agent's main thread."""
         try:
             function()
         except Control:

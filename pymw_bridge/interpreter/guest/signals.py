@@ -1,4 +1,4 @@
-"""Signals for a program that gets none but those of its own alarm clocks."""
+"""Emulates the `signal` module. A guest receives signals only from its own interval timers."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from pymw_bridge.interpreter.guest.alarms import Alarm
 from pymw_bridge.interpreter.guest.bytecode import is_baked
 from pymw_bridge.interpreter.guest.scheduler import SECOND, TURNS
 
-_TIMERS = ("ITIMER_REAL", "ITIMER_VIRTUAL", "ITIMER_PROF")  # by their number
+_TIMERS = ("ITIMER_REAL", "ITIMER_VIRTUAL", "ITIMER_PROF")  # The index is the constant's value.
 _LONGEST = 2**31
 
 
 class _Timer:
-    """An alarm clock that sends a signal: when it rings next, and how often from then on."""
+    """An interval timer that calls a signal handler once or repeatedly."""
 
-    rung = 0  # how often any of them did
+    rung = 0  # The number of signals that all timers together have delivered.
 
     def __init__(self, ring: Callable[[], None]) -> None:
         self._ring = ring
@@ -29,7 +29,9 @@ class _Timer:
         self._rings = False
 
     def set(self, seconds: float, interval: float = 0.0) -> tuple[float, float]:
-        """Set it, or stop it with 0; returns what was left."""
+        """Start the timer, or stop it if `seconds` is 0. Return the previous
+        `(delay, interval)`.
+        """
         before = self.left()
         TURNS.alarms.drop(self._alarm)
         self._alarm, self._interval = None, interval
@@ -38,7 +40,7 @@ class _Timer:
         return before
 
     def left(self) -> tuple[float, float]:
-        """Seconds until it rings, and between two rings."""
+        """Return the seconds until the timer next fires, and its repeat interval."""
         if self._alarm is None:
             return 0.0, 0.0
         return max(self._alarm.when - TURNS.clock(), 1_000) / SECOND, self._interval
@@ -51,7 +53,8 @@ class _Timer:
         if alarm is not None and self._interval > 0:
             self._set_for(max(alarm.when + ceil(self._interval * SECOND), TURNS.clock()))
         if self._rings:
-            return  # a signal that comes while its handler runs is the same signal
+            # A signal that arrives while its handler is running is merged with the current one.
+            return
         _Timer.rung += 1
         self._rings = True
         try:
@@ -61,7 +64,7 @@ class _Timer:
 
 
 def install() -> None:
-    """Put the stand-ins in the place of what they stand for."""
+    """Replace the handler and timer functions of the `signal` module with emulations."""
     handlers: dict[int, Any] = {}
 
     def get_handler(number: int, /) -> Any:
@@ -78,7 +81,7 @@ def install() -> None:
         handlers[number] = handler
         return before
 
-    def ring(number: signal.Signals) -> None:
+    def deliver(number: signal.Signals) -> None:
         handler = get_handler(number)
         if handler == signal.SIG_DFL:
             raise SystemExit(f"{number.name} came, and no handler was set for it")
@@ -86,7 +89,7 @@ def install() -> None:
             handler(int(number), _interrupted())
 
     numbers = (signal.SIGALRM, signal.SIGVTALRM, signal.SIGPROF)
-    timers = [_Timer(partial(ring, number)) for number in numbers]
+    timers = [_Timer(partial(deliver, number)) for number in numbers]
     module: Any = signal
     module.ItimerError = OSError
     for number, name in enumerate(_TIMERS):
@@ -124,12 +127,12 @@ def _replace_timers(module: Any, timers: list[_Timer]) -> None:
 
 
 def _pause() -> None:
-    rung = _Timer.rung
-    TURNS.wait(lambda: _Timer.rung != rung, wakes=False)
+    delivered = _Timer.rung
+    TURNS.wait(lambda: _Timer.rung != delivered, wakes=False)
 
 
 def _interrupted() -> Any:
-    """The frame of the agent's that a signal interrupted."""
+    """Return the innermost stack frame of the agent's own code, which the signal interrupted."""
     frame = sys._getframe(1)
     while frame.f_back is not None and is_baked(frame.f_code.co_filename):
         frame = frame.f_back

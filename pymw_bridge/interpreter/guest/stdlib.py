@@ -1,8 +1,9 @@
-"""The standard library of the sandbox: what is imported when an image is built, and nothing else.
+"""The standard library modules that are available in the sandbox.
 
-All that real agents import from the library and that makes sense without a computer around it, plus
-what these modules import themselves later (found by importing them in a guest). Left out on
-purpose: graphical interfaces, servers, compilers, and whatever only works with a system below.
+They are imported while the runtime image is built, and no others can be imported later. The list
+has every module that real agents use and that works without an operating system. It also has the
+modules that these import lazily, which were found by importing them in a guest. GUI toolkits,
+servers, compilers and modules that need an operating system are deliberately left out.
 """
 
 from __future__ import annotations
@@ -157,7 +158,7 @@ MODULES = [
     "xml.etree.ElementTree",
     "zipfile",
     "zlib",
-    # What the library itself imports only when it is needed.
+    # Modules that the standard library imports lazily.
     "_ast_unparse",
     "_pylong",
     "_strptime",
@@ -185,7 +186,7 @@ MODULES = [
 
 
 def import_all() -> list[str]:
-    """Import them all, and numpy if it is there; returns those that this Python does not have."""
+    """Import all permitted modules, including numpy if present. Return the names that failed."""
     missing = []
     for name in [*MODULES, *numpy_support.modules()]:
         try:

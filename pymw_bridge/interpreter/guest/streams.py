@@ -1,4 +1,4 @@
-"""Standard output and standard error of a guest, handed to the host line by line."""
+"""The guest's standard streams. Output is sent to the host line by line."""
 
 from __future__ import annotations
 
@@ -10,33 +10,31 @@ _PIECE = 32 * 1024
 
 
 class HostStream(io.RawIOBase):
-    """A stream whose bytes go to ``write(number, text)``, each byte as one character."""
+    """Raw output stream that passes its bytes to `write(number, text)` as Latin-1 text."""
 
     def __init__(self, number: int, write: Callable[[int, str], None]) -> None:
         self._number = number
         self._write = write
 
     def writable(self) -> bool:
-        """Always."""
         return True
 
     def fileno(self) -> int:
-        """1 or 2."""
         return self._number
 
     def write(self, data: Any, /) -> int:
-        """Hand over one piece; what called it writes the rest."""
+        """Send at most one chunk and return its length. The buffered writer sends the rest."""
         piece = bytes(data[:_PIECE])
         self._write(self._number, piece.decode("latin-1"))
         return len(piece)
 
 
 def text_stream(number: int, write: Callable[[int, str], None]) -> io.TextIOWrapper:
-    """A text stream for `sys.stdout` or `sys.stderr`."""
+    """Return a line-buffered text stream for use as `sys.stdout` (1) or `sys.stderr` (2)."""
     raw = io.BufferedWriter(HostStream(number, write), _PIECE)
     return io.TextIOWrapper(raw, "utf-8", "backslashreplace", "\n", line_buffering=True)
 
 
 def empty_input() -> io.TextIOWrapper:
-    """Standard input: always at its end."""
+    """Return an empty text stream for use as `sys.stdin`."""
     return io.TextIOWrapper(io.BytesIO(), "utf-8")

@@ -1,6 +1,7 @@
-"""Threads where all share one stack: each runs to its end on top of whoever waits for it.
+"""Emulates `threading` and `ThreadPoolExecutor` on the guest's single stack.
 
-Whose turn it is when stands in `turns`.
+Each thread runs to completion as a nested call, on top of the code that waits for it. `scheduler`
+decides when a thread runs.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ _AGENT = threading.get_ident()
 
 
 def install() -> None:
-    """Put the stand-ins in the place of what they stand for."""
+    """Patch `threading`, `_thread` and `concurrent.futures` to use emulated threads."""
     TURNS.alarms.interrupt = interrupts.prepare(TURNS.beat)
     locks.install()
     locks.spread({id(threading.get_ident): _get_ident, id(threading.local): _threading_local.local})
@@ -45,7 +46,8 @@ def install() -> None:
     pool: Any = concurrent.futures.ThreadPoolExecutor
     pool.submit, pool.shutdown = _submit, _shut_down
     base: Any = concurrent.futures._base
-    base._AcquireFutures = lambda futures: contextlib.nullcontext()  # nobody else is at them
+    # No other thread can access the futures at the same time.
+    base._AcquireFutures = lambda futures: contextlib.nullcontext()
 
 
 def _get_ident() -> int:
@@ -54,7 +56,7 @@ def _get_ident() -> int:
 
 
 class _Numbered(Job):
-    """A job in the name of a thread, which others can tell from that of the agent."""
+    """A scheduler job with its own thread identifier, distinct from the main thread's."""
 
     def __init__(self, thread: Any) -> None:
         self.thread = thread
@@ -63,14 +65,14 @@ class _Numbered(Job):
         _active[self.ident] = thread
 
     def end(self) -> None:
-        """Tell once what became of it."""
+        """Print a warning that the thread was terminated, at most once per guest."""
         if not _told:
             _told.append(True)
             with contextlib.suppress(Exception):
                 print(f"{self.thread.name} {TOO_LONG}", file=sys.stderr)
 
     def leave(self) -> None:
-        """It is no longer among the living."""
+        """Remove the thread from the `threading` module's list of active threads."""
         _active.pop(self.ident, None)
 
 
@@ -85,13 +87,14 @@ class _ThreadJob(_Numbered):
         self.quiet = _only_sets_event(thread)
 
     def run(self) -> None:
-        """Run it; what it raises is told, and ends nobody else."""
+        """Run the thread. An uncaught exception is printed and does not affect other threads."""
         thread = self.thread
         kept = {name: getattr(thread, name, None) for name in ("_target", "_args", "_kwargs")}
         try:
             self.context.run(thread.run)
         except PutOff:
-            vars(thread).update(kept)  # `Thread.run` deletes them
+            # `Thread.run` deletes these attributes, but a restart needs them.
+            vars(thread).update(kept)
             raise
         except Control:
             raise
@@ -103,7 +106,7 @@ class _ThreadJob(_Numbered):
 
 
 def _only_sets_event(thread: Any) -> bool:
-    """Whether nobody can see that a thread ran without asking an event."""
+    """Return True if the thread is a `Timer` whose only effect is to set an `Event`."""
     if type(thread) is not threading.Timer:
         return False
     method = thread.function
@@ -136,7 +139,10 @@ def _is_alive(self: Any) -> bool:
 
 
 def _run_timer(self: Any) -> None:
-    """Wait and call, in two steps: if the function is put off, the timer does not wait anew."""
+    """Wait for the interval and then call the function. Replaces `threading.Timer.run`.
+
+    If the function is deferred and the timer is restarted, the timer does not wait again.
+    """
     if not self._sandbox_rang:
         self.finished.wait(max(1e-6, self.interval))
         self._sandbox_rang = True
@@ -146,7 +152,7 @@ def _run_timer(self: Any) -> None:
 
 
 def _cancel(self: Any) -> None:
-    """Stop the timer if it has not rung yet."""
+    """Stop the timer if it has not fired yet. Replaces `threading.Timer.cancel`."""
     self.finished.set()
     job = self._sandbox_job
     if job is not None and job.alarm is not None and type(self).run is threading.Timer.run:
@@ -159,14 +165,14 @@ def _start_function(
     options: Mapping[str, Any] | None = None,
     /,
 ) -> int:
-    """`_thread.start_new_thread`."""
+    """Start an emulated thread and return its identifier. Replaces `_thread.start_new_thread`."""
     thread = threading.Thread(target=function, args=arguments, kwargs=options)
     thread.start()
     return thread.ident or 0
 
 
 class _Call(_Numbered):
-    """A call given to a pool."""
+    """A scheduler job for a call that was submitted to a `ThreadPoolExecutor`."""
 
     def __init__(self, thread: Any, future: Any, function: Callable[[], Any]) -> None:
         super().__init__(thread)
@@ -175,7 +181,9 @@ class _Call(_Numbered):
         self._running = False
 
     def run(self) -> None:
-        """Make it, unless it was cancelled."""
+        """Call the function and store the outcome in the future, unless the future was
+        cancelled.
+        """
         if not self._running and not self._future.set_running_or_notify_cancel():
             return
         self._running = True
@@ -189,14 +197,14 @@ class _Call(_Numbered):
             self._future.set_result(result)
 
     def leave(self) -> None:
-        """Whoever still waits for a call that was ended hears that."""
+        """Fail the future if the call was terminated, so that waiting code gets an error."""
         super().leave()
         if not self._future.done():
             self._future.set_exception(RuntimeError(ENDED))
 
 
 class _Future(concurrent.futures.Future[Any]):
-    """Waiting for the result is time for this call, and no more than it says."""
+    """A future whose call runs while code waits for the result, for at most the wait's timeout."""
 
     call: Job
 

@@ -1,9 +1,9 @@
-"""Bubblewrap: a process that sees no machine but an empty one.
+"""Builds the bubblewrap command that runs Python isolated from the rest of the machine.
 
-It gets namespaces of its own (processes, network, mounts, ipc, host name, control groups and, when
-not started by root, users) and an almost empty read-only file system: Python, its library, shared
-objects, four devices, and one folder to write in, which is memory and vanishes with the process.
-Each namespace is demanded, none tried, so that bubblewrap fails where one cannot be had.
+The process gets its own PID, network, mount, IPC, UTS and cgroup namespaces, and a user namespace
+unless root starts it. Its file system is read-only and contains only Python, the standard library,
+shared libraries and four devices. One folder is writable; it is a tmpfs that disappears with the
+process. Every namespace is mandatory, so bubblewrap fails if it cannot create one of them.
 """
 
 from __future__ import annotations
@@ -33,7 +33,11 @@ _OTHER_PACKAGES = (
 
 @dataclass(frozen=True)
 class Room:
-    """What is to be seen: programs, a folder of packages (or None), bytes that can be written."""
+    """The files to mount in the jail.
+
+    `programs` are the paths of the code to run, and `packages` is an optional folder of extra
+    packages. `size` is the capacity of the writable folder in bytes.
+    """
 
     programs: tuple[Path, ...]
     packages: Path | None
@@ -41,14 +45,14 @@ class Room:
 
 
 def find() -> str | None:
-    """Where bubblewrap is, or None."""
+    """Return the path of the `bwrap` executable, or None if it is not installed."""
     return shutil.which("bwrap", path=f"{os.environ.get('PATH', os.defpath)}:/usr/bin")
 
 
 def command(room: Room, info: int) -> list[str]:
-    """Bubblewrap and the interpreter in it, to be followed by the interpreter's arguments.
+    """Return the command that starts Python under bubblewrap. Append Python's arguments to it.
 
-    It writes the number of the process to the descriptor ``info``.
+    Bubblewrap writes the jailed process's PID, as JSON, to the file descriptor `info`.
     """
     python = os.path.realpath(sys.executable)
     readable = [*limits.SHARED, *limits.standard_folders(), python, *_own_library()]
@@ -66,13 +70,15 @@ def command(room: Room, info: int) -> list[str]:
 
 
 def environment() -> dict[str, str]:
-    """What bubblewrap's process needs to find beside the program's own variables."""
+    """Return the environment variables that the jailed Python needs to find its shared library."""
     library = sysconfig.get_config_var("LIBDIR")
     return {"LD_LIBRARY_PATH": str(library)} if _own_library() else {}
 
 
 def refusal() -> str | None:
-    """Why bubblewrap cannot shut anything in here, as it says itself; None if it can."""
+    """Try to start bubblewrap, and return its error message, or None if it works on
+    this machine.
+    """
     probe = [*_shell(), "--ro-bind", "/", "/", *_writable("/tmp", 4096), "--", "true"]  # noqa: S108
     try:
         done = subprocess.run(  # noqa: S603 - our own program and arguments
@@ -84,24 +90,28 @@ def refusal() -> str | None:
 
 
 def _shell() -> list[str]:
-    """Bubblewrap with its namespaces, and as little of a user as can be had.
+    """Return the start of the `bwrap` command, with all namespaces and minimal privileges.
 
-    Started by root, the process begins as root with nothing but the right to become another user,
-    which it does at once: a namespace of users would have to show it as root to the files outside.
+    When root starts the jail, the process begins as root with only the capabilities to change its
+    user and group, which it does immediately. A user namespace is not used then, because the
+    process would still count as root when accessing the host's files.
     """
     if os.geteuid() == 0:
         user = ["--cap-drop", "ALL", "--cap-add", "CAP_SETUID", "--cap-add", "CAP_SETGID"]
     else:
         user = ["--unshare-user", "--uid", NOBODY, "--gid", NOBODY]
-    spaces = [f"--unshare-{name}" for name in NAMESPACES]
-    ends = ["--die-with-parent", "--new-session", "--as-pid-1", "--hostname", "jail"]
-    return [find() or "bwrap", *user, *spaces, *ends]
+    namespaces = [f"--unshare-{name}" for name in NAMESPACES]
+    options = ["--die-with-parent", "--new-session", "--as-pid-1", "--hostname", "jail"]
+    return [find() or "bwrap", *user, *namespaces, *options]
 
 
 def _folders(paths: Iterable[str]) -> Iterator[str]:
-    """The folders above all paths. Those that bubblewrap makes unasked only their owner enters."""
-    above = {parent for path in paths for parent in Path(path).parents}
-    for folder in sorted(above - {Path("/")}):
+    """Yield the arguments that create the parent folders of all paths with mode 0755.
+
+    Folders that bubblewrap creates implicitly are accessible only to their owner.
+    """
+    parents = {parent for path in paths for parent in Path(path).parents}
+    for folder in sorted(parents - {Path("/")}):
         yield from ("--perms", "0755", "--dir", str(folder))
 
 
@@ -114,7 +124,7 @@ def _read_only(paths: Iterable[str]) -> Iterator[str]:
 
 
 def _own_library() -> list[str]:
-    """The shared library of a Python that keeps its own somewhere else than the system does."""
+    """Return the path of `libpython` as a list, or `[]` unless it is outside the system folders."""
     if not sysconfig.get_config_var("Py_ENABLE_SHARED"):
         return []
     path = os.path.join(
@@ -124,7 +134,7 @@ def _own_library() -> list[str]:
 
 
 def _hidden() -> Iterator[str]:
-    """Nothing is where packages are installed: those of the machine are not the guest's."""
+    """Yield the arguments that hide the host's installed Python packages behind empty mounts."""
     library = os.path.dirname(os.__file__)
     patterns = [f"{library}/*-packages"]
     patterns += [p for p in _OTHER_PACKAGES if p.startswith((*limits.SHARED, library))]
@@ -138,11 +148,11 @@ def _devices() -> Iterator[str]:
         yield from ("--dev-bind", path, path)
 
 
-def _programs(room: Room) -> Iterator[str]:
-    for path in room.programs:
+def _programs(mounts: Room) -> Iterator[str]:
+    for path in mounts.programs:
         yield from ("--ro-bind", str(path), f"{PROGRAMS}/{path.name}")
-    if room.packages is not None:
-        yield from ("--ro-bind", str(room.packages), PACKAGES)
+    if mounts.packages is not None:
+        yield from ("--ro-bind", str(mounts.packages), PACKAGES)
 
 
 def _writable(path: str, size: int) -> list[str]:

@@ -1,7 +1,7 @@
-"""Our end of the pipes to one jailed process.
+"""The parent's end of the pipes to one jailed process.
 
-Nothing here ever waits for it beyond a deadline: all pipes are non-blocking, and what the
-process prints is taken from it at all times, so that a full pipe can stall neither side.
+No operation waits beyond its deadline. All pipes are non-blocking, and the process's output is read
+continuously so that a full pipe cannot block either side.
 """
 
 from __future__ import annotations
@@ -24,13 +24,13 @@ _GONE = select.POLLHUP | select.POLLERR | select.POLLNVAL
 
 
 class TooSlow(Exception):
-    """No whole reply came in time."""
+    """The jailed process did not send a complete reply within its time limit."""
 
 
 class Stalled(Exception):
-    """The process took too little time to be too slow, and yet the wall clock ran too long.
+    """A call exceeded its wall-clock limit although the process was within its own time limit.
 
-    ``seconds`` is how long it was allowed to run.
+    `seconds` is the wall-clock limit.
     """
 
     def __init__(self, seconds: float) -> None:
@@ -39,15 +39,16 @@ class Stalled(Exception):
 
 
 class Closed(Exception):
-    """The process has closed its end."""
+    """The jailed process has closed its end of a pipe."""
 
 
 class Channel:
-    """Sends requests, waits for replies, collects output. Owns its descriptors.
+    """Sends requests to a jailed process, waits for its replies and collects its output.
 
-    ``watch`` is called about every half second of its time; what it raises goes through.
-    ``stopwatch`` says how much of the time is the process's own. ``wall_cap`` gives the wall
-    seconds that a call of so many seconds may last whatever the stopwatch says.
+    The channel owns the file descriptors. While waiting, it calls `watch` about every half second
+    and lets exceptions from `watch` propagate. `stopwatch` measures the time that is charged to the
+    process. `wall_cap(seconds)` returns the wall-clock limit for a call with that time limit, which
+    applies regardless of the stopwatch.
     """
 
     def __init__(
@@ -78,10 +79,10 @@ class Channel:
             self._poll.register(descriptor, select.POLLIN)
 
     def ask(self, document: object, seconds: float) -> tuple[Any, float]:
-        """Send a request and wait for its reply; returns it and the seconds that took.
+        """Send a request and return `(reply, seconds taken)`.
 
-        Raises TooSlow, Stalled, Closed or BadFrame; the last too if something came unasked before,
-        or if the reply is to another request.
+        Raises `TooSlow`, `Stalled`, `Closed` or `BadFrame`. `BadFrame` is also raised if the
+        process sent unsolicited data or replied to a different request.
         """
         if len(self._buffer) or self._pending():
             raise BadFrame("something on the reply pipe that nobody asked for")
@@ -90,7 +91,7 @@ class Channel:
         self.send([self._number, document])
         reply = self.wait(seconds)
         taken = self._stopwatch.seconds()
-        for descriptor in self._outputs:  # one read takes all that a pipe can hold
+        for descriptor in self._outputs:  # One read is enough to empty a pipe.
             self._read_output(descriptor)
         if not isinstance(reply, list) or len(reply) != 2 or reply[0] != self._number:
             raise BadFrame("what is no reply to the last request")
@@ -102,7 +103,9 @@ class Channel:
         )
 
     def wait(self, seconds: float) -> Any:
-        """The next reply; TooSlow when the stopwatch has run for ``seconds``."""
+        """Wait for the next reply and return it. Raise `TooSlow` after `seconds` on the
+        stopwatch.
+        """
         cap = self._wall_cap(seconds)
         last = monotonic() + cap
         while (reply := self._buffer.pop()) is None:
@@ -124,7 +127,9 @@ class Channel:
             self._watch()
 
     def send(self, document: object) -> None:
-        """Begin to send; the rest goes while we wait. Raises Closed."""
+        """Start sending a frame. `wait` sends any remainder. Raises `Closed` if the
+        pipe is broken.
+        """
         self._unsent = pack(document)
         self._continue_sending()
 
@@ -162,7 +167,7 @@ class Channel:
         self._buffer.feed(piece)
 
     def _read_output(self, descriptor: int) -> bool:
-        """Take what there is; False at the stream's end."""
+        """Read the available output from one pipe into its buffer. Return False at end of file."""
         try:
             piece = os.read(descriptor, _PIECE)
         except BlockingIOError:
@@ -171,7 +176,7 @@ class Channel:
         return bool(piece)
 
     def close(self) -> None:
-        """Take the last output of a process that has ended, and close everything."""
+        """Read the remaining output of the exited process and close all file descriptors."""
         for descriptor in self._outputs:
             before = -1
             while (size := self._outputs[descriptor].size) != before:

@@ -1,4 +1,4 @@
-"""A jailed process as the one that starts it sees it: it runs only while it is asked something."""
+"""Client for a jailed process, which is paused except while it handles a request."""
 
 from __future__ import annotations
 
@@ -28,14 +28,18 @@ _LAST_WORDS = 500
 
 
 class Cell:
-    """One jailed process. Opening does not wait for it, so that several start side by side.
+    """Starts one jailed process and sends requests to it.
 
-    It sees ``files`` (names with slashes) in its folder. ``packages`` is a folder of packages to
-    import beside the standard library, or None. ``layers`` are its walls: each of them is in force
-    before it runs anything foreign, or NotIsolated is raised. ``outputs`` gets what it says.
+    The constructor does not wait for the process, so several processes can start in parallel.
+    `files` maps relative paths to the files to create in the process's folder. `packages` is an
+    optional folder of packages that the process may import in addition to the standard library.
+    `outputs` receives the process's output.
 
-    A call that is not too slow by the stopwatch, and yet lasts ten times as long and a minute by
-    the wall, is Stalled.
+    `layers` are the isolation layers. All of them are active before any untrusted code runs, or
+    else `NotIsolated` is raised.
+
+    A call that is within its time limit by the stopwatch raises `Stalled` once its wall-clock time
+    exceeds ten times that limit plus a minute.
     """
 
     def __init__(
@@ -75,20 +79,24 @@ class Cell:
 
     @property
     def stdout(self) -> Captured:
-        """What it printed."""
+        """The buffer with the process's standard output."""
         return self.outputs.stdout
 
     @property
     def stderr(self) -> Captured:
-        """What it wrote to its standard error."""
+        """The buffer with the process's standard error."""
         return self.outputs.stderr
 
     def _wall_cap(self, seconds: float) -> float:
-        """How many wall seconds a call of so many seconds may last."""
+        """Return the wall-clock limit, in seconds, for a call whose time limit is `seconds`."""
         return 10 * seconds + 60
 
     def ready(self) -> None:
-        """Wait until it has shut itself in; NotStarted or NotIsolated if it has not."""
+        """Wait until the process has isolated itself.
+
+        Raises `NotStarted` if the process did not start, and `NotIsolated` if an isolation layer
+        failed.
+        """
         if self._ready:
             return
         try:
@@ -104,16 +112,16 @@ class Cell:
         self._ready = True
 
     def _connect(self, stopwatch: Stopwatch) -> Channel:
-        printed, complained = self.process.popen.stdout, self.process.popen.stderr
-        assert printed is not None  # noqa: S101 - for the type checker
-        assert complained is not None  # noqa: S101
+        stdout, stderr = self.process.popen.stdout, self.process.popen.stderr
+        assert stdout is not None  # noqa: S101 - for the type checker
+        assert stderr is not None  # noqa: S101
         outputs = {
-            os.dup(printed.fileno()): self.stdout,
-            os.dup(complained.fileno()): self.stderr,
+            os.dup(stdout.fileno()): self.stdout,
+            os.dup(stderr.fileno()): self.stderr,
             self._notes: self.outputs.notes,
         }
-        printed.close()
-        complained.close()
+        stdout.close()
+        stderr.close()
         self._stopwatch = stopwatch
         self._channel = Channel(
             requests=self._to_process,
@@ -127,20 +135,23 @@ class Cell:
         return self._channel
 
     def last_words(self) -> str:
-        """End it and give the last it wrote on its standard error."""
+        """Kill the process and return the end of its standard error, for use in an
+        error message.
+        """
         self.close()
         return self.stderr.text()[-_LAST_WORDS:] or "no reason given"
 
     @property
     def seconds(self) -> float:
-        """What the running or last request has taken."""
+        """The seconds that the current or most recent request has taken."""
         return self._stopwatch.seconds() if self._stopwatch is not None else 0.0
 
     def ask(self, document: object, seconds: float) -> tuple[Any, float]:
-        """Let it run until it has replied; returns the reply and the seconds that took.
+        """Resume the process, send a request and return `(reply, seconds taken)`.
 
-        Raises TooSlow, Stalled, Closed, BadFrame or TooFull, and what `ready` raises. It is held
-        again afterwards: it computes on its own time only, never on another's.
+        The process is paused again afterwards, so that it cannot compute during another process's
+        time. Raises `TooSlow`, `Stalled`, `Closed`, `BadFrame` or `TooFull`, or an exception from
+        `ready`.
         """
         self.ready()
         self.process.signal(signal.SIGCONT)
@@ -150,7 +161,7 @@ class Cell:
             self.process.signal(signal.SIGSTOP)
 
     def close(self) -> None:
-        """End it; may be called twice."""
+        """Kill the process and close its pipes. Safe to call more than once."""
         if not self._open:
             return
         self._open = False

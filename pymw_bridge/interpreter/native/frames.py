@@ -1,4 +1,4 @@
-"""Length-prefixed JSON frames over pipes: how a jailed process and the one that started it talk."""
+"""Length-prefixed JSON frames, which a jailed process and its parent exchange over pipes."""
 
 from __future__ import annotations
 
@@ -8,21 +8,24 @@ import struct
 from typing import Any
 
 _LENGTH = struct.Struct(">I")
-_PIECE = 65_536  # what a pipe holds; a larger buffer would be made for nothing
+_PIECE = 65_536  # The capacity of a pipe. A larger read buffer would be wasted.
 
 
 class BadFrame(ValueError):
-    """The other side sent what is no frame, or a larger one than agreed."""
+    """The peer sent data that is not a valid frame or that exceeds the size limit."""
 
 
 def pack(document: object) -> bytes:
-    """``document`` as one frame: four bytes of length, then JSON in ASCII."""
+    """Encode `document` as a frame: a four-byte length followed by ASCII JSON."""
     body = json.dumps(document, separators=(",", ":")).encode("ascii")
     return _LENGTH.pack(len(body)) + body
 
 
 class FrameBuffer:
-    """Puts frames together from pieces, and refuses those above ``limit`` bytes at once."""
+    """Reassembles frames from chunks of bytes.
+
+    A frame larger than `limit` bytes is rejected as soon as its length prefix arrives.
+    """
 
     def __init__(self, limit: int) -> None:
         self._limit = limit
@@ -32,13 +35,14 @@ class FrameBuffer:
         return len(self._bytes)
 
     def feed(self, piece: bytes) -> None:
-        """Add what was read; at most one frame and a little more is ever kept."""
+        """Append received bytes. The buffer never holds much more than one frame."""
         self._bytes += piece
 
     def pop(self) -> Any:
-        """The next whole frame's document, or None; raises ``BadFrame``.
+        """Remove and decode the next frame, or return None if it is incomplete.
 
-        A document can be None too (``null``), which no side of this protocol ever sends.
+        A JSON `null` would also give None, but neither side ever sends it. Raises `BadFrame` if the
+        frame is too large or is not JSON.
         """
         if len(self._bytes) < _LENGTH.size:
             return None
@@ -57,7 +61,9 @@ class FrameBuffer:
 
 
 def read_frame(descriptor: int) -> Any:
-    """The next frame from a blocking pipe; EOFError when the other side is gone."""
+    """Read and decode one frame from a blocking pipe. Raise `EOFError` if the peer has
+    closed it.
+    """
     (length,) = _LENGTH.unpack(_read_exactly(descriptor, _LENGTH.size))
     return json.loads(_read_exactly(descriptor, length))
 

@@ -1,11 +1,11 @@
-"""The program of a jailed process: shut itself in, then answer until the other side hangs up.
+"""Main program of a jailed process: isolates itself, then serves requests until the pipe closes.
 
-A jailed program is a module with
+The program to run in the jail is a module with these members:
 
-- ``prepare(folder, note) -> answer``: called before the walls close, so that it can import what it
-  needs; it must run nothing foreign. ``answer(request)`` gives the reply, both plain JSON, and
-  ``note(text)`` tells whoever started the process something beside it;
-- ``OUT_OF_MEMORY``: the reply when there is no memory for one.
+- `prepare(folder, note)` returns the request handler. It is called before the lockdown so that it
+  can import what it needs, and it must not run untrusted code. The handler takes a request and
+  returns a reply, both plain JSON values. `note(text)` sends text to the parent on a side channel.
+- `OUT_OF_MEMORY` is the reply to send when a request runs out of memory.
 """
 
 from __future__ import annotations
@@ -25,14 +25,16 @@ from pymw_bridge.interpreter.native.lockdown import JailError, Walls, enter
 
 
 def main() -> None:
-    """Run with the arguments that a `JailedProcess` gives; never returns."""
-    requests, replies, notes = (int(sys.argv[place]) for place in (1, 2, 6))
-    about, program = json.loads(sys.argv[3]), import_module(sys.argv[4])
-    walls = Walls(**{**about, "limits": ProcessLimits(**about["limits"])})
+    """Run the jailed process with the command-line arguments from `JailedProcess`.
+    Never returns.
+    """
+    requests, replies, notes = (int(sys.argv[index]) for index in (1, 2, 6))
+    settings, program = json.loads(sys.argv[3]), import_module(sys.argv[4])
+    lockdown = Walls(**{**settings, "limits": ProcessLimits(**settings["limits"])})
     try:
-        answer = program.prepare(walls.folder, lambda text: write_all(notes, text.encode()))
-        _forget_arguments(walls.packages)
-        enter(walls)
+        answer = program.prepare(lockdown.folder, lambda text: write_all(notes, text.encode()))
+        _forget_arguments(lockdown.packages)
+        enter(lockdown)
         _keep(read_frame(requests))
     except (JailError, OSError) as error:
         write_all(replies, pack({"unavailable": str(error)}))
@@ -56,7 +58,7 @@ def _serve(
     answer: Callable[[Any], Any], out_of_memory: object, requests: int, replies: int
 ) -> None:
     for number in count(1):
-        reply = pack([number, out_of_memory])  # while there is memory for it
+        reply = pack([number, out_of_memory])  # Encode it now, while memory is available.
         try:
             _, request = read_frame(requests)
             reply = pack([number, answer(request)])
@@ -68,7 +70,7 @@ def _serve(
 
 
 def _keep(files: dict[str, str]) -> None:
-    """Write the files that came before the first request into the folder."""
+    """Write the Base64-encoded files from the parent's first message to the working directory."""
     for name, content in files.items():
         folder = os.path.dirname(name)
         if folder:

@@ -1,6 +1,8 @@
-"""Landlock: files, TCP and signals out of a process's reach, by the process itself.
+"""Bindings for Linux's Landlock, with which a process restricts its own access to files, TCP and
+signals.
 
-Linux only, without a library: three system calls, whose numbers are the same on every machine.
+The three system calls are made directly, without a library. Their numbers are the same on every
+architecture.
 """
 
 from __future__ import annotations
@@ -17,10 +19,11 @@ _PATH_BENEATH = 1
 
 READ_FILE, READ_DIR, WRITE_FILE, TRUNCATE = 1 << 2, 1 << 3, 1 << 1, 1 << 14
 READ = READ_FILE | READ_DIR
-# Bits 0..12 came with the first version, then one each with versions 2, 3 and 5.
+# File access rights by ABI version. Version 1 has bits 0 to 12, and versions 2, 3 and 5 each add
+# one bit.
 _FILES_BY_VERSION = {1: (1 << 13) - 1, 2: (1 << 14) - 1, 3: (1 << 15) - 1, 5: (1 << 16) - 1}
 _FILE_ONLY = READ_FILE | WRITE_FILE | TRUNCATE
-# Everything but running programs, devices and sockets.
+# All rights except executing files and creating devices or sockets.
 PRIVATE = ((1 << 15) - 1) & ~(1 << 0 | 1 << 6 | 1 << 9 | 1 << 11)
 _TCP = 0b11
 _ABSTRACT_SOCKETS_AND_SIGNALS = 0b11
@@ -38,7 +41,7 @@ class _PathBeneath(ctypes.Structure):
 
 @dataclass(frozen=True)
 class Allowed:
-    """A path, and the rights on everything beneath it."""
+    """A Landlock rule that grants `rights` (a bit mask) on `path` and everything beneath it."""
 
     path: str
     rights: int
@@ -53,7 +56,7 @@ def _call(number: int, *arguments: object) -> int:
 
 
 def version() -> int:
-    """The version of Landlock that the running kernel enforces; 0 for none."""
+    """Return the Landlock ABI version of the running kernel, or 0 if Landlock is unavailable."""
     if not sys.platform.startswith("linux"):
         return 0
     try:
@@ -63,9 +66,10 @@ def version() -> int:
 
 
 def build(allowed: Iterable[Allowed]) -> int:
-    """A rule set (a descriptor) that forbids everything but ``allowed``; raises OSError.
+    """Create a ruleset that denies everything except `allowed`, and return its file descriptor.
 
-    Paths that do not exist are left out. Must run while the paths can still be reached.
+    Paths that do not exist are skipped. Call this while the process can still reach the paths. May
+    raise `OSError`.
     """
     abi = version()
     files = _FILES_BY_VERSION[max(known for known in _FILES_BY_VERSION if known <= abi)]
@@ -101,7 +105,10 @@ def _add(ruleset: int, rule: Allowed, handled: int) -> None:
 
 
 def restrict(ruleset: int) -> None:
-    """Bind this process, for ever, by ``ruleset``, which is closed; "no new privileges" is set."""
+    """Apply the ruleset to this process permanently, and close its file descriptor.
+
+    The process must already have set the "no new privileges" flag.
+    """
     try:
         _call(_RESTRICT, ctypes.c_int(ruleset), ctypes.c_uint32(0))
     finally:

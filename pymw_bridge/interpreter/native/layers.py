@@ -1,4 +1,4 @@
-"""The layers of the jail, and which of them this machine has."""
+"""The isolation layers of the native jail, and checks for which of them this machine supports."""
 
 from __future__ import annotations
 
@@ -9,8 +9,9 @@ from pathlib import Path
 from pymw_bridge.interpreter.native import bubblewrap, landlock, seccomp
 
 LAYERS = ("namespaces", "limits", "user", "landlock", "seccomp")
-# Above what distributions and container managers hand out, below 2**31: whom jailed processes of
-# root become, each a user that nobody else is.
+# The range of user IDs for jailed processes that root starts, so that each runs as an otherwise
+# unused user. It is above the IDs that distributions and container managers assign, and below
+# 2**31.
 FIRST_USER, USERS = 1_900_000_000, 4_000_000
 _USERS = "spare user IDs for sandboxed processes (this container maps only a few)"
 _LANDLOCK = "Landlock (Linux 5.13 or later, with Landlock enabled)"
@@ -19,9 +20,9 @@ _CLOCK = "per-process CPU time statistics (/proc/PID/schedstat)"
 
 
 def missing_layers() -> dict[str, str]:
-    """What this machine lacks for the whole jail: clauses by layers (and ``clock``).
+    """Return a description of each missing requirement of the jail, keyed by layer or "clock".
 
-    Starts bubblewrap once, which takes some ten milliseconds.
+    This starts bubblewrap once, which takes about ten milliseconds.
     """
     if not sys.platform.startswith("linux"):
         return dict.fromkeys(("namespaces", "landlock", "seccomp"), "Linux")
@@ -36,7 +37,7 @@ def missing_layers() -> dict[str, str]:
 
 
 def layers_here() -> tuple[str, ...]:
-    """All layers that this machine has; those of limits are everywhere."""
+    """Return the isolation layers that this machine supports. "limits" is always included."""
     missing = missing_layers()
     return tuple(layer for layer in LAYERS if layer not in missing)
 
@@ -44,18 +45,19 @@ def layers_here() -> tuple[str, ...]:
 def _missing_namespaces() -> str | None:
     if bubblewrap.find() is None:
         return "bubblewrap 0.7 or later (Debian package: bubblewrap)"
-    refusal = bubblewrap.refusal()
+    error = bubblewrap.refusal()
     return (
-        None
-        if refusal is None
-        else f"permission to create namespaces (bubblewrap reported: {refusal})"
+        None if error is None else f"permission to create namespaces (bubblewrap reported: {error})"
     )
 
 
 def _has_users() -> bool:
-    """Whether root can become any user: in some containers there are only a few."""
+    """Return False if we run as root but cannot switch to the jail's range of user IDs.
+
+    Some containers map only a few user IDs.
+    """
     try:
         first, _, count = Path("/proc/self/uid_map").read_text().split()[:3]
-    except OSError:  # a kernel without containers
+    except OSError:  # The kernel has no user namespaces.
         return True
     return os.geteuid() != 0 or int(first) + int(count) >= FIRST_USER + USERS

@@ -1,7 +1,4 @@
-"""How much of the machine one process may use.
-
-What a Python program may read of this machine: its library, shared objects, a few devices.
-"""
+"""Resource limits of a jailed process, and the host's libraries and devices that it may read."""
 
 from __future__ import annotations
 
@@ -14,7 +11,7 @@ MEGABYTE = 1_000_000
 
 @dataclass(frozen=True)
 class ProcessLimits:
-    """What one process may use. It can start no others, and no threads."""
+    """Resource limits of one jailed process, which also cannot start processes or threads."""
 
     memory: int = 512 * MEGABYTE
     cpu_seconds: int = 2_000
@@ -22,7 +19,8 @@ class ProcessLimits:
     folder_bytes: int = 16 * MEGABYTE
     folder_entries: int = 2_000
     folder_depth: int = 40
-    open_files: int = 32  # each may be as large as a file, unlinked and so not counted
+    # Each open file may be unlinked, and then escapes the folder's size limit.
+    open_files: int = 32
     output_bytes: int = 64_000
     reply_bytes: int = 64_000
 
@@ -32,5 +30,5 @@ DEVICES = ("/dev/null", "/dev/zero", "/dev/urandom", "/dev/random")
 
 
 def standard_folders() -> list[str]:
-    """The folders of the standard library and of its compiled part."""
+    """Return the folders of the standard library and of its compiled extension modules."""
     return [os.path.dirname(os.__file__), *(p for p in sys.path if p.endswith("lib-dynload"))]

@@ -1,8 +1,8 @@
-"""The jail from inside: what its process does to itself before it loads foreign code.
+"""The restrictions that a jailed process applies to itself before it loads untrusted code.
 
-Bubblewrap has already taken the rest of the machine out of sight, if that was asked for; here come
-limits, a user that is nobody, Landlock and the list of allowed system calls. Each layer that is
-asked for is in force, or nothing runs.
+If namespaces were requested, bubblewrap has already hidden the rest of the machine. This module
+adds resource limits, an unprivileged user, Landlock and a seccomp filter. If any requested layer
+cannot be applied, no untrusted code runs.
 """
 
 from __future__ import annotations
@@ -24,16 +24,16 @@ _SET_DEATH_SIGNAL, _SET_DUMPABLE, _NO_NEW_PRIVILEGES = 1, 4, 38
 
 
 class JailError(Exception):
-    """The process could not be shut in; it must not go on."""
+    """The process could not be isolated and must not continue."""
 
 
 @dataclass(frozen=True)
 class Walls:
-    """How a process shuts itself in.
+    """The settings with which a jailed process isolates itself.
 
-    ``layers`` are names of `layers.LAYERS`. ``parent`` is the number of the process that started
-    it, as it sees that: 0 from within a namespace of its own. ``user`` is whom to become when
-    started by root, else None; ``packages`` is a folder to read beside the library.
+    `layers` are names from `layers.LAYERS`. `parent` is the parent's PID as the process sees it,
+    which is 0 inside a PID namespace. `user` is the user ID to switch to when started by root, or
+    else None. `packages` is a folder that may be read in addition to the standard library.
     """
 
     layers: tuple[str, ...]
@@ -45,7 +45,7 @@ class Walls:
 
 
 def enter(walls: Walls) -> None:
-    """Shut the process in; raises JailError."""
+    """Apply all requested isolation layers to the current process, or raise `JailError`."""
     if "namespaces" in walls.layers and os.getpid() != 1:
         raise JailError("the process is not in its own PID namespace")
     try:
@@ -54,33 +54,33 @@ def enter(walls: Walls) -> None:
         raise JailError(f"{error.strerror or error}") from error
 
 
-def _enter(walls: Walls) -> None:
-    ruleset = _ruleset(walls) if "landlock" in walls.layers else None
-    if "limits" in walls.layers:
-        _limit(walls.limits)
-    if walls.user is not None:
-        if "namespaces" not in walls.layers:
-            _keep_open(filter(None, [*limits.standard_folders(), walls.packages]))
-        _become(walls.user)
+def _enter(lockdown: Walls) -> None:
+    ruleset = _ruleset(lockdown) if "landlock" in lockdown.layers else None
+    if "limits" in lockdown.layers:
+        _limit(lockdown.limits)
+    if lockdown.user is not None:
+        if "namespaces" not in lockdown.layers:
+            _keep_open(filter(None, [*limits.standard_folders(), lockdown.packages]))
+        _become(lockdown.user)
     if sys.platform == "linux":
-        _settle(walls.parent)
-    if "user" in walls.layers and os.geteuid() == 0:
+        _settle(lockdown.parent)
+    if "user" in lockdown.layers and os.geteuid() == 0:
         raise JailError("the process is still running as root")
     if ruleset is not None:
         landlock.restrict(ruleset)
-    if "seccomp" in walls.layers:
+    if "seccomp" in lockdown.layers:
         seccomp.restrict(syscalls.program(platform.machine()))
 
 
-def _ruleset(walls: Walls) -> int:
+def _ruleset(lockdown: Walls) -> int:
     if landlock.version() == 0:
         raise JailError("the kernel does not support Landlock")
-    return landlock.build(_allowed(walls))
+    return landlock.build(_allowed(lockdown))
 
 
-def _allowed(walls: Walls) -> Iterator[landlock.Allowed]:
-    yield landlock.Allowed(walls.folder, landlock.PRIVATE)
-    readable = (*limits.standard_folders(), *limits.SHARED, *filter(None, [walls.packages]))
+def _allowed(lockdown: Walls) -> Iterator[landlock.Allowed]:
+    yield landlock.Allowed(lockdown.folder, landlock.PRIVATE)
+    readable = (*limits.standard_folders(), *limits.SHARED, *filter(None, [lockdown.packages]))
     for path in readable:
         yield landlock.Allowed(path, landlock.READ)
     for path in limits.DEVICES:
@@ -88,7 +88,7 @@ def _allowed(walls: Walls) -> Iterator[landlock.Allowed]:
 
 
 def _limit(limits: ProcessLimits) -> None:
-    """Lower the limits of this process, where they are not lower already."""
+    """Lower this process's resource limits. Hard limits that are already lower are kept."""
     for name, value in (
         ("RLIMIT_AS", limits.memory),
         ("RLIMIT_CPU", limits.cpu_seconds),
@@ -98,43 +98,47 @@ def _limit(limits: ProcessLimits) -> None:
         ("RLIMIT_CORE", 0),
     ):
         try:
-            what = getattr(resource, name)
-            _, hard = resource.getrlimit(what)
+            kind = getattr(resource, name)
+            _, hard = resource.getrlimit(kind)
             wanted = value if hard == resource.RLIM_INFINITY else min(value, hard)
-            resource.setrlimit(what, (wanted, wanted))
+            resource.setrlimit(kind, (wanted, wanted))
         except (AttributeError, ValueError, OSError) as error:
             raise JailError(f"this system cannot apply the resource limit {name}") from error
 
 
 def _keep_open(folders: Iterator[str]) -> None:
-    """Import by descriptor from now on: the new user may not be able to walk to the library.
+    """Rewrite the import paths to reach `folders` through open file descriptors.
 
-    (Python often lives in a home directory that only its owner may enter.) The magic links in
-    /proc lead to the open folder itself, so nothing on the way is asked again.
+    Python is often installed in a private home directory, which the jail's user cannot enter. The
+    links in `/proc/self/fd` lead directly to the open folder, so the permissions of its parent
+    folders are not checked.
     """
     if not os.path.isdir("/proc/self/fd"):
         return
-    places: list[Any] = [getattr(module, "__path__", None) for module in sys.modules.values()]
+    search_paths: list[Any] = [getattr(module, "__path__", None) for module in sys.modules.values()]
     for folder in folders:
         opened = f"/proc/self/fd/{os.open(folder, os.O_PATH)}"
-        for place in [sys.path, *places]:
-            if isinstance(place, list):
-                place[:] = [
+        for search_path in [sys.path, *search_paths]:
+            if isinstance(search_path, list):
+                search_path[:] = [
                     opened + path[len(folder) :] if f"{path}/".startswith(f"{folder}/") else path
-                    for path in place
+                    for path in search_path
                 ]
     sys.path_importer_cache.clear()
 
 
 def _become(user: int) -> None:
-    """Another user for good: root changes all its identities at once."""
+    """Switch permanently from root to this user and group ID, and drop supplementary groups."""
     os.setgroups([])
     os.setgid(user)
     os.setuid(user)
 
 
 def _settle(parent: int) -> None:
-    """Settings that a change of user resets: no new privileges, and die with the parent."""
+    """Forbid new privileges and core dumps, and have the process killed when its parent exits.
+
+    Call this after switching user, which resets such settings.
+    """
     prctl = ctypes.CDLL(None, use_errno=True).prctl
     for option, value in (
         (_NO_NEW_PRIVILEGES, 1),

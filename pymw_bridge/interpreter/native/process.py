@@ -1,4 +1,4 @@
-"""Starting, watching and ending a jailed process, with or without namespaces of its own."""
+"""Starts, monitors and kills a jailed process, with or without its own Linux namespaces."""
 
 from __future__ import annotations
 
@@ -21,18 +21,20 @@ from pymw_bridge.interpreter.native.limits import MEGABYTE, ProcessLimits
 from pymw_bridge.interpreter.native.lockdown import Walls
 
 BOOT_SECONDS = 30.0
-LAST_BREATH = 5.0  # seconds: between the end of its pipe and its own, on a busy machine
+# Seconds that a process may take to exit after closing its pipe, on a busy machine.
+LAST_BREATH = 5.0
 BRIDGE = Path(__file__).resolve().parents[2]
 _PAGE = 4096
-_SIGNALLED = 128  # bubblewrap's exit code for a process that a signal ended, plus the signal
+# When a signal kills the process, bubblewrap exits with 128 plus the signal number.
+_SIGNALLED = 128
 _APART = ("pid", "net", "mnt", "ipc", "uts", "cgroup")
-# Behind it: two descriptors, walls, the program's module, where modules are until the walls close,
-# and the descriptor for notes.
+# The arguments are the request and reply descriptors, the lockdown settings, the program's module,
+# the import path to use until the lockdown, and the descriptor for notes.
 _START = (
     "import sys; sys.path[:0] = sys.argv[5].split(':'); "
     "from pymw_bridge.interpreter.native import jail_main; jail_main.main()"
 )
-# -P -s -S: nothing is importable but the library; -B: nothing is written into it.
+# With -P -s -S, only the standard library is importable. -B prevents writing bytecode to it.
 _OPTIONS = ("-P", "-s", "-S", "-B", "-c", _START)
 _ENVIRONMENT = {
     "LC_ALL": "C.UTF-8",
@@ -46,23 +48,26 @@ _ENVIRONMENT = {
 
 
 class NotStarted(Exception):
-    """The process did not come so far as to be shut in."""
+    """The jailed process exited or stopped responding before it had isolated itself."""
 
 
 class NotIsolated(Exception):
-    """A layer of the jail failed; the text is a clause saying which. Nothing foreign has run."""
+    """An isolation layer of the jail failed, so no untrusted code was run.
+
+    The message is a clause that describes the failure.
+    """
 
 
 class TooFull(Exception):
-    """The process has filled its folder beyond its limits."""
+    """The jailed process has exceeded the size or entry limit of its working directory."""
 
 
 @dataclass(frozen=True)
 class Program:
-    """What runs in the jail: a ``module`` (see `inside`), to be found in one of ``packages``.
+    """The code to run in the jail: a `module` (see `jail_main`) in one of `packages`.
 
-    Packages are folders (or single files) that can be imported until the walls close; the one that
-    shuts the process in need not be named.
+    `packages` are folders or single files that can be imported until the lockdown. `pymw_bridge` is
+    always included and need not be listed.
     """
 
     module: str
@@ -70,15 +75,16 @@ class Program:
 
     @property
     def roots(self) -> tuple[Path, ...]:
-        """All packages, also the one that shuts the process in."""
+        """The paths of all packages that the jailed process needs, starting with `pymw_bridge`."""
         return (BRIDGE, *(package for package in self.packages if package != BRIDGE))
 
 
 class JailedProcess:
-    """The process of a `Cell`, which says what the parameters mean. ``pipes`` are its ends.
+    """The operating system process behind a `JailClient`, which documents the parameters.
 
-    In namespaces of its own its folder is memory, which vanishes with it. Without, ``folder`` is a
-    private one of this machine.
+    `pipes` are the child's ends of the request, reply and notes pipes. With namespaces, the working
+    directory is a tmpfs that disappears with the process, and `folder` is None. Otherwise `folder`
+    is a private temporary folder on the host.
     """
 
     def __init__(
@@ -116,8 +122,10 @@ class JailedProcess:
         home = str(self.folder or bubblewrap.HOME)
         user = FIRST_USER + secrets.randbelow(USERS) if self._becomes_another() else None
         if self.folder is None:
-            room = bubblewrap.Room(self._program.roots, self._packages, self._allowed.folder_bytes)
-            python = bubblewrap.command(room, info)
+            mounts = bubblewrap.Room(
+                self._program.roots, self._packages, self._allowed.folder_bytes
+            )
+            python = bubblewrap.command(mounts, info)
             programs, packages, parent = bubblewrap.PROGRAMS, bubblewrap.PACKAGES, 0
         else:
             if user is not None:
@@ -125,12 +133,18 @@ class JailedProcess:
             python = [os.path.realpath(sys.executable)]
             programs = ":".join({str(package.parent): None for package in self._program.roots})
             packages, parent = str(self._packages), os.getpid()
-        own = packages if self._packages is not None else None
-        walls = Walls(self._layers, home, self._allowed, parent, user, own)
+        packages_path = packages if self._packages is not None else None
+        lockdown = Walls(self._layers, home, self._allowed, parent, user, packages_path)
         requests, replies, notes = map(str, pipes)
-        behind = [requests, replies, json.dumps(asdict(walls)), self._program.module, programs]
+        arguments = [
+            requests,
+            replies,
+            json.dumps(asdict(lockdown)),
+            self._program.module,
+            programs,
+        ]
         return subprocess.Popen(  # noqa: S603 - our own program and arguments
-            [*python, *_OPTIONS, *behind, notes],
+            [*python, *_OPTIONS, *arguments, notes],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
@@ -145,7 +159,9 @@ class JailedProcess:
         return os.geteuid() == 0 and "user" in self._layers
 
     def find(self) -> int:
-        """Its number, once it is there; raises NotStarted."""
+        """Wait for the jailed process to start and return its PID. Raise `NotStarted`
+        on failure.
+        """
         if self.folder is None:
             self.number = self._number_in_namespace()
             try:
@@ -158,11 +174,13 @@ class JailedProcess:
         return self.number
 
     def _number_in_namespace(self) -> int:
-        """What bubblewrap says of it, once it has made it."""
+        """Wait for bubblewrap to report the PID of the jailed process, and return that PID."""
         text, end = b"", monotonic() + BOOT_SECONDS
-        told = select.poll()
-        told.register(self._info, select.POLLIN)
-        while told.poll(max(end - monotonic(), 0) * 1000) and (piece := os.read(self._info, _PAGE)):
+        poller = select.poll()
+        poller.register(self._info, select.POLLIN)
+        while poller.poll(max(end - monotonic(), 0) * 1000) and (
+            piece := os.read(self._info, _PAGE)
+        ):
             text += piece
         try:
             return int(json.loads(text)["child-pid"])
@@ -170,18 +188,21 @@ class JailedProcess:
             raise NotStarted from error
 
     def inspect(self) -> None:
-        """Look from outside whether it is shut in, and take hold of its folder; or NotIsolated."""
+        """Verify the process's isolation from outside, and open its tmpfs for `watch`.
+
+        Raises `NotIsolated` if a check fails. Does nothing for a process without namespaces.
+        """
         if self.folder is not None:
             return
         try:
-            open_walls = [*_shared_namespaces(self.number), *self._open_walls()]
+            problems = [*_shared_namespaces(self.number), *self._open_walls()]
             self._mounted = os.open(f"/proc/{self.number}/root{bubblewrap.HOME}", os.O_PATH)
         except OSError as error:
             raise NotIsolated(
                 f"the isolation of the process cannot be verified: {error.strerror}"
             ) from error
-        if open_walls:
-            raise NotIsolated(", ".join(open_walls))
+        if problems:
+            raise NotIsolated(", ".join(problems))
 
     def _open_walls(self) -> Iterator[str]:
         status = _status(self.number)
@@ -193,12 +214,13 @@ class JailedProcess:
             yield "the process has no system call filter (seccomp)"
 
     def watch(self) -> None:
-        """Raise TooFull if there is more in its folder than its limits allow."""
+        """Raise `TooFull` if the process's working directory exceeds its limits."""
         if self.folder is not None:
             full = workdir.too_full(self.folder, self._allowed)
-        elif self._mounted >= 0:  # its bytes are bounded by the mount; memory for names is not
-            there = os.fstatvfs(self._mounted)
-            full = there.f_files - there.f_ffree > self._allowed.folder_entries
+        # The tmpfs limits the bytes, but not the memory used by directory entries.
+        elif self._mounted >= 0:
+            stats = os.fstatvfs(self._mounted)
+            full = stats.f_files - stats.f_ffree > self._allowed.folder_entries
         else:
             return
         if full:
@@ -208,7 +230,7 @@ class JailedProcess:
             )
 
     def signal(self, number: signal.Signals) -> None:
-        """Send it a signal, if it is there."""
+        """Send a signal to the jailed process, unless it has already exited."""
         if self._handle < 0:
             self.popen.send_signal(number)
             return
@@ -216,7 +238,10 @@ class JailedProcess:
             signal.pidfd_send_signal(self._handle, number)
 
     def exit_code(self) -> int | None:
-        """How it ended (a signal is negative), or None if it still lives after `LAST_BREATH`."""
+        """Wait up to `EXIT_TIMEOUT` seconds and return the exit code, or None if still running.
+
+        A negative code means that the process was killed by that signal.
+        """
         try:
             code = self.popen.wait(timeout=LAST_BREATH)
         except subprocess.TimeoutExpired:
@@ -224,8 +249,8 @@ class JailedProcess:
         return _SIGNALLED - code if code > _SIGNALLED else code
 
     def end(self) -> None:
-        """Kill it, and wait for that. It can have started no others that would live on."""
-        # The first process of its namespace: all others in there die with it.
+        """Kill the process, wait for it and free its resources. No child process can survive it."""
+        # The process is PID 1 in its namespace, so all other processes there die with it.
         self.signal(signal.SIGKILL)
         with contextlib.suppress(subprocess.TimeoutExpired):
             self.popen.wait(timeout=BOOT_SECONDS)
@@ -249,6 +274,6 @@ def _shared_namespaces(process: int) -> Iterator[str]:
 
 
 def _status(process: int) -> dict[str, str]:
-    """What /proc says of a process, by the names of the kernel."""
+    """Return the fields of `/proc/PID/status` as a dict."""
     lines = Path(f"/proc/{process}/status").read_text().splitlines()
     return {name: value.strip() for name, _, value in (line.partition(":") for line in lines)}

@@ -1,7 +1,7 @@
-"""Filters of system calls: how they are written down and put in force, whatever they refuse.
+"""Helpers that assemble and install seccomp system call filters. The policy is in `syscalls`.
 
-A filter is a program for a small machine inside the kernel; see seccomp(2). What it refuses fails
-with EPERM, which Python raises as PermissionError.
+A filter is a BPF program that the kernel runs; see seccomp(2). A rejected call fails with EPERM,
+which Python raises as `PermissionError`.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ ALLOW, REFUSE = 0x7FFF0000, 0x00050000 | 1  # SECCOMP_RET_ALLOW, SECCOMP_RET_ERR
 LOAD, JUMP_IF_EQUAL, JUMP_IF_ABOVE, JUMP_IF_ANY_BIT, RETURN = 0x20, 0x15, 0x35, 0x45, 0x06
 _NUMBER_OFFSET, _ARCHITECTURE_OFFSET, _ARGUMENTS_OFFSET = 0, 4, 16
 MACHINES = ("x86_64", "aarch64")
-"""The machines whose numbers of system calls are known, in the order of the tables' columns."""
+"""The supported architectures, in the order of the columns in the system call tables."""
 _AUDIT = {"x86_64": 0xC000003E, "aarch64": 0xC00000B7}
 
 
@@ -25,7 +25,7 @@ class _Program(ctypes.Structure):
 
 
 def available() -> bool:
-    """Whether this machine's system calls are known and the kernel has filters."""
+    """Return True if the architecture is supported and the kernel has seccomp."""
     if not sys.platform.startswith("linux") or platform.machine() not in _AUDIT:
         return False
     libc = ctypes.CDLL(None, use_errno=True)
@@ -33,17 +33,20 @@ def available() -> bool:
 
 
 def step(code: int, value: int, if_true: int = 0, if_false: int = 0) -> bytes:
-    """One instruction; the last two say how many of the next ones a jump leaves out."""
+    """Encode one BPF instruction. For a jump, `if_true` and `if_false` are instructions to skip."""
     return struct.pack("=HBBI", code, if_true, if_false, value)
 
 
 def argument(place: int) -> int:
-    """Where the lower half of an argument (0 for the first) of the call is loaded from."""
+    """Return the offset in `seccomp_data` of the low 32 bits of a call's argument (0 = first)."""
     return _ARGUMENTS_OFFSET + 8 * place
 
 
 def head(machine: str) -> list[bytes]:
-    """What every filter begins with: calls of another architecture are refused; load the number."""
+    """Return the BPF instructions that start every filter.
+
+    They reject calls made for another architecture and then load the system call number.
+    """
     return [
         step(LOAD, _ARCHITECTURE_OFFSET),
         step(JUMP_IF_EQUAL, _AUDIT[machine], 1, 0),
@@ -53,7 +56,11 @@ def head(machine: str) -> list[bytes]:
 
 
 def restrict(code: bytes) -> None:
-    """Bind this process, for ever, by a filter; needs "no new privileges"; raises OSError."""
+    """Install the BPF filter `code` in this process permanently.
+
+    The process must already have set the "no new privileges" flag. Raises `OSError` if the kernel
+    rejects the filter.
+    """
     libc = ctypes.CDLL(None, use_errno=True)
     filters = _Program(len(code) // 8, code)
     if libc.prctl(PR_SET_SECCOMP, _FILTER, ctypes.byref(filters), 0, 0):

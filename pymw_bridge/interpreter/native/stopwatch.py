@@ -1,8 +1,8 @@
-"""The time a process has taken: wall seconds, less those in which the machine let it wait.
+"""Measures a process's elapsed time, excluding the time that it spent waiting for a CPU.
 
-Where several matches share a machine, a process that is ready to run may have to wait for a
-processor. That is no fault of its program; sleeping is. So what counts is the time of the processor
-and what the process slept: it can alter neither, for the kernel counts both.
+When several matches share a machine, a runnable process may have to wait for a CPU. The program is
+not responsible for that wait, but it is responsible for sleeping. The measured time is therefore
+CPU time plus sleep time. The kernel counts both, so the process cannot manipulate them.
 """
 
 from __future__ import annotations
@@ -13,9 +13,10 @@ from time import monotonic
 
 
 class Stopwatch:
-    """Measures calls of one process with one thread; `close` it in the end.
+    """Times the calls to one single-threaded process. Call `close` when finished.
 
-    Not ``patient``, it counts wall seconds, as it does where the system does not tell.
+    It measures plain wall-clock time if `exclude_cpu_wait` is false or the kernel provides no
+    scheduler statistics.
     """
 
     def __init__(self, process: int, *, patient: bool = True) -> None:
@@ -29,20 +30,20 @@ class Stopwatch:
         self.start()
 
     def start(self) -> None:
-        """A call begins."""
+        """Start timing a new call."""
         self._worked = None
         self._began, self._waited_before = monotonic(), self._waiting()
 
     def seconds(self) -> float:
-        """What the call has taken so far."""
+        """Return the seconds since `start`, excluding the time spent waiting for a CPU."""
         waited = self._waiting() - self._waited_before
         return max(monotonic() - self._began - waited, 0.0)
 
     def exact(self) -> bool:
-        """Whether `seconds` has all the waiting in it; ask again in a moment if not.
+        """Return True if `seconds` accounts for all CPU waits so far. If not, retry shortly.
 
-        The system counts a wait when it is over. So a process that is ready to run may be waiting
-        unless it has worked since this was asked before.
+        The kernel records a wait only when the wait ends. A runnable process may therefore be in an
+        unrecorded wait, unless it has used CPU time since the previous call of this method.
         """
         if self._file < 0 or not self._is_ready_to_run():
             return True
@@ -57,21 +58,21 @@ class Stopwatch:
         return False
 
     def _waiting(self) -> float:
-        """Seconds that the process has waited for a processor in all its life."""
+        """Return the total seconds that the process has spent waiting for a CPU."""
         return self._counts()[1]
 
     def _counts(self) -> tuple[float, float]:
-        """Seconds that the process has worked and waited in all its life, as far as is counted."""
+        """Return the process's total `(CPU seconds, seconds waiting for a CPU)` from `/proc`."""
         if self._file >= 0:
             try:
                 worked, waited = os.pread(self._file, 100, 0).split()[:2]
                 self._last = int(worked) / 1e9, int(waited) / 1e9
             except (OSError, ValueError):
-                return self._last  # it has ended; the last count holds
+                return self._last  # The process has exited, so the last values are final.
         return self._last
 
     def close(self) -> None:
-        """Measure no more."""
+        """Close the process's scheduler statistics file."""
         if self._file >= 0:
             os.close(self._file)
             self._file = -1

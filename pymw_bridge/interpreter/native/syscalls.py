@@ -1,12 +1,14 @@
-"""The filter of the native jail: the system calls that a computing Python needs, and no others.
+"""The native jail's seccomp filter, which allows only the system calls that Python needs to
+compute.
 
-Reading and writing files (which ones, Landlock and the mounts decide), memory, clocks, sleep,
-signals to oneself by a timer, and the end. So there are no processes, threads, programs, sockets,
-signals to others, tracing, mounts, namespaces, limits, shared memory, rights or owners of files.
+The filter allows file access (restricted by Landlock and the mounts), memory management, clocks,
+sleeping, timer signals and exiting. It rejects everything else, including new processes and
+threads, running programs, sockets, signals to other processes, tracing, mounts, namespaces,
+changing limits, shared memory, and changing the permissions or owner of a file.
 
-A few calls are allowed with some arguments only. A process that ends itself may not choose a code
-from 128: by these a process killed by a signal is known, and what was killed from outside is not
-the guest's fault.
+A few calls are allowed only with certain arguments. A process may not exit with a code of 128 or
+more. Those codes indicate death by a signal, and a process that was killed from outside is not
+blamed.
 """
 
 from __future__ import annotations
@@ -14,7 +16,7 @@ from __future__ import annotations
 from pymw_bridge.interpreter.native import seccomp
 from pymw_bridge.interpreter.native.seccomp import step
 
-# The numbers on x86_64 and on aarch64 (which lacks the oldest calls).
+# System call numbers on x86_64 and on aarch64. None marks a legacy call that aarch64 lacks.
 ALLOWED: dict[str, tuple[int | None, int | None]] = {
     "access": (21, None),
     "alarm": (37, None),
@@ -125,11 +127,12 @@ ALLOWED: dict[str, tuple[int | None, int | None]] = {
     "write": (1, 64),
     "writev": (20, 66),
 }
-# Calls with commands: (their numbers, the commands allowed), always the second argument.
+# Calls whose second argument is a command, as (system call numbers, allowed commands).
 _COMMANDS: dict[str, tuple[tuple[int, int], tuple[int, ...]]] = {
-    # Copy a descriptor, its flags, locks; not: whom it signals, leases, the size of a pipe.
+    # Duplicating a descriptor, its flags and locks are allowed. Setting the signal recipient,
+    # leases and resizing a pipe are not.
     "fcntl": ((72, 25), (0, 1, 2, 3, 4, 5, 6, 7, 1030)),
-    # Whether it is a terminal and how large; kept or closed by another program.
+    # Querying terminal attributes and window size, and setting or clearing close-on-exec.
     "ioctl": ((16, 29), (0x5401, 0x5413, 0x5450, 0x5451)),
 }
 _ENDS: dict[str, tuple[int, int]] = {"exit": (60, 93), "exit_group": (231, 94)}
@@ -137,15 +140,16 @@ _SIGNAL_BIT = 0x80
 
 
 def program(machine: str) -> bytes:
-    """The filter for the kernel's packet machine, eight bytes an instruction."""
+    """Return the seccomp filter for this architecture as BPF code, eight bytes per instruction."""
     column = seccomp.MACHINES.index(machine)
     known = (numbers[column] for numbers in ALLOWED.values())
     numbers = sorted(number for number in known if number is not None)
     special = _commands(column) + _ends(column)
     body = [
-        # Over the rest of the list, the special calls and the refusal, to where it is allowed.
-        step(seccomp.JUMP_IF_EQUAL, number, len(numbers) - place - 1 + len(special) + 1, 0)
-        for place, number in enumerate(numbers)
+        # On a match, jump to the final ALLOW, over the remaining numbers, the special calls and the
+        # rejection.
+        step(seccomp.JUMP_IF_EQUAL, number, len(numbers) - index - 1 + len(special) + 1, 0)
+        for index, number in enumerate(numbers)
     ]
     return b"".join(
         [
@@ -159,15 +163,18 @@ def program(machine: str) -> bytes:
 
 
 def _commands(column: int) -> list[bytes]:
-    """Allow some commands of a call and refuse its others; any other call goes on."""
+    """Return BPF instructions that allow only the listed commands of `fcntl` and `ioctl`.
+
+    Other system calls fall through to the following instructions.
+    """
     steps = []
     for numbers, commands in _COMMANDS.values():
         steps += [
             step(seccomp.JUMP_IF_EQUAL, numbers[column], 0, len(commands) + 3),
             step(seccomp.LOAD, seccomp.argument(1)),
             *(
-                step(seccomp.JUMP_IF_EQUAL, command, len(commands) - place, 0)
-                for place, command in enumerate(commands)
+                step(seccomp.JUMP_IF_EQUAL, command, len(commands) - index, 0)
+                for index, command in enumerate(commands)
             ),
             step(seccomp.RETURN, seccomp.REFUSE),
             step(seccomp.RETURN, seccomp.ALLOW),

@@ -1,4 +1,4 @@
-"""The private folder in which one program runs, where it has no memory for one."""
+"""The private working directory on disk for a jailed process that has no tmpfs of its own."""
 
 from __future__ import annotations
 
@@ -13,17 +13,17 @@ from pymw_bridge.interpreter.native.limits import ProcessLimits
 
 _PREFIX = "pacman-team-"
 _MOVED = "moved-"
-_SURELY_OVER = 6 * 3600.0  # seconds; longer than any match
+_SURELY_OVER = 6 * 3600.0  # In seconds. This is longer than any match.
 
 
 def make() -> Path:
-    """A fresh folder, readable by its owner alone."""
+    """Create a temporary folder that only its owner can access, and return its path."""
     sweep()
     return Path(tempfile.mkdtemp(prefix=f"{_PREFIX}{os.getpid()}-")).resolve()
 
 
 def sweep() -> None:
-    """Remove old folders that killed processes have left behind."""
+    """Delete old working directories that killed processes have left behind."""
     for folder in Path(tempfile.gettempdir()).glob(f"{_PREFIX}*"):
         with contextlib.suppress(OSError):
             if folder.lstat().st_mtime < time.time() - _SURELY_OVER and not _owner_lives(folder):
@@ -36,9 +36,9 @@ def _owner_lives(folder: Path) -> bool:
 
 
 def clear(folder: Path) -> None:
-    """Remove the folder, however deep and with whatever rights things inside were left.
+    """Delete the folder, regardless of the depth and permissions of its contents.
 
-    Nobody may write into it any more. What still cannot be removed is left.
+    No process may still be writing to the folder. Entries that cannot be deleted are left in place.
     """
     with contextlib.suppress(OSError):
         while _flatten(folder):
@@ -47,22 +47,22 @@ def clear(folder: Path) -> None:
 
 
 def _flatten(folder: Path) -> bool:
-    """Remove the folder's files, and each folder in it after moving the folders in there up.
+    """Delete the folder's files and subfolders, first moving any deeper folders to the top level.
 
-    So no path ever gets long, and nothing recurses. Returns whether there are folders left.
+    This avoids both long paths and recursion. Return True if any folders remain.
     """
     moved = 0
     for entry in _inside(str(folder)):
         if not entry.is_dir(follow_symlinks=False):
             os.unlink(entry.path)
             continue
-        for below in _inside(entry.path):
-            if below.is_dir(follow_symlinks=False):
-                _make_ours(below.path)  # to move a folder is to write into it
-                os.rename(below.path, folder / f"{_MOVED}{time.monotonic_ns()}-{moved}")
+        for child in _inside(entry.path):
+            if child.is_dir(follow_symlinks=False):
+                _make_ours(child.path)  # Moving a folder requires write permission on it.
+                os.rename(child.path, folder / f"{_MOVED}{time.monotonic_ns()}-{moved}")
                 moved += 1
             else:
-                os.unlink(below.path)
+                os.unlink(child.path)
         os.rmdir(entry.path)
     return moved > 0
 
@@ -81,17 +81,17 @@ def _make_ours(path: str) -> None:
 
 
 def too_full(folder: Path, limits: ProcessLimits) -> bool:
-    """Whether there is more in it than the limits allow, or what cannot be counted."""
+    """Return True if the folder exceeds the size, entry or depth limit, or cannot be scanned."""
     size = count = 0
-    waiting = [(str(folder), 0)]
-    while waiting:
-        path, depth = waiting.pop()
+    pending = [(str(folder), 0)]
+    while pending:
+        path, depth = pending.pop()
         try:
-            for blocks, below in _entries(path):
+            for blocks, subfolder in _entries(path):
                 count += 1
                 size += blocks * 512
-                if below:
-                    waiting.append((below, depth + 1))
+                if subfolder:
+                    pending.append((subfolder, depth + 1))
                 if size > limits.folder_bytes or count > limits.folder_entries:
                     return True
         except OSError:
@@ -102,9 +102,10 @@ def too_full(folder: Path, limits: ProcessLimits) -> bool:
 
 
 def _entries(path: str) -> Iterator[tuple[int, str]]:
-    """Blocks of each entry, and its path if it is a folder; what vanishes meanwhile is not there.
+    """Yield `(disk blocks, path)` for each entry of a folder. The path is "" except for subfolders.
 
-    Raises OSError for a folder that cannot be looked into.
+    Entries that disappear during the scan are skipped. Raises `OSError` if the folder cannot be
+    read.
     """
     try:
         found = os.scandir(path)

@@ -1,6 +1,7 @@
-"""For a program that is itself in a guest: modules that stand there for those of the same names.
+"""Lets a program that runs inside a guest start further guests, which the same host runs.
 
-Its guests are run by the same host as the program.
+When a runtime image is built, the modules in this package replace the modules of the same name in
+`pymw_bridge.interpreter`. Start with `wasm`.
 """
 
 from __future__ import annotations
@@ -11,4 +12,4 @@ STAND_INS = {
     f"pymw_bridge.interpreter.{name}": Path(__file__).with_name(f"{name}.py")
     for name in ("guest_thread", "wasm")
 }
-"""What is baked into an image under the name of another module."""
+"""Maps a module's name to the file that replaces that module inside a runtime image."""

@@ -1,4 +1,4 @@
-"""A guest has one thread, which is the one that guests need."""
+"""Replacement for `interpreter.guest_thread` inside a runtime image, which has only one thread."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ T = TypeVar("T")
 
 
 def in_guest_thread(function: Callable[[], T]) -> T:
-    """Run a function right here."""
+    """Call `function` directly, because no separate thread is needed inside a guest."""
     return function()
 
 
 def outside(function: Callable[[], T]) -> T:
-    """Run a function right here."""
+    """Call `function` directly, because there is no other thread inside a guest."""
     return function()

@@ -1,18 +1,18 @@
-"""Guests that the host runs for a program, which is a guest itself.
+"""Replacement for `interpreter.wasm` inside a runtime image, which has the host run further guests.
 
-Only the first guest of a job is linked to the functions used here (`inside/world.wit`).
+Only the first guest of a job is linked to these host functions (see `guest/world.wit`):
 
-    guest-open     image by its SHA-256, seed, terms: version of wasmtime, most memory, and the
-                   fields of `Metering` in their order, with blanks between them
-                   -> "ok NUMBER" or "no WHY"
-    guest-call     -> "ok FUEL STREAMS" with the fuel of all its calls, a line feed, the reply;
-                   or "ended LEFT STREAMS CAUSE WORDS", a line feed, the text of the trap. LEFT is
-                   fuel of the call; CAUSE is "none", or "refused" or "failed" for what a host
-                   function did, in WORDS. STREAMS has a digit for each of the streams 1 to 3 that
-                   the call wrote to, after a "+"
-    guest-printed  what the last call wrote to a stream: how many bytes, a line feed, the bytes; of
-                   more than 2 * `KEPT` only so many from the beginning and from the end
-    guest-close    forgets a guest
+- `guest-open` starts a guest. It takes the image's SHA-256, the seed and the terms. The terms are
+  the wasmtime version, the memory limit and the fields of `Metering` in order, separated by spaces.
+  It returns "ok NUMBER" or "no REASON".
+- `guest-call` sends a request. On success it returns "ok FUEL STREAMS", a newline and the reply,
+  where FUEL is the guest's total over all calls. After a trap it returns "ended LEFT STREAMS CAUSE
+  MESSAGE", a newline and the trap's text. LEFT is the call's remaining fuel. CAUSE is "none", or
+  "refused" or "failed" if a host function ended the call, and MESSAGE has the details. STREAMS is
+  "+" followed by the digit of each stream (1 to 3) that the call wrote to.
+- `guest-printed` returns the last call's output on one stream: the byte count, a newline and the
+  bytes. Of output longer than 2 * `KEPT` bytes, it returns only the first and last `KEPT` bytes.
+- `guest-close` discards a guest.
 """
 
 from __future__ import annotations
@@ -32,11 +32,14 @@ _PIECE = 1 << 20
 
 
 def missing_part() -> None:
-    """The host has all that guests need, for this program is one."""
+    """Return None: this code already runs in a guest, so the host is able to run guests."""
 
 
 class Guest:
-    """The same calls, fuel and errors as those of a guest in this very process."""
+    """Proxy for a guest that the host runs, with the interface of `interpreter.wasm.Guest`.
+
+    Fuel counts and exceptions are the same as with that class.
+    """
 
     def __init__(
         self,
@@ -50,41 +53,48 @@ class Guest:
         self.fuel = 0
         self._write = write
         terms = " ".join(map(str, (WASMTIME, memory, *astuple(metering))))
-        told = wit_world.guest_open(image.sha256, seed.decode("latin-1"), terms)
-        word, _, rest = told.partition(" ")
-        if word != "ok":
+        response = wit_world.guest_open(image.sha256, seed.decode("latin-1"), terms)
+        status, _, rest = response.partition(" ")
+        if status != "ok":
             raise InterpreterError(f"this machine could not start the sandbox: {rest}")
         self._number = int(rest)
         self._living = True
 
     def call(self, request: str, fuel: int) -> str:
-        """Hand over a request with so much fuel; returns the reply, or raises as there."""
+        """Send a request to the guest with a budget of `fuel`, and return the reply.
+
+        Raises the same exceptions as `interpreter.wasm.Guest.call`.
+        """
         if not self._living:
             raise InterpreterError("this guest has ended")
-        told = wit_world.guest_call(self._number, fuel, request)
-        head, _, text = told.partition("\n")
-        word, count, streams, *cause = head.split(" ", 4)
+        response = wit_world.guest_call(self._number, fuel, request)
+        head, _, text = response.partition("\n")
+        status, count, streams, *cause = head.split(" ", 4)
         for stream in streams[1:]:
             self._hear(int(stream))
-        if word == "ok":
+        if status == "ok":
             self.fuel = int(count)
             return str(text)
         self.close()
-        kind, words = cause
+        kind, message = cause
         left = int(count)
-        raise verdict(Ending(text, left, fuel - left, **({} if kind == "none" else {kind: words})))
+        raise verdict(
+            Ending(text, left, fuel - left, **({} if kind == "none" else {kind: message}))
+        )
 
     def _hear(self, stream: int) -> None:
         size, _, text = wit_world.guest_printed(self._number, stream).partition("\n")
         data = text.encode("latin-1")
         left_out = int(size) - len(data)
         self._write(stream, data[:KEPT])
-        for start in range(0, left_out, _PIECE):  # nobody keeps what is so far from both ends
+        # Pad with zeros in place of the omitted bytes. No output buffer keeps bytes this far from
+        # both ends.
+        for start in range(0, left_out, _PIECE):
             self._write(stream, bytes(min(_PIECE, left_out - start)))
         self._write(stream, data[KEPT:])
 
     def close(self) -> None:
-        """Give back its memory; may be called twice."""
+        """Free the guest's memory. Safe to call more than once."""
         if self._living:
             self._living = False
             wit_world.guest_close(self._number)

@@ -1,5 +1,5 @@
-"""Compiled packages for the interpreter of an image, made on this machine from what PyPI has.
+"""Cross-compiles Python packages from PyPI for the sandbox's WebAssembly interpreter.
 
-`numpy` is the recipe; `tools`, `libraries`, `headers` and `compiler` are what it takes to compile
-anything for that interpreter. All of it belongs to the key of what is made.
+Start with `numpy`, which builds numpy; the other modules provide the toolchain. All source files in
+this package are part of the build's cache key, so editing one causes a rebuild.
 """

@@ -1,10 +1,10 @@
-"""A compiler of C and C++ for the sandbox's Python: meson and ninja call this file as a program.
+"""A C and C++ compiler wrapper that targets the sandbox's Python. meson and ninja run this script.
 
-usage: compiler.py ZIG KIT cc|c++ ARGUMENT...
+Usage: `compiler.py ZIG KIT cc|c++ ARGUMENT...`
 
-It is zig's clang and linker with the headers and libraries of a kit, which `numpy` makes. It takes
-the arguments of any compiler, without those for the Python of this machine. It runs hundreds of
-times, so it imports next to nothing.
+It runs zig's clang and linker with the headers and libraries in the folder KIT, which
+`packages.numpy` creates. It accepts ordinary compiler arguments and drops those that refer to the
+host's Python. A build runs this script hundreds of times, so it imports almost nothing.
 """
 
 from __future__ import annotations
@@ -14,16 +14,16 @@ import sys
 
 COMMON = (
     *("-target", "wasm32-wasi", "-fPIC", "-fno-sanitize=undefined"),
-    "-g0",  # zig makes information for debuggers unasked, and the linker throws it away
+    "-g0",  # zig generates debug information by default, and the linker would discard it.
     *("-D_WASI_EMULATED_MMAN", "-D_WASI_EMULATED_SIGNAL"),
     *("-D_WASI_EMULATED_PROCESS_CLOCKS", "-D_WASI_EMULATED_GETPID"),
-    # What Cython would read out of the interpreter's structures, it is to ask for.
+    # Make Cython use the C API instead of reading the interpreter's internal structures.
     *("-DCYTHON_USE_PYLONG_INTERNALS=0", "-DCYTHON_FAST_THREAD_STATE=0"),
     "-DCYTHON_USE_EXC_INFO_STACK=0",
 )
 BY_LANGUAGE = {
     "cc": ("-D_GNU_SOURCE",),
-    # The interpreter's C++ library has a namespace of its own and no exceptions: a throw is a trap.
+    # The interpreter's C++ library has its own ABI namespace and no exceptions, so `throw` traps.
     "c++": (
         *("-U_LIBCPP_ABI_VERSION", "-D_LIBCPP_ABI_VERSION=2"),
         *("-U_LIBCPP_ABI_NAMESPACE", "-D_LIBCPP_ABI_NAMESPACE=__2"),
@@ -41,7 +41,9 @@ _SOURCES = (".c", ".cc", ".cpp", ".cxx")
 
 
 class Arguments:
-    """What a compiler was told, sorted, without what is for this machine."""
+    """A compiler command line split into sources, objects and options, without
+    host-specific flags.
+    """
 
     def __init__(self, arguments: list[str]) -> None:
         self.links = True
@@ -50,53 +52,54 @@ class Arguments:
         self.objects: list[str] = []
         self.others: list[str] = []
         rest = iter(arguments)
-        for one in rest:
-            if one == "-o":
+        for argument in rest:
+            if argument == "-o":
                 self.out = next(rest)
-            elif one in _WITH_VALUE:
-                self.others += [one, next(rest)]
-            elif one.endswith(_SOURCES):
-                self.sources.append(one)
-            elif one.endswith((".o", ".a")):
-                self.objects.append(one)
-            elif not _is_left_out(one):
-                self.links &= one not in _ONLY_COMPILES
-                self.others.append("-O2" if one == "-O3" else one)
+            elif argument in _WITH_VALUE:
+                self.others += [argument, next(rest)]
+            elif argument.endswith(_SOURCES):
+                self.sources.append(argument)
+            elif argument.endswith((".o", ".a")):
+                self.objects.append(argument)
+            elif not _is_left_out(argument):
+                self.links &= argument not in _ONLY_COMPILES
+                self.others.append("-O2" if argument == "-O3" else argument)
 
 
 def _is_left_out(argument: str) -> bool:
-    of_this_python = argument.startswith("-I") and "/python3." in argument
-    return argument == "-g" or argument.startswith(_FOR_THE_LINKER) or of_this_python
+    is_host_include = argument.startswith("-I") and "/python3." in argument
+    return argument == "-g" or argument.startswith(_FOR_THE_LINKER) or is_host_include
 
 
 def main(zig: str, kit: str, language: str, arguments: list[str]) -> int:
-    """Compile, or link; returns the exit code."""
+    """Compile or link as the arguments request, and return the exit code."""
     if "-Wl,--version" in arguments:
         print("LLD (compatible with GNU linkers)")
         return 0
     if "--version" in arguments:
         return _run([zig, "clang", "--version"])
-    told = Arguments(arguments)
-    compiler = [zig, language, *COMMON, *BY_LANGUAGE[language], f"-I{kit}/include", *told.others]
-    if told.links:
-        return _link(zig, f"{kit}/lib", compiler, told)
-    out = ["-o", told.out] if told.out else []
-    os.execv(zig, [*compiler, *told.sources, *out])  # noqa: S606 - a tool of ours
+    parsed = Arguments(arguments)
+    compiler = [zig, language, *COMMON, *BY_LANGUAGE[language], f"-I{kit}/include", *parsed.others]
+    if parsed.links:
+        return _link(zig, f"{kit}/lib", compiler, parsed)
+    out = ["-o", parsed.out] if parsed.out else []
+    os.execv(zig, [*compiler, *parsed.sources, *out])  # noqa: S606 - our own tool
 
 
-def _link(zig: str, libraries: str, compiler: list[str], told: Arguments) -> int:
+def _link(zig: str, libraries: str, compiler: list[str], parsed: Arguments) -> int:
     from tempfile import TemporaryDirectory
 
     with TemporaryDirectory() as folder:
-        for number, source in enumerate(told.sources):  # meson asks whether something links
+        # meson tests features by compiling and linking in one step.
+        for number, source in enumerate(parsed.sources):
             compiled = f"{folder}/{number}.o"
             if code := _run([*compiler, "-c", source, "-o", compiled]):
                 return code
-            told.objects.append(compiled)
-        keep = ["--no-gc-sections"] if told.sources else []
+            parsed.objects.append(compiled)
+        keep = ["--no-gc-sections"] if parsed.sources else []
         known = [f"{libraries}/{name}" for name in sorted(os.listdir(libraries))]
-        out = ["-o", told.out or f"{folder}/unnamed"]
-        return _run([zig, *LINK, *keep, *told.objects, *known, *out])
+        out = ["-o", parsed.out or f"{folder}/unnamed"]
+        return _run([zig, *LINK, *keep, *parsed.objects, *known, *out])
 
 
 def _run(command: list[str]) -> int:

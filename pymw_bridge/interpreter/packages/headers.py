@@ -1,7 +1,8 @@
-"""Headers of CPython 3.14 for WASI, made of those that the Python of this machine has.
+"""Generates CPython 3.14 headers for WASI by patching the headers of the host's Python.
 
-No package index has them. Those of 3.11 and later differ in a few structures, and in functions that
-`c/newer.h` declares. `c/sizes.c` holds the result against what the interpreter says of its types.
+No package index provides the WASI headers. The headers of Python 3.11 and later differ from them
+only in a few structures, and in functions that `c/newer.h` declares. `c/sizes.c` checks the patched
+structures against the sizes that the sandbox's interpreter reports.
 """
 
 from __future__ import annotations
@@ -36,11 +37,13 @@ EDITS = (
     (13, _TYPE, r"char \*_ht_tpname;", r"\g<0> void *ht_token;"),
     (13, "cpython/tupleobject.h", r"PyObject_VAR_HEAD", r"\g<0> Py_hash_t ob_hash;"),
 )
-"""Up to which minor version headers need it, in which file, what is there, what is to be there."""
+"""Header patches, as (last minor version that needs the patch, file, regex, replacement)."""
 
 
 def own_headers() -> Path:
-    """Where those of this Python are; `ImageError` if it has none that will do."""
+    """Return the host Python's header folder. Raise `ImageError` if it is missing or
+    unsupported.
+    """
     folder = Path(sysconfig.get_path("include"))
     ours = f"Python {sys.version_info[0]}.{sys.version_info[1]}"
     if not OLDEST <= sys.version_info[1] <= NEWEST:
@@ -57,7 +60,10 @@ def own_headers() -> Path:
 
 
 def make(base: Path, settings: Mapping[str, Any], folder: Path) -> None:
-    """Put headers into ``folder`` for an interpreter that was configured with ``settings``."""
+    """Copy the headers from `base` to `folder` and patch them for the sandbox's interpreter.
+
+    `settings` are that interpreter's `sysconfig` variables.
+    """
     shutil.copytree(base, folder)
     minor = _edit(folder / "patchlevel.h", r"(PY_MINOR_VERSION\s+)(\d+)", rf"\g<1>{NEWEST}")
     _edit(folder / "patchlevel.h", r'(PY_VERSION\s+)"([^"]+)"', rf'\g<1>"3.{NEWEST}.0"')
@@ -72,7 +78,7 @@ def make(base: Path, settings: Mapping[str, Any], folder: Path) -> None:
 
 
 def _edit(path: Path, pattern: str, new: str) -> str:
-    """Replace a pattern wherever it is; returns the last group of the first place."""
+    """Replace every match of a regex in the file, and return the last group of the first match."""
     text = path.read_text("utf-8")
     found = re.search(pattern, text)
     if found is None:
@@ -85,7 +91,9 @@ def _edit(path: Path, pattern: str, new: str) -> str:
 
 
 def _configuration(settings: Mapping[str, Any], minor: int) -> str:
-    """The text of pyconfig.h."""
+    """Return the content of `pyconfig.h`, generated from the interpreter's `sysconfig`
+    variables.
+    """
     ours = re.compile(r"HAVE_|SIZEOF_|ALIGNOF_|WITH_|P[Yy]_|DOUBLE_IS|RETSIGTYPE|STDC_|TM_|TIME_")
     defined = {
         name: value

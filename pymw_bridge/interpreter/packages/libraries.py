@@ -1,7 +1,8 @@
-"""The C libraries and the interpreter that packages are linked with.
+"""Extracts the WebAssembly builds of libpython and the C libraries that packages link against.
 
-The builder of images holds them in its own program, as compressed pieces. They are the very ones
-that a package meets in an image, so whatever it wants and they lack is an error of the linker.
+The image builder, componentize-py, embeds them in its binary as zstd frames. A runtime image
+contains exactly the same libraries, so any symbol that a package would miss at run time causes a
+linker error.
 """
 
 from __future__ import annotations
@@ -28,16 +29,16 @@ KNOWN_BY = {
     "libwasi-emulated-process-clocks.so": "clock",
     "libwasi-emulated-signal.so": "signal",
 }
-"""Libraries by a function that no other exports."""
+"""Maps each library's file name to a function that only that library exports."""
 _SETTINGS = "_sysconfig_vars__wasi_wasm32-wasi.json"
 _FRAME = b"\x28\xb5\x2f\xfd"
 _WASM, _EXPORTS = b"\0asm", 7
 _MOST_EXPORTS = 4_000
-"""More has only the program that holds them all."""
+"""Only the combined module that contains all the libraries has more exports than this."""
 
 
 def unpack(folder: Path) -> dict[str, Any]:
-    """Put the libraries into ``folder``; returns what the interpreter was configured with."""
+    """Extract the libraries into `folder` and return the interpreter's `sysconfig` variables."""
     missing, settings = dict(KNOWN_BY), None
     for piece in _pieces(_builder().read_bytes()):
         if piece.startswith(_WASM):
@@ -65,14 +66,14 @@ def _builder() -> Path:
 
 
 def _pieces(program: bytes) -> Iterator[bytes]:
-    """All that was compressed into a program."""
-    zstandard: Any = import_module("zstandard")  # one of the tools
+    """Yield the decompressed content of every zstd frame that is embedded in the binary."""
+    zstandard: Any = import_module("zstandard")  # Installed from tools.txt.
     view, at = memoryview(program), program.find(_FRAME)
     while at >= 0:
         unpacker = zstandard.ZstdDecompressor().decompressobj()
         try:
             piece = unpacker.decompress(view[at:])
-        except zstandard.ZstdError:  # four bytes that only look like a beginning
+        except zstandard.ZstdError:  # The four bytes matched the magic number by chance.
             piece = b""
         if piece and unpacker.eof:
             yield piece
@@ -87,23 +88,23 @@ def _read_settings(piece: bytes) -> dict[str, Any] | None:
 
 
 def _exports(module: bytes) -> set[str]:
-    """The names that a WebAssembly module exports."""
+    """Return the names that a WebAssembly module exports."""
     at, names = 8, set()
     while at < len(module):
         section = module[at]
         size, at = _number(module, at + 1)
         if section == _EXPORTS:
-            count, place = _number(module, at)
+            count, offset = _number(module, at)
             for _ in range(count):
-                length, place = _number(module, place)
-                names.add(module[place : place + length].decode())
-                _, place = _number(module, place + length + 1)
+                length, offset = _number(module, offset)
+                names.add(module[offset : offset + length].decode())
+                _, offset = _number(module, offset + length + 1)
         at += size
     return names
 
 
 def _number(module: bytes, at: int) -> tuple[int, int]:
-    """A number of WebAssembly's, seven bits a byte, and where it ends."""
+    """Decode the unsigned LEB128 integer at offset `at`. Return its value and the next offset."""
     value = shift = 0
     while True:
         value |= (module[at] & 127) << shift

@@ -1,7 +1,7 @@
-"""numpy for the interpreter of an image: downloaded from PyPI as source, and compiled here.
+"""Downloads numpy's source code from PyPI and compiles it for the sandbox's interpreter.
 
-A build that was ended goes on where it was. No line of numpy is changed; it is compiled without
-what a guest lacks: threads, vector instructions, BLAS.
+An interrupted build resumes where it stopped. The source is not modified. numpy is compiled without
+the features that a guest lacks: threads, SIMD instructions and BLAS.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ _DONE = re.compile(r"\[(\d+)/(\d+)\]")
 
 @cache
 def key() -> str:
-    """SHA-256 over all that decides what is made: the files of this folder, and the builder."""
+    """Return the SHA-256 hex digest of this package's files and the image builder's version."""
     digest = hashlib.sha256(BUILDER_VERSION.encode())
     for path in sorted(
         path for path in HERE.rglob("*") if path.suffix in (".py", ".txt", ".c", ".h")
@@ -51,9 +51,10 @@ def key() -> str:
 
 
 def make(store: Path, tell: Progress) -> Path:
-    """The folder to bake in, with numpy in it; `ImageError` says in a sentence why there is none.
+    """Build numpy if necessary, and return the folder to include in a runtime image.
 
-    It is kept in ``store`` by its key. One process at a time may do this.
+    The result is stored in `store` under a name derived from `key()`. Only one process may call
+    this at a time. Raises `ImageError` with a one-sentence reason if the build fails.
     """
     with making(store / key()[:32]) as made:
         if made is None:
@@ -67,7 +68,7 @@ def make(store: Path, tell: Progress) -> Path:
 
 
 def _forget_others(store: Path, work: Path) -> None:
-    """What earlier versions made, or left unfinished."""
+    """Delete the finished and unfinished builds of other versions from `store`."""
     for path in store.iterdir():
         if path.name != f"{key()[:32]}.new" and path != work:
             shutil.rmtree(path, ignore_errors=True)
@@ -88,17 +89,17 @@ def _require_machine(store: Path) -> None:
 
 
 def compilers() -> int:
-    """How many may run at a time without using up this machine's memory."""
+    """Return how many compilers can run in parallel without exhausting this machine's memory."""
     try:
-        told = Path("/proc/meminfo").read_text("ascii")
-        available = int(told.partition("MemAvailable:")[2].split()[0]) * 1024
+        meminfo = Path("/proc/meminfo").read_text("ascii")
+        available = int(meminfo.partition("MemAvailable:")[2].split()[0]) * 1024
     except (OSError, ValueError, IndexError):
         available = 0
     return max(1, min(MOST_COMPILERS, os.cpu_count() or 1, available // MEMORY_OF_A_COMPILER))
 
 
 class _Build:
-    """One build in a folder of its own; each step is left out if it has been done."""
+    """One numpy build in its own working folder. Steps that are already complete are skipped."""
 
     def __init__(self, work: Path, tell: Progress) -> None:
         self._tell = tell
@@ -108,7 +109,7 @@ class _Build:
         self._tools = Tools(work / "tools")
 
     def into(self, made: Path) -> None:
-        """All of it."""
+        """Run all build steps and put the importable numpy package in the folder `made`."""
         self._make_kit()
         self._download()
         self._configure()
@@ -125,7 +126,9 @@ class _Build:
         return [*program, str(self._tools.zig), str(self._kit), language]
 
     def _make_kit(self) -> None:
-        """What the compiler needs of the interpreter: headers, and libraries to link with."""
+        """Create the folder with the interpreter's headers and libraries that the
+        compiler needs.
+        """
         with making(self._kit) as new:
             if new is None:
                 return
@@ -134,10 +137,19 @@ class _Build:
             sys.path.append(str(self._tools.folder))
             settings = libraries.unpack(new / "lib")
             headers.make(self._headers, settings, new / "include")
-            here = [sys.executable, "-I", "-S", compiler.__file__, str(self._tools.zig), str(new)]
-            self._run([*here, "cc", "-c", HERE / "c" / "sizes.c", "-o", new / "sizes.o"], "linked")
+            command = [
+                sys.executable,
+                "-I",
+                "-S",
+                compiler.__file__,
+                str(self._tools.zig),
+                str(new),
+            ]
+            self._run(
+                [*command, "cc", "-c", HERE / "c" / "sizes.c", "-o", new / "sizes.o"], "linked"
+            )
             throw = new / "lib" / "throw.o"
-            self._run([*here, "cc", "-O2", "-c", HERE / "c" / "throw.c", "-o", throw], "linked")
+            self._run([*command, "cc", "-O2", "-c", HERE / "c" / "throw.c", "-o", throw], "linked")
             runtime = self._tools.zig.parent / "lib" / "compiler_rt.zig"
             target = ["-target", "wasm32-wasi", "-fPIC", "-O", "ReleaseSmall"]
             library = f"-femit-bin={new / 'lib' / 'librt.a'}"
@@ -151,7 +163,7 @@ class _Build:
             download_source(HERE / "numpy.txt", new)
             (archive,) = new.glob("*.tar.gz")
             with tarfile.open(archive) as content:
-                content.extractall(new)  # noqa: S202 - its hash is that of numpy
+                content.extractall(new)  # noqa: S202 - pip has verified the hash
             (folder,) = new.glob("*/")
             folder.rename(new / "numpy")
 
@@ -170,7 +182,7 @@ class _Build:
         configured.touch()
 
     def _machine(self) -> str:
-        """What meson is told of the machine that this is for."""
+        """Return the content of the meson cross file that describes the WASI target."""
         programs = {
             "c": self._compiler("cc"),
             "cpp": self._compiler("c++"),
@@ -202,12 +214,12 @@ class _Build:
         self._run([*ninja, "-j", str(compilers()), *modules], "compiled", line)
 
     def _collect(self, made: Path) -> None:
-        """Lay out what is imported: numpy's Python files, and its compiled modules."""
+        """Copy numpy's Python files and compiled modules into the folder `made`."""
         source = self._source / "numpy"
-        made_here = [self._build / "numpy" / name for name in ("__config__.py", "version.py")]
+        generated = [self._build / "numpy" / name for name in ("__config__.py", "version.py")]
         for base, paths in (
             (source, (source / "numpy").rglob("*.py")),
-            (self._build, (path for path in made_here if path.exists())),
+            (self._build, (path for path in generated if path.exists())),
             (self._build, (self._build / "numpy").rglob("*.so")),
         ):
             for path in paths:

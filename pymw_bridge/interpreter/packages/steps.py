@@ -1,4 +1,4 @@
-"""Steps of a build: programs that end with it, and folders that are there whole or not at all."""
+"""Helpers for build steps: running a subprocess, and creating a folder atomically."""
 
 from __future__ import annotations
 
@@ -19,7 +19,10 @@ _TOLD = 1_500
 
 @contextmanager
 def making(folder: Path) -> Iterator[Path | None]:
-    """A new folder to fill, which gets its name when the block ends; None if it has been made."""
+    """Yield a temporary folder that is renamed to `folder` when the block succeeds.
+
+    Yield None if `folder` already exists.
+    """
     if folder.exists():
         yield None
         return
@@ -36,9 +39,10 @@ def run(
     failure: str,
     line: Callable[[str], None] = lambda text: None,
 ) -> None:
-    """Run a program, which is ended when this process ends; ``line`` gets what it prints.
+    """Run a command and pass each line of its output to `line`.
 
-    `ImageError` with ``failure`` and its last words if it does not succeed.
+    On Linux, the subprocess is terminated when this process exits. If the command fails, raise
+    `ImageError` with the message `failure` and the end of the output.
     """
     last = ""
     with subprocess.Popen(  # noqa: S603 - our own commands
@@ -51,7 +55,7 @@ def run(
         errors="replace",
         preexec_fn=_ends_with_us(),
     ) as process:
-        assert process.stdout is not None  # noqa: S101 - it is a pipe
+        assert process.stdout is not None  # noqa: S101 - stdout is a pipe
         for text in process.stdout:
             last = (last + text)[-_TOLD:]
             line(text.rstrip())
@@ -67,7 +71,8 @@ def _ends_with_us() -> Callable[[], None] | None:
     library, parent = ctypes.CDLL(None), os.getpid()
 
     def begin() -> None:
-        library.prctl(_PR_SET_PDEATHSIG, signal.SIGTERM, 0, 0, 0)  # ninja ends its compilers then
+        # On SIGTERM, ninja also stops its compilers.
+        library.prctl(_PR_SET_PDEATHSIG, signal.SIGTERM, 0, 0, 0)
         if os.getppid() != parent:
             os._exit(1)
 

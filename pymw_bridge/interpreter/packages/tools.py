@@ -1,4 +1,4 @@
-"""What a build downloads: tools and sources in pinned versions, by their hashes."""
+"""Downloads build tools and source archives from PyPI, pinned by version and hash."""
 
 from __future__ import annotations
 
@@ -9,14 +9,17 @@ from pathlib import Path
 from pymw_bridge.interpreter.packages.steps import making, run
 
 HERE = Path(__file__).parent
-# The waits between the retries double, to half a minute: a short break of the network ends nothing.
+# pip doubles the delay between retries, up to half a minute, so a short network outage does not
+# fail the build.
 _PATIENT = ["--retries", "8"]
 _PIP = [sys.executable, "-m", "pip", "--disable-pip-version-check", "--no-input", "-q", *_PATIENT]
 _ONLY_OURS = {"PIP_CONSTRAINT": "", "PIP_REQUIRE_VIRTUALENV": "0"}
 
 
 class Tools:
-    """The tools of `tools.txt` in a folder of their own, installed if they are not there."""
+    """The build tools listed in `tools.txt`. The constructor installs them in `folder`
+    if needed.
+    """
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -31,17 +34,17 @@ class Tools:
 
     @property
     def zig(self) -> Path:
-        """The program that is clang, its linker and its archiver."""
+        """The path of the `zig` executable, which provides clang, the linker and the archiver."""
         return self.folder / "ziglang" / "zig"
 
     @property
     def ninja(self) -> Path:
-        """The program that runs the compilers."""
+        """The path of the `ninja` executable."""
         return self.folder / "bin" / "ninja"
 
     @property
     def environment(self) -> dict[str, str]:
-        """With it Python finds the tools, and the compiler keeps what it remembers here."""
+        """Environment variables that make the tools available and put zig's cache next to them."""
         cache = str(self.folder.with_name("cache"))
         return {
             "PATH": os.pathsep.join([str(self.folder / "bin"), os.environ.get("PATH", os.defpath)]),
@@ -53,10 +56,10 @@ class Tools:
 
 
 def download_source(requirements: Path, folder: Path) -> None:
-    """The source of one package as it lies on PyPI, into ``folder``.
+    """Download the source archive of the package pinned in `requirements` into `folder`.
 
-    pip asks a source for its metadata by its build backend, which would configure it for this very
-    machine: `backend/` stands in for it.
+    pip gets a source archive's metadata from its build backend, which would configure the package
+    for the host machine. The stub in `backend/` replaces that backend.
     """
     options = ["--no-deps", "--no-binary", ":all:", "--no-build-isolation", "--require-hashes"]
     run(

@@ -1,6 +1,6 @@
-"""Stands in for the build backend of that name while pip only downloads a source.
+"""Stub for the `mesonpy` build backend, used while pip only downloads a source archive.
 
-It gives the metadata that the source brings along; see `tools.download_source`.
+It returns the metadata that is included in the archive. See `tools.download_source`.
 """
 
 from __future__ import annotations
@@ -11,7 +11,10 @@ from typing import Any
 
 
 def prepare_metadata_for_build_wheel(folder: str, config_settings: Any = None) -> str:
-    """Called by pip in the folder of the source."""
+    """Create a `.dist-info` folder in `folder` from `PKG-INFO`, and return its name.
+
+    pip calls this hook in the unpacked source folder.
+    """
     text = Path("PKG-INFO").read_text("utf-8")
     fields = HeaderParser().parsestr(text, headersonly=True)
     name = f"{fields['Name']}-{fields['Version']}.dist-info"

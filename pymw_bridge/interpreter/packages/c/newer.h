@@ -1,5 +1,7 @@
-/* What CPython 3.14 has and older headers lack, as far as numpy asks for it. HEADERS_OF is the minor
-   version of the headers that this is added to. Declaring a function twice does no harm. */
+/*
+ * The CPython 3.14 declarations that numpy needs and that older headers lack. HEADERS_OF is the
+ * minor version of the headers that this file extends. Declaring a function twice is harmless.
+ */
 #ifdef __cplusplus
 extern "C" {
 #endif
@@ -14,7 +16,7 @@ extern "C" {
 #endif
 
 #if HEADERS_OF < 13
-/* A guest has one thread: nothing is ever locked. */
+/* A guest has only one thread, so locking is unnecessary. */
 typedef struct PyMutex { unsigned char bits; } PyMutex;
 #define PyMutex_Lock(mutex) ((void)(mutex))
 #define PyMutex_Unlock(mutex) ((void)(mutex))

@@ -1,5 +1,7 @@
-/* Compiles only if the headers fit the interpreter. Each size is __basicsize__ of the type, as the
-   interpreter of an image says it. */
+/*
+ * This file compiles only if the patched headers match the sandbox's interpreter. Each size is
+ * the type's __basicsize__, as reported by the interpreter in a runtime image.
+ */
 #include <Python.h>
 
 #define FITS(type, size) _Static_assert(sizeof(type) == (size), #type " is of another size")

@@ -1,4 +1,4 @@
-/* The interpreter's C++ library has no exceptions: code that throws one ends the guest. */
+/* The interpreter's C++ library has no exceptions, so throwing one terminates the guest. */
 void *__cxa_allocate_exception(unsigned long size)
 {
     (void)size;
