@@ -1,3 +1,5 @@
+"""Forms for signing up, signing in, resetting a password, and editing or deleting an account."""
+
 from __future__ import annotations
 
 import hmac
@@ -32,7 +34,7 @@ FOR_GRADES = "Your full name is visible only to the course staff, who use it in 
 
 
 class SignUpForm(forms.ModelForm):
-    """Name, address, password; an invite code where the site asks for one."""
+    """The registration form, which also asks for an invite code if the site requires one."""
 
     password = forms.CharField(
         widget=forms.PasswordInput(attrs={"autocomplete": "new-password"}),
@@ -89,7 +91,7 @@ class SignUpForm(forms.ModelForm):
     def _post_clean(self) -> None:
         super()._post_clean()
         if "username" in self.errors or "email" in self.errors:
-            # The model says the same once more, of the whole form.
+            # The model's validation repeats the field error as a non-field error.
             self.errors.pop(NON_FIELD_ERRORS, None)
         password = self.cleaned_data.get("password")
         if password:
@@ -105,7 +107,7 @@ class SignUpForm(forms.ModelForm):
 
 
 class NameForm(forms.ModelForm):
-    """How somebody is called on pages, and on lists for grades."""
+    """A form for the user's display name and for the full name that appears in grade lists."""
 
     class Meta:
         model = User
@@ -123,7 +125,7 @@ class NameForm(forms.ModelForm):
         others = User.objects.exclude(pk=self.instance.pk).filter(
             Q(shown_key=key) | Q(username=key)
         )
-        # Some databases take "zoë" for the user name "zoe".
+        # Compare again in Python, because some databases treat "zoë" and "zoe" as equal.
         if any(key in names for names in others.values_list("shown_key", "username")):
             raise ValidationError("Someone else already uses this name. Choose another one.")
         self.instance.shown_key = key or None
@@ -131,7 +133,7 @@ class NameForm(forms.ModelForm):
 
 
 class SignInForm(AuthenticationForm):
-    """User name or e-mail address, and password; slows down after too many failures."""
+    """A sign-in form that accepts a username or an email address and throttles failed attempts."""
 
     error_messages = {
         "invalid_login": "Incorrect username or password. Try again, or reset your password.",
@@ -142,7 +144,7 @@ class SignInForm(AuthenticationForm):
     def __init__(self, request: HttpRequest | None = None, *args: Any, **kwargs: Any) -> None:
         super().__init__(request, *args, **kwargs)
         self.fields["username"].label = "Username or email address"
-        # Longer than a user name, because an address may stand here.
+        # Allow more characters than a username has, because the field also accepts email addresses.
         self.fields["username"].max_length = 254
         self.fields["username"].widget.attrs.update(maxlength=254)
         self.fields["username"].validators = []
@@ -155,46 +157,46 @@ class SignInForm(AuthenticationForm):
         return user.username if user else name
 
     def clean(self) -> dict[str, Any]:
-        tried = self._tried()
-        left = throttle.wait(*tried)
-        if left is not None:
-            minutes = int(left.total_seconds() // 60) + 1
+        throttle_keys = self._tried()
+        wait_time = throttle.wait(*throttle_keys)
+        if wait_time is not None:
+            minutes = int(wait_time.total_seconds() // 60) + 1
             raise ValidationError(
                 self.error_messages["slow"], code="slow", params={"minutes": minutes}
             )
         try:
             cleaned = super().clean()
         except ValidationError:
-            throttle.count(*tried)
+            throttle.count(*throttle_keys)
             raise
-        throttle.forget(tried[0], tried[1])
+        throttle.forget(throttle_keys[0], throttle_keys[1])
         return cleaned
 
     def _tried(self) -> list[tuple[throttle.Limit, str]]:
         name = self.cleaned_data.get("username", "")
-        place = throttle.place(self.request) if self.request else ""
+        ip_address = throttle.place(self.request) if self.request else ""
         return [
-            (throttle.SIGN_IN_NAME_AND_PLACE, f"{name}|{place}"),
+            (throttle.SIGN_IN_NAME_AND_PLACE, f"{name}|{ip_address}"),
             (throttle.SIGN_IN_NAME, name),
-            (throttle.SIGN_IN_PLACE, place),
+            (throttle.SIGN_IN_PLACE, ip_address),
         ]
 
 
 class ResetForm(PasswordResetForm):
-    """Asks for the address to send a new password to."""
+    """A rate-limited form that sends a password reset link to an email address."""
 
     request: HttpRequest | None = None
 
     def clean_email(self) -> str:
         email = clean_email(self.cleaned_data["email"])
-        place = throttle.place(self.request) if self.request else ""
-        tried = [(throttle.RESET_ADDRESS, email), (throttle.RESET_PLACE, place)]
-        if throttle.wait(*tried) is not None:
+        ip_address = throttle.place(self.request) if self.request else ""
+        throttle_keys = [(throttle.RESET_ADDRESS, email), (throttle.RESET_PLACE, ip_address)]
+        if throttle.wait(*throttle_keys) is not None:
             raise ValidationError(
                 "Too many reset emails have been requested. Try again in 15 minutes."
             )
         _require_mail_server()
-        throttle.count(*tried)
+        throttle.count(*throttle_keys)
         return email
 
     def save(self, *args: Any, **kwargs: Any) -> None:
@@ -203,7 +205,11 @@ class ResetForm(PasswordResetForm):
 
 
 def _require_mail_server() -> None:
-    """Asked before anybody is looked up, so that the answer does not tell who has an account."""
+    """Raise `ValidationError` if the mail server is unreachable.
+
+    This check runs before any user is looked up, so the response does not reveal who has an
+    account.
+    """
     try:
         with get_connection():
             return
@@ -215,7 +221,7 @@ def _require_mail_server() -> None:
 
 
 class EmailForm(forms.Form):
-    """A new address, confirmed by the password."""
+    """A form for changing the email address, which requires the current password."""
 
     email = forms.EmailField(label="New email address", max_length=254)
     password = forms.CharField(
@@ -241,7 +247,10 @@ class EmailForm(forms.Form):
 
 
 class DeleteForm(forms.Form):
-    """Confirmed by the password; by the user name where the university has the password."""
+    """A form that confirms the deletion of an account by asking for the password.
+
+    Users who sign in through their university and have no password type their username instead.
+    """
 
     proof = forms.CharField(label="Current password", widget=forms.PasswordInput, strip=False)
 

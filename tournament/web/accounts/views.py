@@ -1,3 +1,5 @@
+"""Views for signing up, signing in and out, resetting a password and editing an account."""
+
 from __future__ import annotations
 
 from typing import Any
@@ -25,12 +27,14 @@ OWN = "Sign in to change your name, email address or password."
 
 
 def _next(request: HttpRequest) -> str:
-    """Where the person wanted to go, if that is a page of this site."""
+    """Return the request's `next` URL if it is on this site, otherwise the default sign-in
+    redirect.
+    """
     target = request.POST.get("next") or request.GET.get("next", "")
-    ours = url_has_allowed_host_and_scheme(
+    is_safe = url_has_allowed_host_and_scheme(
         target, allowed_hosts={request.get_host()}, require_https=request.is_secure()
     )
-    return target if ours else resolve_url(settings.LOGIN_REDIRECT_URL)
+    return target if is_safe else resolve_url(settings.LOGIN_REDIRECT_URL)
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
@@ -38,11 +42,11 @@ def sign_up(request: HttpRequest) -> HttpResponse:
     if request.user.is_authenticated:
         return redirect(_next(request))
     form = SignUpForm(request.POST or None)
-    tried = (throttle.SIGN_UP_PLACE, throttle.place(request))
-    if request.method == "POST" and throttle.wait(tried) is not None:
+    throttle_key = (throttle.SIGN_UP_PLACE, throttle.place(request))
+    if request.method == "POST" and throttle.wait(throttle_key) is not None:
         form.add_error(None, "Too many sign-ups have come from your network. Try again in an hour.")
     elif request.method == "POST" and form.is_valid():
-        throttle.count(tried)
+        throttle.count(throttle_key)
         login(request, form.save())
         return redirect(_next(request))
     target = _next(request)

@@ -1,7 +1,4 @@
-"""Where a waiting check stands in the queue, and when it will start, from how long others took.
-
-The steps of a check as the page shows them, also before the worker has said anything.
-"""
+"""Display data for a submission's automatic check: queue position, waiting time and steps."""
 
 from __future__ import annotations
 
@@ -19,44 +16,55 @@ from tournament.domain.agents.models import Check
 from tournament.pipeline.submissions.checks import WAITS_FOR_NUMPY
 
 RECENT = 20
-"""So many checks say how long one takes."""
+"""The number of recently finished checks from which a check's duration is estimated."""
 PATIENCE = timedelta(seconds=30)
-"""Who is next for so long with no check running waits for a worker that may not be there."""
+"""The time after which a queued check shows no queue position if no check is running.
+
+The background worker may be down in that case.
+"""
 
 
 @dataclass(frozen=True)
 class QueuePlace:
-    """``number`` counts from 1; ``starts`` is "in about 20 s", or "" if nothing says when."""
+    """A check's position in the queue and its estimated start.
+
+    `number` counts from 1. `starts` is a text such as "in about 20 s", or "" if there is no
+    estimate.
+    """
 
     number: int
     starts: str
 
 
 def place_of(check: Check) -> QueuePlace | None:
-    """The place of a check; None if it does not wait for a worker. Three queries."""
+    """Return the check's queue position and estimated start, using three queries.
+
+    Return None if the check is not waiting for a worker, or if no worker seems to be running.
+    """
     if check.state != WorkState.QUEUED or WAITS_FOR_NUMPY in check.report or check.rests_until:
         return None
     queued = Check.objects.filter(state=WorkState.QUEUED, pk__lt=check.pk)
     ahead = queued.exclude(report__has_key=WAITS_FOR_NUMPY).count()
     now = timezone.now()
-    begun = Check.objects.filter(state=WorkState.RUNNING).values_list("started_at", flat=True)
-    running = [(now - at).total_seconds() for at in begun if at]
+    start_times = Check.objects.filter(state=WorkState.RUNNING).values_list("started_at", flat=True)
+    running = [(now - at).total_seconds() for at in start_times if at]
     if not running and now - check.created_at > PATIENCE:
         return None
     ended = Check.objects.filter(state=WorkState.DONE).order_by("-pk")
-    taken = [
+    durations = [
         (finished - started).total_seconds()
         for started, finished in ended.values_list("started_at", "finished_at")[:RECENT]
         if started and finished
     ]
-    return QueuePlace(ahead + 1, about(starts_in(running, ahead, taken)) if taken else "")
+    return QueuePlace(ahead + 1, about(starts_in(running, ahead, durations)) if durations else "")
 
 
 def starts_in(running: Iterable[float], ahead: int, taken: Sequence[float]) -> float:
-    """Seconds until a check starts that has `ahead` others before it.
+    """Estimate the seconds until a check starts that has `ahead` checks before it in the queue.
 
-    `running` are the ages of the checks that workers make now; each takes the next one when it is
-    done. `taken` is what others took.
+    `running` contains the elapsed seconds of the checks in progress. Each worker takes the next
+    check when it finishes its current check. `durations` contains the seconds that recent checks
+    took.
     """
     free = [_left(age, taken) for age in running] or [0.0]
     heapify(free)
@@ -65,14 +73,18 @@ def starts_in(running: Iterable[float], ahead: int, taken: Sequence[float]) -> f
     return free[0]
 
 
-def _left(age: float, taken: Sequence[float]) -> float:
-    """What is left of a check: as much as of others of that age, or else as long again."""
-    longer = [seconds for seconds in taken if seconds > age]
+def _left(age: float, durations: Sequence[float]) -> float:
+    """Estimate the remaining seconds of a check that has been running for `age` seconds.
+
+    The estimate uses the median of the `durations` that exceed `age`. If there are none, the check
+    is assumed to be half finished.
+    """
+    longer = [seconds for seconds in durations if seconds > age]
     return median(longer) - age if longer else age
 
 
 def about(seconds: float) -> str:
-    """A time to wait in words, no finer than it is known."""
+    """Format a waiting time as a rounded phrase, such as "in about 20 s"."""
     if seconds < 5:
         return "in a moment"
     if seconds < 60:
@@ -97,14 +109,17 @@ SHORT = {
 
 
 def steps_of(check: Check) -> list[dict[str, Any]]:
-    """All five steps with title, state, seconds, detail and score."""
+    """Return all five steps of a check, including those that the worker has not reported yet.
+
+    Each step is a dict with a name, title, short title, state, duration, detail text and score.
+    """
     known = {step.get("name"): step for step in check.report.get("steps", [])}
     stopped = check.state == WorkState.FAILED
     return [_step(name, known.get(name, {}), stopped) for name in TITLES]
 
 
-def _step(name: str, said: dict[str, Any], stopped: bool) -> dict[str, Any]:
-    state = said.get("state", "waiting")
+def _step(name: str, reported: dict[str, Any], stopped: bool) -> dict[str, Any]:
+    state = reported.get("state", "waiting")
     if stopped and state in ("waiting", "running"):
         state = "skipped"
     return {
@@ -112,7 +127,7 @@ def _step(name: str, said: dict[str, Any], stopped: bool) -> dict[str, Any]:
         "title": TITLES[name],
         "short": SHORT[name],
         "state": state,
-        "seconds": said.get("seconds"),
-        "detail": said.get("detail", ""),
-        "score": said.get("score"),
+        "seconds": reported.get("seconds"),
+        "detail": reported.get("detail", ""),
+        "score": reported.get("score"),
     }

@@ -1,3 +1,5 @@
+"""Forms for managing teams, inviting members, adding baselines and uploading submissions."""
+
 from __future__ import annotations
 
 from collections.abc import Sequence
@@ -65,7 +67,10 @@ class LotForm(forms.Form):
 
 
 class BaselineForm(TeamForm):
-    """Gives `name`, `archive` and `filename`."""
+    """A form that adds a baseline opponent from a sample team or an uploaded file.
+
+    The cleaned data has the keys `name`, `archive` and `filename`.
+    """
 
     name = forms.CharField(
         max_length=200,
@@ -82,8 +87,10 @@ class BaselineForm(TeamForm):
         shipped, file = self.cleaned_data.pop("shipped", ""), self.cleaned_data.pop("file", None)
         limits = Limits(upload_bytes=settings.UPLOAD_MAX_BYTES)
         if bool(shipped) == bool(file):
-            most = megabytes(limits.upload_bytes)
-            raise ValidationError(f"Either choose a sample team or upload a file (up to {most}).")
+            max_size = megabytes(limits.upload_bytes)
+            raise ValidationError(
+                f"Either choose a sample team or upload a file (up to {max_size})."
+            )
         try:
             archive = read_upload(file.read(), file.name, limits) if file else our_team(shipped)
         except ArchiveError as error:
@@ -96,9 +103,10 @@ class InviteForm(forms.Form):
 
 
 class UploadForm(forms.Form):
-    """The file and the consent; what is in the file is looked at by the upload service.
+    """The form for submitting a team's code, with a checkbox for consent to run the code.
 
-    `main` is asked for only where that service finds several that could play.
+    The upload service, not this form, validates the file's contents. The `main` field is shown only
+    if that service finds several possible main files.
     """
 
     file = forms.FileField(
@@ -122,23 +130,30 @@ class UploadForm(forms.Form):
 
     @property
     def most(self) -> int:
-        """Bytes that a file may have."""
+        """The maximum size of an uploaded file, in bytes."""
         return int(settings.UPLOAD_MAX_BYTES)
 
     @property
     def too_large(self) -> str:
-        """What is said of a larger one, by the site or by the page before it sends anything."""
+        """The error message for an oversized file, used by both the server and the
+        upload script.
+        """
         limit = megabytes(self.most)
         return f"The file is larger than {limit}. Remove any files that your agent does not need."
 
     @property
     def for_people(self) -> str:
-        """Endings of files that the page need not send, unless the code asks for them."""
+        """The space-separated suffixes of files that the upload script may leave out.
+
+        The script still sends such a file if the team's code refers to it.
+        """
         return " ".join(sorted({*ASIDE_SUFFIXES, ".exe", ".dll"}))
 
     @property
     def junk(self) -> str:
-        """Folders that the page need not look into, dropped or in a zip."""
+        """The space-separated names of folders that the upload script ignores in a dropped folder
+        or zip.
+        """
         return " ".join(sorted(JUNK_FOLDERS))
 
     def clean_file(self) -> Any:
@@ -147,13 +162,13 @@ class UploadForm(forms.Form):
         return self.cleaned_data["file"]
 
     def refuse(self, sentence: str, choices: Sequence[str] = ()) -> None:
-        """Shows why the file was not taken, and lets people choose what is to play."""
+        """Add `message` as an error on the file field, and offer any `choices` as the main file."""
         self.add_error("file", ValidationError(sentence))
         if choices:
             self.choices = list(choices)
-            shown = [("", "Choose a file"), *((name, name) for name in choices)]
-            self.fields["main"].widget.choices = shown
+            options = [("", "Choose a file"), *((name, name) for name in choices)]
+            self.fields["main"].widget.choices = options
 
     def first_error(self) -> str:
-        """One sentence for a reader who sees only one."""
+        """Return the form's first error message, for responses that can show only one message."""
         return next(iter(self.errors.values()))[0]

@@ -1,4 +1,4 @@
-"""The whole matches of a version as its pages show them, also before and after they are played."""
+"""Display data for the trial matches that a submission plays after passing its check."""
 
 from __future__ import annotations
 
@@ -13,14 +13,17 @@ from tournament.core.background.work import WorkState
 from tournament.domain.agents.models import Agent, Trial
 from tournament.pipeline.submissions.trials import goes_first, replaced, tournament_now
 
-AT_HOME = "myteam"  # what the guide calls the folder of a team
+AT_HOME = "myteam"  # the name that the guide uses for a team's folder
 
 
 @dataclass(frozen=True)
 class WholeMatches:
-    """``steps`` are for the piece `report_steps`, ``faults`` for that of the page's faults.
+    """The progress and results of a submission's trial matches, prepared for templates.
 
-    ``first`` is what goes first while they wait. They are ``live`` unless that takes long.
+    `steps` has one item per match for the `report_steps` component. `faults` lists the distinct
+    agent errors. `waiting_for` names the work that has priority while the trial is queued. `live`
+    is true if the page should poll for updates, which it does not do while the trial is queued
+    behind a tournament.
     """
 
     steps: list[dict[str, Any]]
@@ -38,22 +41,22 @@ class WholeMatches:
 
     @property
     def warnings(self) -> list[str]:
-        """Every warning once."""
+        """The warnings of all matches, without duplicates."""
         found = [warning for step in self.steps for warning in step["warnings"]]
         return list(dict.fromkeys(found))
 
 
 def whole_matches(agent: Agent) -> WholeMatches | None:
-    """What is known of a version's whole matches; None for one that has none.
+    """Return the progress of the submission's trial matches, or None if it has no trial.
 
-    At most eight queries, and one if `agent` came without its trial.
+    This takes at most eight queries, plus one if `agent.trial` was not preloaded.
     """
     trial: Trial | None = getattr(agent, "trial", None)
     if trial is None:
         return None
     matches = trial.report.get("matches", [])
     played = sum(match["state"] == "played" for match in matches)
-    waits = trial.state == WorkState.QUEUED
+    is_queued = trial.state == WorkState.QUEUED
     return WholeMatches(
         steps=_steps(trial, matches),
         faults=_faults(matches),
@@ -61,17 +64,20 @@ def whole_matches(agent: Agent) -> WholeMatches | None:
         over=trial.is_over,
         played=played,
         replaced=played < len(matches) and replaced(agent),
-        first=goes_first() if waits else "",
-        live=not trial.is_over and not (waits and tournament_now()),
+        first=goes_first() if is_queued else "",
+        live=not trial.is_over and not (is_queued and tournament_now()),
     )
 
 
 def _steps(trial: Trial, matches: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    waiting = [place for place, match in enumerate(matches) if match["state"] == "waiting"]
-    now = waiting[0] if waiting and trial.state == WorkState.RUNNING else None
+    waiting = [index for index, match in enumerate(matches) if match["state"] == "waiting"]
+    running_index = waiting[0] if waiting and trial.state == WorkState.RUNNING else None
     return [
         {
-            **_step(match, "skipped" if trial.is_over else "running" if n == now else "waiting"),
+            **_step(
+                match,
+                "skipped" if trial.is_over else "running" if n == running_index else "waiting",
+            ),
             "url": _url(trial, n + 1) if "replay" in match else "",
         }
         for n, match in enumerate(matches)
@@ -94,12 +100,14 @@ def _step(match: dict[str, Any], unplayed: str) -> dict[str, Any]:
 
 
 def _faults(matches: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Each different fault once, with its first match and the command that plays that again."""
+    """Return the first occurrence of each distinct fault, with a command that
+    reproduces its match.
+    """
     found: dict[str, dict[str, Any]] = {}
     for match in matches:
         if match["fault"] and match["warnings"][0] not in found:
             fault = match["fault"]
-            words = shlex.join(["pacman-engine", *again(match, AT_HOME)])
+            command = shlex.join(["pacman-engine", *again(match, AT_HOME)])
             move = ordinal(fault["own_move"]) if fault["own_move"] else ""
-            found[match["warnings"][0]] = {**fault, "own_move": move, "again": words}
+            found[match["warnings"][0]] = {**fault, "own_move": move, "again": command}
     return list(found.values())

@@ -1,10 +1,10 @@
-"""Why somebody is asked to sign in: a sentence for each page that needs it.
+"""Permission checks for views, and the messages that explain why a visitor must sign in.
 
-    @purpose("Reports are for the members of a team.")
+A view declares its message through `requires` or with a decorator of its own:
 
-A page has its sentence by its address, so it is told on the whole way there.
+    @sign_in_reason("Reports are for the members of a team.")
 
-The type of a request whose sender is known.
+The sign-in and sign-up pages look the message up from their `next` URL, so both can show it.
 """
 
 from __future__ import annotations
@@ -23,13 +23,16 @@ from tournament.domain.permissions import SIGNED_IN, TABLE, Resource, allowed, r
 from tournament.web.common.current_course import course_of, split
 
 Purpose = str | Callable[..., str]
-"""A sentence, or what makes one out of the arguments that the view gets from the address."""
+"""A message, or a function that builds the message from the view's URL arguments."""
 ViewFunction = Callable[..., HttpResponseBase]
 View = TypeVar("View", bound=ViewFunction)
 
 
 def purpose(told: Purpose) -> Callable[[View], View]:
-    """Decorator for views that are not for everybody; the sentences of inner ones win."""
+    """Return a view decorator that sets the message shown to visitors who must sign in first.
+
+    If a view is decorated more than once, the innermost message is used.
+    """
 
     def decorate(view: View) -> View:
         vars(view).setdefault("purpose", told)
@@ -39,13 +42,15 @@ def purpose(told: Purpose) -> Callable[[View], View]:
 
 
 def purpose_of(address: str) -> str:
-    """What one signs in for who wants to go to this address of the site; "" if nothing says it."""
+    """Return the message that explains why `url` requires signing in, or "" if its view
+    has none.
+    """
     try:
         found = resolve(split(urlsplit(address).path)[1])
     except Resolver404:
         return ""
-    told: Purpose = getattr(found.func, "purpose", "")
-    return told if isinstance(told, str) else told(*found.args, **found.kwargs)
+    reason: Purpose = getattr(found.func, "purpose", "")
+    return reason if isinstance(reason, str) else reason(*found.args, **found.kwargs)
 
 
 PURPOSES = {
@@ -53,18 +58,19 @@ PURPOSES = {
     Resource.STAFF: "This page is for instructors and teaching assistants.",
     Resource.MANAGE: "This page is for instructors.",
 }
-"""What visitors read who are asked to sign in, unless a view says more."""
+"""The sign-in message for each resource, used unless a view supplies its own."""
 
 
 def may(request: HttpRequest, resource: Resource) -> bool:
-    """The same of a request's sender, in the course that it is about."""
+    """Return True if the request's user may access `resource` in the request's course."""
     return allowed(request.user, resource, course_of(request))
 
 
 def requires(resource: Resource, told: Purpose = "") -> Callable[[ViewFunction], ViewFunction]:
-    """Decorator for views whose right does not depend on a team.
+    """Return a view decorator that requires permission to access `resource`.
 
-    `told` says what one signs in for who wants to go there (see `purposes`).
+    Use it only for permissions that do not depend on a team. `reason` is the message shown to
+    visitors who must sign in first (see `sign_in_reason`).
     """
 
     def decorate(view: ViewFunction) -> ViewFunction:
@@ -80,6 +86,8 @@ def requires(resource: Resource, told: Purpose = "") -> Callable[[ViewFunction],
 
 
 class SignedInRequest(HttpRequest):
-    """What a view gets behind `requires`, where only people who have signed in come through."""
+    """The type of a request whose user is signed in, for annotating views protected by
+    `requires`.
+    """
 
     user: User

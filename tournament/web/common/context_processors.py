@@ -1,4 +1,6 @@
-"""What base.html needs on every page: navigation, live strip, banner, version, assets."""
+"""The context that `base.html` needs on every page, such as the navigation bar and
+static assets.
+"""
 
 from __future__ import annotations
 
@@ -50,7 +52,11 @@ SCRIPTS = [
 
 @dataclass(frozen=True)
 class Item:
-    """An entry of the navigation; `short` is its word on a phone when `word` is too long there."""
+    """An entry in the navigation bar.
+
+    `word` is the label, and `short` replaces a label that is too long for a phone. `apart` marks
+    the account entry, which is set apart from the others.
+    """
 
     word: str
     url: str
@@ -61,7 +67,7 @@ class Item:
 
 
 def navigation(request: HttpRequest) -> list[Item]:
-    """The entries of the top bar (on a phone the bottom bar) for this visitor."""
+    """Return the navigation bar's entries for the request's user."""
     user = request.user
 
     def item(word: str, path: str, icon: str, **more: Any) -> Item:
@@ -85,7 +91,12 @@ def navigation(request: HttpRequest) -> list[Item]:
 
 
 def frame(request: HttpRequest) -> dict[str, Any]:
-    """Context processor: everything base.html prints around the content, looked up when used."""
+    """Return the lazily evaluated context variables that every template receives.
+
+    `frame` has the data that `base.html` shows around the content. `here` is the user's
+    `CourseAccess` for the current course, and `may` maps each `Resource` to whether the user may
+    access it.
+    """
     return {
         "frame": SimpleLazyObject(lambda: _frame(request)),
         "here": SimpleLazyObject(lambda: part_of(request)),

@@ -1,4 +1,8 @@
-"""Takes `/courses/SLUG/` from addresses, and gives it to links on a site with several courses."""
+"""Middleware that handles the `/courses/SLUG/` prefix of URLs.
+
+The prefix is stripped before a URL is resolved. On a site with several courses, it is also added to
+generated links.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +32,7 @@ _CLOSED_IN_ARCHIVES = {
 }
 _OF_A_COURSE = _CLOSED_IN_ARCHIVES | {"course", "standings", "play", "volunteers", "similarity"}
 _OF_A_COURSE |= {"notices", "grades"}
-_PICTURES = {"replays:gif", "replays:still"}  # the same for everybody, so no session is read
+_PICTURES = {"replays:gif", "replays:still"}  # identical for all users, so skip the session
 _YEAR = 365 * 86_400
 
 
@@ -51,17 +55,17 @@ class CourseMiddleware:
         found = request.resolver_match
         if found is None or found.view_name in _PICTURES:
             return None
-        of_a_course = found.app_name in _OF_A_COURSE or found.view_name in ("home", "live_strip")
-        if split(request.path)[0] and not (of_a_course and named(request)):
+        is_course_view = found.app_name in _OF_A_COURSE or found.view_name in ("home", "live_strip")
+        if split(request.path)[0] and not (is_course_view and named(request)):
             raise Http404("This course or page does not exist.")
-        if not of_a_course:
+        if not is_course_view:
             return None
         course = course_of(request)
         timezone.activate(course.zone)
         if len(parts_of(request.user)) > 1:
             set_urlconf(urlconf_of(course.slug))
-        changes = request.method == "POST" and found.app_name in _CLOSED_IN_ARCHIVES
-        if changes and course.archived_at:
+        is_write = request.method == "POST" and found.app_name in _CLOSED_IN_ARCHIVES
+        if is_write and course.archived_at:
             messages.error(request, ARCHIVED.format(course))
             return redirect("home")
         return None

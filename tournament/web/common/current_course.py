@@ -1,7 +1,8 @@
-"""Which course an address is about.
+"""Functions that determine which course a request refers to.
 
-A team, a tournament or a match belongs to one, whatever stands before it. Other pages are of the
-course that `/courses/SLUG/` names, and without that of the visitor's own.
+The URL of an object, such as a team, tournament or match, refers to that object's course, whatever
+prefix the URL has. Any other URL refers to the course in its `/courses/SLUG/` prefix or, without a
+prefix, to the visitor's own course.
 """
 
 from __future__ import annotations
@@ -35,62 +36,81 @@ _THINGS = {
     "jobs": ("tournaments.Job", "tournament__course"),
     "matches": ("tournaments.Match", "job__tournament__course"),
 }
-"""By the first word of an address: the model of its `pk` or `slug`, and the way to the course."""
+"""Maps a URL's first path segment to the model that the URL's `pk` or `slug` identifies, and to the
+ORM lookup from that model to its course.
+"""
 
 
 def split(address: str) -> tuple[str, str]:
-    """The slug of the course that a path names ("": none), and the path without it."""
+    """Split a path into the course slug ("" without a `/courses/SLUG/` prefix) and the rest."""
     found = _PREFIX.fullmatch(address)
     return (found[1], found[2]) if found else ("", address)
 
 
 @cache
 def urlconf_of(slug: str) -> Any:
-    """With this `reverse` gives addresses that name the course."""
+    """Return a URLconf with which `reverse` puts the `/courses/SLUG/` prefix on course URLs."""
     urls = import_module(settings.ROOT_URLCONF)
     return (*urls.OF_THE_SITE, path(f"courses/{slug}/", include(urls.OF_A_COURSE)))
 
 
 def course_of(request: HttpRequest) -> Course:
-    """The course that a request is about."""
+    """Return the course that the request refers to."""
     return part_of(request).course
 
 
 def part_of(request: HttpRequest) -> Part:
-    """What its sender is there."""
+    """Return the user's role and team in the request's course. The result is cached on
+    the request.
+    """
     if "_part" not in vars(request):
-        parts = parts_of(request.user)
-        owner = _of_the_thing(request) if len(parts) > 1 else None
-        vars(request)["_part"] = parts[owner] if owner else named(request) or _own(request)
+        accesses = parts_of(request.user)
+        owner = _of_the_thing(request) if len(accesses) > 1 else None
+        vars(request)["_part"] = accesses[owner] if owner else named(request) or _own(request)
     found: Part = vars(request)["_part"]
     return found
 
 
 def named(request: HttpRequest) -> Part | None:
-    """By `/courses/SLUG/` alone."""
+    """Return the user's access to the course in the URL's `/courses/SLUG/` prefix.
+
+    Return None if the URL has no prefix or the course does not exist.
+    """
     slug, _ = split(request.path)
     return next((one for one in parts_of(request.user).values() if one.course.slug == slug), None)
 
 
 def _of_the_thing(request: HttpRequest) -> int | None:
-    word = request.path_info.split("/")[1]
-    if word not in _THINGS or request.resolver_match is None:
+    segment = request.path_info.split("/")[1]
+    if segment not in _THINGS or request.resolver_match is None:
         return None
-    label, way = _THINGS[word]
+    label, course_lookup = _THINGS[segment]
     model, given = apps.get_model(label), request.resolver_match.kwargs
-    which = {name: given[name] for name in ("pk", "slug") if name in given}
+    filters = {name: given[name] for name in ("pk", "slug") if name in given}
     if "token" in given:
-        which = {"pk": model.of_link(given["token"])}
-    return model.objects.filter(**which).values_list(way, flat=True).first() if which else None
+        filters = {"pk": model.of_link(given["token"])}
+    return (
+        model.objects.filter(**filters).values_list(course_lookup, flat=True).first()
+        if filters
+        else None
+    )
 
 
 def _own(request: HttpRequest) -> Part:
-    """A running one that they are in or looked at last, else a former one of theirs, else the
-    oldest that runs."""
+    """Return the user's access to the default course, for a URL that does not identify a course.
+
+    The order of preference is an active course of the user's, the active course visited last, an
+    archived course of the user's, and the oldest active course.
+    """
     last = request.COOKIES.get(COOKIE) if request.method in ("GET", "HEAD") else None
 
-    def nearness(part: Part) -> tuple[bool, ...]:
-        runs, is_in = not part.course.archived_at, bool(part.role)
-        return runs and is_in, runs and part.course.slug == last, is_in, runs
+    def preference(access: Part) -> tuple[bool, ...]:
+        is_active, is_enrolled = not access.course.archived_at, bool(access.role)
+        return (
+            is_active and is_enrolled,
+            is_active and access.course.slug == last,
+            is_enrolled,
+            is_active,
+        )
 
-    return max(parts_of(request.user).values(), key=nearness)
+    return max(parts_of(request.user).values(), key=preference)

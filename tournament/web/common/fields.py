@@ -1,4 +1,4 @@
-"""Fields that several forms have."""
+"""Form fields and widgets that several forms share."""
 
 from __future__ import annotations
 
@@ -18,7 +18,10 @@ from tournament.domain.tournaments.models import HIDDEN, MAX_REASON
 
 
 class PlainCheckboxes(forms.CheckboxSelectMultiple):
-    """Hundreds of boxes at the price of some: Django renders two templates for each."""
+    """A checkbox list that builds its HTML directly, so that hundreds of options render quickly.
+
+    Django's own widget renders two templates for each checkbox.
+    """
 
     def render(
         self, name: str, value: Any, attrs: dict[str, Any] | None = None, renderer: Any = None
@@ -26,16 +29,16 @@ class PlainCheckboxes(forms.CheckboxSelectMultiple):
         chosen = set(self.format_value(value))
         group = (attrs or {}).get("id", f"id_{name}")
         boxes = (
-            f'<div><label for="{group}_{place}"><input type="checkbox" name="{name}" value="{key}" '
-            f'id="{group}_{place}"{" checked" if str(key) in chosen else ""}> '
+            f'<div><label for="{group}_{index}"><input type="checkbox" name="{name}" value="{key}" '
+            f'id="{group}_{index}"{" checked" if str(key) in chosen else ""}> '
             f"{escape(str(label))}</label></div>"
-            for place, (key, label) in enumerate(self.choices)
+            for index, (key, label) in enumerate(self.choices)
         )
         return mark_safe(f'<div id="{group}">{"".join(boxes)}</div>')  # noqa: S308 - escaped above
 
 
 class MomentField(forms.DateTimeField):
-    """By the clock of the course; optional."""
+    """An optional date and time field in the course's time zone."""
 
     def __init__(self, label: str, words: str) -> None:
         super().__init__(
@@ -51,7 +54,9 @@ class MomentField(forms.DateTimeField):
 
 
 class ReasonField(forms.CharField):
-    """One line, for other people to read."""
+    """A field for a justification that other users will read, normalised to one line of
+    plain text.
+    """
 
     def __init__(self, *, max_length: int = MAX_REASON, **options: Any) -> None:
         super().__init__(max_length=max_length, **options)

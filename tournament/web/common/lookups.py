@@ -1,4 +1,7 @@
-"""Tournaments, jobs and matches as far as a visitor may see them. Pages get them nowhere else."""
+"""Look-ups of tournaments, jobs and matches that enforce what the visitor may see.
+
+Views must fetch these objects through this module.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,10 @@ from tournament.web.common.access import may
 
 
 def find(request: HttpRequest, slug: str) -> Tournament:
-    """A draft exists for instructors only; the staff gets hidden results too."""
+    """Return the tournament with the given slug, or raise `Http404`.
+
+    Only instructors can fetch a draft. For staff, the returned tournament includes hidden results.
+    """
     tournament = Tournament.objects.filter(slug=slug).first()
     if tournament is None or not (tournament.started_at or may(request, Resource.MANAGE)):
         raise Http404("There is no such tournament.")
@@ -26,7 +32,9 @@ def find(request: HttpRequest, slug: str) -> Tournament:
 
 
 def with_results(request: HttpRequest, slug: str) -> Tournament:
-    """The same for what has nothing to say of a hidden one."""
+    """Return the tournament, or raise `PermissionDenied` if its results are hidden from
+    the user.
+    """
     tournament = find(request, slug)
     if tournament.is_hidden and not tournament.shows_all:
         _withhold(request, tournament)
@@ -42,7 +50,11 @@ def job_for(request: HttpRequest, pk: int) -> Job:
 
 
 def match_for(request: HttpRequest, pk: int) -> Match:
-    """With its job, tournament and teams."""
+    """Return a match with its job, tournament and teams preloaded.
+
+    Raise `Http404` if the match does not exist, and `PermissionDenied` if it is hidden from the
+    user.
+    """
     found = Match.objects.select_related("job__tournament", "job__first__team", "job__second__team")
     match = found.defer("job__spec").filter(pk=pk).first()
     if match is None:
@@ -58,5 +70,5 @@ def _require_shown(request: HttpRequest, job: Job) -> None:
 
 
 def _withhold(request: HttpRequest, tournament: Tournament) -> NoReturn:
-    vars(request)["withheld"] = tournament  # 403.html says until when
+    vars(request)["withheld"] = tournament  # 403.html shows when the results become public
     raise PermissionDenied(f"The results of {tournament} are not public.")

@@ -1,4 +1,8 @@
-"""How far a visitor's browser can prove a match: with its agents, or by the rules alone."""
+"""The data that a browser needs to verify a match.
+
+The browser re-runs the agents if it can obtain their code. Otherwise it only checks the recorded
+moves against the rules.
+"""
 
 from __future__ import annotations
 
@@ -21,21 +25,22 @@ if TYPE_CHECKING:
 
 
 def plan(replay: Replay, agents: Sequence[Agent], user: Person) -> dict[str, Any]:
-    """What `static/js/play/verify.js` needs for a match in which these versions played.
+    """Return the data that `static/js/play/verify.js` needs to verify a match between `agents`.
 
-    ``images`` begins with that of the referee. ``archives`` are the addresses of red's and blue's;
-    there are none for a ``reason``.
+    `images` lists the digests of the runtime images, starting with the referee's. `archives` has
+    the URLs of the red and the blue team's code. If the agents cannot be re-run, `archives` is
+    empty and `reason` explains why.
     """
-    today = public_sources.images()
-    alone = {"replay": replay, "images": [today["plain"]], "archives": []}
+    current_images = public_sources.images()
+    rules_only = {"replay": replay, "images": [current_images["plain"]], "archives": []}
     if reason := _why_not_again(replay):
-        return {**alone, "reason": reason}
+        return {**rules_only, "reason": reason}
     archives = [_address(sha256, agents, user) for sha256 in replay["evidence"]["archives"]]
-    private = [replay[side] for side, at in zip(("red", "blue"), archives, strict=True) if not at]
+    private = [replay[side] for side, url in zip(("red", "blue"), archives, strict=True) if not url]
     if private:
-        return {**alone, "reason": f"The code of {' and '.join(private)} is not published."}
+        return {**rules_only, "reason": f"The code of {' and '.join(private)} is not published."}
     image = replay["evidence"]["runtime"]["image"]
-    images = [image] if image in today.values() else [today["plain"], image]
+    images = [image] if image in current_images.values() else [current_images["plain"], image]
     return {"replay": replay, "images": images, "archives": archives, "reason": ""}
 
 

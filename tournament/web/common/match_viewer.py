@@ -73,7 +73,10 @@ class Viewer:
 def viewer_for(
     request: HttpRequest, match: WatchableMatch, url_prefix: str, *url_args: int
 ) -> Viewer:
-    """Return the viewer's URLs. Their names are `url_prefix` plus film, proof or notes."""
+    """Return the URLs from which the replay viewer loads a match.
+
+    The URL names are `url_prefix` followed by "film", "proof" or "notes".
+    """
     teams = {side: log.team for side, log in match.logs.items()}
     return Viewer(
         playback_url=reverse(f"{url_prefix}film", args=url_args),

@@ -1,4 +1,4 @@
-"""Telling people what became of their wish."""
+"""Helpers that report the outcome of a form submission as a flash message."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ from tournament.core.errors import Refusal
 
 @contextmanager
 def told(request: HttpRequest, done: str = "") -> Iterator[None]:
-    """The next page says `done`, or why it was refused."""
+    """Flash `success_message` if the block succeeds.
+
+    If it raises `Refusal`, flash the error instead.
+    """
     try:
         yield
     except Refusal as refusal:
@@ -25,7 +28,7 @@ def told(request: HttpRequest, done: str = "") -> Iterator[None]:
 
 
 def cleaned(form: BaseForm) -> dict[str, Any]:
-    """The data of a small form; raises Refusal with its first error."""
+    """Return the form's cleaned data, or raise `Refusal` with the form's first error."""
     for errors in form.errors.values():
         raise Refusal(errors[0])
     return form.cleaned_data

@@ -1,4 +1,4 @@
-"""What people see of a row whose file the store has lost."""
+"""Error handling for database rows whose file is missing from the file store."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from tournament.core.files.store import Missing
 
 
 class MissingFileMiddleware:
-    """Answers with a page that explains it when a view asked the store for a file that is gone."""
+    """Middleware that renders an explanatory 404 page when a view reads a missing stored file."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self.get_response = get_response

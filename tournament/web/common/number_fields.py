@@ -1,7 +1,7 @@
-"""Form fields for numbers that accept a point or a comma as the decimal sign.
+"""Form fields for numbers that accept a point or a comma as the decimal separator.
 
-They are text inputs. In `<input type="number">` a browser drops a decimal sign that its language
-does not use, so `12,5` reaches the server as 125.
+The fields are rendered as text inputs. In `<input type="number">` a browser drops a separator that
+its language does not use, so `12,5` would reach the server as 125.
 """
 
 from __future__ import annotations
@@ -23,7 +23,9 @@ class _NumberText(forms.IntegerField):
         return {"inputmode": self.input_mode, "autocomplete": "off", **limit}
 
     def normalise(self, value: Any) -> Any:
-        """Rewrite typed text in the notation that Django reads. Leave anything else to Django."""
+        """Convert a typed number to the notation that Django parses. Return other
+        values unchanged.
+        """
         if not isinstance(value, str) or (number := parse_number(value)) is None:
             return value
         if (large := as_thousands(value.strip())) is not None:
@@ -31,7 +33,11 @@ class _NumberText(forms.IntegerField):
         return format_number(number)
 
     def resolve(self, text: str, small: Decimal, large: Decimal) -> Decimal:
-        """Choose between the two readings of a text such as `1,200`."""
+        """Choose between the decimal (`small`) and the thousands (`large`) reading of text like
+        `1.200`.
+
+        Return `small`, or raise `ValidationError` if the text could plausibly mean either number.
+        """
         limit: Any = self.max_value
         could_be_large = text.endswith("0") and (limit is None or large <= limit)
         if "," in text or could_be_large:
@@ -57,7 +63,10 @@ class FloatField(_NumberText, forms.FloatField):
 
 
 class IntegerField(_NumberText):
-    """Rejects `2,5` instead of reading it as 25. `1,200` and `1.200` both mean 1200."""
+    """An integer field that rejects `2,5` instead of reading 25.
+
+    `1,200` and `1.200` both mean 1200.
+    """
 
     input_mode = "numeric"
 

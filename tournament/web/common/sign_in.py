@@ -1,4 +1,4 @@
-"""Turns "you must sign in first" into the way to the sign-in page and back."""
+"""Middleware that sends anonymous visitors to the sign-in page and back afterwards."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ MY_TEAM = "/my-team/"
 
 
 class SignInMiddleware:
-    """Redirects to the sign-in page when a view raised SignInNeeded."""
+    """Middleware that redirects to the sign-in page when a view raises `SignInNeeded`."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self.get_response = get_response
@@ -37,9 +37,14 @@ class SignInMiddleware:
 
 
 def _page_before(request: HttpRequest) -> str:
-    """The page that a form stood on; My team, whose forms are sent to other addresses."""
-    before = urlsplit(request.headers.get("Referer", ""))
-    is_ours = before.netloc == request.get_host()
-    if not is_ours or split(before.path)[1].startswith(MY_TEAM):
+    """Return the URL to go back to after signing in, for a form posted while signed out.
+
+    This is normally the referring page. The *My team* URL is used if the referrer is not on this
+    site, or if it is below `/my-team/`, where a page with form errors has a URL that accepts only
+    POST.
+    """
+    referrer = urlsplit(request.headers.get("Referer", ""))
+    is_same_site = referrer.netloc == request.get_host()
+    if not is_same_site or split(referrer.path)[1].startswith(MY_TEAM):
         return reverse("agents:my_team")
-    return before._replace(scheme="", netloc="", fragment="").geturl()
+    return referrer._replace(scheme="", netloc="", fragment="").geturl()

@@ -1,4 +1,4 @@
-"""What a team's agents used of their time in one match, and how that is drawn and said."""
+"""The data for an SVG plot and a table of the time that a team's agents used in one match."""
 
 from __future__ import annotations
 
@@ -12,16 +12,20 @@ from pacman_engine.faults import Side
 from pacman_engine.fuel import seconds_of
 from pacman_engine.state import AGENTS
 
-WIDTH, HEIGHT = 1000, 190  # the width is stretched to that of the page, the height is in pixels
+WIDTH, HEIGHT = 1000, 190  # the width is stretched to fit the page; the height is in pixels
 SIDE, TOP, BOTTOM = 6, 8, 8
-LEAST = 1e-5  # seconds; what is below stands on the lowest line, however fast the others are
-MOST_DOTS = 400  # of one agent; of more moves the largest of each few is drawn
+LEAST = 1e-5  # seconds; faster moves are plotted on the bottom line
+MOST_DOTS = 400  # per agent; with more moves, each dot is the slowest move of a group
 Move = tuple[int, int, float]
 
 
 @dataclass(frozen=True)
 class TimeUse:
-    """Seconds of one team: ``startup`` by agent, ``moves`` as (number, agent, seconds)."""
+    """The time that one team used in a match, in seconds.
+
+    `startup` maps each agent's index to its start-up time. `moves` contains (move number, agent
+    index, seconds) tuples.
+    """
 
     startup: Mapping[int, float]
     moves: Sequence[Move]
@@ -29,7 +33,10 @@ class TimeUse:
 
     @classmethod
     def of_match(cls, evidence: Mapping[str, Any], starter: int, side: str) -> TimeUse | None:
-        """From the evidence of a replay; None where time was not counted in fuel."""
+        """Build a `TimeUse` from a replay's evidence.
+
+        Return None if the match was not metered in fuel.
+        """
         fuel = evidence["fuel"]
         if fuel is None:
             return None
@@ -43,7 +50,9 @@ class TimeUse:
 
     @classmethod
     def of_check(cls, time: Mapping[str, Any] | None) -> TimeUse | None:
-        """From the report of a check, whose moves are numbered among the team's own."""
+        """Build a `TimeUse` from the report of a submission's check, counting only the team's own
+        moves.
+        """
         if not time:
             return None
         startup = {int(agent): seconds for agent, seconds in time["startup"].items()}
@@ -56,10 +65,10 @@ class TimeUse:
 
 @dataclass(frozen=True)
 class Line:
-    """A horizontal line of the plot with its label; ``kind`` is grid, warning or move.
+    """A labelled horizontal line in the time plot. `kind` is "grid", "warning" or "move".
 
-    The labels of the grid stand beside the plot, those of the limits above it: nothing lies over
-    the dots, however near to each other or to the dots the limits are.
+    Grid labels are shown beside the plot and limit labels above it, so that no label covers the
+    dots, however close the limits are to each other or to the dots.
     """
 
     y: float
@@ -69,7 +78,7 @@ class Line:
 
 @dataclass(frozen=True)
 class AgentUse:
-    """One agent: the path of its dots, and its row in the table; everything as words."""
+    """One agent's time usage, as an SVG path of its dots and formatted values for its table row."""
 
     agent: int
     path: str
@@ -83,7 +92,7 @@ class AgentUse:
 
 @dataclass(frozen=True)
 class TimePlot:
-    """Dots for the moves of two agents on a logarithmic scale, with the limits drawn in."""
+    """A plot of two agents' move times on a logarithmic scale, with lines for the time limits."""
 
     lines: list[Line]
     agents: list[AgentUse]
@@ -96,46 +105,48 @@ class TimePlot:
 
     @property
     def limits(self) -> list[Line]:
-        """What costs the match first, then what costs a warning."""
+        """The lines for the time limits: the forfeit limit first, then the warning limit."""
         return [line for line in self.lines if line.kind != "grid"][::-1]
 
     @property
     def total(self) -> str:
-        """What the team used in all."""
+        """The formatted total time of the team's moves."""
         return short(self.seconds)
 
     @property
     def largest(self) -> str:
-        """The team's longest move; there is at least one."""
+        """The formatted time of the team's slowest move."""
         return short(self.slowest[2])
 
     @property
     def largest_move(self) -> int:
-        """The number of the longest move."""
+        """The move number of the team's slowest move."""
         return self.slowest[0]
 
     @property
     def words(self) -> str:
-        """The plot in one sentence, for those who do not see it."""
-        told = [
+        """A one-sentence summary of the plot for screen readers."""
+        summaries = [
             f"agent {one.agent}: {one.total} in total, slowest {one.largest}, median {one.median}"
             for one in self.agents
         ]
-        return f"Time per move for {'; '.join(told)}."
+        return f"Time per move for {'; '.join(summaries)}."
 
 
 @dataclass(frozen=True)
 class Scale:
-    """Seconds as heights: a tenth is always the same way further down."""
+    """A logarithmic scale that maps seconds to vertical positions in the plot."""
 
     least: float
     top: float
 
     @classmethod
     def of(cls, use: TimeUse) -> Scale:
-        """From the decade of the fastest move, or that below the warning, to above the limit.
+        """Return a scale that covers all of the team's moves and the time limits.
 
-        So the dots of a team that comes near to the limits stand clear of them.
+        The scale starts at the power of ten below the fastest move, and at least a factor of ten
+        below the warning limit. This keeps the dots distinguishable from the limit lines when a
+        team is close to the limits.
         """
         moves = [seconds for *_, seconds in use.moves]
         below = min(*moves, use.limits["warning"] / 10)
@@ -143,24 +154,24 @@ class Scale:
         return cls(least, max(use.limits["move"], *moves) * 1.2)
 
     def y(self, seconds: float) -> float:
-        """Where so many seconds stand, in pixels from the top."""
+        """Return the vertical position of a duration, in pixels from the top."""
         share = log10(max(seconds, self.least) / self.least) / log10(self.top / self.least)
         return round(HEIGHT - BOTTOM - share * (HEIGHT - TOP - BOTTOM), 1)
 
     def decades(self) -> list[float]:
-        """1 s, 0.1 s ... as far as the scale goes, from below."""
+        """Return the powers of ten within the scale, in seconds and in ascending order."""
         first = round(log10(self.least))
         return [10.0**n for n in range(first, 5) if 10.0**n < self.top]
 
 
 def time_plot(use: TimeUse | None) -> TimePlot | None:
-    """The plot of what a team used; None if it made no move, or nothing was counted."""
+    """Build the plot of a team's move times. Return None if there are no measured moves."""
     if use is None or not use.moves:
         return None
     scale = Scale.of(use)
     last = max(number for number, *_ in use.moves)
     agents = [_agent_use(use, agent, scale, last) for agent in sorted(use.startup)]
-    seconds = sum(taken for *_, taken in use.moves)
+    seconds = sum(duration for *_, duration in use.moves)
     used = percent(seconds / (len(agents) * use.limits["total"]))
     slowest = max(use.moves, key=lambda move: move[2])
     return TimePlot(_lines(use.limits, scale), agents, last, used, seconds, slowest)
@@ -168,11 +179,12 @@ def time_plot(use: TimeUse | None) -> TimePlot | None:
 
 def _agent_use(use: TimeUse, agent: int, scale: Scale, last: int) -> AgentUse:
     moves = use.of_agent(agent)
-    seconds = [taken for *_, taken in moves]
+    seconds = [duration for *_, duration in moves]
     total = sum(seconds)
     largest = max(moves, key=lambda move: move[2], default=None)
     dots = "".join(
-        f"M{_x(number, last):.1f} {scale.y(taken):.1f}h.01" for number, _, taken in _thinned(moves)
+        f"M{_x(number, last):.1f} {scale.y(duration):.1f}h.01"
+        for number, _, duration in _thinned(moves)
     )
     return AgentUse(
         agent=agent,
@@ -196,7 +208,7 @@ def _lines(limits: Mapping[str, float], scale: Scale) -> list[Line]:
     grid = [Line(scale.y(seconds), short(seconds), "grid") for seconds in scale.decades()]
     named = [("warning", "warning above"), ("move", "forfeit above")]
     marks = [
-        Line(scale.y(limits[kind]), f"{word} {short(limits[kind])}", kind) for kind, word in named
+        Line(scale.y(limits[kind]), f"{label} {short(limits[kind])}", kind) for kind, label in named
     ]
     return grid + marks
 
@@ -206,7 +218,9 @@ def _x(number: int, last: int) -> float:
 
 
 def short(seconds: float) -> str:
-    """Seconds with three figures and a fitting unit: 0.12 ms, 34 ms, 1.5 s."""
+    """Format a duration with up to three digits and a suitable unit: "0.12 ms", "34
+    ms", "1.5 s".
+    """
     value, unit = (seconds, "s") if seconds >= 0.1 else (seconds * 1000, "ms")
     digits = 0 if value >= 100 else 1 if value >= 10 else 2
     text = f"{value:.{digits}f}"
@@ -214,7 +228,7 @@ def short(seconds: float) -> str:
 
 
 def percent(share: float) -> str:
-    """A share as words: 12%, 0.3%, < 0.1%."""
+    """Format a fraction as a percentage, such as "12%", "0.3%" or "< 0.1%"."""
     if 0 < share < 0.001:
         return "< 0.1%"
     return f"{share:.0%}" if share >= 0.1 else f"{share * 100:.1f}%"

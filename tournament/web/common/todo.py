@@ -1,4 +1,4 @@
-"""All that a course needs from its instructors."""
+"""The instructor's to-do list, which collects everything in a course that needs attention."""
 
 from __future__ import annotations
 

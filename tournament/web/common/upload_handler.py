@@ -1,4 +1,4 @@
-"""Takes uploaded files up to the site's limit, and drops the rest unread."""
+"""An upload handler that enforces the site's size limit and discards files that exceed it."""
 
 from __future__ import annotations
 
@@ -10,13 +10,14 @@ from django.core.files.uploadedfile import UploadedFile
 from django.core.files.uploadhandler import FileUploadHandler, SkipFile
 
 IN_MEMORY = 5_000_000
-"""Bytes of a file that wait in memory; a larger one waits in a file without a name."""
+"""The size up to which an upload is kept in memory. Larger uploads go to a temporary file."""
 
 
 class CappedUpload(FileUploadHandler):
-    """All files of a request together may have UPLOAD_MAX_BYTES.
+    """An upload handler that limits the total size of a request's files to `UPLOAD_MAX_BYTES`.
 
-    A file beyond it is missing in `request.FILES`, and `request.upload_too_large` is True.
+    A file that exceeds the limit is left out of `request.FILES`, and `request.upload_too_large` is
+    set to True.
     """
 
     used = 0

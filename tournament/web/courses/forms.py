@@ -1,3 +1,5 @@
+"""Forms for creating and editing a course, and for changing a person's role or team."""
+
 from __future__ import annotations
 
 from collections.abc import Sequence
@@ -16,7 +18,7 @@ from tournament.web.common.number_fields import IntegerField
 
 @cache
 def _zones() -> dict[str, str]:
-    """Their names, by themselves and by their cities, in small letters."""
+    """Return a mapping from lower-case time zone names and city names to IANA time zone names."""
     names = sorted(available_timezones() - {"localtime", "Factory"}, reverse=True)
     cities = {name.rpartition("/")[2].lower(): name for name in names if "Etc/" not in name}
     return cities | {name.lower(): name for name in names}
@@ -58,7 +60,7 @@ class NewCourseForm(CourseForm):
         super().__init__(*args, **kwargs)
         courses = Course.objects.filter(pk__in=taught)
         followed = [one for one in courses if str(one.pk) == str(self.initial.get("follows"))]
-        # Until a predecessor is chosen it could be any of them, so the strictest setting applies.
+        # Until a course to copy from is chosen, default to the strictest setting of all candidates.
         for name in ACCESS_RULES:
             self.fields[name].initial = all(getattr(one, name) for one in followed or courses)
         self.fields["follows"] = forms.ModelChoiceField(

@@ -44,12 +44,12 @@ PAGES = {
     Reader.VOLUNTEER: ("volunteers",),
     Reader.DEVELOPER: ("pymw", "pymw-migration", "benchmarks", "sandbox", "developers"),
 }
-"""Page names in reading order."""
+"""The names of each audience's pages, in reading order."""
 NAMES = tuple(name for names in PAGES.values() for name in names)
 
 
 @cache
 def title(name: str) -> str:
-    """Return the page's title, which is its first line."""
+    """Return the title of a guide page, which is the first line of its Markdown file."""
     with (FOLDER / f"{name}.md").open(encoding="utf-8") as text:
         return text.readline().removeprefix("# ").strip()

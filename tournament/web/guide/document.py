@@ -1,4 +1,4 @@
-"""What a text of the guide consists of."""
+"""Data classes for a parsed page of the guide and its sections."""
 
 from __future__ import annotations
 
@@ -10,35 +10,34 @@ from django.utils.safestring import SafeString
 
 @dataclass(frozen=True)
 class Section:
-    """A heading with what stands below it, up to the next heading."""
+    """A heading and the content below it, up to the next heading."""
 
     level: int
     title: str
     anchor: str
     passages: tuple[str, ...]
-    """Its paragraphs, items of lists, rows of tables and samples as plain text."""
+    """The section's paragraphs, list items, table rows and code samples, as plain text."""
     html: SafeString
-    """With its heading, but for that of the whole text."""
+    """The rendered section, including its heading unless that heading is the page title."""
 
 
 @dataclass(frozen=True)
 class Text:
-    """The first section has the title and what stands above all other headings."""
+    """A parsed page of the guide. The first section contains the title and the introduction."""
 
     sections: tuple[Section, ...]
 
     @property
     def title(self) -> str:
-        """What the whole text is called."""
         return self.sections[0].title
 
     @property
     def chapters(self) -> list[Section]:
-        """The sections that a table of contents names."""
+        """The second-level sections, which are listed in the page's table of contents."""
         return [section for section in self.sections if section.level == 2]
 
     def chapter(self, anchor: str) -> SafeString:
-        """One section with those below it, for a page that shows no more than that."""
+        """Return the HTML of one section and its subsections, for embedding in another page."""
         first = next(section for section in self.sections if section.anchor == anchor)
         return SafeString("".join(section.html for section in (first, *self.subsections(first))))
 

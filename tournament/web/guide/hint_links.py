@@ -1,4 +1,4 @@
-"""Links from hints to the sections of the guide that explain them."""
+"""Links from the hints about agent errors to the sections of the guide that explain them."""
 
 from __future__ import annotations
 
@@ -88,8 +88,8 @@ PLACES = {
 }
 
 # Stored reports and older runtime images have hints without a code. These patterns match the
-# wording of that time, so do not add any for new hints. The first match wins, and the patterns must
-# also work in JavaScript.
+# wording of those hints, so do not add any for new hints. The first match wins, and the patterns
+# must also work in JavaScript.
 _OLD_FILES_WARNING = "kept only at home"
 OLD_WORDING = {
     "troubleshooting.md#errors-in-pasted-code": r"not Python code|mixes tabs and spaces",
@@ -137,7 +137,9 @@ OLD_WORDING = {
 
 
 class GuideLink(NamedTuple):
-    """A hint as pages show it. ``code`` is None for hints from before there were codes."""
+    """A hint's text with the URL of its guide section. `code` is None for old hints
+    without a code.
+    """
 
     text: str
     url: str
@@ -145,7 +147,7 @@ class GuideLink(NamedTuple):
 
 
 class Places(TypedDict):
-    """The URLs for all hints, in the form that static/js/play/report.js reads."""
+    """The guide URLs for all hints, in the form that `static/js/play/report.js` reads."""
 
     byCode: dict[str, str]
     byOldWording: list[tuple[str, str]]
@@ -154,10 +156,12 @@ class Places(TypedDict):
 
 @cache
 def places() -> Places:
-    """Return the guide's URL for each hint code and for each old wording."""
+    """Return the guide URL for each hint code and for each pattern that matches an old
+    hint's text.
+    """
     return {
-        "byCode": {code: address(place) for code, place in PLACES.items()},
-        "byOldWording": [(pattern, address(place)) for place, pattern in OLD_WORDING.items()],
+        "byCode": {code: address(link) for code, link in PLACES.items()},
+        "byOldWording": [(pattern, address(link)) for link, pattern in OLD_WORDING.items()],
         "fallback": address(FAULTS),
     }
 

@@ -1,4 +1,4 @@
-"""Where headings and links of docs/ are found on the site: the same as in the repository."""
+"""Conversion of the links in `docs/` to site URLs, with the same heading anchors as on GitHub."""
 
 from __future__ import annotations
 
@@ -15,16 +15,18 @@ _ELSEWHERE = re.compile(r"https?://|#")
 
 
 def anchors(headings: Iterable[str]) -> Iterator[str]:
-    """The names by which GitHub links the headings of one text, in their order."""
+    """Yield the anchor that GitHub would generate for each heading of a page, in order."""
     seen: dict[str, int] = {}
     for heading in headings:
         plain = re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-")
-        again = seen[plain] = seen.get(plain, -1) + 1
-        yield f"{plain}-{again}" if again else plain
+        repeats = seen[plain] = seen.get(plain, -1) + 1
+        yield f"{plain}-{repeats}" if repeats else plain
 
 
 def address(link: str) -> str:
-    """The address on the site of a link in docs/; empty for files that it does not show."""
+    """Return the site URL for a link in `docs/`, or "" if the site does not serve the
+    linked file.
+    """
     if _ELSEWHERE.match(link):
         return link
     found = _TEXT.fullmatch(link)
@@ -34,7 +36,9 @@ def address(link: str) -> str:
 
 
 def words(link: str, text: str) -> str:
-    """What a link says: the title of a text, where the repository says the name of its file."""
+    """Return the text to show for a link, replacing a guide page's bare file name with
+    its title.
+    """
     found = _TEXT.fullmatch(link)
     if found is None or text != link or found["name"] not in NAMES:
         return text
@@ -42,5 +46,5 @@ def words(link: str, text: str) -> str:
 
 
 def picture(link: str) -> str:
-    """The address of a picture in docs/images/."""
+    """Return the static URL of an image in `docs/images/`."""
     return static(f"guide/{link.removeprefix('images/')}")

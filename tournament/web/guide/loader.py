@@ -1,4 +1,4 @@
-"""The texts of the guide, each read once a process."""
+"""Loading of the guide's pages from `docs/`. Each page is parsed once per process."""
 
 from __future__ import annotations
 
@@ -13,15 +13,15 @@ if TYPE_CHECKING:
 
 @cache
 def text(name: str) -> Text:
-    """One text of the guide; KeyError if it has none of this name."""
+    """Return the parsed guide page called `name`. Raise `KeyError` if there is no such page."""
     if name not in NAMES:
         raise KeyError(name)
-    from tournament.web.guide.markup import read  # workers and masters show no page
+    from tournament.web.guide.markup import read  # only web processes need the parser
 
     return read((FOLDER / f"{name}.md").read_text(encoding="utf-8"))
 
 
 @cache
 def shelves() -> dict[Reader, list[tuple[str, Text]]]:
-    """The whole guide: for whom -> names and texts."""
+    """Return all guide pages as (name, page) pairs, grouped by audience."""
     return {reader: [(name, text(name)) for name in names] for reader, names in PAGES.items()}

@@ -1,4 +1,4 @@
-"""Makes a text of the guide of its Markdown. HTML in it is shown as it is written, never obeyed."""
+"""Conversion of Markdown to guide pages. Raw HTML in the source is escaped."""
 
 from __future__ import annotations
 
@@ -16,34 +16,37 @@ from tournament.web.guide.links import address, anchors, picture, words
 
 
 def read(source: str) -> Text:
-    """The sections of a text that begins with its title."""
+    """Parse a Markdown document into a page of sections. The document must start with its title."""
     markdown = MarkdownIt("commonmark", {"html": False}).enable("table")
     for name, rule in _RULES.items():
         markdown.add_render_rule(name, rule)
     tokens = markdown.parse(source)
     _lead_on_the_site(tokens)
     _label_cells(tokens)
-    starts = [place for place, token in enumerate(tokens) if token.type == "heading_open"]
+    starts = [index for index, token in enumerate(tokens) if token.type == "heading_open"]
     titles = [_plain(tokens[start + 1]) for start in starts]
     parts = pairwise([*starts, len(tokens)])
     sections = []
     for (start, end), title, anchor in zip(parts, titles, anchors(titles), strict=True):
         tokens[start].attrSet("id", anchor)
         level, below = int(tokens[start].tag[1:]), tokens[start + 3 : end]
-        shown = _without_contents(below) if level == 1 else tokens[start:end]
-        html = SafeString(markdown.renderer.render(shown, markdown.options, {}))
+        body = _without_contents(below) if level == 1 else tokens[start:end]
+        html = SafeString(markdown.renderer.render(body, markdown.options, {}))
         sections.append(Section(level, title, anchor, tuple(_passages(below)), html))
     return Text(tuple(sections))
 
 
 def _plain(inline: Token) -> str:
-    """The words of a paragraph or a heading, without their markup."""
+    """Return the text of a paragraph or heading without markup."""
     breaks = ("softbreak", "hardbreak")
     return "".join(" " if c.type in breaks else c.content for c in inline.children or ())
 
 
 def _lead_on_the_site(tokens: Sequence[Token]) -> None:
-    """Links and pictures get their addresses here; a file that is not here is only named."""
+    """Point links and images at their site URLs.
+
+    Links to files outside the guide become plain text.
+    """
     children = (child for token in tokens for child in token.children or ())
     for child, after in pairwise([*children, Token("", "", 0)]):
         if child.type == "image":
@@ -61,7 +64,9 @@ def _lead_on_the_site(tokens: Sequence[Token]) -> None:
 
 
 def _label_cells(tokens: Sequence[Token]) -> None:
-    """On a phone the cells of a row stand below each other, each with the name of its column."""
+    """Label each table cell with its column heading, which phones show when they stack
+    the cells.
+    """
     names: list[str] = []
     for token, inline in pairwise(tokens):
         if token.type == "table_open":
@@ -72,12 +77,12 @@ def _label_cells(tokens: Sequence[Token]) -> None:
             column = iter(names)
         elif token.type == "td_open":
             token.attrSet("data-label", next(column))
-        if token.attrs.pop("style", None):  # which aligns numbers, and pages obey no inline style
+        if token.attrs.pop("style", None):  # the CSP blocks the inline style that aligns numbers
             token.attrSet("class", "num")
 
 
 def _without_contents(tokens: list[Token]) -> list[Token]:
-    """What a text begins with, less the list that leads to its sections: each page has one."""
+    """Remove the table of contents from a page's introduction, because the site renders its own."""
     for start, token in enumerate(tokens):
         if token.type == "bullet_list_open":
             links = (c for t in tokens[start:] for c in t.children or () if c.type == "link_open")
@@ -87,7 +92,7 @@ def _without_contents(tokens: list[Token]) -> list[Token]:
 
 
 def _passages(tokens: Sequence[Token]) -> Iterator[str]:
-    """What belongs together is found together: a paragraph, a row of a table, a sample."""
+    """Yield the plain text of each searchable unit: a paragraph, a table row or a code sample."""
     row: list[str] = []
     for before, token in pairwise([Token("", "", 0), *tokens]):
         if before.type == "td_open":
@@ -101,16 +106,16 @@ def _passages(tokens: Sequence[Token]) -> Iterator[str]:
             yield token.content.strip()
 
 
-def _heading_close(_: Any, tokens: Sequence[Token], place: int, *more: Any) -> str:
-    anchor, title = str(tokens[place - 2].attrGet("id")), _plain(tokens[place - 1])
+def _heading_close(_: Any, tokens: Sequence[Token], index: int, *more: Any) -> str:
+    anchor, title = str(tokens[index - 2].attrGet("id")), _plain(tokens[index - 1])
     link = '<a class="here" href="#{}" aria-label="Link to “{}”">#</a></{}>\n'
-    return format_html(link, anchor, title, tokens[place].tag)
+    return format_html(link, anchor, title, tokens[index].tag)
 
 
-def _sample(_: Any, tokens: Sequence[Token], place: int, *more: Any) -> str:
-    token = tokens[place]
+def _sample(_: Any, tokens: Sequence[Token], index: int, *more: Any) -> str:
+    token = tokens[index]
     lines = escape(token.content.rstrip("\n"))
-    if token.info == "console":  # the prompt is drawn, and not copied
+    if token.info == "console":  # CSS draws the prompt, so that it is not copied
         lines = SafeString(
             "\n".join(
                 f'<span class="prompt">{line[2:]}</span>' if line.startswith("$ ") else line

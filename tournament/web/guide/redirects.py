@@ -172,7 +172,7 @@ MOVED_SECTIONS = {
         "when-no-work-comes": "volunteers.md#not-receiving-work",
     },
 }
-"""For each page that an old link can arrive at: the former anchors and their new locations."""
+"""Maps each page name to the page's former anchors and their current locations."""
 
 
 @cache

@@ -1,4 +1,4 @@
-"""The pages of the guide: the first one, each text, the search."""
+"""Views for the guide's index, its pages and its search."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ LONGEST_QUESTION = 500
 
 @require_safe
 def index(request: HttpRequest) -> HttpResponse:
-    """The way in: the game at a glance, all texts, and what this site sets itself."""
+    """Render the guide's index, with an overview of the game, all pages and this site's limits."""
     context = {
         "all_texts": _all_texts(),
         "board": loader.text("rules").chapter("the-board"),
@@ -38,13 +38,17 @@ def index(request: HttpRequest) -> HttpResponse:
 
 @cache
 def _all_texts() -> SafeString:
-    """The list of all chapters, which is the same for everybody and has a hundred addresses."""
+    """Render the list of all guide pages and their chapters.
+
+    The result is cached, because it is the same for every visitor and contains about a hundred
+    URLs.
+    """
     return render_to_string("guide/_shelves.html", {"shelves": loader.shelves()})
 
 
 @require_safe
 def text(request: HttpRequest, name: str) -> HttpResponse:
-    """Show one page of docs/, or redirect from its former name."""
+    """Render one page of `docs/`, or redirect from a page's former name."""
     if name in MOVED_PAGES:
         return redirect("guide:text", MOVED_PAGES[name], permanent=True)
     try:
@@ -62,7 +66,7 @@ def text(request: HttpRequest, name: str) -> HttpResponse:
 
 @require_safe
 def search(request: HttpRequest) -> HttpResponse:
-    """Where the guide answers a question."""
+    """Render the sections of the guide that best answer the question in the `q` parameter."""
     question = request.GET.get("q", "").strip()[:LONGEST_QUESTION]
     visitor = Reader.INSTRUCTOR if may(request, Resource.STAFF) else Reader.STUDENT
     query, results = ranking.search(question, visitor)

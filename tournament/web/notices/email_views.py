@@ -1,4 +1,4 @@
-"""Pages about email: unsubscribing, and the staff's list of undelivered emails."""
+"""Views for unsubscribing from emails and for the staff's list of undelivered emails."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ PER_PAGE = 50
 @never_cache
 @require_http_methods(["GET", "HEAD", "POST"])
 def unsubscribe(request: HttpRequest, token: str) -> HttpResponse:
-    """Only a POST unsubscribes, because virus scanners open every link in an email."""
+    """Show the unsubscribe page, and cancel the email subscription on POST.
+
+    A GET request must not unsubscribe, because virus scanners open every link in an email.
+    """
     subscription = Subscription.from_token(token)
     if subscription is None:
         return render(request, "notices/unsubscribe.html", status=404)

@@ -1,10 +1,12 @@
+"""The form for a user's email notification settings."""
+
 from django import forms
 
 from tournament.results.notices.deadlines import AHEAD
 
 
 class MailForm(forms.Form):
-    """Fields of the account."""
+    """A form for choosing which emails to receive. The field names match fields of `User`."""
 
     mails_notices = forms.BooleanField(label="Every notification", required=False)
     mails_deadlines = forms.BooleanField(

@@ -1,3 +1,5 @@
+"""Views for listing a user's notifications and marking them as read."""
+
 from __future__ import annotations
 
 from django.contrib import messages
@@ -22,7 +24,7 @@ PER_PAGE = 20
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.ACCOUNT)
 def index(request: SignedInRequest) -> HttpResponse:
-    """All notices, and what comes by mail."""
+    """List the user's notifications in this course, and save the user's email settings on POST."""
     user, course = request.user, course_of(request)
     if request.method == "POST":
         User.objects.filter(pk=user.pk).update(**cleaned(MailForm(request.POST)))

@@ -1,4 +1,4 @@
-"""The error page for requests that Django rejects before a view can answer."""
+"""The error page for requests that Django rejects before they reach a view."""
 
 from __future__ import annotations
 
@@ -11,7 +11,9 @@ from tournament.classroom.rosters.table import TOO_LARGE
 
 
 def bad_request(request: HttpRequest, exception: Exception) -> HttpResponse:
-    """Name the limit if the form exceeded one."""
+    """Render the "Bad request" page. If a form was too large, state the limit and use
+    status 413.
+    """
     limit = ""
     if isinstance(exception, RequestDataTooBig):
         is_roster = request.resolver_match and "rosters" in request.resolver_match.app_names
@@ -19,6 +21,6 @@ def bad_request(request: HttpRequest, exception: Exception) -> HttpResponse:
         limit = TOO_LARGE if is_roster else f"A form may contain at most {megabytes:g} MB of text."
     elif isinstance(exception, TooManyFieldsSent):
         limit = f"A form may contain at most {settings.DATA_UPLOAD_MAX_NUMBER_FIELDS} values."
-    # Rendered without the request: the session and the form may be unreadable.
+    # Render without the request, because its session and form data may be unreadable.
     page = render_to_string("400.html", {"limit": limit})
     return HttpResponse(page, status=413 if limit else 400)

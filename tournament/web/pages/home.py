@@ -1,4 +1,4 @@
-"""The pages that belong to no app: the front page, the live strip."""
+"""Views for the home page, the progress banner of running tournaments and the favicon."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ SOON = 3
 
 @require_safe
 def home(request: HttpRequest) -> HttpResponse:
-    """The first page: what this is for visitors, how it stands for the signed in."""
+    """Render an introduction for anonymous visitors, or a dashboard for signed-in users."""
     course = course_of(request)
     lines = leaderboard(course=course)
     context: dict[str, Any] = {
@@ -53,7 +53,7 @@ def home(request: HttpRequest) -> HttpResponse:
     context["notices"] = unread(request.user.pk, course)
     team = agents.team_of(request.user, course)
     if team is not None:
-        del context["coming"]  # its own status tells which version would play there
+        del context["coming"]  # the team's status panel lists these deadlines
         seasons = history(entries_of(team)[:1])
         context |= {**status_context(team, lines), **outcome_context(seasons)}
     else:
@@ -67,7 +67,9 @@ def home(request: HttpRequest) -> HttpResponse:
 
 @require_safe
 def live_strip(request: HttpRequest) -> HttpResponse:
-    """The live strip as a fragment; empty when nothing runs."""
+    """Render the running tournament's progress banner as an HTML fragment, empty if none is
+    running.
+    """
     strip = progress.live_strip(course_of(request))
     if strip is None:
         return HttpResponse("")
@@ -76,5 +78,5 @@ def live_strip(request: HttpRequest) -> HttpResponse:
 
 @require_safe
 def favicon(request: HttpRequest) -> HttpResponse:
-    """Where browsers look for the mark when what they show is no page: a GIF, a replay."""
+    """Redirect to the site's logo. Browsers request this URL for non-HTML content such as a GIF."""
     return redirect(static("img/mark.svg"))

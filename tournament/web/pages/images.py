@@ -1,4 +1,8 @@
-"""The runtime images of this site, for everybody who wants to play exactly as it does."""
+"""Views for listing and downloading the site's runtime images.
+
+A runtime image is the WebAssembly build of Python and the engine in which agents run. With the same
+image, anyone can play matches exactly as the site does.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +38,9 @@ _PACKING = Lock()
 
 @dataclass(frozen=True)
 class Shown:
-    """An image as its page shows it, with the names of the tournaments that are pinned to it."""
+    """A runtime image to be listed, with the names of the tournaments that are pinned
+    to the image.
+    """
 
     image: Image
     is_current: bool
@@ -46,7 +52,9 @@ class Shown:
 
     @property
     def played_in(self) -> str:
-        """The latest of these tournaments by name, and how many more there are."""
+        """The names of the latest tournaments that use the image, followed by a count
+        of the rest.
+        """
         more = len(self.tournaments) - NAMED
         names = ", ".join(self.tournaments[:NAMED])
         return f"{names} and {more} more" if more > 0 else names
@@ -59,17 +67,17 @@ class Shown:
 @require_safe
 @requires(Resource.IMAGE)
 def runtime(request: HttpRequest) -> HttpResponse:
-    """What the sandbox runs in, to look at and to download; older ones below."""
+    """Render the page that describes the current runtime image and older images still in use."""
     current = current_image_or_none()
     pinned = pinned_images()
-    shown = [
+    rows = [
         Shown(image, current is not None and image.sha256 == current.sha256, pinned[image.sha256])
         for image in store().all()
         if image.sha256 in pinned or image == current
     ]
     context = {
-        "current": next((one for one in shown if one.is_current), None),
-        "older": [one for one in shown if not one.is_current],
+        "current": next((one for one in rows if one.is_current), None),
+        "older": [one for one in rows if not one.is_current],
         "wasmtime": RELEASE,
         "fuel_table": WASMTIME,
         "python": PYTHON,
@@ -83,22 +91,25 @@ def runtime(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.IMAGE)
 def download(request: HttpRequest, sha256: str) -> HttpResponseBase:
-    """An image under its name, which means its content for ever."""
+    """Send the runtime image with the given SHA-256 digest, gzipped if the client accepts that.
+
+    The digest identifies the content, so the response may be cached permanently.
+    """
     image = store().get(sha256)
     if image is None:
         raise Http404("Runtime image not found.")
-    takes_gzip = _GZIP.search(request.headers.get("Accept-Encoding", ""))
-    packed = _packed(image) if takes_gzip else None
-    etag = f'"{sha256}.gz"' if packed else f'"{sha256}"'
+    accepts_gzip = _GZIP.search(request.headers.get("Accept-Encoding", ""))
+    gzipped = _packed(image) if accepts_gzip else None
+    etag = f'"{sha256}.gz"' if gzipped else f'"{sha256}"'
     if request.headers.get("If-None-Match") == etag:
         response: HttpResponseBase = HttpResponseNotModified()
     else:
-        path, name = packed or image.path, f"{sha256}.wasm"
+        path, name = gzipped or image.path, f"{sha256}.wasm"
         response = send(request, lambda: path.open("rb"), name=name, kind="application/wasm")
         if response.status_code != 200:
             return response
-        response["Image-Length"] = image.path.stat().st_size  # scripts count unpacked bytes
-        if packed:
+        response["Image-Length"] = image.path.stat().st_size  # scripts count uncompressed bytes
+        if gzipped:
             response["Content-Encoding"] = "gzip"
     response["Vary"] = "Accept-Encoding"
     response["Cache-Control"] = FOR_EVER
@@ -108,7 +119,10 @@ def download(request: HttpRequest, sha256: str) -> HttpResponseBase:
 
 
 def _packed(image: Image) -> Path | None:
-    """Its compressed copy, made for the first who asks; None where it cannot be kept."""
+    """Return the path of the image's gzipped copy, which is created on first use.
+
+    Return None if the copy cannot be stored.
+    """
     with _PACKING:
         compress(image.path)
     return compressed(image.path)

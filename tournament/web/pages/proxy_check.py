@@ -1,4 +1,4 @@
-"""What the site takes a request for: told to the doctor, who asks through the proxy."""
+"""An endpoint that reports how the site sees a request, so `doctor` can test the reverse proxy."""
 
 from __future__ import annotations
 
@@ -11,19 +11,22 @@ from tournament.domain.accounts import throttle
 
 PATH = "arrival/"
 HEADER = "X-Arrival"
-"""The header with a pass: only who knows the key of the site can make one."""
+"""The header that carries the access token, which is signed with the site's secret key."""
 _MINUTE = 60
 
 
 def new_pass() -> str:
-    """Good for a minute."""
+    """Return a signed token that grants access to the proxy check endpoint for one minute."""
     return _signer().sign("doctor")
 
 
-@csrf_exempt  # so that whatever else is sent here is refused before it is read
+@csrf_exempt  # so that a POST is rejected before its body is read
 @require_safe
 def arrival(request: HttpRequest) -> JsonResponse:
-    """The name, scheme and address that the site takes for the visitor's."""
+    """Return the host name, scheme, client IP address and port that the site sees, as JSON.
+
+    Respond with 404 unless the request carries a valid token.
+    """
     try:
         _signer().unsign(request.headers.get(HEADER, ""), max_age=_MINUTE)
     except signing.BadSignature as error:

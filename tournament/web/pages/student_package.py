@@ -1,4 +1,4 @@
-"""What students install to play at home: this very version of the project, as a wheel."""
+"""Views that serve the running version of this project as a wheel for students to install."""
 
 from __future__ import annotations
 
@@ -30,22 +30,22 @@ WHEEL = f"{PROJECT.replace('-', '_')}-{__version__}-py3-none-any.whl"
 INFORMATION = f"{PROJECT.replace('-', '_')}-{__version__}.dist-info"
 _ANY_VERSION = re.compile(r"pacman_tournament-\d+(\.\d+)*-py3-none-any\.whl")
 _OF_THIS_MACHINE = {"INSTALLER", "REQUESTED", "direct_url.json", "uv_cache.json"}
-"""What an installer writes beside the files of a package."""
+"""Metadata files that an installer adds and that do not belong in a wheel."""
 
 
 @require_safe
 @requires(Resource.IMAGE)
 def get_started(request: HttpRequest) -> HttpResponse:
-    """From nothing to a first match on the reader's own computer."""
-    address = f"{settings.SITE_URL}{reverse('kit', args=[WHEEL])}"
-    context = {"wheel": address, "file": WHEEL, "missing_numpy": missing_numpy()}
+    """Render the instructions for installing the package and playing a first match locally."""
+    wheel_url = f"{settings.SITE_URL}{reverse('kit', args=[WHEEL])}"
+    context = {"wheel": wheel_url, "file": WHEEL, "missing_numpy": missing_numpy()}
     return render(request, "get_started.html", context)
 
 
 @require_safe
 @requires(Resource.IMAGE)
 def download(request: HttpRequest, name: str) -> HttpResponseBase:
-    """The wheel; pip takes it by this address."""
+    """Send the project's wheel. Students pass this view's URL to `pip install`."""
     if name != WHEEL:
         if _ANY_VERSION.fullmatch(name):  # course handouts contain the URL of an earlier release
             return redirect("kit", WHEEL)
@@ -55,7 +55,7 @@ def download(request: HttpRequest, name: str) -> HttpResponseBase:
 
 @cache
 def packed() -> bytes:
-    """The wheel of what runs here, packed by each process that is asked for it."""
+    """Return a wheel of the running version of the project, built once per process on first use."""
     is_checkout = (settings.BASE_DIR / "pyproject.toml").is_file()
     return _built() if is_checkout else _packed_again(distribution(PROJECT))
 
@@ -68,7 +68,7 @@ def _built() -> bytes:
 
 
 def _packed_again(installed: Distribution) -> bytes:
-    """The wheel that a package was installed from, by the list of its files that came with it."""
+    """Rebuild the wheel of an installed package from the files listed in its `RECORD`."""
     listed = [
         file
         for file in installed.files or ()

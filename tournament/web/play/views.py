@@ -1,4 +1,4 @@
-"""The page Play, empty or with an uploaded version in it, and the opponents that it fetches."""
+"""Views for the *Play* page and for the opponents' code that the page downloads."""
 
 from __future__ import annotations
 
@@ -38,7 +38,10 @@ def page(request: HttpRequest) -> HttpResponse:
 @require_safe
 @purpose(FOR_THE_TEAM)
 def version(request: HttpRequest, pk: int) -> HttpResponse:
-    """With ?file=NAME&line=NUMBER its script opens it there."""
+    """Render the *Play* page with a submission's code in the editor.
+
+    With `?file=NAME&line=NUMBER`, the page's script opens that file at that line.
+    """
     agent = get_object_or_404(Agent.objects.select_related("team"), pk=pk)
     require(request.user, Resource.SOURCE, agent.team)
     return _page(request, agent)
@@ -48,11 +51,11 @@ def version(request: HttpRequest, pk: int) -> HttpResponse:
 @require_safe
 @requires(Resource.PLAY)
 def team(request: HttpRequest, sha256: str) -> HttpResponse:
-    """The archive of a baseline or of a published version."""
+    """Send the code of a baseline or a published submission as a zip archive."""
     if not public_sources.is_public(sha256):
         raise Http404("This team does not exist, or its code has not been published.")
-    ours = public_sources.baseline_of(sha256)
-    content = ours.to_zip() if ours else store.get(sha256)
+    baseline = public_sources.baseline_of(sha256)
+    content = baseline.to_zip() if baseline else store.get(sha256)
     return HttpResponse(content, content_type="application/zip")
 
 

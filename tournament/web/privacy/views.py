@@ -1,4 +1,4 @@
-"""Having one's data, and deleting one's account."""
+"""Views that let users download their personal data and delete their account."""
 
 from __future__ import annotations
 
@@ -37,12 +37,12 @@ def delete(request: SignedInRequest) -> HttpResponse:
     form = DeleteForm(request.user, request.POST or None)
     if form.is_valid():
         try:
-            done = delete_person(user=request.user)
+            message = delete_person(user=request.user)
         except Refusal as refusal:
             form.add_error(None, str(refusal))
         else:
             logout(request)
-            messages.success(request, done)
+            messages.success(request, message)
             return redirect("home")
     return render(
         request, "accounts/delete.html", {"form": form}, status=422 if form.errors else 200

@@ -1,7 +1,10 @@
-"""Where django-allauth ends and the site takes over; imported only if a provider is set.
+"""The django-allauth adapter that hands a completed single sign-on over to the site's own code.
 
-allauth's own accounts stay unused: on MySQL they take identifiers for equal that differ in case,
-they keep all that a provider says, and they hold on to an address that has changed.
+This module is imported only if an identity provider is configured.
+
+The site does not use allauth's account models. On MySQL they treat identifiers that differ only in
+case as equal. They also store everything that a provider sends, and keep an email address after it
+has changed.
 """
 
 from __future__ import annotations
@@ -29,10 +32,10 @@ class SignatureError(Exception):
 class Adapter(DefaultSocialAccountAdapter):  # type: ignore[misc]
     def pre_social_login(self, request: HttpRequest, sociallogin: Any) -> NoReturn:
         provider = sociallogin.provider
-        read = claims.of_saml if provider.id == SAML else claims.of_oidc
+        parse_claims = claims.of_saml if provider.id == SAML else claims.of_oidc
         try:
-            said = read(sociallogin.account.extra_data, provider.app.settings)
-            response = views.arrived(request, said, sociallogin.get_redirect_url(request))
+            user_claims = parse_claims(sociallogin.account.extra_data, provider.app.settings)
+            response = views.arrived(request, user_claims, sociallogin.get_redirect_url(request))
         except Refusal as refusal:
             if isinstance(refusal, claims.ClaimsRejected):
                 log.warning("Single sign-on rejected: %s", refusal.reason)

@@ -1,4 +1,6 @@
-"""OpenID Connect endpoints: django-allauth's views, with this site's token request."""
+"""OpenID Connect endpoints, which wrap django-allauth's views to use the site's own
+token request.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""SAML endpoints: django-allauth's views, with this site's handling of metadata."""
+"""SAML endpoints, which wrap django-allauth's views to use the site's own metadata handling."""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""Of django-allauth's addresses those that a sign-in needs, by the names that it looks for."""
+"""The subset of django-allauth's URLs that single sign-on needs, under the names
+allauth expects.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What people see when they come back from their university."""
+"""Views and error pages for users who return from their university's identity provider."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from tournament.web.common.messages import told
 
 log = logging.getLogger(__name__)
 
-PENDING, PATIENCE = "university", 900  # a key of the session, and seconds for which it holds
+PENDING, PATIENCE = "university", 900  # session key, and lifetime in seconds
 AWAY = "Your university's sign-in service is not responding. Please try again later."
 FAILED = (
     "The sign-in was cancelled, or your university's response could not be verified. Please try "
@@ -50,14 +50,18 @@ View = Callable[..., HttpResponse]
 
 
 def arrived(request: HttpRequest, claims: Claims, target: str | None) -> HttpResponse:
-    """Raises Refusal."""
+    """Sign in the user that the identity provider's claims describe, and redirect to `target`.
+
+    If the identity must first be linked to an existing account, store the claims in the session and
+    redirect to the confirmation page. Raise `Refusal` if the user may not sign in.
+    """
     target = target or settings.LOGIN_REDIRECT_URL
     if claims.email_problem:
         log.warning(
             "Single sign-on did not provide a usable email address: %s", claims.email_problem
         )
-    connects = request.user.is_authenticated and services.owner_of(claims) != request.user
-    user = None if connects else services.sign_in(claims)
+    needs_linking = request.user.is_authenticated and services.owner_of(claims) != request.user
+    user = None if needs_linking else services.sign_in(claims)
     if user is None:
         request.session[PENDING] = [asdict(claims), target, time.time() + PATIENCE]
         return redirect("accounts:connect")
@@ -73,7 +77,9 @@ def arrived(request: HttpRequest, claims: Claims, target: str | None) -> HttpRes
 
 
 def _roster_warning(claims: Claims, user: User) -> str:
-    """Explain to the user why signing in did not find their course or email address."""
+    """Return a warning if single sign-on found no roster entry or email address for the user, or
+    "".
+    """
     is_new = user.last_login is None
     if services.is_missing_from_rosters(user):
         if not claims.emails:
@@ -85,8 +91,11 @@ def _roster_warning(claims: Claims, user: User) -> str:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.ACCOUNT, HAS_ACCOUNT)
 def connect(request: SignedInRequest) -> HttpResponse:
-    """Asks first: the browser may be signed in at the university as somebody else."""
-    said, target, until = request.session.get(PENDING, ({}, "", 0))
+    """Ask the user to confirm linking a university identity to their account, and link it on POST.
+
+    Confirmation is required because the browser may be signed in at the university as someone else.
+    """
+    pending_claims, target, until = request.session.get(PENDING, ({}, "", 0))
     if until < time.time():
         messages.warning(
             request,
@@ -95,10 +104,10 @@ def connect(request: SignedInRequest) -> HttpResponse:
         )
         return redirect("accounts:account")
     if request.method != "POST":
-        return render(request, "sso/connect.html", {"claims": said})
+        return render(request, "sso/connect.html", {"claims": pending_claims})
     del request.session[PENDING]
     with told(request, "Your university account is now linked. You can use it to sign in."):
-        services.connect(Claims(**said), request.user)
+        services.connect(Claims(**pending_claims), request.user)
     return redirect(target)
 
 
@@ -112,7 +121,11 @@ def broke(request: HttpRequest, error: Exception | str | None) -> HttpResponse:
 
 
 def guarded(view: View) -> View:
-    """A provider that is away, or sends nonsense, makes three libraries raise what they like."""
+    """Wrap a single sign-on view so that any exception except `Http404` renders an error page.
+
+    If the provider is unavailable or sends invalid data, the three libraries involved can raise
+    arbitrary exceptions.
+    """
 
     @wraps(view)
     def guard(request: HttpRequest, **names: str) -> HttpResponse:

@@ -1,4 +1,5 @@
-"""Detection of work that makes no progress, for the instructor's pages and `doctor`.
+"""Detection of work that makes no progress, for the instructor's pages and the `doctor` command.
 
-A stall is judged by the time since the last progress. Heartbeats only choose the advice.
+Work counts as stalled based on the time since its last progress. Heartbeats only determine which
+advice is shown. Start with `report.py`, which collects the stalls that the other modules detect.
 """

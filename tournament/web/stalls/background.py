@@ -1,4 +1,4 @@
-"""Stalls of the background worker's queues: checks, GIFs, emails and so on."""
+"""Detection of stalls in the background worker's queues, such as checks, GIFs and emails."""
 
 from __future__ import annotations
 
@@ -19,14 +19,16 @@ from tournament.domain.tournaments.models import QueueSweep
 from .stall import FOR_INSTRUCTORS, Stall, age, elapsed, latest
 
 TAKE_TIMEOUT = timedelta(minutes=1)
-"""How long due work may wait while no worker does anything at all."""
+"""The longest time that due work may wait while no worker is active at all."""
 FINISH_TIMEOUT = timedelta(minutes=15)
-"""How long a queue may go without a finished task while workers are busy."""
+"""The longest time that a queue may go without a finished task while workers are busy."""
 
 
 @dataclass(frozen=True)
 class _Queue:
-    """The tasks of one kind that a worker should take, and since when there have been any."""
+    """The number of due background tasks of one kind, and the time since which tasks
+    have been due.
+    """
 
     kind: work.Kind
     size: int
@@ -39,8 +41,8 @@ class _Queue:
 def record_sweep() -> None:
     """Record that a worker is running, and which queues have no due work.
 
-    A task can become due long after it was created, for example an email after its backoff. The
-    record shows that it has not been waiting for a worker all that time.
+    A task can become due long after it was created, for example an email after its backoff. This
+    record prevents the whole interval from being counted as time spent waiting for a worker.
     """
     now = timezone.now()
     empty = [kind.name for kind in work.kinds() if _queue(kind) is None]
@@ -52,7 +54,7 @@ def record_sweep() -> None:
 
 
 def stalls() -> list[Stall]:
-    """Return the stalls of all queues of the site. One query if they are all empty."""
+    """Return the stalls of all background queues. This takes one query if all queues are empty."""
     backlogs = unfinished()
     if not backlogs:
         return []
@@ -73,7 +75,9 @@ def stalls() -> list[Stall]:
 
 
 def failures() -> list[Stall]:
-    """Return the kinds of work with tasks that failed and wait for an instructor to retry them."""
+    """Return a `Stall` for each kind of background work with failed tasks for an instructor to
+    retry.
+    """
     return [
         Stall(
             f"{counted(backlog.failed, 'background task')} failed ({backlog.words}).",
@@ -87,20 +91,21 @@ def failures() -> list[Stall]:
 
 
 def _queue(kind: work.Kind, empty_at: datetime | None = None) -> _Queue | None:
-    """Return the due and the abandoned tasks of a kind; None if there are none."""
+    """Summarise the due and abandoned tasks of one kind. Return None if there are no such tasks."""
     due = kind.due(kind.model._default_manager.filter(state=WorkState.QUEUED))
     found = due.aggregate(size=Count("pk"), oldest=Min("created_at"))
-    lost = work.expired(kind.model)
-    created = [*filter(None, [found["oldest"]]), *(row.created_at for row in lost)]
+    abandoned = work.expired(kind.model)
+    created = [*filter(None, [found["oldest"]]), *(row.created_at for row in abandoned)]
     if not created:
         return None
-    return _Queue(kind, found["size"] + len(lost), latest(min(created), empty_at))
+    return _Queue(kind, found["size"] + len(abandoned), latest(min(created), empty_at))
 
 
 def _last_activity(kind: work.Kind) -> datetime | None:
-    """Return when a worker last started or finished a task of this kind; now if one is running.
+    """Return the time at which a worker last started or finished a task of this kind.
 
-    A task that has run for longer than a lease occupies no worker process, so it does not count.
+    Return the current time if a task is running. A task that has run for longer than a lease
+    occupies no worker process, so it does not count.
     """
     rows = kind.model._default_manager
     recent = rows.filter(state=WorkState.RUNNING, started_at__gt=timezone.now() - work.LEASE)
@@ -113,16 +118,16 @@ def _last_activity(kind: work.Kind) -> datetime | None:
 
 def _not_taken(queues: list[_Queue], since: datetime, *, worker_is_running: bool) -> Stall:
     waiting = ", ".join(map(str, queues))
-    sentence = f"Background work has made no progress for {elapsed(since)} ({waiting})."
+    summary = f"Background work has made no progress for {elapsed(since)} ({waiting})."
     if worker_is_running:
         return Stall(
-            f"{sentence} The background worker is running but is not picking up tasks.",
+            f"{summary} The background worker is running but is not picking up tasks.",
             advice="Ask the site's operator to check the message broker and restart the worker.",
             hint="Check that the broker is running and that the worker's log shows no errors, "
             "then restart the worker: manage.py worker",
         )
     return Stall(
-        f"{sentence} The background worker is not running.",
+        f"{summary} The background worker is not running.",
         advice="Ask the site's operator to start the background worker. The work will then resume "
         "automatically.",
         hint="Start the background worker, or restart it if it is stuck: manage.py worker",
@@ -133,7 +138,7 @@ def _not_finished(queue: _Queue) -> Stall | None:
     if age(queue.since) <= FINISH_TIMEOUT:
         return None
     rows = queue.kind.model._default_manager
-    # An email that the server defers never finishes, but it has had its turn.
+    # An email that the mail server defers does not finish, so an attempt counts as progress.
     progress = "started_at" if issubclass(queue.kind.model, Mail) else "finished_at"
     since = latest(queue.since, rows.aggregate(last=Max(progress))["last"])
     if age(since) <= FINISH_TIMEOUT:

@@ -1,4 +1,7 @@
-"""The master's work besides tournaments: practice, disputes and scheduled actions."""
+"""The master process's due work other than tournaments, listed so that stalls can be detected.
+
+This work consists of practice matches, re-runs of disputed matches and scheduled actions.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +31,9 @@ _STOPPING_ACTIONS = ("finish", "pause", "cancel", HELD)
 
 @dataclass(frozen=True)
 class Duty:
-    """Work that is due, when it last made progress, and how long it may go without any."""
+    """A piece of the master's due work, with the time of its last progress and its
+    stall timeout.
+    """
 
     name: str
     since: datetime
@@ -36,12 +41,17 @@ class Duty:
 
 
 def duties(course: Course) -> list[Duty]:
-    """Return the work that the master should be doing for a course."""
+    """Return the work other than tournaments that the master process should be doing
+    for a course.
+    """
     return [*_practice(course), *_disputes(course), *_scheduled(course)]
 
 
 def _practice(course: Course) -> Iterator[Duty]:
-    """Practice of all courses shares one queue, which waits while any tournament is running."""
+    """Yield one `MasterTask` for the course's waiting practice requests, if any are due.
+
+    All courses share one practice queue, which is paused while any tournament is running.
+    """
     queue = Practice.objects.filter(state=PracticeState.WAITING, team__course=course)
     waiting = list(queue.values_list("created_at", "conditions"))
     if not waiting or running_tournaments().exists():
@@ -57,7 +67,10 @@ def _practice(course: Course) -> Iterator[Duty]:
 
 
 def _disputes(course: Course) -> Iterator[Duty]:
-    """Disputes of all courses are re-run one at a time, behind the jobs that were claimed first."""
+    """Yield one `MasterTask` for the course's disputes that are waiting to be re-run, if any.
+
+    The disputes of all courses are re-run one at a time, after the jobs that were claimed earlier.
+    """
     queue = Contest.objects.filter(state__in=(WorkState.QUEUED, WorkState.RUNNING))
     rows = list(queue.values_list("job__tournament__course", "created_at", "job__seconds"))
     created = [at for owner, at, _ in rows if owner == course.pk]

@@ -1,4 +1,4 @@
-"""Tournaments that none of the available hosts may play."""
+"""Detection of tournaments that no available volunteer host is allowed to play."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tournament.web.volunteers.wait_reasons import Shortage
 from .stall import Stall
 
 WARN_AHEAD = timedelta(days=1)
-"""How long before an automatic start it matters that no host is online."""
+"""The period before a tournament's automatic start in which a lack of online hosts is reported."""
 
 _EXPLANATIONS = {
     Shortage.NO_APP: (
@@ -44,9 +44,9 @@ _EXPLANATIONS = {
 
 
 def no_host(tournament: Tournament, *, only_urgent: bool = False) -> Stall | None:
-    """Return the stall of a draft or running tournament that no available host may play.
+    """Return a `Stall` if no available host may play a draft or running tournament, otherwise None.
 
-    With `only_urgent`, a draft is not reported for hosts that can still come online in time.
+    With `only_urgent`, a draft is not reported while there is still time for hosts to come online.
     """
     shortage = shortage_of(tournament)
     if shortage is None:

@@ -1,4 +1,4 @@
-"""All stalls that concern one tournament, one course or the whole site."""
+"""Functions that collect all stalled work of one tournament, one course or the whole site."""
 
 from __future__ import annotations
 
@@ -20,11 +20,13 @@ from .duties import Duty, duties
 from .stall import ASK_TO_RESTART_MASTER, FOR_INSTRUCTORS, RESTART_MASTER, Stall, age, elapsed
 
 MASTER_TIMEOUT = timedelta(seconds=30)
-"""How long work may wait without a master, which may be restarting."""
+"""The time that work may wait before a missing master process is reported. It allows
+for a restart.
+"""
 
 
 def of_site() -> list[Stall]:
-    """Return every stall for the operator, including work that only an instructor can restart."""
+    """Return all of the site's stalls for the operator, including work that needs an instructor."""
     found = [*background.stalls(), *background.failures()]
     courses = list(Course.objects.filter(archived_at=None))
     for course in courses:
@@ -44,14 +46,14 @@ def of_course(course: Course) -> list[Stall]:
 
 
 def of_master(course: Course) -> list[Stall]:
-    """Return the stalls of the work that the master does for a course."""
+    """Return the stalls in the work that the master process does for a course."""
     if course.archived_at:
         return []
     active = course.tournaments.filter(state__in=(*COMING_STATES, TournamentState.RUNNING))
     due = {tournament: _due_since(tournament) for tournament in active}
     others = duties(course)
     waiting = [name for one, since in due.items() for name in _overdue(one.name, since)]
-    waiting += [name for duty in others for name in _overdue(duty.name, duty.since)]
+    waiting += [name for task in others for name in _overdue(task.name, task.since)]
     has_master = not waiting or current_master() is not None
     found = _duty_stalls(others) if has_master else [_no_master(waiting)]
     for tournament, since in due.items():
@@ -62,7 +64,7 @@ def of_master(course: Course) -> list[Stall]:
 
 
 def of_tournament(tournament: Tournament) -> list[Stall]:
-    """Return the stalls for a tournament's own pages."""
+    """Return the stalls to show on a tournament's own pages."""
     since = _due_since(tournament)
     if tournament.state == TournamentState.STARTING and since is None:
         return [stall for stall in background.stalls() if stall.is_error]
@@ -73,7 +75,10 @@ def of_tournament(tournament: Tournament) -> list[Stall]:
 
 
 def _due_since(tournament: Tournament) -> datetime | None:
-    """Return since when the master has owed the tournament its next step; None if it owes none."""
+    """Return the time since which the tournament has been waiting for the master's next step.
+
+    Return None if no step is due.
+    """
     if tournament.state == TournamentState.RUNNING:
         return tournaments.last_result(tournament)
     if tournament.state == TournamentState.STARTING:
@@ -93,7 +98,11 @@ def _overdue(name: str, since: datetime | None) -> list[str]:
 def _tournament_stalls(
     tournament: Tournament, since: datetime | None, no_host: Stall | None
 ) -> list[Stall]:
-    """A lack of hosts already explains the lack of progress, unless the server should take over."""
+    """Return a tournament's stalls, which are the given host shortage and any lack of progress.
+
+    A host shortage already explains a lack of progress, so only the shortage is reported, unless
+    the server should have taken over.
+    """
     found = [no_host] if no_host else []
     if since is None or (no_host and no_host.is_error):
         return found
@@ -107,13 +116,13 @@ def _tournament_stalls(
 def _duty_stalls(due: Iterable[Duty]) -> list[Stall]:
     return [
         Stall(
-            f"The master process is running, but has made no progress on {duty.name} for "
-            f"{elapsed(duty.since)}.",
+            f"The master process is running, but has made no progress on {task.name} for "
+            f"{elapsed(task.since)}.",
             advice=ASK_TO_RESTART_MASTER,
             hint=RESTART_MASTER,
         )
-        for duty in due
-        if age(duty.since) > duty.timeout
+        for task in due
+        if age(task.since) > task.timeout
     ]
 
 

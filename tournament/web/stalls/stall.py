@@ -1,4 +1,4 @@
-"""The description of a stall, and the advice that several kinds of stall share."""
+"""The `Stall` class, which describes work that makes no progress, and shared advice texts."""
 
 from __future__ import annotations
 
@@ -21,9 +21,10 @@ FOR_INSTRUCTORS = "An instructor can resolve this from the course's overview pag
 
 @dataclass(frozen=True)
 class Stall(Need):
-    """Work that makes no progress. `advice` is for instructors and `hint` is for the operator.
+    """A to-do item about work that makes no progress.
 
-    `is_error` is False if the work resumes by itself or is not due yet.
+    `advice` is for instructors and `hint` is for the operator. `is_error` is False if the work will
+    resume automatically or is not due yet.
     """
 
     hint: str = ""

@@ -1,4 +1,6 @@
-"""Stalls of a tournament that is running or should have started, while a master is running."""
+"""Detection of tournaments that fail to start or progress although the master process
+is running.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +25,7 @@ from tournament.web.volunteers.queries.availability import hosts_holding
 from .stall import ASK_TO_RESTART_MASTER, RESTART_MASTER, Stall, age, elapsed, latest
 
 PROGRESS_TIMEOUT = timedelta(minutes=10)
-"""How long the master may go without any progress on work that is due."""
+"""The longest time that the master may go without any progress on work that is due."""
 START_TIMEOUT = timedelta(minutes=5)
 SLOW_FACTOR = 3
 """Work may take this many times its expected duration before it counts as stalled."""
@@ -36,7 +38,7 @@ def longest_match(length: int, limits: dict[str, Any]) -> timedelta:
 
 
 def last_result(tournament: Tournament) -> datetime:
-    """Return when a job of a running tournament last finished, or when it was given new jobs."""
+    """Return the time at which a running tournament last finished a job or was given new jobs."""
     queued = tournament.events.filter(action__in=_QUEUEING_ACTIONS).values_list("at", flat=True)
     return latest(
         tournament.started_at or tournament.created_at,
@@ -46,9 +48,10 @@ def last_result(tournament: Tournament) -> datetime:
 
 
 def queue_progress(claimed: datetime | None, since: datetime) -> tuple[datetime, datetime]:
-    """Return when a job last finished, and when one last advanced; neither is before `since`.
+    """Return the times at which a job last finished and at which a job last made any progress.
 
-    Only jobs that the master had claimed by `claimed` count: the others are behind in the queue.
+    Neither time is earlier than `since`. Only jobs that the master had claimed by the time
+    `claimed` count, because later jobs are further back in the queue.
     """
     ahead = Job.objects.filter(started_at__lte=claimed) if claimed else Job.objects.all()
     done = ahead.filter(state=JobState.DONE, finished_at__gt=since)
@@ -58,9 +61,10 @@ def queue_progress(claimed: datetime | None, since: datetime) -> tuple[datetime,
 
 
 def not_progressing(tournament: Tournament, since: datetime) -> Stall | None:
-    """Return the stall of a running tournament whose last result came at `since`, if it has one.
+    """Return a `Stall` if a running tournament has made no progress for too long, otherwise None.
 
-    Progress of the jobs that are ahead of it in the queue counts as its own.
+    `since` is the time of the tournament's last result. Progress of the jobs that are ahead in the
+    queue counts as progress of this tournament.
     """
     if age(since) <= PROGRESS_TIMEOUT:
         return None
@@ -79,7 +83,11 @@ def not_progressing(tournament: Tournament, since: datetime) -> Stall | None:
 
 
 def _timeout(tournament: Tournament, longest_job: float) -> timedelta:
-    """Allow for interfaces that report no progress within a job, and for the wait for hosts."""
+    """Return the time that a tournament may go without progress before it counts as stalled.
+
+    The timeout allows for PyMW interfaces that report no progress within a job, and for time spent
+    waiting for remote hosts.
+    """
     timeout = max(PROGRESS_TIMEOUT, timedelta(seconds=SLOW_FACTOR * longest_job))
     is_remote = settings.PYMW_INTERFACE == LAB or who_computes(tournament) != ComputedBy.SERVER
     if is_remote and settings.PYMW_INTERFACE != "boinc":
@@ -88,7 +96,7 @@ def _timeout(tournament: Tournament, longest_job: float) -> timedelta:
 
 
 def _explained(tournament: Tournament, since: datetime) -> Stall:
-    sentence = f"No progress for {elapsed(since)}."
+    summary = f"No progress for {elapsed(since)}."
     if volunteers_help() and who_computes(tournament) != ComputedBy.SERVER:
         holding = hosts_holding(tournament)
         cause = (
@@ -97,7 +105,7 @@ def _explained(tournament: Tournament, since: datetime) -> Stall:
             else "No host is working on this tournament."
         )
         return Stall(
-            f"{sentence} {cause}",
+            f"{summary} {cause}",
             f"{reverse('tournaments:settings', args=[tournament.slug])}#hosts",
             advice="Reissue the jobs under Volunteers > Queue, or play the remaining pairings"
             " on this server.",
@@ -109,7 +117,7 @@ def _explained(tournament: Tournament, since: datetime) -> Stall:
     failed = tournament.jobs.filter(state__in=OPEN_JOB_STATES).exclude(reason="")
     reason = failed.values_list("reason", flat=True).first()
     return Stall(
-        f"{sentence} Last error: {reason}" if reason else sentence,
+        f"{summary} Last error: {reason}" if reason else summary,
         reverse("tournaments:jobs", args=[tournament.slug]),
         advice=ASK_TO_RESTART_MASTER,
         link="View pairings",
@@ -118,7 +126,10 @@ def _explained(tournament: Tournament, since: datetime) -> Stall:
 
 
 def ready_since(tournament: Tournament) -> datetime | None:
-    """Return since when a starting tournament has had no checks to wait for; None if it has."""
+    """Return the time at which a starting tournament stopped waiting for submission checks.
+
+    Return None if it is still waiting, or if no start was requested.
+    """
     asked_at = tournament.start_asked_at
     if asked_at is None or awaited(tournament):
         return None
@@ -129,7 +140,9 @@ def ready_since(tournament: Tournament) -> datetime | None:
 
 
 def not_started(tournament: Tournament, since: datetime) -> Stall | None:
-    """Return the stall of a tournament that was due to start at `since`, if it has one."""
+    """Return a `Stall` if a tournament that was due to start at `since` is overdue,
+    otherwise None.
+    """
     if age(since) <= START_TIMEOUT:
         return None
     return Stall(

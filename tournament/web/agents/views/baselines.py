@@ -1,4 +1,4 @@
-"""The baselines of a course, for its staff."""
+"""Staff views for listing, adding and retiring a course's baseline opponents."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The instructor's pages: is it going well, and what needs me?"""
+"""Views for the instructor's course overview, the team list and the team export."""
 
 from __future__ import annotations
 
@@ -53,14 +53,14 @@ def overview(request: HttpRequest) -> HttpResponse:
 
 
 def _fail(number: int) -> str:
-    """How many of the ready agents are known to fail; empty if none is."""
+    """Return a label such as "3 crashing", or "" if `number` is 0."""
     return f"{number} crashing" if number else ""
 
 
 @requires(Resource.MANAGE)
 @require_POST
 def work_again(request: HttpRequest) -> HttpResponse:
-    """Tries all failed pieces of one kind of background work again."""
+    """Requeue all failed background tasks of the kind named in the POST data."""
     kind = request.POST.get("kind", "")
     if kind not in {known.name for known in work.kinds()}:
         raise Http404("Unknown kind of background task.")
@@ -72,16 +72,16 @@ def work_again(request: HttpRequest) -> HttpResponse:
 @requires(Resource.STAFF)
 @require_safe
 def teams(request: HttpRequest) -> HttpResponse:
-    words = request.GET.get("q", "").strip()[:100]
+    search = request.GET.get("q", "").strip()[:100]
     course = course_of(request)
-    pages = Paginator(sorted(selectors.teams_matching(words, course), key=_in_order), PER_PAGE)
+    pages = Paginator(sorted(selectors.teams_matching(search, course), key=_in_order), PER_PAGE)
     page = pages.get_page(request.GET.get("page"))
     lines = selectors.team_lines(page)
     context = {
         "page": page,
         "lines": lines,
         "failing": failing(line.latest for line in lines if line.latest),
-        "words": words,
+        "words": search,
         "alone": people(course, "alone").filter(COUNTED).count(),
         "lot": LotForm(initial={"roster_only": course.enrolments.filter(on_roster=True).exists()}),
         "tab": "teams",
@@ -90,14 +90,16 @@ def teams(request: HttpRequest) -> HttpResponse:
 
 
 def _in_order(team: Team) -> str:
-    """Team 2 comes before Team 10."""
+    """Return a sort key that orders the numbers in team names by value, so Team 2
+    precedes Team 10.
+    """
     return re.sub(r"\d+", lambda number: number[0].zfill(9), team.name_key)
 
 
 @requires(Resource.STAFF)
 @require_safe
 def teams_table(request: HttpRequest, form: str) -> HttpResponseBase:
-    """Who is in which team."""
+    """Send the course's list of people and their teams as a CSV or XLSX file."""
     response = download(
         request,
         lambda: write_everybody(form, course_of(request)),

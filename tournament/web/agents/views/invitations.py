@@ -1,4 +1,4 @@
-"""Sending, answering and withdrawing invitations."""
+"""Views for sending, answering and revoking team invitations."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def send(request: SignedInRequest) -> HttpResponse:
 @requires(Resource.TEAMS)
 @require_POST
 def give(request: SignedInRequest, slug: str) -> HttpResponse:
-    """Staff invites somebody into a team that nobody is in any more."""
+    """Let a staff member invite someone to a team that has no members left."""
     team = get_object_or_404(Team, slug=slug, memberships=None, is_baseline=False)
     form = InviteForm(request.POST)
     with told(request):
@@ -66,7 +66,10 @@ def _report(request: HttpRequest, invitation: Invitation) -> None:
 
 
 def _told(token: str) -> str:
-    """Who invites, into what: for the pages where one signs in or up."""
+    """Return the text that describes a team invitation on the sign-in and sign-up pages.
+
+    Return "" if the token is invalid or the invitation is closed.
+    """
     invitation = invitations.from_token(token)
     return invitations.words(invitation) if invitation and invitation.is_open else ""
 
@@ -74,13 +77,17 @@ def _told(token: str) -> str:
 @require_http_methods(["GET", "HEAD", "POST"])
 @purpose(_told)
 def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
-    """The page that a link leads to, also before signing in; answering is a POST to it."""
+    """Show the invitation that a link refers to, or process the answer on POST.
+
+    Viewing the invitation does not require signing in.
+    """
     invitation = invitations.from_token(token)
     if invitation is None:
         raise Http404
     if request.method == "POST":
         return _answer(request, invitation)
-    # Whoever signs up by another way than this page finds it all the same.
+    # Store the invitation in the session, so that a visitor who signs up from another page still
+    # sees it.
     request.session[HELD] = invitation.pk
     context = {"invitation": invitation, "words": invitations.words(invitation)}
     return render(request, "agents/invitation.html", context)
@@ -89,9 +96,9 @@ def by_link(request: HttpRequest, token: str) -> HttpResponseBase:
 @requires(Resource.ACCOUNT)
 @require_POST
 def answer(request: SignedInRequest, pk: int) -> HttpResponseBase:
-    """The answer of somebody who found the invitation under My team."""
-    theirs = selectors.addressed_to(request.user, held_invitation(request))
-    return _answer(request, get_object_or_404(Invitation, theirs, pk=pk))
+    """Accept or decline an invitation that is listed on the user's *My team* page."""
+    addressed_to_user = selectors.addressed_to(request.user, held_invitation(request))
+    return _answer(request, get_object_or_404(Invitation, addressed_to_user, pk=pk))
 
 
 @requires(Resource.ACCOUNT)

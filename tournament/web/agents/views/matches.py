@@ -1,4 +1,4 @@
-"""Watching the whole matches of a version, alone or beside those of another one."""
+"""Views for watching a submission's trial matches, alone or beside those of another submission."""
 
 from __future__ import annotations
 
@@ -25,7 +25,10 @@ _SAME = ("board", "opponent", "side", "seed")
 @require_safe
 @purpose(FOR_THE_TEAM)
 def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
-    """One match; with ?beside=VERSION also the same match of another version."""
+    """Show the replay of a trial match.
+
+    With `?beside=VERSION`, also show the same match as played by that version of the team's code.
+    """
     agent, found = _found(request, pk, number)
     others = {other.version: other for other in _comparable(agent, found, number)}
     beside = others.get(_version(request))
@@ -63,7 +66,7 @@ def _found(request: HttpRequest, pk: int, number: int) -> tuple[Agent, dict[str,
 
 
 def _match(agent: Agent, number: int) -> dict[str, Any] | None:
-    """A match of the version's trial, if there is something to watch."""
+    """Return the report of trial match `number` (counted from 1), or None if it has no replay."""
     trial = getattr(agent, "trial", None)
     matches = trial.report.get("matches", []) if trial is not None else []
     found = matches[number - 1] if 0 < number <= len(matches) else {}
@@ -71,11 +74,11 @@ def _match(agent: Agent, number: int) -> dict[str, Any] | None:
 
 
 def _comparable(agent: Agent, found: dict[str, Any], number: int) -> Iterator[Agent]:
-    """The team's other versions that played the same match, the latest first."""
+    """Yield the team's other submissions that played the same trial match, newest first."""
     others = agent.team.agents.exclude(pk=agent.pk).select_related("trial")
     for other in others.order_by("-version"):
-        theirs = _match(other, number)
-        if theirs and all(theirs[name] == found[name] for name in _SAME):
+        other_match = _match(other, number)
+        if other_match and all(other_match[name] == found[name] for name in _SAME):
             yield other
 
 

@@ -1,4 +1,4 @@
-"""What staff does to teams."""
+"""Staff views that rename and merge teams, add members, choose leads and form random teams."""
 
 from __future__ import annotations
 
@@ -60,8 +60,8 @@ def make_lead(request: HttpRequest, pk: int) -> HttpResponse:
 @requires(Resource.TEAMS)
 def draw(request: HttpRequest) -> HttpResponse:
     with told(request):
-        made = len(assignment.draw(course=course_of(request), **cleaned(LotForm(request.POST))))
+        count = len(assignment.draw(course=course_of(request), **cleaned(LotForm(request.POST))))
         messages.success(
-            request, f"Students were randomly assigned to {made} new team{pluralize(made)}."
+            request, f"Students were randomly assigned to {count} new team{pluralize(count)}."
         )
     return redirect("agents:teams")

@@ -1,4 +1,4 @@
-"""My team, and what everybody sees of a team."""
+"""Views for the *My team* page, team membership and a team's public page."""
 
 from __future__ import annotations
 
@@ -59,13 +59,15 @@ def my_team(request: SignedInRequest) -> HttpResponse:
 
 
 def held_invitation(request: HttpRequest) -> int | None:
-    """The key of the invitation whose link was opened in this browser, signed in or not."""
-    held: int | None = request.session.get(HELD)
-    return held
+    """Return the primary key of the team invitation whose link was opened in this
+    session, if any.
+    """
+    pk: int | None = request.session.get(HELD)
+    return pk
 
 
 def no_team(request: SignedInRequest, form: TeamForm, status: int = 200) -> HttpResponse:
-    """The page of somebody without a team: found one or accept an invitation."""
+    """Render the page on which a user without a team can create a team or accept an invitation."""
     course = course_of(request)
     closed = ARCHIVED.format(course) if course.archived_at else why_not_in(course, request.user)
     context = {
@@ -81,7 +83,7 @@ def no_team(request: SignedInRequest, form: TeamForm, status: int = 200) -> Http
 def team_page(
     request: HttpRequest, team: Team, upload: UploadForm, invite: InviteForm, status: int = 200
 ) -> HttpResponse:
-    """The page of a member; the forms may come back with their errors."""
+    """Render *My team* for a member of the team. The given forms may contain errors to display."""
     members = list(selectors.members(team))
     course, lines = course_of(request), leaderboard(course=team.course_id)
     record = record_context(team, lines)
@@ -105,14 +107,22 @@ def team_page(
 
 
 def sender_of(request: HttpRequest, team: Team) -> str:
-    """For whom a page was made: it must not hand in for whoever signs in after that."""
+    """Return a "USER.TEAM" pair of primary keys that identifies whom an upload form was rendered
+    for.
+
+    The upload view checks this value, so that a stale page cannot submit for another account or
+    team.
+    """
     return f"{request.user.pk}.{team.pk}"
 
 
 def record_context(
     team: Team, lines: list[LeaderboardLine], page: str | None = None
 ) -> dict[str, Any]:
-    """What the team has played: its strength, a page of its tournaments, its latest jobs."""
+    """Return the template context for a team's rating, past tournaments and recent pairings.
+
+    `lines` is the course's leaderboard. `page` selects a page of the tournament list.
+    """
     found = Paginator(entries_of(team), SHOWN_SEASONS).get_page(page)
     rated = [line.rating for line in lines if line.rating]
     own = next((one for one in rated if one.pk == team.pk), None)
@@ -127,7 +137,11 @@ def record_context(
 
 
 def outcome_context(seasons: list[Season]) -> dict[str, Any]:
-    """What the latest of these tournaments (given latest first) was to the team. One query."""
+    """Return the template context for the team's latest tournament and the matches it forfeited
+    there.
+
+    `seasons` lists the team's tournament results, newest first. This takes one query.
+    """
     latest = seasons[0] if seasons else None
     return {"latest": latest, "lost": forfeits.in_season(latest) if latest else None}
 
@@ -135,33 +149,37 @@ def outcome_context(seasons: list[Season]) -> dict[str, Any]:
 def status_context(
     team: Team, lines: list[LeaderboardLine], versions: Iterable[Agent] = ()
 ) -> dict[str, Any]:
-    """What the live status of the team's last version shows; `lines` is the whole leaderboard.
+    """Return the template context for the live status panel of the team's latest submission.
 
-    `versions` are others on the same page.
+    `lines` is the whole leaderboard. `versions` are the other submissions shown on the same page.
     """
     latest = selectors.latest_agent(team)
-    whole = whole_matches(latest) if latest else None
-    cups = cups_of(team, latest)
+    trial = whole_matches(latest) if latest else None
+    deadlines = cups_of(team, latest)
     return {
         "team": team,
         "agent": latest,
         "steps": steps_of(latest.check_row) if latest else [],
         **playing_context(team),
-        "cups": [cup for cup in cups if not cup.is_open],
-        "late": too_late(cups, latest),
-        "coming_cups": [cup for cup in cups if cup.is_open],
+        "cups": [deadline for deadline in deadlines if not deadline.is_open],
+        "late": too_late(deadlines, latest),
+        "coming_cups": [deadline for deadline in deadlines if deadline.is_open],
         "place": next((line for line in lines if line.team.pk == team.pk), None),
         "places": sum(bool(line.rank) for line in lines),
-        "whole": whole,
+        "whole": trial,
         "failing": failing({*versions, latest} if latest else ()),
         "lost_whole": forfeits.in_trial(latest) if latest else None,
         "queued": place_of(latest.check_row) if latest else None,
-        "live": open_checks(team) or (whole is not None and whole.live),
+        "live": open_checks(team) or (trial is not None and trial.live),
     }
 
 
 def playing_context(team: Team) -> dict[str, Any]:
-    """The version that plays, and the newer one that would if the team had not chosen."""
+    """Return the template context for the team's active submission.
+
+    If the team chose that submission by hand, `passed_over` is the newest ready submission, which
+    would otherwise be active.
+    """
     playing = selectors.playing_agent(team)
     was_chosen = playing is not None and playing.chosen == playing.pk
     passed_over = selectors.latest_ready_agent(team) if was_chosen else None
@@ -169,7 +187,7 @@ def playing_context(team: Team) -> dict[str, Any]:
 
 
 def versions_context(team: Team) -> dict[str, Any]:
-    """The latest versions for the table of a member."""
+    """Return the template context for the table of a team's latest submissions."""
     found = list(selectors.versions(team)[: SHOWN_VERSIONS + 1])
     return {
         "versions": found[:SHOWN_VERSIONS],
@@ -181,7 +199,7 @@ def versions_context(team: Team) -> dict[str, Any]:
 @requires(Resource.ACCOUNT)
 @require_safe
 def versions(request: SignedInRequest) -> HttpResponse:
-    """The live table of versions on My team."""
+    """Render the table of submissions that the *My team* page polls for updates."""
     team = selectors.team_of(request.user, course_of(request))
     if team is None:
         return HttpResponse(status=404)
@@ -199,7 +217,7 @@ def versions(request: SignedInRequest) -> HttpResponse:
 @requires(Resource.ACCOUNT)
 @require_safe
 def status(request: SignedInRequest) -> HttpResponse:
-    """The live part of My team."""
+    """Render the status panel that the *My team* page polls for updates."""
     team = selectors.team_of(request.user, course_of(request))
     if team is None:
         return HttpResponse(status=404)
@@ -210,7 +228,7 @@ def status(request: SignedInRequest) -> HttpResponse:
 
 @require_POST
 def choose(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Lets a version play."""
+    """Make a submission the team's active submission, which plays in future tournaments."""
     agent = get_object_or_404(Agent.objects.select_related("team"), pk=pk)
     require(request.user, Resource.UPLOAD, agent.team)
     with told(request):
@@ -239,8 +257,8 @@ def found(request: SignedInRequest) -> HttpResponse:
 def leave(request: SignedInRequest) -> HttpResponse:
     with told(request):
         team = membership.leave(user=request.user, course=course_of(request))
-        kept = "" if team.memberships.exists() else " You can rejoin it within a year."
-        messages.success(request, f"You have left {team}.{kept}")
+        rejoin_note = "" if team.memberships.exists() else " You can rejoin it within a year."
+        messages.success(request, f"You have left {team}.{rejoin_note}")
     return redirect("agents:my_team")
 
 
@@ -253,17 +271,17 @@ def remove(request: SignedInRequest, pk: int) -> HttpResponse:
     with told(request):
         membership.remove(member=member, by=request.user)
         messages.success(request, f"{member.user} has been removed from {member.team}.")
-    back = part_of(request).team == member.team_id
-    return redirect("agents:my_team") if back else redirect(member.team)
+    is_own_team = part_of(request).team == member.team_id
+    return redirect("agents:my_team") if is_own_team else redirect(member.team)
 
 
 @require_http_methods(["GET", "HEAD"])
 def team(request: HttpRequest, slug: str) -> HttpResponse:
-    """The public page of a team; its versions are shown to its members and instructors only."""
+    """Render a team's public page. Only its members and the staff see its submissions."""
     team = get_object_or_404(Team, slug=slug)
     require(request.user, Resource.STANDINGS)
-    inside = allowed(request.user, Resource.LOGS, team)
-    versions = selectors.versions(team) if inside else None
+    is_member_or_staff = allowed(request.user, Resource.LOGS, team)
+    versions = selectors.versions(team) if is_member_or_staff else None
     context = {
         "team": team,
         "members": selectors.members(team),

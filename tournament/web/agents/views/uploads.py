@@ -1,4 +1,4 @@
-"""Uploading a version; its check report, source and film."""
+"""Views for uploading a submission and for its check report, source code and GIF."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ from tournament.web.common.upload_handler import IN_MEMORY
 from .matches import FOR_THE_TEAM
 from .team import sender_of, team_page
 
-_LARGE = Lock()  # one large file at a time is read into memory
+_LARGE = Lock()  # limits memory use to one large file at a time
 
 NO_TEAM = "Create or join a team before you submit."
 ELSEWHERE = (
@@ -47,25 +47,29 @@ ELSEWHERE = (
 @requires(Resource.ACCOUNT)
 @require_POST
 def send(request: SignedInRequest) -> HttpResponse:
-    """Takes an upload; answers in JSON to the script of the drop zone, else with pages."""
-    scripted = "application/json" in request.headers.get("Accept", "")
+    """Store an uploaded file as a new submission of the user's team.
+
+    Respond with JSON to the drop zone's script, and with a page or redirect to an ordinary form
+    post.
+    """
+    wants_json = "application/json" in request.headers.get("Accept", "")
     team = selectors.team_of(request.user, course_of(request))
-    if team is None and scripted:
+    if team is None and wants_json:
         return JsonResponse({"error": NO_TEAM, "reload": True}, status=422)
     if team is None:
         messages.error(request, NO_TEAM)
         return redirect("agents:my_team")
     form = UploadForm(request.POST, request.FILES, was_too_large=_was_too_large(request))
-    strange = request.POST.get("sender", "") not in ("", sender_of(request, team))
-    if strange:
+    sender_changed = request.POST.get("sender", "") not in ("", sender_of(request, team))
+    if sender_changed:
         form.refuse(ELSEWHERE.format(user=request.user, team=team))
     agent = _take(request, team, form)
-    if agent is None and scripted:
-        answer = {"error": form.first_error(), "reload": strange, "choices": form.choices}
+    if agent is None and wants_json:
+        answer = {"error": form.first_error(), "reload": sender_changed, "choices": form.choices}
         return JsonResponse(answer, status=422)
     if agent is None:
         return team_page(request, team, form, InviteForm(), status=422)
-    if scripted:
+    if wants_json:
         return JsonResponse({"location": agent.get_absolute_url()}, status=201)
     return redirect(agent)
 
@@ -78,15 +82,15 @@ def _take(request: SignedInRequest, team: Team, form: UploadForm) -> Agent | Non
         with _LARGE if file.size > IN_MEMORY else nullcontext():
             data = file.read()
             return upload(team=team, user=request.user, filename=file.name, data=data, main=main)
-    except Refusal as refused:
-        form.refuse(str(refused))
-    except ArchiveError as refused:
-        form.refuse(refused.sentence, refused.choices)
+    except Refusal as error:
+        form.refuse(str(error))
+    except ArchiveError as error:
+        form.refuse(error.sentence, error.choices)
     return None
 
 
 def _was_too_large(request: HttpRequest) -> bool:
-    request.FILES  # noqa: B018 (reading the files is what finds out)
+    request.FILES  # noqa: B018 - (parsing the body sets `upload_too_large`)
     return getattr(request, "upload_too_large", False)
 
 
@@ -100,20 +104,20 @@ def _agent(request: HttpRequest, pk: int, resource: Resource) -> Agent:
 @require_safe
 @purpose(FOR_THE_TEAM)
 def report(request: SignedInRequest, pk: int) -> HttpResponse:
-    """The check report of one version."""
+    """Render the report of a submission's automatic check."""
     return _report(request, pk, "agents/agent.html")
 
 
 @require_safe
 def report_part(request: SignedInRequest, pk: int) -> HttpResponse:
-    """The live part of the report."""
+    """Render the part of the check report that the page polls for updates."""
     return _report(request, pk, "agents/report.html")
 
 
 def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
     agent = _agent(request, pk, Resource.LOGS)
     check = agent.check_row
-    whole = whole_matches(agent)
+    trial = whole_matches(agent)
     context = {
         "agent": agent,
         "check": check,
@@ -121,9 +125,9 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
         "failing": failing([agent]),
         "steps": steps_of(check),
         "fault": check.report.get("fault"),
-        "whole": whole,
+        "whole": trial,
         "queued": place_of(check),
-        "live": not check.is_over or (whole is not None and whole.live),
+        "live": not check.is_over or (trial is not None and trial.live),
         "plot": time_plot(TimeUse.of_check(check.report.get("time"))),
         "own": part_of(request).team == agent.team_id,
         "playing": selectors.playing_agent(agent.team),
@@ -135,7 +139,7 @@ def _report(request: SignedInRequest, pk: int, template: str) -> HttpResponse:
 @require_safe
 @purpose(FOR_THE_TEAM)
 def source(request: HttpRequest, pk: int) -> HttpResponse:
-    """The uploaded files as a zip."""
+    """Send a submission's files as a zip archive."""
     agent = _agent(request, pk, Resource.SOURCE)
     name = f"{agent.team.slug}-v{agent.version}.zip"
     return _stored(agent.sha256, "application/zip", name)
@@ -143,21 +147,23 @@ def source(request: HttpRequest, pk: int) -> HttpResponse:
 
 @require_safe
 def film(request: HttpRequest, pk: int) -> HttpResponse:
-    """The GIF of the match against the baseline."""
+    """Send the GIF of the match that the submission played against the baseline during
+    its check.
+    """
     return _stored(_agent(request, pk, Resource.LOGS).check_row.gif_sha256, "image/gif")
 
 
 def _stored(sha256: str, content_type: str, attachment: str = "") -> HttpResponse:
-    answer = HttpResponse(store.get(sha256), content_type=content_type)
-    answer["Cache-Control"] = "private, max-age=3600"
+    response = HttpResponse(store.get(sha256), content_type=content_type)
+    response["Cache-Control"] = "private, max-age=3600"
     if attachment:
-        answer["Content-Disposition"] = content_disposition_header(True, attachment)
-    return answer
+        response["Content-Disposition"] = content_disposition_header(True, attachment)
+    return response
 
 
 @require_POST
 def again(request: HttpRequest, pk: int) -> HttpResponse:
-    """Checks a version again whose check broke through a fault of ours."""
+    """Requeue a submission's check that failed because of a server error."""
     agent = _agent(request, pk, Resource.LOGS)
     with told(request):
         check_again(agent=agent)
@@ -167,7 +173,7 @@ def again(request: HttpRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def publish(request: HttpRequest, pk: int) -> HttpResponse:
-    """Gives the source of a version to everybody, or no longer."""
+    """Make a submission's source code public, or private again."""
     agent = get_object_or_404(Agent, pk=pk)
     published = bool(request.POST.get("published"))
     with told(request):

@@ -1,1 +1,1 @@
-"""Tags and filters of the templates."""
+"""The site's custom template filters. They are in `components.py` (`{% load components %}`)."""

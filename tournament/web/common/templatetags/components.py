@@ -1,4 +1,4 @@
-"""Template filters behind templates/pieces: how states, times and numbers are shown."""
+"""Template filters that format states, times and numbers for `templates/components/`."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ register.filter(condition)
 
 @dataclass(frozen=True)
 class Look:
-    """How a state is shown: a tone (class), an icon, a word; `lasts` if it is about to change."""
+    """The colour class, icon and label with which a state is displayed.
+
+    `lasts` is true for a temporary state, which is shown with its duration so far.
+    """
 
     tone: str
     icon: str
@@ -33,13 +36,13 @@ class Look:
 
 UNKNOWN = Look("soft", "dash", "")
 LOOKS = {
-    # agents and checks
+    # Submissions and checks
     "checking": Look("live", "", "Checking", lasts=True),
     "ready": Look("good", "check", "Ready"),
     "rejected": Look("bad", "cross", "Rejected"),
     FAILING: Look("warn", "warning", "Crashing"),
     BROKEN: Look("bad", "cross", "Check failed (server error)"),
-    # background work, jobs, entries, tournaments
+    # Background work, jobs, tournament entries and tournaments
     "queued": Look("soft", "clock", "Waiting", lasts=True),
     "waiting": Look("soft", "clock", "Waiting", lasts=True),
     "running": Look("live", "", "Running", lasts=True),
@@ -54,13 +57,13 @@ LOOKS = {
     "active": Look("good", "check", "Active"),
     "withdrawn": Look("soft", "dash", "Withdrawn"),
     "disqualified": Look("bad", "stop", "Disqualified"),
-    # invitations
+    # Invitations
     "open": Look("live", "", "Open"),
     "accepted": Look("good", "check", "Accepted"),
     "declined": Look("soft", "cross", "Declined"),
     "revoked": Look("soft", "dash", "Revoked"),
     "expired": Look("soft", "clock", "Expired"),
-    # results of volunteers' hosts
+    # BOINC results from volunteers' hosts
     "unsent": Look("soft", "clock", "Waiting for a host", lasts=True),
     "computing": Look("live", "", "In progress", lasts=True),
     "judging": Look("live", "", "Validating"),
@@ -72,7 +75,7 @@ LOOKS = {
     "left": Look("soft", "dash", "Abandoned"),
     "late": Look("soft", "clock", "Too late"),
     "unneeded": Look("soft", "dash", "Not needed"),
-    # volunteers and their hosts
+    # Volunteers and their hosts
     "here": Look("live", "", "Online"),
     "away": Look("soft", "clock", "Offline", lasts=True),
     "trusted": Look("good", "check", "Trusted"),
@@ -98,31 +101,31 @@ register.filter("place_of", place_of)
 
 @register.filter
 def tone(state: str) -> str:
-    """The tone of a state: good, warn, bad, live or soft."""
+    """Return the colour class for a state: "good", "warn", "bad", "live" or "soft"."""
     return LOOKS.get(str(state), UNKNOWN).tone
 
 
 @register.filter
 def state_icon(state: str) -> str:
-    """The name of a state's icon."""
+    """Return the name of the icon for a state."""
     return LOOKS.get(str(state), UNKNOWN).icon
 
 
 @register.filter
 def state_word(state: str) -> str:
-    """The word for a state; anything that is no state stays as it is."""
+    """Return the label for a state, or the value itself if it is not a known state."""
     return LOOKS.get(str(state), UNKNOWN).word or str(state)
 
 
 @register.filter
 def outcome_mark(outcome: str) -> str:
-    """One letter or sign for an outcome in a cross-table."""
+    """Return the short symbol that represents a pairing's outcome in a cross-table."""
     return OUTCOME_MARKS.get(str(outcome), "·")
 
 
 @register.filter
 def signed(number: float | None) -> str:
-    """A difference with its sign, with a real minus sign."""
+    """Format a number with an explicit plus sign or typographic minus sign. Zero has no sign."""
     if number is None:
         return ""
     return f"{number:+}".replace("-", "\N{MINUS SIGN}") if number else "0"
@@ -130,7 +133,9 @@ def signed(number: float | None) -> str:
 
 @register.filter
 def band_name(number: int | str) -> str:
-    """A to Z, then AA; nothing for 0 or no number."""
+    """Convert a rating tier's number to letters (1 is A, 27 is AA). Return "" for 0 or
+    no number.
+    """
     if not number:
         return ""
     more, letter = divmod(int(number) - 1, 26)
@@ -139,13 +144,13 @@ def band_name(number: int | str) -> str:
 
 @register.filter
 def margin(score: int | None) -> int:
-    """How far apart the sides ended."""
+    """Return the winning margin of a match, which is the absolute value of its score."""
     return abs(score or 0)
 
 
 @register.filter
 def took(seconds: float | None) -> str:
-    """A short duration with its unit: 0.4 s, or under 0.1 s."""
+    """Format a short duration, such as "0.4 s" or "under 0.1 s"."""
     if seconds is None:
         return ""
     return f"{seconds:.1f} s" if seconds >= 0.1 else "under 0.1 s"
@@ -153,13 +158,15 @@ def took(seconds: float | None) -> str:
 
 @register.filter
 def moment(seconds: float | None) -> datetime | None:
-    """Seconds since the epoch, as BOINC counts, as a date; None for never (0)."""
+    """Convert a BOINC timestamp (seconds since the epoch) to a datetime. Return None
+    for 0 (never).
+    """
     return datetime.fromtimestamp(seconds, tz=UTC) if seconds else None
 
 
 @register.filter
 def credit(cobblestones: float | None) -> str:
-    """Credit with as many digits as it takes to see that there is some: 1,731, 17.3 or 0.14."""
+    """Format BOINC credit, with more decimals for smaller amounts: "1,731", "17.3" or "0.14"."""
     amount = cobblestones or 0.0
     digits = 0 if amount >= 100 or not amount else 1 if amount >= 10 else 2
     return f"{amount:,.{digits}f}"
@@ -167,13 +174,15 @@ def credit(cobblestones: float | None) -> str:
 
 @register.filter
 def plain(text: str | None) -> str:
-    """Text from elsewhere; control characters are shown, not obeyed."""
+    """Replace the control characters in untrusted text with visible symbols."""
     return plain_text(text or "")
 
 
 @register.filter
 def lasts(state: str) -> bool:
-    """True for a state that something is waited for in: "running for 3 min"."""
+    """Return True if the state is temporary and is shown with a duration, as in "running for 3
+    min".
+    """
     return LOOKS.get(str(state), UNKNOWN).lasts
 
 
@@ -187,7 +196,7 @@ STEPS = (
 
 @register.filter
 def ago(when: datetime | None) -> str:
-    """How long ago in one rounded unit: "just now", "3 min ago", else the date."""
+    """Format a past time as "just now" or "3 min ago", or as a date after 60 days."""
     if when is None:
         return ""
     if timezone.now() - when < timedelta(seconds=10):
@@ -198,7 +207,7 @@ def ago(when: datetime | None) -> str:
 
 @register.filter
 def since(when: datetime | None) -> str:
-    """How long already, for a state that lasts: "for 3 min", else "since" the date."""
+    """Format the time elapsed since `when` as "for 3 min", or as "since DATE" after 60 days."""
     if when is None:
         return ""
     age = _age(when)
@@ -214,7 +223,7 @@ LEFT = (
 
 @register.filter
 def until(when: datetime) -> str:
-    """How long until then, rounded down: "in 90 min", "in 3 days"; empty once it has passed."""
+    """Format the time until `when`, rounded down, as in "in 90 min". Return "" for a past time."""
     left = when - timezone.now()
     if left <= timedelta(0):
         return ""
@@ -234,12 +243,15 @@ def date_and_time(moment: datetime) -> str:
 
 @register.filter
 def closing_time(deadline: datetime) -> datetime:
-    """Return the first instant that is late. Countdowns run until then."""
+    """Return the first instant at which a submission misses the deadline.
+
+    Countdowns run until then.
+    """
     return deadlines.minute_of(deadline) + deadlines.MINUTE
 
 
 def _age(when: datetime) -> str:
-    """The time since then in one rounded unit; empty after two months."""
+    """Format the time since `when` in a single unit, such as "3 min". Return "" after 60 days."""
     age = timezone.now() - when
     for limit, seconds, unit in STEPS:
         if age < limit:
@@ -253,19 +265,19 @@ def _day(when: datetime) -> str:
 
 @register.filter
 def lines(text: str | None) -> list[str]:
-    """The lines of captured output; control characters are shown, not obeyed."""
+    """Split captured output into lines, replacing control characters with visible symbols."""
     return plain_text(text or "").removesuffix("\n").split("\n")
 
 
 @register.filter
 def is_checkbox(field: BoundField) -> bool:
-    """True for a single checkbox, whose label stands behind it."""
+    """Return True if the field is a single checkbox, whose label is placed after the input."""
     return isinstance(field.field.widget, forms.CheckboxInput)
 
 
 @dataclass(frozen=True)
 class Column:
-    """A column of a table: `kind` is num, text or - (not sortable)."""
+    """A table column. `kind` is "num", "text" or "-" (not sortable)."""
 
     name: str
     kind: str = "text"
@@ -277,7 +289,7 @@ class Column:
 
 @register.filter
 def columns(words: str) -> list[Column]:
-    """The columns that a template writes as "Team|Points:num|Actions:-"."""
+    """Parse a column specification such as "Team|Points:num|Actions:-"."""
     return [
         Column(name, kind or "text")
         for name, _, kind in (w.partition(":") for w in words.split("|"))
@@ -286,26 +298,31 @@ def columns(words: str) -> list[Column]:
 
 @register.filter
 def frame_runs(frames: Iterable[dict[str, Any]] | None) -> list[dict[str, Any]]:
-    """Frames of a traceback in runs of own and foreign ones, in their order."""
+    """Group consecutive traceback frames by whether they are in the team's own files."""
     runs = groupby(frames or [], key=lambda frame: bool(frame.get("own")))
     return [{"own": own, "frames": list(group)} for own, group in runs]
 
 
 @register.filter
 def last_own(frames: Iterable[dict[str, Any]] | None) -> dict[str, Any] | None:
-    """The last frame of a traceback that is in the team's own files."""
+    """Return the last traceback frame that is in the team's own files, or None."""
     return next((frame for frame in reversed([*(frames or [])]) if frame.get("own")), None)
 
 
 @register.filter
 def join_id(prefix: str, number: int) -> str:
-    """A prefix and a number as one word: `add` would try to add them."""
+    """Concatenate a prefix and a number. Django's `add` filter would try to add them
+    numerically.
+    """
     return f"{prefix}{number}"
 
 
 @register.filter
 def search_query(words: str) -> str:
-    """The query string that keeps a search while turning pages; `words` are encoded already."""
+    """Return the query string that preserves a search in pagination links.
+
+    `search` must already be URL-encoded.
+    """
     return f"q={words}" if words else ""
 
 
@@ -327,5 +344,5 @@ FAULT_TITLES = {
 
 @register.filter
 def fault_title(kind: str) -> str:
-    """A fault's kind in words."""
+    """Return the heading that describes a kind of agent error to the team."""
     return FAULT_TITLES.get(str(kind), "Your agent failed")

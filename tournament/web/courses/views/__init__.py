@@ -1,0 +1,1 @@
+"""Views for courses and their people. Start with `courses.py`, which creates and lists courses."""

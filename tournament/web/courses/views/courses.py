@@ -1,4 +1,4 @@
-"""The list of courses; beginning one, its settings, its end."""
+"""Views for listing, creating, configuring and archiving courses."""
 
 from __future__ import annotations
 
@@ -62,8 +62,11 @@ def settings(request: HttpRequest) -> HttpResponse:
         with told(request, "Course settings saved."):
             lifecycle.change_course(course=course, **cleaned(CourseForm(request.POST)))
         return redirect("course:settings")
-    now = model_to_dict(course)
-    context: dict[str, Any] = {"form": CourseForm(initial=now), "lending": LendingForm(initial=now)}
+    current = model_to_dict(course)
+    context: dict[str, Any] = {
+        "form": CourseForm(initial=current),
+        "lending": LendingForm(initial=current),
+    }
     if may(request, Resource.OWN) and not course.archived_at:
         context["archive_warnings"] = archive_warnings(course)
     return render(request, "courses/settings.html", context)
@@ -72,8 +75,8 @@ def settings(request: HttpRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.OWN)
 def archive(request: HttpRequest) -> HttpResponse:
-    """Or opens it again."""
-    ends = bool(request.POST.get("archived"))
-    with told(request, "Course archived." if ends else "Course reopened."):
-        (lifecycle.archive if ends else lifecycle.reopen)(course=course_of(request))
+    """Archive the current course, or reopen it if the POST data has no `archived` value."""
+    is_archiving = bool(request.POST.get("archived"))
+    with told(request, "Course archived." if is_archiving else "Course reopened."):
+        (lifecycle.archive if is_archiving else lifecycle.reopen)(course=course_of(request))
     return redirect("course:settings")

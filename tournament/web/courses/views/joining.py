@@ -1,4 +1,4 @@
-"""Getting into a course: by an invitation, or by one's own wish."""
+"""Views for joining a course, either through an invitation link or by self-enrolment."""
 
 from __future__ import annotations
 
@@ -23,30 +23,33 @@ from tournament.web.common.messages import told
 
 
 def _told(token: str) -> str:
-    place = open_places().filter(token=token).first()
-    return invitation_words(place) if place else ""
+    entry = open_places().filter(token=token).first()
+    return invitation_words(entry) if entry else ""
 
 
 @never_cache
 @require_http_methods(["GET", "HEAD", "POST"])
 @purpose(_told)
 def by_link(request: HttpRequest, token: str) -> HttpResponse:
-    """Who invites into what; a POST accepts, with a new account if nobody is signed in."""
+    """Show a course invitation, or accept it on POST.
+
+    Accepting creates an account if the visitor is not signed in.
+    """
     own = Enrolment.objects.filter(token=token, user=request.user.pk or 0, has_left=False).first()
     if own:
         messages.success(request, f"{invitation_words(own)} You have now joined.")
         page = "agents:my_team" if own.role == "student" else "agents:instructor"
         return redirect(reverse(page, urlconf_of(own.course.slug)))
-    place = open_places().filter(token=token).first()
-    if place is None:
+    entry = open_places().filter(token=token).first()
+    if entry is None:
         return render(request, "courses/join.html", {"words": members.USED}, status=404)
-    form = SignUpForm(request.POST or None, initial={"email": place.email}, is_invited=True)
+    form = SignUpForm(request.POST or None, initial={"email": entry.email}, is_invited=True)
     del form.fields["first_name"], form.fields["last_name"]
     if request.method == "POST" and (request.user.is_authenticated or form.is_valid()):
         with told(request):
-            _accept(request, place, form)
+            _accept(request, entry, form)
         return redirect(request.path)
-    context = {"place": place, "words": invitation_words(place), "form": form, "next": request.path}
+    context = {"place": entry, "words": invitation_words(entry), "form": form, "next": request.path}
     return render(request, "courses/join.html", context, status=422 if form.errors else 200)
 
 
@@ -65,11 +68,11 @@ def _accept(request: HttpRequest, place: Enrolment, form: SignUpForm) -> None:
 @require_POST
 @requires(Resource.ACCOUNT)
 def send_again(request: SignedInRequest) -> HttpResponse:
-    """For whoever signed up by themselves, and is on a roster."""
-    done = f"Your invitation is being sent to {request.user.email}. Check your spam folder too."
-    with told(request, done):
-        for place in places_for(request.user):
-            invitations.invite(course=place.course_id, people=[place.pk])
+    """Resend the course invitations of a user who is on a roster but signed up without the link."""
+    message = f"Your invitation is being sent to {request.user.email}. Check your spam folder too."
+    with told(request, message):
+        for entry in places_for(request.user):
+            invitations.invite(course=entry.course_id, people=[entry.pk])
     return redirect("agents:my_team")
 
 

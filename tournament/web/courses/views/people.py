@@ -1,4 +1,4 @@
-"""The people of a course, for its staff."""
+"""Staff views for listing the people in a course and managing their roles, teams and accounts."""
 
 from __future__ import annotations
 
@@ -31,17 +31,17 @@ PER_PAGE = 50
 @require_safe
 @requires(Resource.STAFF)
 def index(request: HttpRequest) -> HttpResponse:
-    course, words = course_of(request), request.GET.get("q", "").strip()[:100]
+    course, search = course_of(request), request.GET.get("q", "").strip()[:100]
     show = next((one for one in people_queries.FILTERS if one == request.GET.get("show")), "")
     counts = {name: people_queries.people(course, name).count() for name in people_queries.FILTERS}
-    pages = Paginator(people_queries.people(course, show, words), PER_PAGE)
+    pages = Paginator(people_queries.people(course, show, search), PER_PAGE)
     context = {
         "page": pages.get_page(request.GET.get("page")),
-        "words": words,
-        "query": urlencode({"q": words, "show": show}),
+        "words": search,
+        "query": urlencode({"q": search, "show": show}),
         "filters": [
-            {"url": f"?show={name}", "word": word, "current": name == show, "count": counts[name]}
-            for name, (word, _) in people_queries.FILTERS.items()
+            {"url": f"?show={name}", "word": label, "current": name == show, "count": counts[name]}
+            for name, (label, _) in people_queries.FILTERS.items()
         ],
         "absent": counts["absent"],
         "sends_mail": bool(settings.EMAIL_HOST),
@@ -68,7 +68,9 @@ def person(request: HttpRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.TEAMS)
 def remind(request: HttpRequest, pk: int | None = None) -> HttpResponse:
-    """All who have not come, or one of them."""
+    """Email a course invitation to everyone on the roster who has not joined, or only to person
+    `pk`.
+    """
     with told(request):
         sent = invitations.invite(course=course_of(request), people=None if pk is None else [pk])
         if sent:
@@ -95,7 +97,7 @@ def move(request: HttpRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def promote(request: SignedInRequest) -> HttpResponse:
-    """Gives any account of the site a role; that of an instructor, unless one is named."""
+    """Give any account on the site a role in this course. The default role is instructor."""
     with told(request):
         given = cleaned(AddForm({"role": CourseRole.INSTRUCTOR, **request.POST.dict()}))
         user, role = find_person(given["name"]), given["role"]
@@ -107,7 +109,10 @@ def promote(request: SignedInRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.STAFF)
 def role(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Instructors give roles; assistants can only step down."""
+    """Change a person's role in the course.
+
+    This requires instructor rights, except that a staff member may step down to student.
+    """
     found = _person(request, pk)
     steps_down = found.user == request.user and request.POST.get("role") == CourseRole.STUDENT
     if not steps_down:
@@ -121,7 +126,7 @@ def role(request: SignedInRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def give_place(request: HttpRequest, pk: int) -> HttpResponse:
-    """An instructor knows which account somebody of the roster has."""
+    """Link a roster entry to the existing account that the instructor names."""
     found = _person(request, pk)
     with told(request, f"The account is now linked to {found}."):
         members.claim(place=found, user=find_person(request.POST.get("account", "")))

@@ -49,12 +49,12 @@ class Location:
 
     @property
     def link(self) -> str:
-        """The section as a link in the docs: `page.md#anchor`."""
+        """The link to the section in the form used in `docs/`: `page.md#anchor`."""
         return f"{self.name}.md#{self.section.anchor}"
 
     @property
     def questions(self) -> list[str]:
-        """The example questions that the section answers."""
+        """The example questions from `questions.toml` that the section answers."""
         return example_questions().get(self.link, [])
 
 
@@ -72,13 +72,16 @@ class Passage:
 
     @property
     def is_code(self) -> bool:
-        """Whether this is a code sample. No other passage contains line breaks."""
+        """True if the passage is a code sample. No other kind of passage contains line breaks."""
         return "\n" in self.text
 
 
 @cache
 def locations() -> list[Location]:
-    """Return every section of the guide. The index refers to a section by its position here."""
+    """Return every section of the guide.
+
+    The index refers to a section by its position in this list.
+    """
     return [
         Location(reader, name, text, section)
         for reader, texts in shelves().items()
@@ -89,7 +92,7 @@ def locations() -> list[Location]:
 
 @cache
 def passages() -> list[Passage]:
-    """Return every passage of the guide. A passage's ID is its position here."""
+    """Return every passage of the guide. A passage's ID is its position in this list."""
     return [
         Passage(number, text)
         for number, location in enumerate(locations())
@@ -105,16 +108,15 @@ def find(expression: str, columns: str) -> list[int]:
 
 
 def find_headings(expression: str) -> list[tuple[int, str]]:
-    """Return (location, heading) for each heading that matches a query.
+    """Return a (section number, heading) pair for each heading that matches an FTS5 query.
 
-    The example questions of a section, and the identifiers that its tables define, count as its
-    headings.
+    A section's example questions, and the identifiers that its tables define, count as headings.
     """
     return _execute("SELECT location, heading FROM headings WHERE headings MATCH ?", expression)
 
 
 def unmatched_words(expression: str) -> dict[str, str]:
-    """Map each heading that matches an FTS5 query to what remains of it without the matches."""
+    """Map each heading that matches an FTS5 query to its text with the matched words removed."""
     rows = _execute(
         "SELECT heading, highlight(headings, 1, ?, ?) FROM headings WHERE headings MATCH ?",
         *(_OPEN, _CLOSE, expression),
@@ -168,7 +170,7 @@ def excerpt(passage_id: int, expression: str) -> SafeString:
 
 @cache
 def vocabulary() -> dict[str, str]:
-    """Map each word of the index, in lower case, to its usual spelling."""
+    """Map each indexed word, in lower case, to its most common capitalisation in the guide."""
     texts = [" ".join((one.section.title, *one.section.passages)) for one in locations()]
     texts += [" ".join(group) for group in (*SYNONYMS, *example_questions().values())]
     counts = Counter(word for text in texts for word in words(text))
@@ -218,7 +220,7 @@ def _heading_rows() -> Iterator[tuple[int, str]]:
         for heading in (location.section.title, *location.questions):
             yield number, parted(heading)
     for passage in passages():
-        # A row defines the identifiers that precede any parameters or error message.
+        # A table row defines the identifiers that precede any parameters or error message.
         for name in joined(re.split("[(:]", passage.subject)[0]).split():
             yield passage.location, name
 

@@ -10,7 +10,9 @@ from tournament.web.guide.search import index
 from tournament.web.guide.search.tokens import SEAM, STOP_WORDS, joined, parted, words
 
 MAX_WORDS = 24
-"""Enough for a pasted exception message."""
+"""The maximum number of words read from a question. This is enough for a pasted
+exception message.
+"""
 _MAX_PHRASE_WORDS = 3
 _MIN_PREFIX_LENGTH = 3
 _MIN_CORRECTED_LENGTH = 4
@@ -25,22 +27,24 @@ class Term:
     phrase: str
     synonyms: tuple[str, ...] = ()
     identifier: str = ""
-    """The word without capitals or underscores, if it is an identifier: getlegalactions."""
+    """The word in lower case without underscores ("getlegalactions") if it is an
+    identifier, or "".
+    """
 
     @property
     def exact(self) -> str:
-        """The expression that matches the term as it was typed."""
+        """The FTS5 expression that matches the term as it was typed."""
         return f'{self.phrase} OR "{self.identifier}"' if self.identifier else self.phrase
 
     @property
     def expression(self) -> str:
-        """The expression that matches the term or any of its synonyms."""
+        """The FTS5 expression that matches the term or any of its synonyms."""
         return " OR ".join((self.exact, *self.synonyms))
 
 
 @dataclass(frozen=True)
 class Query:
-    """A parsed question."""
+    """A parsed search question, with its terms, spelling corrections and unknown words."""
 
     terms: tuple[Term, ...]
     corrections: dict[str, str]
@@ -76,7 +80,7 @@ def _terms(remaining: list[str]) -> Iterator[Term]:
 
 
 def _phrase(text: str) -> str:
-    """Split identifiers in either naming style into lower-case words."""
+    """Convert text to lower-case words, splitting camelCase and snake_case identifiers."""
     return " ".join(parted(text).replace("_", " ").replace(SEAM, " ").lower().split())
 
 
@@ -101,7 +105,8 @@ def _correction(word: str) -> str:
     if len(word) < _MIN_CORRECTED_LENGTH or word.isdigit():
         return ""
     vocabulary = index.vocabulary()
-    # A typo rarely changes the first letter or the length by much. Another word often does.
+    # A typo rarely changes the first letter or alters the length by much, but a different word
+    # often does.
     word, slack = word.lower(), 1 + len(word) // 12
     candidates = [
         known
@@ -113,7 +118,10 @@ def _correction(word: str) -> str:
 
 
 def _split(word: str) -> str:
-    """Return the two known words that make up a compound, such as "filename", or else ""."""
+    """Split a compound such as "filename" into two indexed words.
+
+    Return "" if that is not possible.
+    """
     cuts = range(_MIN_PART_LENGTH, len(word) - _MIN_PART_LENGTH + 1)
     candidates = ([word[:cut].lower(), word[cut:].lower()] for cut in cuts)
     known = index.vocabulary().keys()

@@ -26,12 +26,12 @@ _IDENTIFIER = 1.5
 _NOT_IN_HEADING = 0.7
 """The weight of a term that is in a section's text but not in its heading or example questions."""
 _POPULARITY = 0.08
-"""Sections with more example questions rank slightly higher. This is the exponent of that boost."""
+"""The exponent of a slight ranking boost for sections with more example questions."""
 _READER_WEIGHTS = {
     Reader.STUDENT: {Reader.STUDENT: 1.0, Reader.INSTRUCTOR: 0.55, Reader.VOLUNTEER: 0.55},
     Reader.INSTRUCTOR: {Reader.INSTRUCTOR: 1.0, Reader.OPERATOR: 0.85, Reader.STUDENT: 0.5},
 }
-"""For each kind of visitor, the weight of the pages for each reader."""
+"""Maps the visitor's role to the ranking weight of each audience's pages."""
 _OTHER_READER = 0.4
 
 
@@ -45,7 +45,7 @@ class Result:
 
 @dataclass
 class _Matches:
-    """The matches in one section. Every weight is multiplied by the term's importance."""
+    """The search matches in one section. Every weight is multiplied by its term's importance."""
 
     terms: float = 0.0
     """The summed importance of the terms that the section contains."""
@@ -54,16 +54,21 @@ class _Matches:
     """For each heading or example question, the summed weight of the terms that it contains."""
     passages: defaultdict[int, float] = field(default_factory=lambda: defaultdict(float))
     excerpts: defaultdict[int, float] = field(default_factory=lambda: defaultdict(float))
-    """How well each passage would serve as the section's excerpt."""
+    """Maps each passage ID to a score for its suitability as the section's excerpt."""
 
     def score(self, fit: dict[str, float]) -> float:
-        """Add up the weights of the whole text, the best heading and the best passage."""
+        """Return the summed weights of the section's text, its best heading and its
+        best passage.
+        """
         headings = (_HEADING * weight * fit[heading] for heading, weight in self.headings.items())
         return self.text + max(headings, default=0.0) + max(self.passages.values(), default=0.0)
 
 
 def _heading_fit(heading: str, unmatched: str, typed: set[str]) -> float:
-    """Prefer a heading that has no other keywords, and one that is phrased like the question."""
+    """Score how closely a heading fits the question.
+
+    The score is higher if the heading has few unmatched keywords and is phrased like the question.
+    """
     precision = 1 - len(keywords(unmatched)) / max(1, len(keywords(heading)))
     own = set(words(heading.replace(SEAM, "").lower()))
     same_phrasing = len(own & typed) / len(own | typed)
@@ -71,7 +76,7 @@ def _heading_fit(heading: str, unmatched: str, typed: set[str]) -> float:
 
 
 def search(question: str, visitor: Reader = Reader.STUDENT) -> tuple[Query, list[Result]]:
-    """Return the parsed question and the best sections, preferring the visitor's own pages."""
+    """Return the parsed question and the best sections, preferring pages for the visitor's role."""
     query = parse(question)
     if not query.terms:
         return query, []
@@ -86,7 +91,7 @@ def search(question: str, visitor: Reader = Reader.STUDENT) -> tuple[Query, list
 
     def score(number: int) -> float:
         location, coverage = locations[number], sections[number].terms / all_terms
-        # A page for other readers has to contain most of the question.
+        # A page for a different audience ranks well only if it matches most of the question.
         reader = _READER_WEIGHTS[visitor].get(location.reader, _OTHER_READER * coverage)
         popularity = math.pow(1 + len(location.questions), _POPULARITY)
         return sections[number].score(fit) * math.sqrt(coverage) * reader * popularity
@@ -126,7 +131,7 @@ def _add_matches(term: Term, sections: defaultdict[int, _Matches]) -> float:
     for passage, weight in texts.items():
         number = passages[passage].location
         sections[number].passages[passage] += importance * _BEST_PASSAGE * weight
-        # A word of the title suits the whole section, so it says nothing about one passage.
+        # A word in the title applies to the whole section, so it does not help to choose a passage.
         if (number, parted(locations[number].section.title)) not in headings:
             relevance = weight + subjects.get(passage, 0.0) / 2
             sections[number].excerpts[passage] += importance * relevance
@@ -153,5 +158,8 @@ def _find(term: Term, columns: str) -> dict[int, float]:
 
 
 def _variants(term: Term) -> list[tuple[str, float]]:
-    """Return the term's expressions with their weights. The exact one is last, so that it wins."""
+    """Return the term's (FTS5 expression, weight) pairs.
+
+    The exact expression comes last, so that its weight overrides the weight for synonyms.
+    """
     return [*([(term.expression, _SYNONYM)] if term.synonyms else []), (term.exact, 1.0)]

@@ -1,4 +1,4 @@
-"""Words that readers type for the same thing. The search matches every inflection of each word."""
+"""Synonym groups for the guide's search. The search matches every inflection of each word."""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""Split text into words, so that an identifier is found in every naming style."""
+"""Tokenisation for the guide's search, which matches identifiers in camelCase and
+snake_case alike.
+"""
 
 from __future__ import annotations
 
@@ -28,7 +30,9 @@ STOP_WORDS = frozenset(
 QUESTION_WORDS = frozenset(
     _WORD.findall("allowed can get happens many mean much not per when where who why")
 )
-"""Stop words that tell similar questions apart: "where is my grade", "when do I get my grade"."""
+"""Stop words that distinguish similar questions, as in "where is my grade" and "when do I get my
+grade".
+"""
 
 
 def words(text: str) -> list[str]:
@@ -42,11 +46,16 @@ def keywords(text: str) -> list[str]:
 
 
 def parted(text: str) -> str:
-    """Insert `SEAM` into camelCase identifiers, so that getLegalActions becomes three words."""
+    """Insert `WORD_SEPARATOR` into camelCase identifiers, so `getLegalActions` becomes
+    three words.
+    """
     return _SEAM.sub(SEAM, text)
 
 
 def joined(text: str) -> str:
-    """Return the identifiers of a text without capitals or underscores: getlegalactions."""
+    """Return the identifiers in `text`, in lower case without underscores, separated by spaces.
+
+    For example, `getLegalActions` and `get_legal_actions` both become "getlegalactions".
+    """
     names = (word for word in words(text) if "_" in word or _SEAM.search(word))
     return " ".join(name.replace("_", "").lower() for name in names)
