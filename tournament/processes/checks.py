@@ -1,4 +1,4 @@
-"""System checks of this site: what is wrong with its settings, with an id and a hint each."""
+"""Django system checks for the site's configuration. Each problem has an ID and a hint."""
 
 from __future__ import annotations
 
@@ -24,15 +24,16 @@ from tournament.processes.migrate import NEWER, WHAT_TO_DO, unknown_migrations
 
 
 def demo_accounts_in_danger(host: str | None = None) -> str:
-    """Why the site must not start, or "": demo accounts are for this machine and DEBUG only.
+    """Return an error message if active demo accounts make it unsafe to start the site, or "".
 
-    `host` is the address the web server is about to listen on, if it is known.
+    Demo accounts are allowed only if `DEBUG` is on and the site is reachable only from this
+    machine. `host` is the address that the web server is about to listen on, if known.
     """
     if settings.DEBUG and _only_loopback(host):
         return ""
     try:
         present = get_user_model().objects.filter(is_demo=True, is_active=True).exists()
-    except DatabaseError:  # no tables yet, so no accounts either
+    except DatabaseError:  # No tables exist yet, so no accounts do either.
         return ""
     if not present:
         return ""
@@ -54,20 +55,23 @@ def check_demo_accounts(
 ) -> list[CheckMessage]:
     if not databases:
         return []
-    danger = demo_accounts_in_danger()
-    return [Error(danger, id="tournament.E001")] if danger else []
+    message = demo_accounts_in_danger()
+    return [Error(message, id="tournament.E001")] if message else []
 
 
 @register(Tags.database)
 def check_database_version(
     databases: Sequence[str] | None = None, **kwargs: Any
 ) -> list[CheckMessage]:
-    """`migrate` runs it too, and then leaves a newer database as it is."""
+    """Report a database that a newer version of the site has migrated.
+
+    `migrate` runs this check too, and so leaves a newer database unchanged.
+    """
     if not databases:
         return []
     try:
         unknown = unknown_migrations()
-    except DatabaseError:  # which others say better
+    except DatabaseError:  # Other checks report an unavailable database.
         return []
     found = NEWER.format(", ".join(unknown))
     return [Error(found, hint=WHAT_TO_DO, id="tournament.E010")] if unknown else []
@@ -75,22 +79,24 @@ def check_database_version(
 
 @register(Tags.database)
 def check_connections(databases: Sequence[str] | None = None, **kwargs: Any) -> list[CheckMessage]:
-    """A database server must have room for the web processes, beside the master and workers."""
+    """Warn if MySQL allows too few connections for the web processes, the master and
+    the workers.
+    """
     if not databases or connection.vendor != "mysql":
         return []
     try:
         with connection.cursor() as cursor:
             cursor.execute(ALLOWED)
-            room = Room.of(*cursor.fetchone())
-    except DatabaseError:  # other checks say that it is away
+            limit = Room.of(*cursor.fetchone())
+    except DatabaseError:  # Other checks report an unavailable database.
         return []
-    if room.allowed >= room.needed:
+    if limit.allowed >= limit.needed:
         return []
     return [
         Warning(
-            f"The database allows {room.allowed} connections, but the site needs {room.needed} "
+            f"The database allows {limit.allowed} connections, but the site needs {limit.needed} "
             f"with WEB_PROCESSES={settings.WEB_PROCESSES}. Pages may be slow to load.",
-            hint=f"Set max_connections={room.needed} on the database server. If the site's "
+            hint=f"Set max_connections={limit.needed} on the database server. If the site's "
             "database user has its own connection limit, raise that limit too. Alternatively, "
             "lower WEB_PROCESSES.",
             id="tournament.W010",
@@ -100,12 +106,15 @@ def check_connections(databases: Sequence[str] | None = None, **kwargs: Any) -> 
 
 @register(Tags.database)
 def check_images(databases: Sequence[str] | None = None, **kwargs: Any) -> list[CheckMessage]:
-    """A tournament goes on only in the runtime image that it began with."""
+    """Warn about missing runtime images that unfinished tournaments need.
+
+    A tournament can continue only with the runtime image that it started with.
+    """
     if not databases:
         return []
     try:
         pinned = pinned_images(under_way=True)
-    except DatabaseError:  # other checks say that it is away
+    except DatabaseError:  # Other checks report an unavailable database.
         return []
     return [
         Warning(
@@ -158,27 +167,31 @@ def check_isolation(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security)
 def check_backends(**kwargs: Any) -> list[CheckMessage]:
-    """The backend of upload checks must be complete, and so must what the operator asked for."""
-    wanted = {settings.SANDBOX: "tournament.W002"}
+    """Warn if a required backend for running agents is unavailable.
+
+    The backend that checks submissions is always required. The native backend is required if the
+    operator has set `NATIVE_TRUSTED`.
+    """
+    required = {settings.SANDBOX: "tournament.W002"}
     if settings.NATIVE_TRUSTED:
-        wanted.setdefault("native", "tournament.W005")
-    found = [(standing(name), code) for name, code in wanted.items()]
+        required.setdefault("native", "tournament.W005")
+    found = [(standing(name), code) for name, code in required.items()]
     return [
         Warning(
-            f"The {one.name} backend is not available. {one.missing}",
+            f"The {status.name} backend is not available. {status.missing}",
             hint="Submissions cannot be checked until this is fixed."
-            if one.name == settings.SANDBOX
+            if status.name == settings.SANDBOX
             else "Native tournaments cannot be created until this is fixed.",
             id=code,
         )
-        for one, code in found
-        if not one.complete
+        for status, code in found
+        if not status.complete
     ]
 
 
 @register(Tags.security, deploy=True)
 def tell_backends(**kwargs: Any) -> list[CheckMessage]:
-    """What `check --deploy` says of every backend, complete or not."""
+    """List the status of every backend, available or not, in the output of `check --deploy`."""
     return [Info(line, id="tournament.I001") for line in backend_lines()]
 
 
@@ -226,7 +239,7 @@ def check_debug(**kwargs: Any) -> list[CheckMessage]:
 
 @register(Tags.security)
 def check_lab(**kwargs: Any) -> list[CheckMessage]:
-    """Whether machines of a lab can reach the broker by which they get matches."""
+    """Report a file-based broker if matches are to run on lab machines, which cannot reach it."""
     if settings.PYMW_INTERFACE != LAB or not settings.CELERY_BROKER_URL.startswith("filesystem:"):
         return []
     return [

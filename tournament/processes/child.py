@@ -1,4 +1,4 @@
-"""One started command: its process group and the lines it prints."""
+"""A supervised child process, with non-blocking access to its output."""
 
 from __future__ import annotations
 
@@ -9,11 +9,11 @@ from collections.abc import Sequence
 
 from tournament.processes import subprocesses
 
-_LONGEST_LINE = 10_000
+_MAX_LINE_LENGTH = 10_000
 
 
 class Child:
-    """A running command with its output, both streams together, as lines."""
+    """A running command whose stdout and stderr are merged and read line by line."""
 
     def __init__(self, argv: Sequence[str]) -> None:
         reader, writer = os.pipe()
@@ -32,24 +32,26 @@ class Child:
 
     @property
     def age(self) -> float:
-        """Seconds since it was started."""
+        """Seconds since the process was started."""
         return time.monotonic() - self._started
 
     def fileno(self) -> int:
-        """The descriptor that becomes readable when there are lines, or at their end."""
+        """Return the output pipe's file descriptor, which is readable on new output and at EOF."""
         return self._output
 
     def exit_code(self) -> int | None:
-        """None while it runs; negative if a signal killed it."""
+        """Return the exit code, or None while the process runs. A negative code is a
+        fatal signal.
+        """
         return self._process.poll()
 
     def lines(self) -> tuple[list[str], bool]:
-        """The lines that are there, without waiting, and whether more can come."""
+        """Read the available output without blocking, and return `(lines, pipe is still open)`."""
         found: list[bytes] = []
         while chunk := self._read():
             *whole, self._tail = (self._tail + chunk).split(b"\n")
             found += whole
-        if len(self._tail) > _LONGEST_LINE or chunk == b"":
+        if len(self._tail) > _MAX_LINE_LENGTH or chunk == b"":
             found += [self._tail] if self._tail else []
             self._tail = b""
         return [line.decode("utf-8", "replace").rstrip("\r") for line in found], chunk is None
@@ -61,11 +63,15 @@ class Child:
             return None
 
     def ask_to_end(self) -> None:
-        """Send SIGTERM to the command itself: it knows best in which order its own children end."""
+        """Send SIGTERM to the process but not to its group, so that it can stop its children in
+        order.
+        """
         self._process.terminate()
 
     def bury(self) -> tuple[list[str], int]:
-        """Kill what is left of the group; return the last lines and the exit code."""
+        """Kill the remaining processes of the group, and return
+        `(last output lines, exit code)`.
+        """
         subprocesses.end_group(self._process, signal.SIGKILL)
         code = self._process.wait()
         lines, _ = self.lines()
@@ -74,7 +80,7 @@ class Child:
 
 
 def ending(code: int) -> str:
-    """An exit code in words."""
+    """Describe an exit code, for example "exited with code 1" or "was killed by SIGKILL"."""
     if code < 0:
         return f"was killed by {signal.Signals(-code).name}"
     return f"exited with code {code}"

@@ -1,6 +1,7 @@
-"""Machines of a lab play for this site: what the master gives them, and the worker that they run.
+"""Playing matches on lab machines: the master's PyMW interface and the worker that they run.
 
-They need the broker and nothing else of the site: jobs, archives and images come through it.
+A lab machine needs access only to the message broker, which delivers the jobs, team archives and
+runtime images.
 """
 
 from __future__ import annotations
@@ -13,17 +14,20 @@ from tournament.core import lab
 
 
 def lab_interface(*, workers: int, nice: int) -> FallbackInterface:
-    """The lab, and `workers` processes here for what nobody there takes for VOLUNTEER_PATIENCE
-    seconds.
+    """Return a PyMW interface that sends jobs to lab machines and falls back to this server.
 
-    Raises InterfaceException if no machine but this one can reach the site's broker.
+    A job that no lab machine takes within `VOLUNTEER_PATIENCE` seconds runs in one of `workers`
+    local processes. Raises `InterfaceException` if only this machine can reach the broker.
     """
     server = MulticoreInterface(workers, nice=nice)
     return FallbackInterface(lab.interface(), server, patience=float(settings.VOLUNTEER_PATIENCE))
 
 
 def run_lab_worker(*, processes: int) -> None:
-    """Play for any master at the broker until SIGTERM; raises InterfaceException."""
+    """Play matches for any master that is connected to the broker, until SIGTERM arrives.
+
+    Raises `InterfaceException` if the broker cannot be used.
+    """
     from pymw_bridge.celery.broker import broker_at
     from pymw_bridge.celery.worker import run_worker
 

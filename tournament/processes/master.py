@@ -1,4 +1,7 @@
-"""The master process: takes the seat, opens PyMW and the checkers, dispatches until it stops."""
+"""The master process, which schedules matches and records their results.
+
+It acquires the master lease, starts PyMW and the result validator, and runs the dispatcher.
+"""
 
 from __future__ import annotations
 
@@ -32,30 +35,35 @@ from tournament.volunteers.jobs.official import official_interface
 log = logging.getLogger(__name__)
 
 NICE = 5
-# Interfaces that play on this machine, and so can be told how many cores to take.
+# PyMW interfaces that play on this machine, and so accept a number of workers.
 LOCAL = ("multicore", "generic")
-# Those whose hosts this site does not know.
+# PyMW interfaces that play on remote hosts of which this site has no record.
 ELSEWHERE = (TO_PROJECT, LAB)
 
 
 def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = False) -> None:
-    """Plays jobs until `stop` is set (or, with `until_idle`, nothing is left to play).
+    """Play queued jobs until `stop` is set or, with `until_idle`, until no jobs are left.
 
-    `workers` 0 means one per core. Raises SeatTaken while another master runs and Stopped when
-    this one cannot go on; whatever it had claimed is then back in the queue.
+    A `workers` value of 0 means one worker per core. Raises `LeaseHeld` if another master is
+    running. Raises `MasterStopped` if this master cannot continue, after requeuing the jobs that it
+    had claimed.
     """
     workers = workers or os.cpu_count() or 1
     owner = master_lease.take(interface=settings.PYMW_INTERFACE, workers=workers)
-    practiser = Practiser(workers, wake=lambda: dispatcher.wake())
+    practice_runner = Practiser(workers, wake=lambda: dispatcher.wake())
     try:
-        with _checker(workers) as checker, _pymw(workers, checker) as pymw, closing(practiser):
+        with (
+            _checker(workers) as checker,
+            _pymw(workers, checker) as pymw,
+            closing(practice_runner),
+        ):
             dispatcher = Dispatcher(
                 pymw=pymw,
                 checker=checker,
                 owner=owner,
                 workers=workers,
                 computed_by=_computed_by(),
-                duties=(Timetable(), Replayer(pymw), practiser),
+                duties=(Timetable(), Replayer(pymw), practice_runner),
             )
             log.info(
                 "Master process started and ready to schedule matches (PyMW interface: %s, "
@@ -70,7 +78,7 @@ def run_master(*, stop: threading.Event, workers: int = 0, until_idle: bool = Fa
 
 @contextmanager
 def _pymw(workers: int, checker: Validator) -> Iterator[Master]:
-    # The job rows are the memory of what was done, so PyMW need not keep results.
+    # The job rows record what has been done, so PyMW does not need to keep results.
     try:
         pymw = Master(_interface(settings.PYMW_INTERFACE, workers, checker), remember=0)
     except InterfaceException as error:
@@ -104,9 +112,9 @@ def _interface(name: str, workers: int, checker: Validator) -> Any:
 
 @contextmanager
 def _checker(workers: int) -> Iterator[Validator]:
-    # What hosts have played arrives faster than one process checks it.
-    elsewhere = _has_volunteers() or settings.PYMW_INTERFACE in ELSEWHERE
-    checker = Validator(workers if elsewhere else 1)
+    # Results from remote hosts arrive faster than one process can validate them.
+    is_remote = _has_volunteers() or settings.PYMW_INTERFACE in ELSEWHERE
+    checker = Validator(workers if is_remote else 1)
     checker.start()
     try:
         yield checker

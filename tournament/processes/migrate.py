@@ -1,4 +1,4 @@
-"""Bringing the database to this version of the site, and leaving alone what a newer one made."""
+"""Database migration at start-up, which rejects a database from a newer version of the site."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ WHAT_TO_DO = "Install the newer version again, or restore the backup from before
 
 
 def unknown_migrations() -> list[str]:
-    """What a newer version did to the database, and this one does not know."""
+    """Return the names of applied migrations that this version of the site does not contain."""
     loader = MigrationLoader(connection)
     known = set(loader.disk_migrations)
     for migration in loader.disk_migrations.values():
@@ -29,25 +29,26 @@ def unknown_migrations() -> list[str]:
 
 
 def bring_up_to_date(say: Callable[[str], object]) -> None:
-    """Migrate if something is pending; `say` hears of it, and where the copy lies.
+    """Apply pending migrations, first making a backup copy if the database is an SQLite file.
 
-    An SQLite file is copied first. Raises CommandError for the database of a newer version.
+    `write` receives progress messages, including the path of the copy. Raises `CommandError` if a
+    newer version of the site has migrated the database.
     """
     if unknown := unknown_migrations():
         raise CommandError(f"{NEWER.format(unknown[0])} {WHAT_TO_DO}", returncode=2)
     executor = MigrationExecutor(connection)
     plan = executor.migration_plan(executor.loader.graph.leaf_nodes())
-    if plan and executor.loader.applied_migrations:  # else it is new, or as it should be
+    if plan and executor.loader.applied_migrations:  # The database is neither new nor up to date.
         if connection.vendor == "sqlite":
-            say(f"Saved a copy of the database as {_copy(plan[0][0].name)}")
+            say(f"Saved a copy of the database as {_back_up_sqlite(plan[0][0].name)}")
         say(f"Upgrading the database: applying {len(plan)} migration{pluralize(len(plan))}")
     call_command("migrate", verbosity=0)
 
 
-def _copy(first_step: str) -> Path:
-    """A copy beside the file, made once for each upgrade."""
+def _back_up_sqlite(first_migration: str) -> Path:
+    """Copy the SQLite file within its folder, once per upgrade, and return the path of the copy."""
     original = Path(connection.settings_dict["NAME"])
-    copy = original.with_name(f"{original.stem}-before-{first_step}{original.suffix}")
+    copy = original.with_name(f"{original.stem}-before-{first_migration}{original.suffix}")
     if not copy.exists():
         unfinished = copy.with_name(f"new-{copy.name}")
         connection.ensure_connection()

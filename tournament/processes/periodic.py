@@ -1,5 +1,8 @@
-"""What happens by the clock. All of it is asked of rows, so what was missed is done when the master
-is back, and doing it twice changes nothing."""
+"""Actions that the master runs at set times, such as starting tournaments and sending reminders.
+
+Due actions are found by querying the database, so the master catches up after downtime. Every
+action is idempotent.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,7 @@ log = logging.getLogger(__name__)
 
 INTERVAL = 5.0
 
-_DUTIES: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...] = (
+_ACTIONS: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...] = (
     (series.due, series.make_nights),
     (start.due, start.start_due),
     (extensions.ended, extensions.settle),
@@ -34,7 +37,7 @@ _DUTIES: tuple[tuple[Callable[[], Iterable[Any]], Callable[[Any], object]], ...]
 
 
 class Timetable:
-    """A duty of the master."""
+    """A task in the master's loop that runs the due actions every `INTERVAL` seconds."""
 
     def __init__(self) -> None:
         self._next = 0.0
@@ -47,11 +50,14 @@ class Timetable:
 
 
 def do_what_is_due() -> None:
-    """What fails holds up nothing else, and is tried again the next time."""
-    for due, do in _DUTIES:
-        for row in due():
+    """Run every scheduled action that is due.
+
+    An action that fails is logged and retried on the next call. It does not block other actions.
+    """
+    for find_due, action in _ACTIONS:
+        for row in find_due():
             try:
-                do(row)
+                action(row)
             except Exception:
                 log.exception(
                     "Scheduled action for %s %s failed and will be retried", row._meta.label, row.pk

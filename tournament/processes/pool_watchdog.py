@@ -1,9 +1,9 @@
-"""Starts the worker anew when one of its processes was killed.
+"""Watchdog that restarts the background worker when one of its pool processes is killed.
 
-Celery's pool shares one queue between its processes, with a lock that a process holds while it
-waits for work. Killed just then, it takes the lock along, and the rest of the pool waits for ever.
-So the worker replaces itself by a fresh one: rows that were being worked on have dead owners then,
-and the sweeper, which runs at every start, wakes them again.
+The processes of Celery's pool share one queue, and a process holds the queue's lock while it waits
+for work. If the process is killed at that moment, the lock is never released and the rest of the
+pool hangs. The worker therefore re-executes itself. Rows that were being processed then have dead
+owners, and the sweeper, which runs at every start, resends them.
 """
 
 from __future__ import annotations
@@ -18,31 +18,37 @@ from typing import Any
 
 log = logging.getLogger(__name__)
 
-_RENEW = signal.SIGUSR2
+_RESTART_SIGNAL = signal.SIGUSR2
 
 
 def watch(pool: Any) -> None:
-    """Watch a started Celery prefork pool; call it from the main thread."""
+    """Restart the worker if a process of Celery's started prefork `pool` is killed.
+
+    Call this from the main thread.
+    """
     processes = pool._pool
 
-    def down(process: Any) -> None:
+    def on_process_down(process: Any) -> None:
         if (process.exitcode or 0) < 0:
             log.warning("A worker process was killed; restarting the background worker")
-            os.kill(os.getpid(), _RENEW)
+            os.kill(os.getpid(), _RESTART_SIGNAL)
 
-    # The main thread has to do it: only its parent's death ends the program that takes its place.
-    signal.signal(_RENEW, lambda *_: _renew([process.pid for process in processes._pool]))
-    processes.on_process_down = down
+    # The main thread must call exec. Only then does the new program still exit when its parent
+    # dies.
+    signal.signal(
+        _RESTART_SIGNAL, lambda *_: _restart([process.pid for process in processes._pool])
+    )
+    processes.on_process_down = on_process_down
 
 
 def unwatch(pool: Any) -> None:
-    """The worker is ending: processes that go now are meant to go."""
+    """Stop watching `pool`, whose processes are expected to exit while the worker shuts down."""
     pool._pool.on_process_down = None
 
 
-def _renew(children: Iterable[int | None]) -> None:
+def _restart(children: Iterable[int | None]) -> None:
     for pid in children:
-        if pid is not None:  # one that the pool is about to start has no number yet
+        if pid is not None:  # A process that is about to start has no PID yet.
             with suppress(ProcessLookupError):
                 os.kill(pid, signal.SIGKILL)
-    os.execv(sys.executable, [sys.executable, *sys.orig_argv[1:]])  # noqa: S606 - ourselves
+    os.execv(sys.executable, [sys.executable, *sys.orig_argv[1:]])  # noqa: S606 - our own command

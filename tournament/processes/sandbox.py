@@ -1,7 +1,7 @@
-"""The sandbox, made ready before a process of the site starts that plays in it.
+"""Building the sandbox's runtime images for the site processes that play matches.
 
-The image is built and compiled in a process of its own: the runtime's threads and memory must not
-be there already when workers are forked.
+An image is built and compiled in a separate process, because the WebAssembly runtime's threads and
+memory must not exist yet when workers are forked.
 """
 
 from __future__ import annotations
@@ -23,10 +23,10 @@ BUILD = [sys.executable, "-m", "pacman_engine", "image", "build"]
 
 
 def prepare(say: Say) -> None:
-    """Build and compile the runtime image unless it is there; `say` gets a line for each step.
+    """Build and compile the runtime image if necessary, passing each progress line to `write`.
 
-    Does nothing where another backend was chosen for this site. Raises CommandError, which says
-    what is missing.
+    Does nothing unless the site uses the `wasm` backend. If the build fails, raises `CommandError`
+    with the reason.
     """
     if settings.SANDBOX != "wasm" or is_ready():
         return
@@ -34,19 +34,19 @@ def prepare(say: Say) -> None:
     with subprocess.Popen(  # noqa: S603 - our own command
         BUILD, cwd=settings.BASE_DIR, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True
     ) as building:
-        assert building.stderr is not None  # noqa: S101 - it is a pipe
+        assert building.stderr is not None  # noqa: S101 - stderr is a pipe
         for line in building.stderr:
             lines.append(line.rstrip())
             say(lines[-1])
     if building.returncode != 0:
-        raise CommandError(_why_not(lines), returncode=2)
+        raise CommandError(_failure_message(lines), returncode=2)
 
 
 class NumpyForOthers:
-    """Makes numpy ready when somebody has asked for it, in a process that ends with this one.
+    """Builds the numpy runtime image on request, in a child process that dies with this process.
 
-    What failed before is tried again for the next one who needs it. `background.backends` asks, and
-    tells how it gets on.
+    Creating a builder clears any earlier failure, so that the next request tries again.
+    `core.sandbox_backends` makes the requests and reports the progress.
     """
 
     def __init__(self) -> None:
@@ -54,7 +54,10 @@ class NumpyForOthers:
         forget()
 
     def look(self) -> None:
-        """Begin it if it is wanted and nobody is at it. The thread that calls this must live on."""
+        """Start the build if it has been requested and is not already running.
+
+        The calling thread must stay alive, because the build process is terminated when it exits.
+        """
         if self._building is not None and self._building.poll() is None:
             return
         if settings.NUMPY and standing().phase == Phase.WANTED:
@@ -67,12 +70,12 @@ class NumpyForOthers:
 
 
 def is_ready() -> bool:
-    """True if a match could start at once."""
+    """Return True if the current runtime image is built and compiled."""
     image = current_image_or_none()
     return image is not None and wasm.is_compiled(image)
 
 
-def _why_not(lines: list[str]) -> str:
+def _failure_message(lines: list[str]) -> str:
     reason = (
         lines[-1].removeprefix("pacman_engine: ")
         if lines

@@ -1,7 +1,4 @@
-"""Child processes that never outlive their parent (Linux).
-
-How a process of the site starts another command of it.
-"""
+"""Helpers for starting child processes that never outlive their parent (Linux only)."""
 
 from __future__ import annotations
 
@@ -22,24 +19,28 @@ _prctl = ctypes.CDLL(None, use_errno=True).prctl
 def start(
     argv: Sequence[str], *, environment: Mapping[str, str] | None = None, **options: Any
 ) -> subprocess.Popen[bytes]:
-    """Start a child in a session of its own that gets SIGTERM when this process dies, however.
+    """Start a child in a new session. The child gets SIGTERM when this process dies for any reason.
 
-    Call it from the main thread: the kernel watches the thread that forked.
+    Call this from the main thread, because the kernel watches the thread that forked.
     """
-    return subprocess.Popen(  # noqa: S603 - argv is ours, no shell
+    return subprocess.Popen(  # noqa: S603 - our own argv, no shell
         argv,
         env=dict(environment) if environment is not None else None,
         stdin=subprocess.DEVNULL,
         start_new_session=True,
-        preexec_fn=_tie_to(os.getpid()),
+        preexec_fn=_die_with_parent(os.getpid()),
         **options,
     )
 
 
 def tie_forks() -> None:
-    """From now on what this process itself forks is killed when it dies, however early that is."""
+    """Ensure that every child that this process forks later is killed when this process dies.
+
+    This also applies if the process dies immediately after the fork. Grandchildren are not
+    affected.
+    """
     owner = os.getpid()
-    tie = _tie_to(owner, signal.SIGKILL)
+    tie = _die_with_parent(owner, signal.SIGKILL)
     forking = [owner]
     os.register_at_fork(
         before=lambda: forking.__setitem__(0, os.getpid()),
@@ -47,17 +48,17 @@ def tie_forks() -> None:
     )
 
 
-def _tie_to(parent: int, last: int = signal.SIGTERM) -> Callable[[], None]:
+def _die_with_parent(parent: int, death_signal: int = signal.SIGTERM) -> Callable[[], None]:
     def tie() -> None:
-        _prctl(_PR_SET_PDEATHSIG, last)
-        if os.getppid() != parent:  # the parent died before the line above
+        _prctl(_PR_SET_PDEATHSIG, death_signal)
+        if os.getppid() != parent:  # The parent died before the `prctl` call.
             os._exit(1)
 
     return tie
 
 
 def end_group(child: subprocess.Popen[bytes], signal_number: int) -> None:
-    """Send a signal to a child's whole process group; nothing happens if none of it is left."""
+    """Send a signal to a child's process group. Do nothing if the group no longer exists."""
     try:
         os.killpg(child.pid, signal_number)
     except (ProcessLookupError, PermissionError):
@@ -65,8 +66,8 @@ def end_group(child: subprocess.Popen[bytes], signal_number: int) -> None:
 
 
 def manage(*words: str) -> list[str]:
-    """The command line of `manage.py WORDS`, in a checkout or of an installed package."""
+    """Return the command line for `manage.py ARGS`, in a checkout or an installed package."""
     script = settings.BASE_DIR / "manage.py"
-    # -P: a folder that is called like the package may lie where the site was started.
+    # -P keeps a folder named `tournament` in the working directory from shadowing the package.
     program = [str(script)] if script.is_file() else ["-P", "-m", "tournament"]
     return [sys.executable, "-u", *program, *words]

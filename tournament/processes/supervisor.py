@@ -1,7 +1,7 @@
-"""Runs several commands as children: labels their lines, restarts them, ends all in order.
+"""A process supervisor that runs several commands, labels their output and restarts them.
 
-One thread and one selector. A child that ends by itself is started again, after a pause that
-doubles while it keeps failing.
+It uses one thread and one selector. A child that exits is restarted after a delay, which doubles
+while the child keeps failing.
 """
 
 from __future__ import annotations
@@ -17,37 +17,40 @@ from types import FrameType
 from tournament.processes.child import Child, ending
 
 Say = Callable[[str, str], None]
-"""Takes a label and one line, without its end."""
+"""An output callback that takes a process label and one line of text without its newline."""
 
-FIRST_PAUSE, LONGEST_PAUSE = 1.0, 30.0
-STEADY_AFTER = 60.0
-"""A child that lived so long (in seconds) starts again with the first pause."""
-GRACE = 15.0
-"""So long (in seconds) all children together may take to end before they are killed."""
+INITIAL_RESTART_DELAY, MAX_RESTART_DELAY = 1.0, 30.0
+STABLE_UPTIME = 60.0
+"""Seconds that a child must run before its restart delay is reset to the initial value."""
+SHUTDOWN_TIMEOUT = 15.0
+"""Total seconds that the children have to stop before they are killed."""
 
 
 @dataclass
-class Post:
-    """A command that should always run, and who runs it now."""
+class Service:
+    """A command that should always be running, with its current process and restart schedule."""
 
     name: str
     argv: Sequence[str]
     child: Child | None = None
-    pause: float = FIRST_PAUSE
+    pause: float = INITIAL_RESTART_DELAY
     due: float = 0.0
 
 
 class Supervisor:
-    """Children are started in the given order and ended in the same order."""
+    """Keeps a list of commands running. They are started and stopped in the given order."""
 
     def __init__(self, commands: Sequence[tuple[str, Sequence[str]]], say: Say) -> None:
-        self._posts = [Post(name, argv) for name, argv in commands]
+        self._posts = [Service(name, argv) for name, argv in commands]
         self._say = say
         self._selector = selectors.DefaultSelector()
         self._stops = 0
 
     def run(self) -> None:
-        """Run until SIGINT or SIGTERM, then end all children. Call it from the main thread."""
+        """Run until SIGINT, SIGTERM or SIGHUP, then stop all children.
+
+        Call this from the main thread.
+        """
         wake_reader, wake_writer = socket.socketpair()
         with wake_reader, wake_writer, self._selector:
             wake_reader.setblocking(False)
@@ -66,51 +69,51 @@ class Supervisor:
     def _take_signals(self) -> None:
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, self._on_stop)
-        signal.signal(signal.SIGCHLD, lambda *_: None)  # a handler, so that it wakes the selector
+        signal.signal(signal.SIGCHLD, lambda *_: None)  # A handler makes SIGCHLD wake the selector.
 
     def _on_stop(self, number: int, frame: FrameType | None) -> None:
         self._stops += 1
 
     def _keep_running(self) -> None:
         while not self._stops:
-            for post in self._posts:
-                self._attend(post)
-            waiting = [post.due for post in self._posts if post.child is None]
+            for service in self._posts:
+                self._attend(service)
+            waiting = [service.due for service in self._posts if service.child is None]
             self._listen(min(waiting) if waiting else None)
 
-    def _attend(self, post: Post) -> None:
-        if post.child is None:
-            if time.monotonic() >= post.due:
-                self._start(post)
-        elif post.child.exit_code() is not None:
-            self._replace(post, post.child)
+    def _attend(self, service: Service) -> None:
+        if service.child is None:
+            if time.monotonic() >= service.due:
+                self._start(service)
+        elif service.child.exit_code() is not None:
+            self._replace(service, service.child)
 
-    def _start(self, post: Post) -> None:
-        child = post.child = Child(post.argv)
-        self._selector.register(child, selectors.EVENT_READ, lambda: self._relay(post, child))
-        self._say(post.name, f"started (process {child.pid})")
+    def _start(self, service: Service) -> None:
+        child = service.child = Child(service.argv)
+        self._selector.register(child, selectors.EVENT_READ, lambda: self._relay(service, child))
+        self._say(service.name, f"started (process {child.pid})")
 
-    def _replace(self, post: Post, child: Child) -> None:
-        """Plan a new start for a child that ended by itself."""
-        if child.age >= STEADY_AFTER:
-            post.pause = FIRST_PAUSE
-        code = self._bury(post, child)
-        self._say(post.name, f"{ending(code)}; restarting in {post.pause:.0f} s")
-        post.due = time.monotonic() + post.pause
-        post.pause = min(2 * post.pause, LONGEST_PAUSE)
+    def _replace(self, service: Service, child: Child) -> None:
+        """Clean up after a child that exited unexpectedly, and schedule its restart."""
+        if child.age >= STABLE_UPTIME:
+            service.pause = INITIAL_RESTART_DELAY
+        code = self._bury(service, child)
+        self._say(service.name, f"{ending(code)}; restarting in {service.pause:.0f} s")
+        service.due = time.monotonic() + service.pause
+        service.pause = min(2 * service.pause, MAX_RESTART_DELAY)
 
-    def _bury(self, post: Post, child: Child) -> int:
+    def _bury(self, service: Service, child: Child) -> int:
         self._stop_listening(child)
         lines, code = child.bury()
         for line in lines:
-            self._say(post.name, line)
-        post.child = None
+            self._say(service.name, line)
+        service.child = None
         return code
 
-    def _relay(self, post: Post, child: Child) -> None:
+    def _relay(self, service: Service, child: Child) -> None:
         lines, more = child.lines()
         for line in lines:
-            self._say(post.name, line)
+            self._say(service.name, line)
         if not more:
             self._stop_listening(child)
 
@@ -124,16 +127,16 @@ class Supervisor:
             key.data()
 
     def _end_all(self) -> None:
-        deadline = time.monotonic() + GRACE
-        for post in self._posts:
-            if post.child is not None:
-                self._end(post, post.child, deadline)
+        deadline = time.monotonic() + SHUTDOWN_TIMEOUT
+        for service in self._posts:
+            if service.child is not None:
+                self._end(service, service.child, deadline)
 
-    def _end(self, post: Post, child: Child, deadline: float) -> None:
-        """End one child in peace; the deadline or a second Ctrl-C kills it."""
+    def _end(self, service: Service, child: Child, deadline: float) -> None:
+        """Stop one child with SIGTERM. Kill it at the deadline or on a second Ctrl-C."""
         child.ask_to_end()
         while child.exit_code() is None and self._stops < 2 and time.monotonic() < deadline:
             self._listen(deadline)
         late = child.exit_code() is None
-        self._bury(post, child)
-        self._say(post.name, "killed because it did not stop in time" if late else "stopped")
+        self._bury(service, child)
+        self._say(service.name, "killed because it did not stop in time" if late else "stopped")

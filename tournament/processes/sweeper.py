@@ -1,6 +1,6 @@
-"""The sweeper: a thread of the worker that re-sends what expired or was never woken.
+"""A thread in the background worker that resends abandoned and waiting work to the task queue.
 
-It also sees to numpy, for which uploads may wait.
+The thread also starts the build of the numpy image, which submissions may be waiting for.
 """
 
 from __future__ import annotations
@@ -20,7 +20,11 @@ INTERVAL = 10.0
 
 
 def start_sweeper(stop: Event, numpy: NumpyForOthers) -> Thread:
-    """Sweep everything now, then what is due every INTERVAL seconds, until `stop` is set."""
+    """Start and return a thread that resends pending work until `stop` is set.
+
+    The first successful sweep covers all queued work. Later sweeps run every `INTERVAL` seconds and
+    cover only the work that is due.
+    """
     thread = Thread(target=_sweep_until, args=(stop, numpy), name="sweeper", daemon=True)
     thread.start()
     return thread
@@ -39,7 +43,7 @@ def _sweep_until(stop: Event, numpy: NumpyForOthers) -> None:
 
 
 def _sweep(everything: bool) -> bool:
-    """One sweep; False if the database could not be reached, so that the next one tries again."""
+    """Resend pending work once. Return False on failure, such as an unreachable database."""
     try:
         sent = work.sweep(everything=everything)
         record_sweep()

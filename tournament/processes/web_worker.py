@@ -1,4 +1,4 @@
-"""The process of gunicorn that serves pages."""
+"""The gunicorn worker class that serves the site's pages."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tournament.core.http.arrival_time import taken
 
 
 class WebWorker(ThreadWorker):  # type: ignore[misc]  # gunicorn has no types
-    """Knows for how long a request has waited for its thread."""
+    """A threaded worker that records when each request arrived, before it waited for a thread."""
 
     def handle(self, conn: Any) -> Any:
         with taken(conn.sock):

@@ -1,7 +1,7 @@
-"""What a version is shown as, wherever it is shown: its state, unless its matches say otherwise.
+"""The status that pages display for a submission, taking its forfeited matches into account.
 
-A check plays only a few moves. A version that passed it and then forfeits its matches can play, but
-nobody should read that it is well.
+A check plays only a few moves. A submission that passes its check but then forfeits matches may
+still play, but it must not be displayed as healthy.
 """
 
 from __future__ import annotations
@@ -21,15 +21,20 @@ from tournament.domain.tournaments.visibility import not_hidden, shown
 from tournament.results.standings.aggregates import COUNTED_FAULTS
 
 BROKEN, FAILING = "unchecked", "failing"
-"""What a version can be shown as besides its states."""
+"""Display statuses in addition to `AgentState`: the check itself broke; the agent often
+forfeits.
+"""
 OFTEN = 0.1
-"""A version that forfeits such a share of its matches fails."""
+"""A submission counts as failing if it forfeits more than this share of its matches."""
 MATCHES_OF_A_JOB = 3
-Counts = tuple[int, int, int]  # the key of a version, its matches, those it forfeited
+Counts = tuple[int, int, int]  # (submission ID, matches played, matches forfeited)
 
 
 def condition(agent: Agent, failing: Collection[int]) -> str:
-    """The name of the look that a version has; `failing` has the keys of those that fail."""
+    """Return the status to display for a submission: `CHECK_FAILED`, `FAILING` or its state.
+
+    `failing` contains the primary keys of the submissions that often forfeit.
+    """
     check = getattr(agent, "check_row", None)
     if check is not None and check.state == WorkState.FAILED:
         return BROKEN
@@ -38,9 +43,9 @@ def condition(agent: Agent, failing: Collection[int]) -> str:
 
 
 def failing(agents: Iterable[Agent]) -> frozenset[int]:
-    """The keys of those that forfeit matches, in their trials or in tournaments.
+    """Return the primary keys of the submissions that often forfeit trial or tournament matches.
 
-    Two queries, and three more while one of them plays in a tournament.
+    Takes two queries, and three more while any of the submissions is in a live tournament.
     """
     keys = [agent.pk for agent in agents if agent.state == AgentState.READY]
     matches: Counter[int] = Counter()
@@ -58,7 +63,7 @@ def _in_trials(keys: list[int]) -> Iterator[Counts]:
 
 
 def _in_tournaments(keys: list[int]) -> Iterator[Counts]:
-    """What is kept of finished ones, and what live ones add up to now."""
+    """Yield match and forfeit counts from stored totals, or from the jobs of a live tournament."""
     entries = Entry.objects.filter(
         not_hidden(), agent__in=keys, tournament__state__in=STARTED_STATES
     )
@@ -72,16 +77,18 @@ def _in_tournaments(keys: list[int]) -> Iterator[Counts]:
             yield key, jobs * MATCHES_OF_A_JOB, faults
     if not live:
         return
-    for entry, number in _numbers(
+    for entry, number in _count_by_entry(
         Fault.objects.filter(COUNTED_FAULTS, shown("match__job__"), entry__in=live), "entry"
     ):
         yield live[entry], 0, number
     for side in ("first", "second"):
         done = Job.objects.filter(shown(), outcome__gt="", annulled="", **{f"{side}__in": live})
-        for entry, number in _numbers(done, side):
+        for entry, number in _count_by_entry(done, side):
             yield live[entry], number * MATCHES_OF_A_JOB, 0
 
 
-def _numbers(rows: QuerySet[Any], entry: str) -> Iterator[tuple[int, int]]:
-    """How many rows each entry has. One query."""
+def _count_by_entry(rows: QuerySet[Any], entry: str) -> Iterator[tuple[int, int]]:
+    """Yield `(entry ID, row count)`, grouping `rows` by the field named `entry`. Takes
+    one query.
+    """
     yield from rows.order_by().values_list(entry).annotate(Count("pk"))

@@ -1,4 +1,4 @@
-"""The errors by which a team lost matches: each told once, with a match to watch."""
+"""Summaries of the errors that made a team forfeit matches, with a replay link for each error."""
 
 from __future__ import annotations
 
@@ -22,14 +22,18 @@ from .agent_status import MATCHES_OF_A_JOB
 from .fault_groups import LoggedFault, cause_of_log, group_by_cause, source_location
 
 LOOKED_INTO = 100
-"""So many of the latest matches are looked into: whatever goes wrong often shows in them."""
+"""The number of most recent faults to inspect. Any frequent error will be among them."""
 SHOWN = 3
-LONGEST = 140  # characters of a message
+LONGEST = 140  # In characters.
 
 
 @dataclass(frozen=True)
 class Error:
-    """An error, in however many matches; `url` is one of them at the moment when it came."""
+    """One error and the number of matches that it cost.
+
+    `place` is the source location. `url` opens one of the matches at the move where the error
+    occurred.
+    """
 
     kind: str
     message: str
@@ -41,7 +45,10 @@ class Error:
 
 @dataclass(frozen=True)
 class Losses:
-    """How many matches errors lost, out of all that were `played`, and the commonest errors."""
+    """The matches that a submission lost through errors, and its most frequent errors.
+
+    `matches` is the number forfeited out of `played`. `number` is the number of distinct errors.
+    """
 
     matches: int
     played: int
@@ -51,7 +58,10 @@ class Losses:
 
 
 def in_season(season: Season) -> Losses | None:
-    """What errors cost the team in a tournament; None if nothing. One query."""
+    """Summarise a team's forfeits in one tournament, or return None if it had none.
+
+    Takes one query.
+    """
     faults = Fault.objects.filter(COUNTED_FAULTS, shown("match__job__"), entry=season.entry)
     jobs = faults.order_by("-pk").select_related("match__job")
     found = list(jobs.defer("match__job__spec", "match__job__former", "match__fuel"))
@@ -64,29 +74,32 @@ def in_season(season: Season) -> Losses | None:
 
 
 def in_trial(agent: Agent) -> Losses | None:
-    """What errors cost a version in its whole matches; None if nothing, or if it has none.
+    """Summarise a submission's forfeits in its trial matches, or return None if it had none.
 
-    Also none once a tournament tells of its errors. At most one query; `agent` has its trial.
+    Also returns None once the submission has visible faults in a tournament. Takes at most one
+    query if `agent.trial` is already loaded.
     """
     trial = getattr(agent, "trial", None)
     matches = trial.report.get("matches", []) if trial is not None else []
     found = []
     for number, match in enumerate(matches, 1):
         if fault := match["fault"]:
-            place = [agent.pk, number] if "replay" in match else []
-            found.append((fault, _moment("agents:match", place, fault["move"])))
+            url_args = [agent.pk, number] if "replay" in match else []
+            found.append((fault, _moment("agents:match", url_args, fault["move"])))
     if not found or Fault.objects.filter(shown("match__job__"), entry__agent=agent).exists():
         return None
     return _losses(agent, found, len(found), sum(match["state"] == "played" for match in matches))
 
 
 def _moment(page: str, match: list[int], move: int) -> str:
-    """The address of a match as it stood when the error came; "" if it cannot be watched."""
+    """Return the URL that opens a replay at `move`, or "" if `match` (the URL
+    arguments) is empty.
+    """
     return f"{reverse(page, args=match)}#move={move}" if match else ""
 
 
 def _told(fault: Fault, entry: Entry) -> LoggedFault:
-    """What the logs of the team say of a fault; only its kind if they are lost."""
+    """Return a fault's details from the team's logs, or only its kind if the logs are missing."""
     job = fault.match.job
     logs = job.first_logs if job.first_id == entry.pk else job.second_logs
     try:
@@ -98,14 +111,20 @@ def _told(fault: Fault, entry: Entry) -> LoggedFault:
 
 @lru_cache(maxsize=4096)
 def _faults(logs: str) -> list[LoggedFault | None]:
-    """The faults in the logs of a job. A name in the store means its content for ever."""
+    """Return the fault, or None, for each match in a job's stored log file.
+
+    The result can be cached indefinitely, because stored files are named by their content.
+    """
     return [log["fault"] for log in json.loads(store.get(logs))]
 
 
 def _losses(
     agent: Agent, found: Iterable[tuple[LoggedFault, str]], matches: int, played: int
 ) -> Losses | None:
-    """The errors with the commonest first; `found` has those of the latest match first."""
+    """Build a forfeit summary with the most frequent errors first, or return None without faults.
+
+    `found` contains `(fault, replay URL)` pairs, starting with the latest match.
+    """
     common = group_by_cause(found, lambda pair: cause_of_log(pair[0]))
     if not common:
         return None
@@ -113,9 +132,11 @@ def _losses(
     return Losses(matches, max(played, matches), len(common), errors, agent)
 
 
-def _error(same: list[tuple[LoggedFault, str]]) -> Error:
-    fault, url = same[0]
+def _error(group: list[tuple[LoggedFault, str]]) -> Error:
+    fault, url = group[0]
     message = plain_text(" ".join(readable_message(fault["message"]).split()))
     if len(message) > LONGEST:
         message = f"{message[: LONGEST - 1]}…"
-    return Error(fault["kind"], message, source_location(fault), len(same), url, fault["traceback"])
+    return Error(
+        fault["kind"], message, source_location(fault), len(group), url, fault["traceback"]
+    )

@@ -1,7 +1,7 @@
-"""Keeping what finished tournaments come to.
+"""Maintenance of the stored totals of finished tournaments.
 
-A tournament's own totals are written anew from its rows; those of its teams and its course change
-by the difference.
+A tournament's own totals are recomputed from its rows. The totals of its teams and of its course
+are adjusted by the difference.
 """
 
 from __future__ import annotations
@@ -33,15 +33,15 @@ Numbers = dict[str, Any]
 
 @transaction.atomic
 def keep_totals(tournament: Tournament) -> None:
-    """Keeps what the tournament comes to if it is finished and public, and forgets it if it is not.
+    """Store the tournament's totals if it is finished and public; otherwise delete them.
 
-    Call it at the end of every transaction that changes what counts of a tournament, which it must
-    hold locked. Calling it again changes nothing.
+    Call this at the end of every transaction that changes which results count. The caller must hold
+    the lock on the tournament. The function is idempotent.
     """
-    # Read anew: a change within a change has moved on from the caller's row.
+    # Reload the row, because a nested change may have made the caller's instance stale.
     finished = Tournament.objects.filter(SETTLED, pk=tournament.pk).first()
-    kept = TournamentTotals.objects.filter(tournament=tournament)
-    if not finished and not kept.exists():
+    stored = TournamentTotals.objects.filter(tournament=tournament)
+    if not finished and not stored.exists():
         return
     site = SiteTotals.locked()
     before = _forget(tournament)
@@ -50,9 +50,9 @@ def keep_totals(tournament: Tournament) -> None:
     _change_teams(before, after, counts=tournament.counts)
     course = str(tournament.course_id)
     total = Statistics.of(site.statistics.get(course, {}))
-    for row in kept:
+    for row in stored:
         total -= Statistics.of(row.statistics)
-    kept.delete()
+    stored.delete()
     if finished:
         matches = count_matches(finished)
         TournamentTotals.objects.create(tournament=tournament, statistics=matches.document())
@@ -63,28 +63,30 @@ def keep_totals(tournament: Tournament) -> None:
 
 
 def keep_missing() -> int:
-    """Keeps the totals of finished tournaments that have none; returns how many they were.
+    """Store totals for the finished, public tournaments that lack them, and return how many did.
 
-    Such are those of a version that kept none, or rows that were brought over from one.
+    Totals are missing for data from a release that did not store them, including imported rows.
     """
     missing = Tournament.objects.filter(SETTLED, totals=None)
-    numbers = list(missing.order_by("pk").values_list("pk", flat=True))
-    for number in numbers:
+    pks = list(missing.order_by("pk").values_list("pk", flat=True))
+    for pk in pks:
         with transaction.atomic():
-            keep_totals(Tournament.objects.select_for_update().get(pk=number))
-    return len(numbers)
+            keep_totals(Tournament.objects.select_for_update().get(pk=pk))
+    return len(pks)
 
 
 def _forget(tournament: Tournament) -> list[EntryTotals]:
-    """Deletes the totals of the tournament's entries, and returns them."""
-    kept = EntryTotals.objects.filter(entry__tournament=tournament)
-    before = list(kept.select_related("entry"))
+    """Delete the totals of the tournament's entries, and return the deleted rows."""
+    stored = EntryTotals.objects.filter(entry__tournament=tournament)
+    before = list(stored.select_related("entry"))
     EntryTotals.objects.filter(pk__in=[row.pk for row in before]).delete()
     return before
 
 
 def _entries(tournament: Tournament) -> list[EntryTotals]:
-    """The totals of the tournament's entries, as its rows are now."""
+    """Return unsaved `EntryTotals` for the tournament's entries, computed from the
+    current results.
+    """
     entries = {entry.pk: entry for entry in tournament.entries.select_related("team")}
     jobs = aggregates.played(tournament)
     places = {p.key: p for p in systems.places(tournament, [*entries.values()], jobs)}
@@ -108,7 +110,10 @@ def _entries(tournament: Tournament) -> list[EntryTotals]:
 def _change_teams(
     before: Iterable[EntryTotals], after: Iterable[EntryTotals], *, counts: bool
 ) -> None:
-    """Takes what was kept of a tournament out of its teams' totals and puts in what is."""
+    """Update the teams' totals by subtracting a tournament's old entry totals and adding the new.
+
+    `counts` is True if the tournament counts towards the leaderboard.
+    """
     changes = [(row, sub) for row in before] + [(row, add) for row in after]
     wanted = {row.entry.team_id for row, _ in changes}
     rows = TeamTotals.objects.filter(pk__in=wanted)
@@ -124,7 +129,10 @@ def _change_teams(
 
 
 def _merge(table: Numbers, other: Mapping[str, Any], change: Any) -> None:
-    """Adds tallies by team to the `table`, or takes them away; who has no job left goes."""
+    """Add the per-opponent tallies in `other` to `table`, or subtract them, as `change` dictates.
+
+    An opponent with no jobs left is removed from `table`.
+    """
     for key, numbers in other.items():
         table[key] = list(map(change, table.get(key, NOTHING), numbers))
         if not table[key][0]:

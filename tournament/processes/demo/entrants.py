@@ -1,4 +1,4 @@
-"""The teams of the demo and their agents: our own sample teams, uploaded like any other."""
+"""The demo's teams. Their agents are the bundled sample teams, uploaded as normal submissions."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tournament.domain.agents.models import Agent, Check, Team
 from tournament.pipeline.submissions import uploads
 from tournament.processes.demo import people
 
-PATIENT = """\
+DELAYED_FAULT_SOURCE = """\
 \"\"\"The demo's {name}: it behaves until its check is over, so that it forfeits real matches.\"\"\"
 
 import {name}
@@ -23,22 +23,25 @@ def createTeam(firstIndex, secondIndex, isRed):
 """
 OPTIONS = {"sleeper": 'after="45", seconds="1.1"'}
 MOST = len(people.STUDENTS)
-FOR_OTHERS = 'after="45"'
-"""The first agent's 45th move is the match's 177th to 180th; a check plays 100."""
+DEFAULT_OPTIONS = 'after="45"'
+"""Options that delay a faulty sample team's failure until after the submission check.
+
+An agent's 45th move is move 177 to 180 of the match, and a check plays only 100 moves.
+"""
 
 
 def entrant_names(number: int = MOST) -> list[str]:
-    """The first `number` sample teams, one for each student of the demo at most."""
+    """Return the names of the first `number` sample teams, by default one per demo student."""
     return team_names()[:number]
 
 
 def title(name: str) -> str:
-    """The team's name on the site: early_returner -> Early returner."""
+    """Return a sample team's display name, such as "Early returner" for `early_returner`."""
     return name.replace("_", " ").capitalize()
 
 
 def ensure_entrants(names: list[str]) -> None:
-    """Found the teams and upload the agents that are missing; each upload queues its check."""
+    """Create the missing demo teams and upload their agents. Each upload queues a check."""
     for number, name in enumerate(names):
         user = people.student(number)
         team = Team.objects.filter(memberships__user=user).first()
@@ -50,11 +53,11 @@ def ensure_entrants(names: list[str]) -> None:
 
 
 def archive_of(name: str) -> TeamArchive:
-    """A sample team as it is; of a bad one, a version that passes its check."""
+    """Return a sample team's archive. A faulty team is wrapped so that it passes its check."""
     archive = find_team(name)
     if name not in BAD_TEAMS:
         return archive
-    text = PATIENT.format(name=name, options=OPTIONS.get(name, FOR_OTHERS))
+    text = DELAYED_FAULT_SOURCE.format(name=name, options=OPTIONS.get(name, DEFAULT_OPTIONS))
     files = {"myTeam.py": text.encode(), f"{name}.py": archive.files[archive.main]}
     return TeamArchive(files, "myTeam.py")
 
@@ -68,8 +71,8 @@ def demo_agents() -> QuerySet[Agent]:
 
 
 def checks_left() -> tuple[int, int]:
-    """(checks of demo agents that are not over yet, all of them)"""
+    """Return `(unfinished, total)` counts of the checks of the demo's submissions."""
     checks = Check.objects.filter(agent__uploaded_by__is_demo=True)
-    over = checks.filter(state__in=[WorkState.DONE, WorkState.FAILED]).count()
+    finished = checks.filter(state__in=[WorkState.DONE, WorkState.FAILED]).count()
     total = checks.count()
-    return total - over, total
+    return total - finished, total

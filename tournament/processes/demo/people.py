@@ -1,4 +1,4 @@
-"""The people of the demo: one instructor, and a student for each team."""
+"""The demo's user accounts: one instructor, and one student for each team."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ STUDENTS = (
 
 
 class NameTaken(Exception):
-    """A real person has the user name of a demo account."""
+    """Raised when a real account has a username that the demo needs."""
 
 
 @dataclass(frozen=True)
 class Login:
-    """A demo account with its password, known only now."""
+    """A demo account's credentials. The plain-text password cannot be retrieved later."""
 
     username: str
     password: str
@@ -29,21 +29,21 @@ class Login:
 
 
 def instructor() -> User | None:
-    """The demo's instructor, if the demo has been set up here."""
+    """Return the demo's instructor, or None if the demo has not been set up."""
     return User.objects.filter(username=INSTRUCTOR, is_demo=True).first()
 
 
 def ensure_people(students: int) -> list[Login]:
-    """Make the accounts that are missing; return these, with their passwords."""
+    """Create the missing demo accounts and return the credentials of the new ones."""
     names = [INSTRUCTOR, *STUDENTS[:students]]
-    there = {user.username: user for user in User.objects.filter(username__in=names)}
-    for user in there.values():
+    existing = {user.username: user for user in User.objects.filter(username__in=names)}
+    for user in existing.values():
         if not user.is_demo:
             raise NameTaken(
                 f"The demo needs the username {user.username}, which belongs to a real account. "
                 "Run the demo with a separate data directory: VAR_DIR=/path/to/demo make demo"
             )
-    return [_make(name) for name in names if name not in there]
+    return [_make(name) for name in names if name not in existing]
 
 
 def student(number: int) -> User:
@@ -51,12 +51,12 @@ def student(number: int) -> User:
 
 
 def new_passwords() -> list[Login]:
-    """Give every demo account a new password."""
+    """Reset the password of every demo account and return the new credentials."""
     return [_set_password(user) for user in User.objects.filter(is_demo=True).order_by("pk")]
 
 
 def close_accounts() -> int:
-    """Nobody can sign in with a demo account any more; return how many were closed."""
+    """Deactivate all demo accounts and return the number deactivated."""
     return User.objects.filter(is_demo=True, is_active=True).update(is_active=False)
 
 

@@ -1,6 +1,5 @@
-"""What the demo prints: its accounts, and how the tournament ended.
-
-What the demo says of how its results can be proved.
+"""The text that the demo prints: its accounts, the final standings and how to verify
+the results.
 """
 
 from __future__ import annotations
@@ -21,7 +20,7 @@ from tournament.results.standings.selectors import standings
 
 
 def logins(accounts: Iterable[Login]) -> str:
-    """The passwords, which nobody will see again."""
+    """Return a table of the demo accounts and their passwords, which are shown only once."""
     lines = [f"  {a.username:<6} {a.password}   {a.role}" for a in accounts]
     return "\n".join(
         ["Demo accounts (save these passwords; they will not be shown again):", *lines]
@@ -29,7 +28,7 @@ def logins(accounts: Iterable[Login]) -> str:
 
 
 def verdicts(agents: Iterable[Agent]) -> str:
-    """One line that says which agents passed their check."""
+    """Return one line that counts the submissions that passed their check and names the rejects."""
     agents = list(agents)
     ready = sum(agent.state == AgentState.READY for agent in agents)
     rejected = [agent.team.name for agent in agents if agent.state == AgentState.REJECTED]
@@ -39,7 +38,7 @@ def verdicts(agents: Iterable[Agent]) -> str:
 
 
 def table(tournament: Tournament) -> str:
-    """The final standings."""
+    """Return the final standings as a plain-text table."""
     head = f"{'':>3} {'team':<28} {'points':>6} {'won':>4} {'drawn':>5} {'lost':>4} "
     lines = [f"{tournament.name}, final standings", f"{head}{'score':>6} {'forfeits':>8}"]
     for line in standings(tournament):
@@ -52,7 +51,7 @@ def table(tournament: Tournament) -> str:
 
 
 def pace(tournament: Tournament) -> str:
-    """How long the matches took."""
+    """Return one line that reports how many matches were played and how long they took."""
     played = Match.objects.filter(job__tournament=tournament).count()
     if tournament.finished_at is None or tournament.started_at is None:
         return f"Played {played} matches."
@@ -61,7 +60,11 @@ def pace(tournament: Tournament) -> str:
 
 
 def lines(tournament: Tournament) -> list[str]:
-    """Where the matches were played, their fingerprint, and a command that proves one of them."""
+    """Return the lines of text that explain how to verify the tournament's results.
+
+    They give the runtime image, a fingerprint of all results and a command that verifies one match.
+    For a backend other than `wasm`, they only warn that results may vary.
+    """
     if tournament.backend != Backend.WASM:
         return [
             f"The matches used the {tournament.backend} backend, so results may vary between runs."
@@ -71,22 +74,27 @@ def lines(tournament: Tournament) -> list[str]:
         "With the same version and image, the demo gives identical results on any machine.",
         f"Fingerprint of all results: {fingerprint(tournament)}",
     ]
-    match = _example(tournament)
+    match = _verifiable_match(tournament)
     if match is None:
         return played
     return [*played, "To verify one of the matches, run:", f"  {_command(match)}"]
 
 
 def fingerprint(tournament: Tournament) -> str:
-    """SHA-256 over the digests and evidence digests of all matches, in the order of the jobs."""
+    """Return a SHA-256 hex digest over the replay and evidence digests of all matches, in job
+    order.
+    """
     matches = Match.objects.filter(job__tournament=tournament).order_by("job__pk", "number")
     rows = matches.values_list("job__key", "number", "digest", "evidence_digest")
     text = "".join(f"{key} {number} {digest} {proof}\n" for key, number, digest, proof in rows)
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def _example(tournament: Tournament) -> Match | None:
-    """A match of two sample teams as they are: the command line has their archives."""
+def _verifiable_match(tournament: Tournament) -> Match | None:
+    """Return a match between two unmodified sample teams, or None if the tournament has none.
+
+    The `verify` command can re-run such a match, because the engine includes both teams.
+    """
     ours = [entrants.archive_of(name).sha256 for name in good_team_names()]
     matches = Match.objects.filter(
         job__tournament=tournament,
@@ -98,5 +106,5 @@ def _example(tournament: Tournament) -> Match | None:
 
 def _command(match: Match) -> str:
     replay = store.path(match.replay_sha256)
-    words = [sys.executable, "-m", "pacman_engine", "verify", "--replay-agents", str(replay)]
-    return shlex.join(words)
+    argv = [sys.executable, "-m", "pacman_engine", "verify", "--replay-agents", str(replay)]
+    return shlex.join(argv)

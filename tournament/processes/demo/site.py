@@ -1,4 +1,4 @@
-"""The processes of the site as one child of the demo; their lines go to a log file."""
+"""Running the whole site as a child process of the demo, with its output sent to a log file."""
 
 from __future__ import annotations
 
@@ -15,18 +15,18 @@ from tournament.processes.subprocesses import manage
 
 
 class StackEnded(Exception):
-    """The processes ended by themselves; `str()` says where their log is and how it ends."""
+    """Raised when the site exits unexpectedly. The message has the log's path and last lines."""
 
 
 class Stack:
-    """`manage.py up`, running."""
+    """A running `manage.py up` process and the path of its log file."""
 
     def __init__(self, process: subprocess.Popen[bytes], log: Path) -> None:
         self._process = process
         self.log = log
 
     def pause(self, seconds: float) -> None:
-        """Let the site work for a while; raises StackEnded if it ends in that time."""
+        """Sleep for `seconds`. Raise `SiteExited` if the site exits in the meantime."""
         try:
             self._process.wait(seconds)
         except subprocess.TimeoutExpired:
@@ -35,12 +35,12 @@ class Stack:
         raise StackEnded(f"The site stopped unexpectedly. Last lines of {self.log}:\n{tail}")
 
     def run_on(self) -> None:
-        """Wait until it ends or Ctrl-C comes."""
+        """Wait until the site exits or the user presses Ctrl-C."""
         with suppress(KeyboardInterrupt):
             self._process.wait()
 
     def end(self) -> None:
-        """One Ctrl-C for the site; it is over when this returns."""
+        """Send SIGINT to the site and wait until it has exited."""
         with suppress(ProcessLookupError):
             self._process.send_signal(signal.SIGINT)
         self._process.wait()
@@ -48,7 +48,7 @@ class Stack:
 
 @contextmanager
 def running(*arguments: str) -> Iterator[Stack]:
-    """Run `manage.py up ARGUMENTS` for the time of the block."""
+    """Run `manage.py up ARGUMENTS` for the duration of the `with` block."""
     folder = settings.VAR / "log"
     folder.mkdir(mode=0o700, exist_ok=True)
     log = folder / "demo.log"
@@ -56,8 +56,8 @@ def running(*arguments: str) -> Iterator[Stack]:
         process = subprocesses.start(
             manage("up", *arguments, "--skip-checks"), stdout=file, stderr=file
         )
-    stack = Stack(process, log)
+    site = Stack(process, log)
     try:
-        yield stack
+        yield site
     finally:
-        stack.end()
+        site.end()

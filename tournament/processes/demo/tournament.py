@@ -1,4 +1,4 @@
-"""The tournament of the demo: found, made, started."""
+"""Finding, creating and starting the demo's tournament."""
 
 from __future__ import annotations
 
@@ -15,27 +15,30 @@ from tournament.results.replays.models import Gif
 
 LENGTH = 400
 LAYOUTS = 3
-"""So many of the shipped boards are played on, evenly chosen from the list."""
-LOTS = "a demo is a show: its lots are known to everybody"
-"""Of every demo, so that all of them come to the same results."""
+"""The number of bundled layouts to play on. They are picked at even intervals from the list."""
+FIXED_SEED = "a demo is a show: its lots are known to everybody"
+"""The random seed of every demo tournament. It is fixed so that all demos give the same results."""
 
 
 @dataclass(frozen=True)
 class Drawing:
-    """How many pictures of a tournament are drawn."""
+    """The number of a tournament's GIFs that are finished (rendered or failed), and the total."""
 
     over: int
     total: int
 
 
 def latest() -> Tournament | None:
-    """The demo tournament that was made last, in whatever state."""
+    """Return the most recent demo tournament that was not cancelled, or None."""
     made = Tournament.objects.filter(created_by__is_demo=True)
     return made.exclude(state=TournamentState.CANCELLED).order_by("-pk").first()
 
 
 def ensure_started(*, again: bool, length: int) -> Tournament:
-    """Go on with the demo tournament that is under way, or make and start one."""
+    """Return the latest demo tournament, creating and starting it if necessary.
+
+    With `again`, a new tournament is created if the latest one has finished.
+    """
     found = latest()
     if found is None or (again and found.state == TournamentState.FINISHED):
         found = _make(length)
@@ -47,8 +50,8 @@ def ensure_started(*, again: bool, length: int) -> Tournament:
 
 def drawing(tournament: Tournament) -> Drawing:
     gifs = Gif.objects.filter(match__job__tournament=tournament)
-    over = gifs.filter(state__in=[WorkState.DONE, WorkState.FAILED]).count()
-    return Drawing(over, gifs.count())
+    finished = gifs.filter(state__in=[WorkState.DONE, WorkState.FAILED]).count()
+    return Drawing(finished, gifs.count())
 
 
 def _make(length: int) -> Tournament:
@@ -59,7 +62,7 @@ def _make(length: int) -> Tournament:
         actor=people.instructor(),
         teams=entrants.demo_teams(),
         length=length,
-        secret=LOTS,
-        computed_by=ComputedBy.SERVER,  # a demo waits for nobody's hosts
+        secret=FIXED_SEED,
+        computed_by=ComputedBy.SERVER,  # A demo must not wait for volunteers' hosts.
         layouts=boards[:: max(1, len(boards) // LAYOUTS)][:LAYOUTS],
     )

@@ -1,4 +1,8 @@
-"""Programs that the site works with: proxy, mail server, broker. Only the doctor asks them."""
+"""The diagnostics that only `manage.py doctor` runs, in addition to Django's system checks.
+
+Most modules probe one external service: the proxy, the mail server, the broker or the single
+sign-on provider. Start with `findings()` below, then read `management/commands/doctor.py`.
+"""
 
 from __future__ import annotations
 
@@ -8,5 +12,8 @@ from . import broker, identity_provider, mail, proxy
 
 
 def findings() -> list[CheckMessage]:
-    """What does not work with them; takes some seconds where one does not answer."""
+    """Probe the external services and return the problems found.
+
+    This takes several seconds if a service does not respond.
+    """
     return [*proxy.findings(), *mail.findings(), *broker.findings(), *identity_provider.findings()]

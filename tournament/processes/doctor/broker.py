@@ -1,4 +1,4 @@
-"""Does the broker answer?"""
+"""The `doctor` command's check that the Celery message broker is reachable."""
 
 from __future__ import annotations
 
@@ -8,14 +8,14 @@ from kombu import Connection
 
 
 def findings() -> list[CheckMessage]:
-    """Nothing where the broker is files."""
+    """Return a warning if the broker is unreachable. A file-based broker is not checked."""
     url = settings.CELERY_BROKER_URL
     if url.startswith("filesystem:"):
         return []
     try:
         with Connection(url, transport_options=settings.CELERY_BROKER_TRANSPORT_OPTIONS) as broker:
             broker.connect()
-    except Exception as error:  # each kind of broker has its own
+    except Exception as error:  # Each kind of broker raises its own exceptions.
         return [
             Warning(
                 f"Cannot connect to the message broker: {error}",

@@ -69,7 +69,10 @@ def _oidc(app: Mapping[str, Any]) -> Iterator[CheckMessage]:
 
 
 def _credentials(app: Mapping[str, Any], discovery: Mapping[str, Any]) -> Iterator[CheckMessage]:
-    """Redeem a made-up code. A provider that accepts the client rejects only the code."""
+    """Check the site's client credentials by redeeming a made-up authorisation code.
+
+    A provider that accepts the credentials rejects only the code.
+    """
     from tournament.classroom.sso import token_endpoint
 
     grant = {
@@ -155,7 +158,10 @@ def _certificate(advanced: Mapping[str, Any]) -> Iterator[CheckMessage]:
 
 
 def _missing_addresses(provider: str, hint: str) -> Iterator[CheckMessage]:
-    """Report recent users whose sign-in gave no address, as rosters match people by address."""
+    """Warn about recent users for whom the provider sent no verified email address.
+
+    Course rosters match users by email address.
+    """
     since = timezone.now() - timedelta(days=30)
     users = User.objects.filter(identities__provider=provider, last_login__gte=since).distinct()
     try:

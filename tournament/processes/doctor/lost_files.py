@@ -1,5 +1,7 @@
-"""Files that rows point to and the store lacks, as after a restore from a backup older than they
-are: which, and making again what can be made again.
+"""Finding and regenerating files that the database refers to but the file store lacks.
+
+This happens, for example, after the store is restored from a backup that is older than the
+database.
 """
 
 from __future__ import annotations
@@ -29,25 +31,25 @@ FILES: dict[str, tuple[type[Model], tuple[str, ...]]] = {
     "practice replays and logs": (PracticeMatch, ("replay_sha256", "logs", "partner_logs")),
     "volunteer apps": (AppFile, ("sha256",)),
 }
-"""By what people call them, the columns that name files."""
-WHY = "Replay or log files were missing from the server."
+"""The model and the columns that refer to stored files, keyed by a label for the kind of file."""
+REQUEUE_REASON = "Replay or log files were missing from the server."
 
 
 def lost_files() -> dict[str, int]:
-    """How many files of each kind are missing; kinds of which none is are left out."""
-    there = store.names()
-    counts = {what: len(_named(*columns) - there) for what, columns in FILES.items()}
-    return {what: count for what, count in counts.items() if count}
+    """Return the number of missing files by kind, omitting kinds with no missing files."""
+    stored = store.names()
+    counts = {kind: len(_referenced_files(*columns) - stored) for kind, columns in FILES.items()}
+    return {kind: count for kind, count in counts.items() if count}
 
 
-def _named(model: type[Model], columns: Iterable[str]) -> set[str]:
+def _referenced_files(model: type[Model], columns: Iterable[str]) -> set[str]:
     rows = model._default_manager.order_by()
     return {name for column in columns for name in rows.values_list(column, flat=True) if name}
 
 
 @dataclass(frozen=True)
 class MadeAgain:
-    """What is on its way: jobs to be played, pictures to be drawn; and jobs that cannot be."""
+    """The numbers of jobs and GIFs queued for regeneration, and of jobs that cannot be re-run."""
 
     jobs: int
     pictures: int
@@ -55,48 +57,48 @@ class MadeAgain:
 
 
 def make_again() -> MadeAgain:
-    """Plays jobs again whose replays or logs are missing, and draws pictures that are.
+    """Requeue the jobs whose replays or logs are missing, and queue missing GIFs for rendering.
 
-    A match in the sandbox is a function of its job's spec, so its result stays what it was. Where
-    an agent, the image or the engine's version is not here any more, the job is left as it is.
+    A sandboxed match is fully determined by its job's spec, so its result does not change. A job is
+    skipped if a submission, the runtime image or the engine version is no longer available.
     """
-    there = store.names()
-    lost = list(_incomplete(there))
-    playable = [job for job in lost if _can_be_played(job, there)]
+    stored = store.names()
+    lost = list(_incomplete(stored))
+    playable = [job for job in lost if _can_be_played(job, stored)]
     for job in playable:
-        requeue(job=job, actor=None, why=WHY)
-    pictures = [gif for gif in _gifs() if _can_be_drawn(gif, there)]
-    for gif in pictures:
+        requeue(job=job, actor=None, why=REQUEUE_REASON)
+    gifs = [gif for gif in _gifs() if _can_be_rendered(gif, stored)]
+    for gif in gifs:
         draw_again(match=gif.match)
-    return MadeAgain(len(playable), len(pictures), len(lost) - len(playable))
+    return MadeAgain(len(playable), len(gifs), len(lost) - len(playable))
 
 
 def checks_without_film() -> list[Check]:
-    """Checks whose film is missing and whose agent is not, the newest first."""
-    there = store.names()
-    filmed = Check.objects.exclude(gif_sha256="").select_related("agent").defer("report")
-    lost = (check for check in filmed.order_by("-pk") if check.gif_sha256 not in there)
-    return [check for check in lost if check.agent.sha256 in there]
+    """Return the checks whose GIF is missing but whose submission is still stored, newest first."""
+    stored = store.names()
+    with_gif = Check.objects.exclude(gif_sha256="").select_related("agent").defer("report")
+    lost = (check for check in with_gif.order_by("-pk") if check.gif_sha256 not in stored)
+    return [check for check in lost if check.agent.sha256 in stored]
 
 
-def _incomplete(there: set[str]) -> Iterable[Job]:
-    """Done jobs that lack a file, the oldest first."""
+def _incomplete(stored: set[str]) -> Iterable[Job]:
+    """Yield the finished jobs that lack a replay or a log file, oldest first."""
     done = Job.objects.filter(state=JobState.DONE)
     replays = Match.objects.filter(job__in=done).order_by()
-    numbers = {pk for pk, name in replays.values_list("job", "replay_sha256") if name not in there}
+    job_ids = {pk for pk, name in replays.values_list("job", "replay_sha256") if name not in stored}
     for pk, *logs in done.order_by().values_list("pk", "first_logs", "second_logs"):
-        if any(name and name not in there for name in logs):
-            numbers.add(pk)
-    for pk in sorted(numbers):
+        if any(name and name not in stored for name in logs):
+            job_ids.add(pk)
+    for pk in sorted(job_ids):
         yield Job.objects.select_related("tournament").get(pk=pk)
 
 
-def _can_be_played(job: Job, there: set[str]) -> bool:
+def _can_be_played(job: Job, stored: set[str]) -> bool:
     return (
         job.tournament.state != TournamentState.CANCELLED
-        and job.tournament.backend == "wasm"  # elsewhere times depend on the machine
+        and job.tournament.backend == "wasm"  # Other backends' timing is machine-dependent.
         and not obstacle(job.spec)
-        and all(team["sha256"] in there for team in job.spec["teams"])
+        and all(team["sha256"] in stored for team in job.spec["teams"])
     )
 
 
@@ -104,6 +106,6 @@ def _gifs() -> QuerySet[Gif]:
     return Gif.objects.exclude(sha256="").select_related("match").order_by("pk")
 
 
-def _can_be_drawn(gif: Gif, there: set[str]) -> bool:
-    lost = not {gif.sha256, gif.still_sha256} <= there
-    return lost and gif.match.replay_sha256 in there
+def _can_be_rendered(gif: Gif, stored: set[str]) -> bool:
+    lost = not {gif.sha256, gif.still_sha256} <= stored
+    return lost and gif.match.replay_sha256 in stored

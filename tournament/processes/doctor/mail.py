@@ -1,4 +1,4 @@
-"""Checks for `doctor`: whether the mail server accepts a connection, and the site's emails."""
+"""The `doctor` command's checks of the mail server connection and of undelivered emails."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def findings() -> list[CheckMessage]:
         undelivered = [finding for kind in work.kinds() for finding in _undelivered(kind)]
     except DatabaseError:  # other checks report a missing database or pending migrations
         undelivered = []
-    return [*_connection(), *undelivered]
+    return [*_check_connection(), *undelivered]
 
 
 def _undelivered(kind: work.Kind) -> list[CheckMessage]:
@@ -44,16 +44,16 @@ def _undelivered(kind: work.Kind) -> list[CheckMessage]:
     ]
 
 
-def _connection() -> list[CheckMessage]:
-    """Signs in, if there is a password, and sends nothing."""
+def _check_connection() -> list[CheckMessage]:
+    """Connect to the mail server, and sign in if a password is set. No email is sent."""
     try:
         with get_connection(timeout=SECONDS):
             return []
     except (SMTPException, OSError) as error:
-        place = f"{settings.EMAIL_HOST}:{settings.EMAIL_PORT}"
+        server = f"{settings.EMAIL_HOST}:{settings.EMAIL_PORT}"
         return [
             Warning(
-                f"Cannot send email through {place}: {describe(error)}",
+                f"Cannot send email through {server}: {describe(error)}",
                 hint=_hint(error),
                 id="tournament.W021",
             )

@@ -1,4 +1,4 @@
-"""What the set-up may still lack: migrations of the database, programs, packages."""
+"""The `doctor` command's checks for unapplied migrations and missing programs and packages."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ _PROGRAMS = {
 
 
 def pending_migrations() -> list[str]:
-    """A sentence if the database cannot be reached or is not up to date."""
+    """Return a list with one message if the database is unreachable or has unapplied migrations."""
     try:
         executor = MigrationExecutor(connection)
     except DatabaseError as error:
@@ -26,7 +26,7 @@ def pending_migrations() -> list[str]:
 
 
 def missing_tools() -> list[str]:
-    """A sentence for each program or package that is not there, with what needs it."""
+    """Return a message for each optional program or package that is missing, naming its purpose."""
     found = [
         f"{program} is not installed; it is only needed for {purpose}"
         for program, purpose in _PROGRAMS.items()

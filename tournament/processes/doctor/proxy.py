@@ -1,6 +1,6 @@
-"""Does the proxy pass on what the site must know? Asked as a visitor would, at SITE_URL.
+"""The `doctor` command's checks of the reverse proxy, made by sending requests to `SITE_URL`.
 
-The lines in the hints are nginx's; docs/installation.md has them all.
+The hints quote nginx directives. `docs/installation.md` has the complete configuration.
 """
 
 from __future__ import annotations
@@ -23,19 +23,26 @@ from tournament.web.pages import proxy_check
 
 SECONDS = 10
 SILENCE = 3
-"""Seconds after which a proxy that has not refused a length waits for the body."""
-CLAIMED = "192.0.2.7"
-"""An address that no visitor has."""
-FORM = 100_000  # bytes of an upload besides the file
-OUTPUT = 20_000_000  # bytes that volunteers may send at a time
+"""Seconds to wait for the proxy to reject a `Content-Length` before assuming that it is
+accepted.
+"""
+FORGED_IP = "192.0.2.7"
+"""A reserved IP address that no real visitor has. The test request sends it in
+`X-Forwarded-For`.
+"""
+FORM_OVERHEAD_BYTES = 100_000  # Bytes in an upload request in addition to the file.
+MAX_OUTPUT_BYTES = 20_000_000  # Bytes that a volunteer's host may send in one request.
 
 
 def findings() -> list[CheckMessage]:
-    """Each mistake with the line to add; less where the site is not up yet."""
-    return [*_way_past(), *_seen_from_outside()]
+    """Return a message for each proxy misconfiguration, with a hint on how to fix it.
+
+    Most of the checks are skipped if the site is not running.
+    """
+    return [*_check_listen_address(), *_check_site_url()]
 
 
-def _way_past() -> Iterator[CheckMessage]:
+def _check_listen_address() -> Iterator[CheckMessage]:
     host = settings.WEB_HOST
     if is_loopback(host):
         return
@@ -55,9 +62,9 @@ def _way_past() -> Iterator[CheckMessage]:
         )
 
 
-def _seen_from_outside() -> list[CheckMessage]:
+def _check_site_url() -> list[CheckMessage]:
     try:
-        return list(_mistakes())
+        return list(_probe_proxy())
     except ssl.SSLCertVerificationError as error:
         return [
             Warning(
@@ -70,7 +77,7 @@ def _seen_from_outside() -> list[CheckMessage]:
         ]
     except (OSError, HTTPException, ValueError) as error:
         if not settings.HTTPS and is_loopback(_host()):
-            return _another_port()
+            return _check_port()
         return [
             Info(
                 f"Cannot reach {settings.SITE_URL} from this machine ({error}), so the proxy "
@@ -81,8 +88,11 @@ def _seen_from_outside() -> list[CheckMessage]:
         ]
 
 
-def _another_port() -> list[CheckMessage]:
-    """SITE_URL follows WEB_PORT unless somebody has set it."""
+def _check_port() -> list[CheckMessage]:
+    """Warn if `SITE_URL` has a different port from `WEB_PORT` and no proxy is configured.
+
+    The ports can differ only if the operator has set `SITE_URL` explicitly.
+    """
     if settings.SECURE_PROXY_SSL_HEADER or urlsplit(settings.SITE_URL).port == settings.WEB_PORT:
         return []
     return [
@@ -95,33 +105,33 @@ def _another_port() -> list[CheckMessage]:
     ]
 
 
-def _mistakes() -> Iterator[CheckMessage]:
+def _probe_proxy() -> Iterator[CheckMessage]:
     with closing(_connection()) as connection:
-        headers = {proxy_check.HEADER: proxy_check.new_pass(), "X-Forwarded-For": CLAIMED}
+        headers = {proxy_check.HEADER: proxy_check.new_pass(), "X-Forwarded-For": FORGED_IP}
         connection.request("GET", f"/{proxy_check.PATH}", headers=headers)
         port = connection.sock.getsockname()[1]
-        answer = connection.getresponse()
-        content = answer.read()
-    if answer.status == 400:
-        yield _wrong_host("an unknown host name")
-    elif answer.status != 200:
+        response = connection.getresponse()
+        content = response.read()
+    if response.status == 400:
+        yield _host_header_warning("an unknown host name")
+    elif response.status != 200:
         yield Warning(
             f"{settings.SITE_URL} does not appear to point to this site: a test request returned "
-            f"HTTP {answer.status}.",
+            f"HTTP {response.status}.",
             hint="Check that proxy_pass points to WEB_HOST and WEB_PORT, and that you are "
             "running doctor with the same SECRET_KEY or VAR_DIR as the site.",
             id="tournament.W023",
         )
     else:
         seen = json.loads(content)
-        yield from _wrong_scheme(seen)
+        yield from _check_scheme(seen)
         yield from _wrong_address(seen, str(port))
         if urlsplit(f"//{seen['host']}").hostname != _host():
-            yield _wrong_host(seen["host"])
-        yield from _small_bodies()
+            yield _host_header_warning(seen["host"])
+        yield from _check_body_limits()
 
 
-def _wrong_scheme(seen: dict[str, Any]) -> Iterator[CheckMessage]:
+def _check_scheme(seen: dict[str, Any]) -> Iterator[CheckMessage]:
     if settings.HTTPS and settings.SECURE_PROXY_SSL_HEADER and not seen["secure"]:
         yield Warning(
             "The proxy does not tell the site that requests use https, so pages redirect in a "
@@ -132,9 +142,13 @@ def _wrong_scheme(seen: dict[str, Any]) -> Iterator[CheckMessage]:
 
 
 def _wrong_address(seen: dict[str, Any], port: str) -> Iterator[CheckMessage]:
-    """The port tells whether our own connection has arrived, or one that a proxy made."""
+    """Warn if the site cannot determine a visitor's real IP address.
+
+    `port` is the source port of the test request. If the site saw another port, the request came
+    through a proxy.
+    """
     if settings.SECURE_PROXY_SSL_HEADER:
-        wrong = seen["address"] == CLAIMED or not seen["forwarded"]
+        wrong = seen["address"] == FORGED_IP or not seen["forwarded"]
         hint = "For nginx, add: proxy_set_header X-Forwarded-For $remote_addr;"
     else:
         wrong = seen["port"] != port and is_loopback(seen["address"])
@@ -149,7 +163,7 @@ def _wrong_address(seen: dict[str, Any], port: str) -> Iterator[CheckMessage]:
         )
 
 
-def _wrong_host(name: str) -> CheckMessage:
+def _host_header_warning(name: str) -> CheckMessage:
     return Warning(
         f"The proxy's Host header contains {name} instead of {_host()}.",
         hint="For nginx, add: proxy_set_header Host $host;",
@@ -157,12 +171,12 @@ def _wrong_host(name: str) -> CheckMessage:
     )
 
 
-def _small_bodies() -> Iterator[CheckMessage]:
-    wanted = {f"/{proxy_check.PATH}": settings.UPLOAD_MAX_BYTES + FORM}
+def _check_body_limits() -> Iterator[CheckMessage]:
+    wanted = {f"/{proxy_check.PATH}": settings.UPLOAD_MAX_BYTES + FORM_OVERHEAD_BYTES}
     if settings.PYMW_INTERFACE in BOINC_INTERFACES:
-        wanted[f"{PREFIX}nothing"] = OUTPUT
+        wanted[f"{PREFIX}nothing"] = MAX_OUTPUT_BYTES
     for path, nbytes in wanted.items():
-        if not _takes(path, nbytes):
+        if not _accepts_body_size(path, nbytes):
             yield Warning(
                 f"The proxy rejects {nbytes / 1e6:.0f} MB uploads to /{path.split('/')[1]}/.",
                 hint=f"For nginx, add: client_max_body_size {-(-nbytes // 2**20)}m;",
@@ -170,8 +184,8 @@ def _small_bodies() -> Iterator[CheckMessage]:
             )
 
 
-def _takes(path: str, nbytes: int) -> bool:
-    """Whether a body of so many bytes is welcome; none is sent."""
+def _accepts_body_size(path: str, nbytes: int) -> bool:
+    """Return True if the proxy accepts a `Content-Length` of `nbytes`. No body is sent."""
     with closing(_connection()) as connection:
         connection.putrequest("POST", path)
         connection.putheader("Content-Length", str(nbytes))

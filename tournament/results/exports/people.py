@@ -1,4 +1,4 @@
-"""Who is in which team, as a table: for grades, and to know whom to write to."""
+"""Export rows that list people and their teams, for grading and for contacting students."""
 
 from __future__ import annotations
 
@@ -17,7 +17,10 @@ Row = dict[str, Any]
 
 
 def everybody(course: AnyCourse = FIRST) -> list[Row]:
-    """All people by team, with the version that plays; at the end those without a team."""
+    """Return a row for each person in a course, ordered by team, with the team's active version.
+
+    People without a team come last.
+    """
     versions = dict(ready_agents(course).values_list("team", "version"))
     people = Enrolment.objects.filter(COUNTED, course=course, has_left=False).select_related("user")
     rest = {one.user_id: one for one in people.order_by("user__username")}
@@ -31,7 +34,7 @@ def everybody(course: AnyCourse = FIRST) -> list[Row]:
 
 
 def participants(tournament: Tournament) -> dict[int, list[Participant]]:
-    """By entry, who was in the team when the tournament began. One query."""
+    """Return each team's members at the tournament's start, keyed by entry ID. Takes one query."""
     found: dict[int, list[Participant]] = {}
     entered = Participant.objects.filter(entry__tournament=tournament)
     for one in entered.select_related("user", "entry__team"):
@@ -40,13 +43,16 @@ def participants(tournament: Tournament) -> dict[int, list[Participant]]:
 
 
 def enrolled(tournament: Tournament) -> dict[int, Enrolment]:
-    """By user, what its course knows of people; nothing of the deleted. One query."""
+    """Return the enrolments in the tournament's course, keyed by user ID. Takes one query.
+
+    Deleted users have no enrolment.
+    """
     found = Enrolment.objects.filter(course=tournament.course_id).select_related("user")
     return {one.user_id: one for one in found}
 
 
 def of_tournament(tournament: Tournament) -> list[Row]:
-    """Its participants with what their team came to, the best first."""
+    """Return a row for each participant with the team's rank and points, best team first."""
     people, known = participants(tournament), enrolled(tournament)
     return [
         {
@@ -62,7 +68,7 @@ def of_tournament(tournament: Tournament) -> list[Row]:
 
 
 def _person(person: Enrolment, part: Membership | Participant | None, version: int | None) -> Row:
-    """Somebody, and their `part` in a team: today's, or the one in a tournament."""
+    """Return one person's export row. `part` is their current or tournament team membership."""
     return {
         "user": "" if person.user.is_placeholder else person.user.username,
         "full_name": person.full_name,

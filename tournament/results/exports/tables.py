@@ -1,4 +1,6 @@
-"""Standings, jobs, matches and people as tables for people and programs."""
+"""Export of a tournament's standings, jobs, matches and participants as CSV, JSON or
+Excel files.
+"""
 
 from __future__ import annotations
 
@@ -22,9 +24,9 @@ from tournament.results.exports.xlsx import write_workbook
 from tournament.results.standings.selectors import standings
 
 Row = dict[str, Any]
-PIECE = 500  # jobs
+PIECE = 500  # Jobs per query.
 
-# A spreadsheet takes a cell that begins so for a formula, and runs it.
+# Spreadsheets evaluate a cell that starts with one of these characters as a formula.
 FORMULA_STARTS = ("=", "+", "-", "@", "\t", "\r")
 
 
@@ -75,7 +77,7 @@ def jobs_rows(tournament: Tournament) -> Iterator[Row]:
 
 
 def matches_rows(tournament: Tournament) -> Iterator[Row]:
-    """The matches of done jobs."""
+    """Yield an export row for each match of the tournament's visible, finished jobs."""
     entries = _entries(tournament)
     done = Job.objects.filter(shown_of(tournament), state=JobState.DONE).only("first", "second")
     for jobs in _pieces(done):
@@ -110,7 +112,7 @@ def _entries(tournament: Tournament) -> dict[int, Entry]:
 
 
 def _faults(jobs: Iterable[int]) -> dict[int, list[str]]:
-    """The faults in the matches of these jobs, in words, by match."""
+    """Return descriptions of the faults in the given jobs, keyed by match ID."""
     found: dict[int, list[str]] = {}
     for fault in Fault.objects.filter(match__job__in=jobs).order_by("match", "move", "pk"):
         found.setdefault(fault.match_id, []).append(f"{fault.side} {fault.kind} at {fault.move}")
@@ -118,18 +120,22 @@ def _faults(jobs: Iterable[int]) -> dict[int, list[str]]:
 
 
 def _pieces(jobs: QuerySet[Job]) -> Iterator[list[Job]]:
-    """The jobs in the order of their keys, a few in each query: a database's client may hold all
-    that one query finds."""
-    last, whole = 0, True
-    while whole:
-        piece = list(jobs.filter(pk__gt=last).order_by("pk")[:PIECE])
-        whole = len(piece) == PIECE
-        last = piece[-1].pk if piece else last
-        yield piece
+    """Yield the jobs in batches, ordered by primary key, with one query per batch.
+
+    Batching limits memory use, because a database driver may load a query's entire result.
+    """
+    last, is_full = 0, True
+    while is_full:
+        batch = list(jobs.filter(pk__gt=last).order_by("pk")[:PIECE])
+        is_full = len(batch) == PIECE
+        last = batch[-1].pk if batch else last
+        yield batch
 
 
 def _fuel(match: Match) -> Row:
-    """What each side used; empty cells where time was not counted in fuel."""
+    """Return each side's fuel (instruction count) columns. They are None if fuel was
+    not metered.
+    """
     fuel = match.fuel or {"red": {}, "blue": {}}
     return {
         f"{side}_fuel{suffix}": fuel[side].get(name)
@@ -149,18 +155,22 @@ FOR_STAFF = frozenset({"people"})
 
 
 KINDS = {"csv": "text/csv; charset=utf-8", "json": "application/json", "xlsx": WORKBOOK}
-"""The forms of a table, and what browsers are told that each is."""
+"""The MIME type of each export format."""
 
 
 def write(tournament: Tournament, table: str, form: str) -> BinaryIO:
-    """A file with the table as it is at this moment, at its beginning; gone when it is closed."""
+    """Export one of the `TABLES` of a tournament to a temporary file in the format `form`.
+
+    The data comes from one database snapshot. The returned file is positioned at its start and is
+    deleted when closed.
+    """
 
     def fill(file: BinaryIO) -> None:
         row = Tournament.objects.get(pk=tournament.pk)
         row = row.in_full() if tournament.shows_all else row
         rows = TABLES[table](row)
         if form == "json":
-            file.writelines(piece.encode() for piece in as_json(row, table, rows))
+            file.writelines(chunk.encode() for chunk in as_json(row, table, rows))
         else:
             _fill(file, table, rows, form)
 
@@ -168,7 +178,7 @@ def write(tournament: Tournament, table: str, form: str) -> BinaryIO:
 
 
 def write_everybody(form: str, course: AnyCourse = FIRST) -> BinaryIO:
-    """The same with all people and their teams, as CSV or workbook."""
+    """Export a course's people and their teams to a temporary CSV or Excel file, and return it."""
     return write_rows("teams", lambda: people.everybody(course), form)
 
 
@@ -180,12 +190,12 @@ def _fill(file: BinaryIO, name: str, rows: Iterable[Row], form: str) -> None:
     if form == "xlsx":
         write_workbook(file, name, rows)
     else:
-        file.writelines(piece.encode() for piece in as_csv(rows))
+        file.writelines(chunk.encode() for chunk in as_csv(rows))
 
 
 def as_csv(rows: Iterable[Row]) -> Iterator[str]:
-    """The rows with a head line; text that a spreadsheet would run is quoted by an apostrophe."""
-    # Spreadsheets take a file without a byte-order mark for one of the country's old encoding.
+    """Yield the rows as CSV text with a header line, escaping cells that look like formulas."""
+    # Without a byte-order mark, spreadsheets assume the locale's legacy encoding.
     yield "\ufeff"
     line = io.StringIO()
     writer = csv.writer(line, lineterminator="\r\n")
@@ -199,7 +209,10 @@ def as_csv(rows: Iterable[Row]) -> Iterator[str]:
 
 
 def as_json(tournament: Tournament, table: str, rows: Iterable[Row]) -> Iterator[str]:
-    """One object: what the tournament was, its secret only after the end, and the rows."""
+    """Yield the chunks of one JSON object that contains the tournament's settings and the rows.
+
+    The tournament's secrets are included only once it has ended and no results are hidden.
+    """
     is_open = tournament.has_ended and not tournament.cutoff
     late = tournament.entries.exclude(secret="").values_list("team__name", "secret")
     document = {
@@ -232,5 +245,5 @@ def _cells(values: Iterable[Any]) -> list[Any]:
 
 
 def harmless(text: str) -> str:
-    """`text` as a CSV cell that no spreadsheet takes for a formula."""
+    """Prefix `text` with an apostrophe if a spreadsheet would evaluate it as a formula."""
     return f"'{text}" if text.startswith(FORMULA_STARTS) else text

@@ -1,7 +1,7 @@
-"""A table as a workbook (`.xlsx`): every country's Excel opens it rightly.
+"""Writing a table as an Excel workbook (`.xlsx`), which opens correctly in every locale.
 
-Of text Excel must guess what parts it and how numbers are written, and in half of Europe it guesses
-wrong. Here numbers are numbers, and text is never run as a formula.
+With CSV, Excel has to guess the delimiter and the number format, and it guesses wrong in much of
+Europe. A workbook stores numbers as numbers, and its text is never evaluated as a formula.
 """
 
 from __future__ import annotations
@@ -15,12 +15,12 @@ from xlsxwriter import Workbook
 
 KIND = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 _CONTROLS = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
-_MOST_TEXT = 32_767  # characters in a cell
+_MAX_CELL_LENGTH = 32_767  # Excel's limit on the characters in a cell.
 _OPTIONS = {"constant_memory": True, "strings_to_formulas": False, "strings_to_urls": False}
 
 
 def write_workbook(file: BinaryIO, name: str, rows: Iterable[Mapping[str, Any]]) -> None:
-    """The rows below a line of their keys, which stays in sight, on a sheet called `name`."""
+    """Write the rows to a sheet called `name`, below a frozen header row made of their keys."""
     with Workbook(file, {**_OPTIONS, "tmpdir": str(settings.VAR)}) as book:
         sheet = book.add_worksheet(name)
         sheet.freeze_panes(1, 0)
@@ -33,4 +33,4 @@ def write_workbook(file: BinaryIO, name: str, rows: Iterable[Mapping[str, Any]])
 def _plain(value: Any) -> Any:
     if value is None or isinstance(value, int | float):
         return value
-    return _CONTROLS.sub("", str(value))[:_MOST_TEXT]
+    return _CONTROLS.sub("", str(value))[:_MAX_CELL_LENGTH]

@@ -1,4 +1,4 @@
-"""Reminders of deadlines, for those who asked for them."""
+"""Reminders of submission deadlines, sent to the users who subscribed to them."""
 
 from __future__ import annotations
 
@@ -22,7 +22,10 @@ AHEAD = timedelta(hours=12)
 
 
 def due() -> QuerySet[Tournament]:
-    """Drafts that close soon; again if their deadline was moved."""
+    """Return the draft tournaments whose deadline is near and whose reminder has not been sent.
+
+    A tournament is returned again if its deadline was moved after the reminder.
+    """
     now = timezone.now()
     return Tournament.objects.filter(
         Q(reminded_of=None) | ~Q(reminded_of=F("submissions_close_at")),
@@ -33,7 +36,7 @@ def due() -> QuerySet[Tournament]:
 
 
 def remind(tournament: Tournament) -> None:
-    """Remind the teams that have no extension."""
+    """Send a deadline reminder to the subscribed members of teams that have no extension."""
     course, closes = tournament.course, tournament.submissions_close_at
     if closes is None:
         return
@@ -41,12 +44,12 @@ def remind(tournament: Tournament) -> None:
     people = _subscribers().filter(course=course).exclude(team__in=extended)
     key = f"{DEADLINE}-{tournament.pk}-{closes.timestamp():.0f}"
     when = f"Submissions close on {format_moment(closes, course.zone)}"
-    places = places_of(tournament) if people else []
-    by_team = {place.team.pk: _reminder(tournament, key, when, place) for place in places}
-    news = {one.user_id: by_team[one.team_id] for one in people if one.team_id in by_team}
+    entrants = places_of(tournament) if people else []
+    by_team = {entrant.team.pk: _reminder(tournament, key, when, entrant) for entrant in entrants}
+    notifications = {one.user_id: by_team[one.team_id] for one in people if one.team_id in by_team}
     with transaction.atomic():
         Tournament.objects.filter(pk=tournament.pk).update(reminded_of=closes)
-        tell(course.pk, news)
+        tell(course.pk, notifications)
 
 
 def due_extensions() -> QuerySet[Extension]:
@@ -61,7 +64,10 @@ def due_extensions() -> QuerySet[Extension]:
 
 
 def remind_of_extension(extension: Extension) -> None:
-    """Remind each member once, and again if the extension is moved."""
+    """Remind a team's subscribed members that its deadline extension ends soon.
+
+    Each member is reminded once, and again if the end of the extension is moved.
+    """
     tournament = extension.tournament
     key = f"{DEADLINE}-extension-{tournament.pk}-{extension.until.timestamp():.0f}"
     reminded = Notice.objects.filter(key=key).values("user")
@@ -70,15 +76,15 @@ def remind_of_extension(extension: Extension) -> None:
     if not people or removed.exists():
         return
     when = f"Your extension ends on {format_moment(extension.until, tournament.course.zone)}"
-    news = _reminder(tournament, key, when, place_after(extension))
+    notification = _reminder(tournament, key, when, place_after(extension))
     with transaction.atomic():
-        tell(tournament.course_id, {one.user_id: news for one in people})
+        tell(tournament.course_id, {one.user_id: notification for one in people})
 
 
 def _subscribers() -> QuerySet[Membership]:
     return Membership.objects.filter(user__mails_deadlines=True, user__is_active=True)
 
 
-def _reminder(tournament: Tournament, key: str, when: str, place: Place) -> News:
-    sentence = f"{when}. As things stand, {place.words}."
+def _reminder(tournament: Tournament, key: str, when: str, entrant: Place) -> News:
+    sentence = f"{when}. As things stand, {entrant.words}."
     return News(key, tournament.name, sentence, "my-team/", "My team")

@@ -1,4 +1,4 @@
-"""Notices by mail, for those who asked for that."""
+"""Notification emails, sent to the users who subscribed to them."""
 
 from __future__ import annotations
 
@@ -14,15 +14,20 @@ from .unsubscribe import Subscription
 
 KIND = "notices"
 DEADLINE = "deadline"
-"""So begin the keys of reminders."""
+"""The prefix of the keys of deadline reminders."""
 
 
 def wants(user: User, key: str) -> bool:
-    wish = user.mails_deadlines if key.startswith(DEADLINE) else user.mails_notices
-    return wish and bool(user.address)
+    """Return True if the user has an email address and subscribes to this type of notification."""
+    subscribed = user.mails_deadlines if key.startswith(DEADLINE) else user.mails_notices
+    return subscribed and bool(user.address)
 
 
 def compose(mail: NoticeMail) -> EmailMessage | None:
+    """Build the email for a notification, or return None if the user is not subscribed.
+
+    Raises `NotYet` while the notification is hidden.
+    """
     notices = Notice.objects.filter(shown()).select_related("user", "course")
     notice = notices.filter(pk=mail.notice_id).first()
     if notice is None:

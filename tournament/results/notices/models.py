@@ -1,3 +1,5 @@
+"""Models for users' notifications and for the emails that deliver them."""
+
 from __future__ import annotations
 
 from django.conf import settings
@@ -11,10 +13,11 @@ MAX_SENTENCE = 600
 
 
 class Notice(models.Model):
-    """Something that one person is told, once for each `key`.
+    """A notification for one user, who receives at most one notification per `key`.
 
-    It is written in the transaction of what it tells. Without constraints, it locks nothing there;
-    what it refers to is never deleted.
+    A notice is written in the same transaction as the event that it reports. Its foreign keys have
+    no database constraints, so writing it locks no other rows. The rows that it refers to are never
+    deleted.
     """
 
     user = models.ForeignKey(
@@ -26,9 +29,10 @@ class Notice(models.Model):
     key = ExactField(max_length=100)
     title = models.CharField(max_length=100)
     sentence = models.CharField(max_length=MAX_SENTENCE)
-    path = models.CharField(max_length=200)  # below the address of the course
+    path = models.CharField(max_length=200)  # Relative to the course's URL.
     link_words = models.CharField(max_length=30)
-    # If it tells of results: whose, and of which moment. It is hidden for as long as they are.
+    # For a notice about results: their tournament and time. The notice is hidden while those
+    # results are hidden.
     tournament = models.ForeignKey(
         "tournaments.Tournament",
         models.DO_NOTHING,

@@ -1,4 +1,4 @@
-"""What teams are told of their results, and why they came out so."""
+"""Notifications that inform teams of their final rank, repeated errors and changed results."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ from .models import Notice
 from .services import News, tell, tell_teams
 
 OFTEN = 3
-"""From so many equal faults on a team does not have to wait for the end."""
+"""The number of faults with the same cause at which a team is notified during a tournament."""
 
 
 class Error(NamedTuple):
-    """Equal faults of one entry, and the latest of them."""
+    """A team's faults that share a cause: the number of matches affected and the latest fault."""
 
     matches: int
     fault: Fault
@@ -42,24 +42,35 @@ class Error(NamedTuple):
 
 
 def tell_errors(job: Job, faults: list[Fault]) -> None:
-    """After a job with these. A version's error is told once, in however many tournaments."""
+    """Notify a team if the `faults` of a finished job show that one of its errors keeps recurring.
+
+    Each error of a submission is reported only once across all tournaments.
+    """
     tournament = job.tournament
     for entry, new in _groups_by_entry([] if tournament.withholds else faults):
         kind, place = new[0].kind, new[0].place
         matches = Fault.objects.filter(entry=entry, kind=kind, place=place).count()
         if matches - len(new) < OFTEN <= matches:
             error, agent = Error(matches, new[-1]), new[-1].entry.agent
-            same = hashlib.sha256(f"{kind} {place}".encode()).hexdigest()
+            cause_hash = hashlib.sha256(f"{kind} {place}".encode()).hexdigest()
             sentence = f"Submission v{agent.version} keeps forfeiting matches. {_why([error])}"
-            news = News(f"error-{agent.pk}-{same}", tournament.name, sentence, error.path,
-                        "Watch replay", tournament.pk, job.finished_at)  # fmt: skip
-            tell_teams(tournament.course_id, {agent.team_id: news})
+            notification = News(
+                f"error-{agent.pk}-{cause_hash}",
+                tournament.name,
+                sentence,
+                error.path,
+                "Watch replay",
+                tournament.pk,
+                job.finished_at,
+            )
+            tell_teams(tournament.course_id, {agent.team_id: notification})
 
 
 def tell_places(tournament: Tournament) -> None:
-    """Once its totals are kept, to those who took part; again whenever their place changes.
+    """Notify the participants of a finished tournament of their team's rank.
 
-    Errors are told only to those who are still in the team.
+    Call this after the totals are stored. If a rank changes later, calling it again updates the
+    notification. Errors are mentioned only to users who are still in the team.
     """
     if tournament.state != TournamentState.FINISHED or tournament.withholds:
         return
@@ -67,38 +78,56 @@ def tell_places(tournament: Tournament) -> None:
     errors = _errors(Fault.objects.filter(entry__tournament=tournament))
     teams = dict(Membership.objects.filter(course=tournament.course_id).values_list("user", "team"))
     people = Participant.objects.filter(entry__in=totals).order_by()
-    news = {
+    notifications = {
         user: _place(tournament, totals[entry], errors[entry] if teams.get(user) == team else [])
         for user, entry, team in people.values_list("user", "entry", "entry__team")
     }
-    tell(tournament.course_id, news, corrects=True)
+    tell(tournament.course_id, notifications, corrects=True)
     Notice.objects.filter(tournament=tournament, key__startswith="error-").update(is_read=True)
 
 
 def tell_of_job(job: Job, sentence: str, match: Match | None = None) -> None:
-    """To both teams, after the event that says the same."""
-    tournament, news = job.tournament, {}
+    """Notify both teams of a change to a job's result, such as an annulment or a ruling.
+
+    Record the tournament event first, because the notification's key includes the event count.
+    """
+    tournament, notifications = job.tournament, {}
     key = f"job-{job.pk}-{tournament.events.count()}"
     which = f"Match {match.number} vs" if match else "Pairing vs"
     for own, other in ((job.first, job.second), (job.second, job.first)):
-        news[own.team_id] = News(key, tournament.name, f"{which} {other.team}. {sentence}",
-                                 f"jobs/{job.pk}/", "View pairing", tournament.pk,
-                                 job.finished_at)  # fmt: skip
-    tell_teams(tournament.course_id, news)
+        notifications[own.team_id] = News(
+            key,
+            tournament.name,
+            f"{which} {other.team}. {sentence}",
+            f"jobs/{job.pk}/",
+            "View pairing",
+            tournament.pk,
+            job.finished_at,
+        )
+    tell_teams(tournament.course_id, notifications)
 
 
 def _place(tournament: Tournament, totals: EntryTotals, errors: list[Error]) -> News:
     tally = totals.tally
-    news = News(f"place-{totals.pk}", tournament.name, "Your team was removed from the tournament.",
-                f"tournaments/{tournament.slug}/", "View standings", tournament.pk,
-                tournament.finished_at)  # fmt: skip
+    notification = News(
+        f"place-{totals.pk}",
+        tournament.name,
+        "Your team was removed from the tournament.",
+        f"tournaments/{tournament.slug}/",
+        "View standings",
+        tournament.pk,
+        tournament.finished_at,
+    )
     if totals.rank is None:
-        return news
-    why = f"Pairings: {tally.won} won, {tally.drawn} drawn, {tally.lost} lost."
+        return notification
+    details = f"Pairings: {tally.won} won, {tally.drawn} drawn, {tally.lost} lost."
     if errors:
-        why, news = _why(errors), replace(news, path=errors[0].path, link_words="Watch replay")
+        details, notification = (
+            _why(errors),
+            replace(notification, path=errors[0].path, link_words="Watch replay"),
+        )
     rank = f"Your team finished {ordinal(totals.rank)} of {totals.teams}."
-    return replace(news, sentence=f"{rank} {why}")
+    return replace(notification, sentence=f"{rank} {details}")
 
 
 def _why(errors: list[Error]) -> str:
@@ -115,7 +144,7 @@ def _why(errors: list[Error]) -> str:
 
 
 def _errors(faults: QuerySet[Fault]) -> defaultdict[int, list[Error]]:
-    """Return each entry's errors by the entry's primary key, the most frequent first. One query."""
+    """Return each entry's errors, most frequent first, keyed by entry ID. Takes one query."""
     found: defaultdict[int, list[Error]] = defaultdict(list)
     for entry, group in _groups_by_entry(faults.filter(COUNTED_FAULTS).order_by("pk")):
         found[entry].append(Error(len({fault.match_id for fault in group}), group[-1]))

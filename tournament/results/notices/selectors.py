@@ -1,3 +1,5 @@
+"""Queries for the notifications that pages show to a user."""
+
 from __future__ import annotations
 
 from django.db.models import QuerySet
@@ -12,7 +14,10 @@ NEWEST = 3
 
 
 def notices_of(user: int, course: Course) -> QuerySet[Notice]:
-    """The latest first; without reminders, which pages say better."""
+    """Return a user's visible notifications in a course, newest first.
+
+    Deadline reminders are excluded, because the pages already show the deadlines.
+    """
     own = Notice.objects.filter(shown(), user=user, course=course)
     return own.exclude(key__startswith=DEADLINE)
 

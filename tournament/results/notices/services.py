@@ -1,4 +1,4 @@
-"""Telling people something; call it in the transaction that makes it true."""
+"""Creating notifications. Call these functions in the same transaction as the event to report."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _OLD_RANK_WORDING = re.compile(r"\d+(st|nd|rd|th) of \d+\. |Your team was taken 
 
 @dataclass(frozen=True)
 class News:
-    """The fields of a Notice that are the same for all who get it."""
+    """The content of a notification: the `Notice` fields that are the same for all recipients."""
 
     key: str
     title: str
@@ -35,17 +35,21 @@ class News:
 
 
 def tell_teams(course: int, news: Mapping[int, News]) -> None:
-    """By team, to those who are in it now."""
+    """Notify the current members of teams. `notifications` is keyed by team ID."""
     members = Membership.objects.filter(team__in=news).values_list("user", "team")
     tell(course, {user: news[team] for user, team in members})
 
 
 def tell(course: int, news: Mapping[int, News], *, corrects: bool = False) -> None:
-    """By person. Nobody gets a key twice; if it `corrects`, theirs gets the new words, unmailed."""
+    """Store a notification for each user, and queue emails for the users who subscribe to them.
+
+    `notifications` is keyed by user ID. A user never receives the same key twice. With
+    `update_existing`, an existing notification gets the new text instead, and no email is sent.
+    """
     news = {user: replace(one, sentence=one.sentence[:MAX_SENTENCE]) for user, one in news.items()}
     people = User.objects.filter(pk__in=news, is_active=True, is_placeholder=False).in_bulk()
-    told = Notice.objects.filter(key__in={one.key for one in news.values()}).order_by("pk")
-    for notice in told.all():
+    existing = Notice.objects.filter(key__in={one.key for one in news.values()}).order_by("pk")
+    for notice in existing.all():
         new = news.get(notice.user_id)
         if new and new.key == notice.key:
             people.pop(notice.user_id, None)
@@ -55,21 +59,24 @@ def tell(course: int, news: Mapping[int, News], *, corrects: bool = False) -> No
     Notice.objects.bulk_create(fresh, batch_size=BATCH, ignore_conflicts=True)
     wanted = {user: news[user].key for user in people if mail.wants(people[user], news[user].key)}
     if wanted:
-        mails = [NoticeMail(notice=one) for one in told if wanted.get(one.user_id) == one.key]
+        mails = [NoticeMail(notice=one) for one in existing if wanted.get(one.user_id) == one.key]
         NoticeMail.objects.bulk_create(mails, batch_size=BATCH, ignore_conflicts=True)
         transaction.on_commit(lambda: work.wake_next(mail.KIND))
 
 
 def _reports_a_change(stored: str, new: str) -> bool:
-    """Compare by numbers if an earlier release worded the stored notification differently."""
+    """Return True if a notification's new text differs in substance from its stored text.
+
+    If the stored text has the wording of an earlier release, only the numbers are compared.
+    """
     if _OLD_RANK_WORDING.match(stored):
         return sorted(re.findall(r"\d+", stored)) != sorted(re.findall(r"\d+", new))
     return stored != new
 
 
-def _correct(notice: Notice, news: News) -> None:
+def _correct(notice: Notice, notification: News) -> None:
     row = Notice.objects.filter(pk=notice.pk)
-    if _reports_a_change(notice.sentence, news.sentence):
-        row.update(**vars(news), is_read=False, told_at=timezone.now())
-    elif notice.path != news.path:
-        row.update(path=news.path)
+    if _reports_a_change(notice.sentence, notification.sentence):
+        row.update(**vars(notification), is_read=False, told_at=timezone.now())
+    elif notice.path != notification.path:
+        row.update(path=notification.path)

@@ -1,8 +1,9 @@
-"""Strengths with their errors, from wins, draws and losses: Bradley-Terry with Davidson's draws.
+"""The Bradley-Terry model with Davidson's extension for draws, which estimates player strengths.
 
-No database. Unlike Elo and its kin it does not depend on the order of the matches. All players
-take Newton's step together: the versions of a term are a long chain, along which steps of one
-player after the other would creep.
+The module fits strengths and standard errors to wins, draws and losses, without using the database.
+Unlike Elo and similar systems, the result does not depend on the order of the matches. Newton's
+method updates all players at once, because a term's submissions form a long chain along which
+updating one player at a time would converge slowly.
 """
 
 from __future__ import annotations
@@ -15,34 +16,46 @@ from statistics import NormalDist
 from typing import NamedTuple
 
 PRIOR = 3.0
-"""Wide and fixed: a narrower one, or one that is estimated, makes the intervals too narrow."""
+"""The standard deviation of the prior on strengths.
+
+The prior is wide and fixed, because a narrower or estimated prior makes the intervals too narrow.
+"""
 Z = 1.96
-"""So many errors to either side are a 95 % interval."""
+"""The half-width of a 95% confidence interval, in standard errors."""
 _EXACT, _LONGEST_STEP, _MOST_ROUNDS = 1e-4, 2.0, 200
-_FAINT = 0.01  # information of the prior on draws: finite also without any, or nothing else
+# The precision of the prior on the draw parameter. It keeps the estimate finite when no match, or
+# every match, is a draw.
+_FAINT = 0.01
 _SHAKES = 8
 
 Sums = Mapping[tuple[int, int], Sequence[int]]
-"""By pair of players: the wins, draws and losses of the first."""
+"""The first player's wins, draws and losses, keyed by a pair of player IDs."""
 Weights = Mapping[int, float]
-"""A mean over some players; the weights add up to 1."""
+"""The weights of a weighted mean, keyed by player ID. They add up to 1."""
 
 
 class Strength(NamedTuple):
-    """Whoever is stronger by 1 wins e times as often as the other."""
+    """A player's estimated strength and its standard error.
+
+    A player who is stronger by 1 wins e times as often as the opponent.
+    """
 
     mean: float
     error: float
 
     def beats(self, other: Strength) -> float:
-        """How sure it is that this is the greater one, from 0 to 1."""
+        """Return the probability that this player is really stronger than `other`."""
         return NormalDist().cdf((self.mean - other.mean) / hypot(self.error, other.error))
 
     def percent_over(self, other: Strength) -> int:
-        """The same for people: rounded down, and never certain."""
+        """Return the probability of being stronger than `other` as a percentage for display.
+
+        The value is rounded down and never exceeds 99.
+        """
         return min(99, int(100 * self.beats(other)))
 
     def surely_beats(self, other: Strength) -> bool:
+        """Return True if this strength exceeds `other` by more than the 95% margin of error."""
         return self.mean - other.mean > Z * hypot(self.error, other.error)
 
 
@@ -50,7 +63,10 @@ UNKNOWN = Strength(0.0, PRIOR)
 
 
 def chances(difference: float, drawing: float) -> tuple[float, float, float]:
-    """Of one match of whoever is stronger by so much: expected score, its variance, a draw."""
+    """Return `(expected score, variance of the score, draw probability)` for one match.
+
+    The score is that of a player who is stronger by `difference`. `drawing` is the draw parameter.
+    """
     odds = exp(difference / 2)
     total = odds + 1 / odds + drawing
     expected = (odds + drawing / 2) / total
@@ -58,28 +74,32 @@ def chances(difference: float, drawing: float) -> tuple[float, float, float]:
 
 
 def by_information(strengths: Mapping[int, Strength]) -> dict[int, float]:
-    """The weights of the surest mean over these."""
+    """Return inverse-variance weights by player, which give the most precise mean strength."""
     total = sum(error**-2 for _, error in strengths.values())
     return {player: error**-2 / total for player, (_, error) in strengths.items()}
 
 
 class Fit:
-    """`strengths` by player, around 0, and finite also for whoever always wins. Their errors take
-    the opponents' strengths for known. `drawing` is how readily matches end in a draw."""
+    """A Bradley-Terry model fitted to the results between pairs of players.
+
+    `strengths` maps each player to a strength centred on 0, which is finite even for a player who
+    always wins. The standard errors treat the opponents' strengths as known. `drawing` is the draw
+    parameter; the higher it is, the more matches are drawn.
+    """
 
     def __init__(self, sums: Sums) -> None:
         self._players = sorted({player for two in sums for player in two})
-        place = {player: n for n, player in enumerate(self._players)}
+        index = {player: n for n, player in enumerate(self._players)}
         self._pairs = [
-            (place[one], place[other], wins + draws + losses, wins + draws / 2)
+            (index[one], index[other], wins + draws + losses, wins + draws / 2)
             for (one, other), (wins, draws, losses) in sorted(sums.items())
         ]
-        self._met: list[list[int]] = [[] for _ in place]
+        self._met: list[list[int]] = [[] for _ in index]
         for one, other, _, _ in self._pairs:
             self._met[one].append(other)
             self._met[other].append(one)
         self.drawing = 1.0
-        means, draws = [0.0] * len(place), sum(draws for _, draws, _ in sums.values())
+        means, draws = [0.0] * len(index), sum(draws for _, draws, _ in sums.values())
         for _ in range(_MOST_ROUNDS):
             steps, drawing_step = self._newton(means, draws)
             longest = max(map(abs, (drawing_step, *steps)))
@@ -92,16 +112,18 @@ class Fit:
         self.strengths = dict(zip(self._players, map(Strength, means, errors), strict=True))
 
     def within(self, field: Weights) -> dict[int, Strength]:
-        """The same with errors that hold against the mean of a field, which a player may have met
-        only through few others, or not at all.
+        """Return the strengths with standard errors that are relative to the weighted mean of
+        `field`.
 
-        They grow by how far its opponents move against the field when all results are shaken.
+        A player may have met the field only indirectly, or not at all. Each error therefore grows
+        by how far the player's opponents move relative to the field when all results are randomly
+        perturbed.
         """
-        weights, moved, lots = self._spread(field), [0.0] * len(self._players), Random(0)  # noqa: S311
+        weights, moved, rng = self._spread(field), [0.0] * len(self._players), Random(0)  # noqa: S311
         for _ in range(_SHAKES):
-            shaken = self._solve(self._noise(lots), 0.3 / PRIOR)
-            middle = sum(map(mul, weights, shaken))
-            around = [one - middle for one in shaken]
+            perturbed = self._solve(self._noise(rng), 0.3 / PRIOR)
+            middle = sum(map(mul, weights, perturbed))
+            around = [one - middle for one in perturbed]
             pulls = zip(moved, self._pulls(around), self._information, strict=True)
             moved = [before + (pull / information) ** 2 for before, pull, information in pulls]
         return {
@@ -110,7 +132,7 @@ class Fit:
         }
 
     def error_between(self, one: Weights, other: Weights) -> float:
-        """Of the difference of two means."""
+        """Return the standard error of the difference between two weighted means of strengths."""
         contrast = [a - b for a, b in zip(self._spread(one), self._spread(other), strict=True)]
         return sqrt(
             max(0.0, sum(map(mul, contrast, self._solve(contrast, 0.01 * hypot(*contrast)))))
@@ -120,8 +142,10 @@ class Fit:
         return [weights.get(player, 0.0) for player in self._players]
 
     def _newton(self, means: Sequence[float], draws: int) -> tuple[list[float], float]:
-        """Notes the information at these strengths; returns their steps, and that of the logarithm
-        of `drawing`."""
+        """Return the Newton steps for the strengths and for the logarithm of the draw parameter.
+
+        Also stores the information matrix at `means` in `_links` and `_information`.
+        """
         slopes, crossed = [-mean / PRIOR**2 for mean in means], [0.0] * len(means)
         draws_slope, draws_information = draws - log(self.drawing) * _FAINT, _FAINT
         self._links: list[list[float]] = [[] for _ in means]
@@ -144,35 +168,47 @@ class Fit:
         return [own - step * tied for own, tied in zip(alone, along, strict=True)], step
 
     def _pulls(self, values: list[float]) -> list[float]:
-        """For each player the values of its opponents, each times the information of their pair."""
+        """Return, for each player, the sum of its opponents' `values` weighted by pair
+        information.
+        """
         value_of, rows = values.__getitem__, zip(self._links, self._met, strict=True)
         return [sum(map(mul, links, map(value_of, met))) for links, met in rows]
 
-    def _noise(self, lots: Random) -> list[float]:
-        """Slopes as chance makes them: their covariance is the information."""
-        slopes, draw = [lots.gauss(0, 1 / PRIOR) for _ in self._players], lots.random
+    def _noise(self, rng: Random) -> list[float]:
+        """Return a random gradient whose covariance is the information matrix."""
+        slopes, draw = [rng.gauss(0, 1 / PRIOR) for _ in self._players], rng.random
         for one, (links, met) in enumerate(zip(self._links, self._met, strict=True)):
             for link, other in zip(links, met, strict=True):
                 if one < other:
-                    luck = sqrt(link) if draw() < 0.5 else -sqrt(link)
-                    slopes[one] += luck
-                    slopes[other] -= luck
+                    noise = sqrt(link) if draw() < 0.5 else -sqrt(link)
+                    slopes[one] += noise
+                    slopes[other] -= noise
         return slopes
 
     def _solve(self, slopes: list[float], tolerance: float) -> list[float]:
-        """By conjugate gradients, the steps that leave no more than `tolerance` of these slopes."""
-        information, steps, left = self._information, [0.0] * len(slopes), slopes
-        way = [rest / own for rest, own in zip(left, information, strict=True)]
-        size = sum(map(mul, left, way))
+        """Solve `information matrix * steps = slopes` by conjugate gradients, and return the steps.
+
+        The iteration stops when the norm of the residual is at most `tolerance`.
+        """
+        information, steps, residual = self._information, [0.0] * len(slopes), slopes
+        direction = [rest / own for rest, own in zip(residual, information, strict=True)]
+        size = sum(map(mul, residual, direction))
         for _ in range(_MOST_ROUNDS):
-            if hypot(*left) <= max(tolerance, 1e-12):
+            if hypot(*residual) <= max(tolerance, 1e-12):
                 break
-            rows = zip(information, way, self._pulls(way), strict=True)
+            rows = zip(information, direction, self._pulls(direction), strict=True)
             effect = [own * along - pull for own, along, pull in rows]
-            far = size / sum(map(mul, way, effect))
-            steps = [step + far * along for step, along in zip(steps, way, strict=True)]
-            left = [rest - far * done for rest, done in zip(left, effect, strict=True)]
-            alone = [rest / own for rest, own in zip(left, information, strict=True)]
-            size, before = sum(map(mul, left, alone)), size
-            way = [new + size / before * old for new, old in zip(alone, way, strict=True)]
+            step_length = size / sum(map(mul, direction, effect))
+            steps = [
+                step + step_length * along for step, along in zip(steps, direction, strict=True)
+            ]
+            residual = [
+                rest - step_length * done for rest, done in zip(residual, effect, strict=True)
+            ]
+            preconditioned = [rest / own for rest, own in zip(residual, information, strict=True)]
+            size, before = sum(map(mul, residual, preconditioned)), size
+            direction = [
+                new + size / before * old
+                for new, old in zip(preconditioned, direction, strict=True)
+            ]
         return steps

@@ -13,7 +13,7 @@ from tournament.results.standings.points import Place, Tally, rank
 
 @dataclass(frozen=True)
 class LeaderboardLine:
-    """One line of the overall leaderboard; the tally is that of all the team's versions."""
+    """One team's row on the leaderboard. The tally covers all of the team's submissions."""
 
     team: Team
     tally: Tally
@@ -23,8 +23,10 @@ class LeaderboardLine:
 
 
 def leaderboard(limit: int | None = None, course: AnyCourse = FIRST) -> list[LeaderboardLine]:
-    """A course's teams over its finished tournaments that count: the strongest first, then by
-    points per job those that are not rated. One query."""
+    """Return a course's leaderboard, based on its finished, rated tournaments. Takes one query.
+
+    Teams are ordered by rating. Teams without a rating follow, ordered by points per job.
+    """
     rows = TeamTotals.objects.filter(tournaments__gt=0, team__course=course).defer("against")
     totals = {row.pk: row for row in rows.select_related("team__rating")}
     ratings = {key: row.team.rating for key, row in totals.items() if hasattr(row.team, "rating")}

@@ -1,4 +1,7 @@
-"""Ratings as pages read them. Only `keeping` writes them, and nothing else refers to them."""
+"""Stored ratings, and the queue of requests to recompute them.
+
+Only `recompute` writes the ratings, and no other model refers to them.
+"""
 
 from __future__ import annotations
 
@@ -12,12 +15,13 @@ from . import scale
 from .bradley_terry import Strength
 from .rank_ranges import range_words
 
-# Without constraints: writing thousands of these rows must not lock teams and versions.
+# No foreign key constraints, so that writing thousands of these rows does not lock teams and
+# submissions.
 _LOOSE: dict[str, Any] = {"on_delete": models.DO_NOTHING, "db_constraint": False}
 
 
 class Refresh(Work):
-    """The ratings of a course are out of date: by a tournament, or by a version that plays now."""
+    """A request to recompute a course's ratings, after new results or a new active submission."""
 
     course = models.ForeignKey("courses.Course", related_name="+", **_LOOSE)
     tournament = models.ForeignKey("tournaments.Tournament", null=True, related_name="+", **_LOOSE)
@@ -27,21 +31,25 @@ class Refresh(Work):
 
 
 class TournamentRating(models.Model):
-    """Of a finished, public tournament."""
+    """The rating inputs and rank ranges of one finished, public tournament."""
 
     tournament = models.OneToOneField(
         "tournaments.Tournament", primary_key=True, related_name="+", **_LOOSE
     )
-    pairs = models.JSONField()  # see `sums`
-    faults = models.JSONField()  # by version
-    places = models.JSONField()  # by entry: the best and the worst that are within luck
+    pairs = models.JSONField()  # See `pair_counts.Pairs`.
+    faults = models.JSONField()  # The number of faults by submission ID.
+    places = models.JSONField()  # The best and worst plausible rank by entry ID.
 
     def __str__(self) -> str:
         return f"rating of tournament {self.pk}"
 
 
 class Rating(models.Model):
-    """The error is that within the course; `link` is that of the course against its baselines."""
+    """Abstract base model for an estimated strength (`mean`) and its uncertainty.
+
+    `error` is the standard error within the course. `link` is the standard error of the course as a
+    whole relative to its baseline teams. `drawing` is the fitted draw parameter.
+    """
 
     course = models.ForeignKey("courses.Course", related_name="+", **_LOOSE)
     mean = models.FloatField()
@@ -67,16 +75,17 @@ class Rating(models.Model):
 
 
 class VersionRating(Rating):
-    """Of a version that has played."""
+    """The rating of a submission that has played in a rated tournament."""
 
     agent = models.OneToOneField("agents.Agent", primary_key=True, related_name="+", **_LOOSE)
     faults = models.PositiveIntegerField()
-    # Its first and its last tournament: their places among those of the course, and their starts.
+    # The submission's first and last tournaments: their indexes among the course's rated
+    # tournaments, and their start times.
     first = models.PositiveIntegerField()
     last = models.PositiveIntegerField()
     first_at = models.DateTimeField()
     last_at = models.DateTimeField()
-    # Of a baseline: [mean, error] as they were first found, here or in an earlier course.
+    # For a baseline team only: [mean, error] as first estimated, in this or an earlier course.
     kept = models.JSONField(null=True)
 
     def __str__(self) -> str:
@@ -84,9 +93,10 @@ class VersionRating(Rating):
 
 
 class TeamRating(Rating):
-    """Of the version that plays now; without `matches` it is a guess from its predecessor's.
+    """A team's current rating, which is the rating of its active submission.
 
-    A baseline has 0 for its places.
+    If `matches` is 0, the rating is provisional and is derived from the team's previous submission.
+    For a baseline team, `best`, `worst` and `band` are 0.
     """
 
     team = models.OneToOneField("agents.Team", primary_key=True, related_name="rating", **_LOOSE)

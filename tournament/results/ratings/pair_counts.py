@@ -1,7 +1,8 @@
-"""The matches that ratings are made of, by pair of versions.
+"""The input to the rating model: match outcomes, grouped by pair of submissions.
 
-Of each a short mark is kept: how it ended for the first version, its side, and its fingerprint. So
-a match that the same two repeat move by move counts once, in however many tournaments.
+Each match is stored as a short string, its mark. A mark contains the outcome for the first
+submission, that submission's side and a fingerprint of the moves. A match that the same pair
+repeats move for move therefore counts only once, across all tournaments.
 """
 
 from __future__ import annotations
@@ -17,13 +18,16 @@ from tournament.results.standings.aggregates import VALID
 from tournament.results.standings.points import Played
 
 Pairs = list[tuple[int, int, list[str]]]
-"""The keys of two versions, the lower one first, and the marks of their matches."""
+"""A list of `(lower submission ID, higher submission ID, marks of their matches)`."""
 ENDS = "wdl"
 _MATCH = ("pk", "job", "red_is_first", "winner", "ruling", "end", "fingerprint")
 
 
 def pairs_of(tournament: Tournament) -> Pairs:
-    """Its matches that count, as they were ruled, also those that it withholds. Three queries."""
+    """Return the outcomes of the tournament's counted matches, grouped by pair of submissions.
+
+    Rulings on disputes are applied, and hidden results are included. Takes three queries.
+    """
     agents = dict(tournament.entries.filter(state=EntryState.ACTIVE).values_list("pk", "agent"))
     done = Job.objects.filter(VALID, tournament=tournament).order_by()
     jobs = {
@@ -43,18 +47,24 @@ def pairs_of(tournament: Tournament) -> Pairs:
 
 
 def add_up(tournaments: Iterable[Pairs]) -> dict[tuple[int, int], list[int]]:
-    """By pair the wins, draws and losses of the first."""
+    """Return the first submission's `[wins, draws, losses]` for each pair, over all tournaments.
+
+    Identical matches count once.
+    """
     matches: defaultdict[tuple[int, int], dict[str, str]] = defaultdict(dict)
     for pairs in tournaments:
         for one, other, marks in pairs:
             matches[one, other].update((mark[1:], mark[0]) for mark in marks)
-    return {two: [*map([*ends.values()].count, ENDS)] for two, ends in matches.items()}
+    return {pair: [*map([*outcomes.values()].count, ENDS)] for pair, outcomes in matches.items()}
 
 
 def sums_of_jobs(jobs: Iterable[Played]) -> dict[tuple[int, int], list[int]]:
-    """The same by pair of entries, for pairing, which reads no matches."""
+    """Return the first entry's `[wins, draws, losses]` for each pair of entries in `jobs`.
+
+    Pairing uses this function, because it needs no match rows.
+    """
     found: defaultdict[tuple[int, int], list[int]] = defaultdict(lambda: [0, 0, 0])
     for job in jobs:
-        ends = (job.first_wins, MATCHES - job.first_wins - job.second_wins, job.second_wins)
-        found[job.first, job.second][:] = map(add, found[job.first, job.second], ends)
+        outcomes = (job.first_wins, MATCHES - job.first_wins - job.second_wins, job.second_wins)
+        found[job.first, job.second][:] = map(add, found[job.first, job.second], outcomes)
     return dict(found)

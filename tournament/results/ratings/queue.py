@@ -1,4 +1,4 @@
-"""Asking for new ratings; call it in the transaction that puts them out of date."""
+"""Queuing of rating updates. Call these functions in the transaction that makes ratings stale."""
 
 from __future__ import annotations
 
@@ -15,18 +15,21 @@ KIND = "ratings"
 
 
 def after_results(tournament: Tournament) -> None:
-    """What it comes to has changed, or whether that is public."""
+    """Queue a rating update after a tournament's results, or their visibility, have changed."""
     _ask(course_id=tournament.course_id, tournament=tournament)
 
 
 def after_lineup(agent: Agent) -> None:
-    """This version may be the one that plays for its team now."""
+    """Queue a rating update because `agent` may have become its team's active submission."""
     if Entry.objects.filter(team=agent.team_id).exists():
         _ask(course_id=agent.team.course_id)
 
 
 def for_missing() -> None:
-    """For tournaments of a site that had no ratings; the next worker finds the rows."""
+    """Queue a rating update for each course with a finished, public tournament that lacks a rating.
+
+    No worker is woken. The next worker to start finds the queued rows.
+    """
     known = TournamentRating.objects.values("tournament")
     missing = Tournament.objects.filter(SETTLED).exclude(pk__in=known).order_by()
     for course in set(missing.values_list("course", flat=True)):
@@ -34,6 +37,7 @@ def for_missing() -> None:
 
 
 def _ask(**fields: object) -> None:
-    # Also if one waits already: that one may be begun before this transaction ends.
+    # Add a row even if another is waiting, because that row may start before this transaction
+    # commits.
     row = Refresh.objects.create(**fields)
     transaction.on_commit(lambda: work.wake(KIND, row.pk))

@@ -1,4 +1,4 @@
-"""What strengths say of places, and of two players. No database."""
+"""Rank ranges, tiers and comparisons derived from uncertain strengths, without database access."""
 
 from __future__ import annotations
 
@@ -11,24 +11,30 @@ from .bradley_terry import Strength, Z, chances
 
 DRAWS = 300
 OUTSIDE = 7
-"""So many of the draws, 2.5 %, lie beyond either end."""
+"""The number of samples (about 2.5%) that fall outside each end of a rank range."""
 MOST_MATCHES = 500
 
 
 def ranges(strengths: Mapping[int, Strength]) -> dict[int, tuple[int, int]]:
-    """The best and the worst place that each may deserve; the same for the same strengths."""
-    lots, keys = Random(0), sorted(strengths)  # noqa: S311
-    places: dict[int, list[int]] = {key: [] for key in keys}
+    """Return each player's `(best, worst)` plausible rank, a 95% interval found by sampling.
+
+    The sampling is seeded, so the same strengths always give the same ranges.
+    """
+    rng, keys = Random(0), sorted(strengths)  # noqa: S311
+    ranks: dict[int, list[int]] = {key: [] for key in keys}
     for _ in range(DRAWS):
-        drawn = sorted((-lots.gauss(*strengths[key]), key) for key in keys)
-        for place, (_, key) in enumerate(drawn, start=1):
-            places[key].append(place)
-    ordered = {key: sorted(found) for key, found in places.items()}
+        sample = sorted((-rng.gauss(*strengths[key]), key) for key in keys)
+        for rank, (_, key) in enumerate(sample, start=1):
+            ranks[key].append(rank)
+    ordered = {key: sorted(found) for key, found in ranks.items()}
     return {key: (found[OUTSIDE], found[-1 - OUTSIDE]) for key, found in ordered.items()}
 
 
 def bands(strengths: Mapping[int, Strength]) -> dict[int, int]:
-    """Numbers from 1, the strongest first. Within a band nobody is surely better than another."""
+    """Return each player's tier, numbered from 1 for the strongest.
+
+    No player is significantly stronger than another player in the same tier.
+    """
     found: dict[int, int] = {}
     number, band = 1, list[Strength]()
     for key, own in sorted(strengths.items(), key=lambda item: (-item[1].mean, item[0])):
@@ -40,13 +46,16 @@ def bands(strengths: Mapping[int, Strength]) -> dict[int, int]:
 
 
 def range_words(best: int, worst: int) -> str:
-    """Such as "2nd to 4th"."""
+    """Format a rank range, for example "2nd to 4th"."""
     return ordinal(best) if best == worst else f"{ordinal(best)} to {ordinal(worst)}"
 
 
 def matches_to_decide(one: Strength, other: Strength, drawing: float) -> int | None:
-    """About how many more between the two, if their difference is what it seems; 0 if it is sure
-    already, None if it would take more than MOST_MATCHES."""
+    """Estimate how many more matches two players need before one is significantly stronger.
+
+    The estimate assumes that their current difference is real. Returns 0 if the difference is
+    already significant, and None if more than `MAX_MATCHES` would be needed.
+    """
     difference = abs(one.mean - other.mean)
     if one.surely_beats(other) or other.surely_beats(one):
         return 0

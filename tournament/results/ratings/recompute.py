@@ -1,7 +1,8 @@
-"""Computing the ratings of a course, as background work.
+"""The background work that recomputes a course's ratings.
 
-The matches of a tournament are read when it has changed. Strengths are fitted from the sums of all
-tournaments, so their differences are the same in whatever order results came, went or changed.
+A tournament's matches are read only when the tournament has changed. Strengths are fitted to the
+combined results of all tournaments, so their differences do not depend on the order in which
+results were added, removed or changed.
 """
 
 from __future__ import annotations
@@ -28,7 +29,10 @@ BATCH = 200
 
 
 def refresh(row: Refresh) -> None:
-    """The runner; it answers all that was asked for the course until now."""
+    """Recompute a course's ratings, which also settles all earlier requests for that course.
+
+    The request is postponed if an earlier one for the same course is still running.
+    """
     course = row.course_id
     others = list(Refresh.objects.filter(course=course).exclude(pk=row.pk))
     if any(work.goes_before(other, row) for other in others):
@@ -45,7 +49,8 @@ def refresh(row: Refresh) -> None:
             changed.add(tournament.pk)
             _rate(tournament).save()
             work.keep(row)
-    # An earlier attempt may have ended between the tournaments and the strengths.
+    # An earlier attempt may have stopped after saving the tournaments but before saving the
+    # strengths.
     refitted = bool(changed) or sum(one.attempt for one in undone) > 1
     ready = Agent.objects.filter(state=AgentState.READY)
     lineup: list[Agent] = list(playing(Team.objects.filter(course=course), ready))
@@ -56,9 +61,9 @@ def refresh(row: Refresh) -> None:
     teams = _teams(lineup, versions)
     with transaction.atomic():
         work.finish(row)
-        # Those that are running put themselves back, or are lost and will be run again.
-        over = [one.pk for one in others if one.state != work.WorkState.RUNNING]
-        Refresh.objects.filter(pk__in=over).delete()
+        # Running requests either postpone themselves, or have been abandoned and will be run again.
+        settled = [one.pk for one in others if one.state != work.WorkState.RUNNING]
+        Refresh.objects.filter(pk__in=settled).delete()
         if refitted:
             withdrawn = changed - {one.pk for one in tournaments}
             TournamentRating.objects.filter(pk__in=withdrawn).delete()
@@ -73,7 +78,7 @@ def _of(tournaments: Collection[Tournament]) -> QuerySet[TournamentRating]:
 
 
 def _rate(tournament: Tournament) -> TournamentRating:
-    """Which places are within luck is asked of its own matches alone."""
+    """Return an unsaved `TournamentRating`, with rank ranges based only on that tournament."""
     pairs, faults = pair_counts.pairs_of(tournament), fault_counts(tournament)
     entries = list(tournament.entries.select_related("team"))
     teams = {one.agent_id: one.pk for one in entries if not one.team.is_baseline}
@@ -94,20 +99,20 @@ def _versions(
     faults: Counter[str] = Counter()
     for number, tournament in enumerate(tournaments):
         faults.update(rows[tournament.pk].faults)
-        for key in {key for *two, _ in rows[tournament.pk].pairs for key in two}:
+        for key in {key for *pair, _ in rows[tournament.pk].pairs for key in pair}:
             played[key].append(number)
     added, matches = pair_counts.add_up(rows[one.pk].pairs for one in tournaments), Counter[int]()
-    for two, ends in added.items():
-        matches.update(dict.fromkeys(two, sum(ends)))
+    for pair, outcomes in added.items():
+        matches.update(dict.fromkeys(pair, sum(outcomes)))
     agents = {
         one.pk: one for one in Agent.objects.filter(team__course=course).select_related("team")
     }
     baselines = {key: agents[key] for key in played if agents[key].team.is_baseline}
-    kept = _inherited(course, baselines.values())
-    kept |= {one.pk: Strength(*one.kept) for one in before if one.kept}
+    anchors = _inherited(course, baselines.values())
+    anchors |= {one.pk: Strength(*one.kept) for one in before if one.kept}
     field = [one.pk for one in lineup if not one.team.is_baseline]
     began = [one.started_at or one.created_at for one in tournaments]
-    scaled = scale.on_scale(added, field, baselines, kept)
+    scaled = scale.on_scale(added, field, baselines, anchors)
     return [
         VersionRating(
             agent=agents[key],
@@ -121,14 +126,18 @@ def _versions(
             last=played[key][-1],
             first_at=began[played[key][0]],
             last_at=began[played[key][-1]],
-            kept=kept.get(key, strength) if key in baselines else None,
+            kept=anchors.get(key, strength) if key in baselines else None,
         )
         for key, strength in scaled.strengths.items()
     ]
 
 
 def _inherited(course: int, baselines: Collection[Agent]) -> dict[int, Strength]:
-    """The strengths that the same sources have in the latest earlier course that has any."""
+    """Return the baselines' strengths from an earlier course, keyed by submission ID.
+
+    Baselines are matched by archive hash, using the most recent earlier course that rated any of
+    them.
+    """
     sources = [one.sha256 for one in baselines]
     same = VersionRating.objects.filter(agent__sha256__in=sources, course__lt=course)
     rows = list(same.select_related("agent").order_by("course_id", "matches"))

@@ -1,4 +1,4 @@
-"""Strengths on the scale of a course, whose baselines are its fixed points. No database."""
+"""A course's rating scale, which is anchored to its baseline teams. Uses no database."""
 
 from __future__ import annotations
 
@@ -10,14 +10,18 @@ from .bradley_terry import Fit, Strength, Sums, Z, by_information
 
 ORIGIN = 2000
 UNIT = 100 / log(2)
-"""Whoever has 100 points more wins twice as often as the other."""
+"""Rating points per unit of strength. A team rated 100 points higher wins twice as often."""
 DOUBT = 1.5
-"""The least error of a version that has only its predecessor's matches."""
+"""The minimum standard error of a submission that is rated only by its predecessor's matches."""
 
 
 @dataclass(frozen=True)
 class Scaled:
-    """The errors of `strengths` are for comparing them; against the baselines `link` is added."""
+    """Fitted strengths on a course's scale, with the model's draw parameter (`drawing`).
+
+    The errors in `strengths` are for comparing submissions with each other. `link` is the
+    additional standard error for comparing them with the baseline teams.
+    """
 
     strengths: dict[int, Strength]
     link: float
@@ -27,8 +31,12 @@ class Scaled:
 def on_scale(
     sums: Sums, playing: Collection[int], baselines: Collection[int], kept: Mapping[int, Strength]
 ) -> Scaled:
-    """All strengths are shifted so that the baselines have on average those that are `kept` for
-    them. Without any their mean is 0; without baselines that of those `playing`."""
+    """Fit strengths to the results in `sums`, and shift them onto the course's scale.
+
+    After the shift, the baselines have on average the strengths recorded for them in `anchors`. If
+    none are recorded, the baselines' mean is 0. Without baselines, the mean of the `playing`
+    submissions is 0.
+    """
     fit = Fit(sums)
     found = fit.strengths
     field = {key: found[key] for key in playing if key in found} or found
@@ -48,16 +56,21 @@ def on_scale(
 
 
 def successor_of(strength: Strength) -> Strength:
-    """Until it has played. From then on it owes its predecessor nothing, or a mended agent would go
-    on paying for old crashes."""
+    """Return a provisional strength for a new submission, given its predecessor's `strength`.
+
+    The estimate applies only until the submission has played. After that the predecessor is
+    ignored, so that a fixed agent is not penalised for old crashes.
+    """
     return Strength(strength.mean, hypot(strength.error, DOUBT))
 
 
 def points(mean: float) -> int:
-    """A strength as people read it."""
+    """Convert a strength to the rating points that pages display."""
     return round(ORIGIN + UNIT * mean)
 
 
 def margin(*errors: float) -> int:
-    """Half the width of its 95 % interval."""
+    """Return the half-width of a 95% interval in rating points, given independent
+    standard errors.
+    """
     return round(UNIT * Z * hypot(*errors))

@@ -1,4 +1,4 @@
-"""Reading ratings; nothing is fitted here."""
+"""Read-only queries for stored ratings. The fitting is done in `recompute`."""
 
 from __future__ import annotations
 
@@ -28,7 +28,11 @@ TAKEN_OUT = "Removed from the tournaments that they entered"
 
 @dataclass(frozen=True)
 class Duel:
-    """Two teams, the stronger first; `tally` is what it did against the other in all versions."""
+    """A comparison of two rated teams, of which `one` is the stronger.
+
+    `tally` is the record of `one` against `other` over all their submissions. `jobs` lists their
+    recent pairings.
+    """
 
     one: TeamRating
     other: TeamRating
@@ -45,20 +49,25 @@ class Duel:
 
 
 def duel(ratings: Iterable[TeamRating]) -> Duel:
-    """With their jobs of the latest tournaments. Four queries."""
+    """Compare two rated teams, including their pairings in recent tournaments. Takes
+    four queries.
+    """
     one, other = sorted(ratings, key=lambda rating: -rating.mean)
-    kept = TeamTotals.objects.filter(team=one.team).values_list("against", flat=True).first()
+    against = TeamTotals.objects.filter(team=one.team).values_list("against", flat=True).first()
     own = dict(entries_of(one.team).values_list("tournament", "pk")[:LATEST])
     theirs = list(other.team.entries.filter(tournament__in=own).values_list("pk", flat=True))
     ours = own.values()
     met = Q(first__in=ours, second__in=theirs) | Q(first__in=theirs, second__in=ours)
     jobs = Job.objects.filter(COUNTED, shown(), met).defer("spec").order_by("-pk")
     jobs = jobs.select_related("tournament", "first__agent__team", "second__agent__team")
-    return Duel(one, other, Tally(*(kept or {}).get(str(other.pk), ())), list(jobs[:LATEST]))
+    return Duel(one, other, Tally(*(against or {}).get(str(other.pk), ())), list(jobs[:LATEST]))
 
 
 def within_luck(tournament: Tournament, lines: Iterable[Line]) -> dict[int, str]:
-    """By entry, the places that it might as well have; its own is always among them. One query."""
+    """Return each entry's plausible rank range as text, such as "2nd to 4th", keyed by entry ID.
+
+    A range always includes the entry's actual rank. Takes one query.
+    """
     if tournament.is_live or tournament.withholds:
         return {}
     rated = TournamentRating.objects.filter(tournament=tournament)
@@ -72,18 +81,21 @@ def within_luck(tournament: Tournament, lines: Iterable[Line]) -> dict[int, str]
 
 
 def unlisted(course: Course) -> dict[str, list[Team]]:
-    """The teams that the leaderboard lacks, by the reason. One query."""
+    """Return the teams that are not on the leaderboard, grouped by the reason. Takes one query."""
     teams = Team.objects.filter(PLAYS, course=course).exclude(totals__tournaments__gt=0).distinct()
     ready = Agent.objects.filter(team=OuterRef("pk"), state=AgentState.READY)
     out = EntryTotals.objects.filter(entry__team=OuterRef("pk"), rank=None)
     found: dict[str, list[Team]] = {}
     for team in teams.annotate(is_ready=Exists(ready), is_out=Exists(out)):
-        why = TAKEN_OUT if team.is_out else NOT_PLAYED if team.is_ready else NO_VERSION
-        found.setdefault(why, []).append(team)
+        reason = TAKEN_OUT if team.is_out else NOT_PLAYED if team.is_ready else NO_VERSION
+        found.setdefault(reason, []).append(team)
     return found
 
 
 def latest_versions(team: Team) -> list[VersionRating]:
-    """Of those that have played, in the order in which they did. One query."""
+    """Return the ratings of a team's most recently played submissions, oldest first.
+
+    Takes one query.
+    """
     rated = VersionRating.objects.filter(agent__team=team).select_related("agent")
     return list(rated.order_by("-last")[:LATEST])[::-1]

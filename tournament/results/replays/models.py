@@ -1,3 +1,5 @@
+"""The model for a match's rendered GIF."""
+
 from __future__ import annotations
 
 from django.db import models
@@ -6,7 +8,7 @@ from tournament.core.background.work import Work
 
 
 class Gif(Work):
-    """The picture of a match: rendered in the background from its stored replay."""
+    """A match's animated GIF and still image, rendered in the background from its stored replay."""
 
     match = models.OneToOneField("tournaments.Match", on_delete=models.CASCADE, related_name="gif")
     sha256 = models.CharField(max_length=64, blank=True, default="", db_index=True)

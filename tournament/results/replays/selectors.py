@@ -1,3 +1,5 @@
+"""The query for the GIF that the front page shows."""
+
 from __future__ import annotations
 
 from django.db.models import Exists, OuterRef
@@ -12,17 +14,20 @@ from .models import Gif
 
 
 def latest_gif(course: AnyCourse = FIRST) -> Gif | None:
-    """The picture that was finished last, for the front page, with its match, job and teams. Two
-    queries."""
+    """Return the course's most recently rendered public GIF, for the front page, or None.
+
+    Its match, job and teams are preloaded. Takes two queries.
+    """
     public = Match.objects.filter(
         shown("job__"),
         pk=OuterRef("match"),
         job__tournament__state__in=STARTED_STATES,
         job__tournament__course=course,
     )
-    # No join: the database is to go through the pictures from the latest on, and stop at the first.
-    drawn = Gif.objects.filter(Exists(public), state=WorkState.DONE)
-    latest = drawn.order_by("-finished_at", "-pk").values_list("pk", flat=True).first()
+    # A subquery instead of a join lets the database scan the GIFs newest first and stop at the
+    # first hit.
+    rendered = Gif.objects.filter(Exists(public), state=WorkState.DONE)
+    latest = rendered.order_by("-finished_at", "-pk").values_list("pk", flat=True).first()
     return (
         Gif.objects.filter(pk=latest)
         .select_related(

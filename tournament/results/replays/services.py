@@ -1,7 +1,4 @@
-"""
-
-Rendering a queued GIF: from the stored replay into the store.
-"""
+"""Queuing match GIFs, and rendering them from stored replays into the file store."""
 
 from __future__ import annotations
 
@@ -23,34 +20,37 @@ KIND = "gifs"
 
 
 def request_gif(*, match: Match) -> Gif:
-    """Queues the picture of a match; call it in the transaction that makes the match count.
+    """Queue a match's GIF. Call this in the transaction that records the match.
 
-    It is drawn when its tournament has no more matches to play, which need the processors more, or
-    as soon as somebody wants to see it (`draw_now`).
+    Matches have priority for CPU time, so the GIF is rendered only when its tournament is no longer
+    running, or when a user asks to see it (`render_now`).
     """
     return Gif.objects.create(match=match)
 
 
 def picture_of(*, match: Match) -> Gif:
-    """Its picture, which is queued if it has none."""
+    """Return a match's GIF row, queuing a new GIF if the match has none."""
     return Gif.objects.get_or_create(match=match)[0]
 
 
 def due(waiting: QuerySet[Gif]) -> QuerySet[Gif]:
-    """The pictures that nobody has to ask for."""
+    """Return the queued GIFs that may be rendered unrequested, as their tournament is
+    not running.
+    """
     return waiting.exclude(match__job__tournament__state=TournamentState.RUNNING)
 
 
 def draw_now(*, gif: Gif) -> None:
-    """Has a picture drawn that still waits; asking again does no harm."""
+    """Wake a background worker to render a GIF if it is still queued. Safe to call repeatedly."""
     if gif.state == work.WorkState.QUEUED:
         transaction.on_commit(lambda: work.wake(KIND, gif.pk))
 
 
 def draw_all(*, tournament: Tournament) -> None:
-    """Has all pictures of a tournament drawn that still wait.
+    """Wake background workers to render all queued GIFs of a tournament.
 
-    A night has thousands of jobs that nobody opens: it gets one picture, for the front page.
+    A scheduled tournament of a series has thousands of jobs that nobody opens, so it gets only one
+    GIF, for the front page.
     """
     if tournament.night is not None:
         played = Match.objects.filter(job__tournament=tournament, number=F("job__representative"))
@@ -61,7 +61,7 @@ def draw_all(*, tournament: Tournament) -> None:
 
 
 def draw_again(*, match: Match) -> Gif:
-    """Draws the picture of a match anew, whatever became of the former one."""
+    """Replace a match's GIF, whatever its state, with a new one that is rendered at once."""
     with transaction.atomic():
         Gif.objects.filter(match=match).delete()
         gif = request_gif(match=match)
@@ -70,20 +70,22 @@ def draw_again(*, match: Match) -> Gif:
 
 
 def run_gif(gif: Gif) -> None:
-    """The runner of the kind of work `gifs`."""
-    picture, still = _drawn(parse_replay(store.get(gif.match.replay_sha256)))
-    sha256, still_sha256 = store.put(picture), store.put(still)
+    """Render and store a queued GIF and its still. This is the handler for `gifs`
+    background work.
+    """
+    animation, still = _drawn(parse_replay(store.get(gif.match.replay_sha256)))
+    sha256, still_sha256 = store.put(animation), store.put(still)
     with transaction.atomic():
         work.finish(gif, sha256=sha256, still_sha256=still_sha256)
 
 
 def _drawn(replay: Replay) -> tuple[bytes, bytes]:
-    """GIF and still, drawn in the lab if a machine is free there."""
+    """Return the `(GIF, still)` bytes for a replay, rendered on a lab machine if one is free."""
     try:
-        drawn = lab.lend_a_hand(lab.DRAW, replay)
-        return base64.b64decode(drawn["gif"]), base64.b64decode(drawn["still"])
+        rendered = lab.lend_a_hand(lab.DRAW, replay)
+        return base64.b64decode(rendered["gif"]), base64.b64decode(rendered["still"])
     except lab.NobodyFree:
-        # Every process knows its runners; only the worker draws, and needs the code in memory.
+        # Imported late, because every process loads this module but only the worker renders.
         from pacman_engine.render import render_gif, render_still
 
         return render_gif(replay), render_still(replay)

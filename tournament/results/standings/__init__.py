@@ -1,0 +1,5 @@
+"""Tournament standings and match statistics, computed from the results of jobs.
+
+Start with `points.py` for the scoring rules, then read `selectors.py`, through which pages get the
+standings. `models.py` holds the stored totals of finished tournaments.
+"""

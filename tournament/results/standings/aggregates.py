@@ -1,7 +1,7 @@
-"""What jobs and faults add up to now.
+"""Tallies and fault counts computed from the current job rows, not from stored totals.
 
-A job counts when it is done, was not annulled, and neither of its entries was withdrawn or
-disqualified. What a tournament withholds is left out, unless it is asked `in_full`.
+A job counts if it is done, was not annulled, and neither of its entries was withdrawn or
+disqualified. Hidden results are left out unless the tournament object came from `in_full()`.
 """
 
 from __future__ import annotations
@@ -16,8 +16,8 @@ from tournament.domain.tournaments.states import EntryState
 from tournament.domain.tournaments.visibility import shown, shown_of
 from tournament.results.standings.points import Place, Played, Tally, rank, tally_of
 
-# Exactly the done jobs have an outcome. Asked for their state, a database may go through all jobs
-# there ever were in that state, instead of those of a tournament or a team.
+# A job has an outcome exactly when it is done. Filtering by state could make the database scan
+# every finished job instead of only those of one tournament or team.
 VALID = Q(outcome__gt="", annulled="")
 COUNTED = VALID & Q(first__state=EntryState.ACTIVE, second__state=EntryState.ACTIVE)
 COUNTED_FAULTS = Q(match__job__annulled="", match__ruling="")
@@ -25,8 +25,11 @@ _PLAYED = ("first", "second", "outcome", "score", "first_wins", "second_wins", "
 
 
 def played(*tournaments: Tournament) -> list[Played]:
-    """The jobs of these tournaments that count. Two queries, without a join: a database may begin
-    one with all entries there ever were."""
+    """Return the results of the jobs that count in the given tournaments.
+
+    Takes two queries. A join is avoided, because the database might start it by scanning all
+    entries.
+    """
     entries = Entry.objects.filter(tournament__in=tournaments, state=EntryState.ACTIVE)
     active = set(entries.order_by().values_list("pk", flat=True))
     done = Job.objects.filter(VALID, shown_of(*tournaments)).order_by()
@@ -39,8 +42,10 @@ def played_of(job: Job) -> Played:
 
 
 def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:
-    """The other team, and what the job was worth to ours, for each job of these entries that
-    counts. Two queries."""
+    """Yield `(opponent's team ID, own tally)` for each counted job of the given entries.
+
+    Takes two queries.
+    """
     counted = Job.objects.filter(COUNTED, shown()).order_by()
     for first, own, other in ((True, "first", "second"), (False, "second", "first")):
         rows = counted.filter(**{f"{own}__in": entries})
@@ -49,7 +54,7 @@ def against(entries: Collection[int]) -> Iterator[tuple[int, Tally]]:
 
 
 def tallies(jobs: Iterable[Played]) -> dict[int, Tally]:
-    """What each entry collected in these jobs."""
+    """Return each entry's total tally over `jobs`, keyed by entry ID."""
     found: defaultdict[int, Tally] = defaultdict(Tally)
     for job in jobs:
         found[job.first] += tally_of(job, first=True)
@@ -61,7 +66,10 @@ def tallies(jobs: Iterable[Played]) -> dict[int, Tally]:
 def places(
     entries: Iterable[Entry], table: Mapping[int, Tally], *, by_average: bool = False
 ) -> list[Place]:
-    """The entries that take part, with their teams, in order of their ranks; no query."""
+    """Rank the active entries by their tallies in `table`.
+
+    Runs no queries if the entries' teams are already loaded.
+    """
     found = (
         Place(
             key=entry.pk,
@@ -76,7 +84,10 @@ def places(
 
 
 def fault_counts(tournament: Tournament) -> dict[int, int]:
-    """How many faults each entry had, but for annulled jobs. One query."""
+    """Return the number of faults by entry ID. Takes one query.
+
+    Faults in annulled jobs and in matches with a ruling are not counted.
+    """
     faults = Fault.objects.filter(COUNTED_FAULTS, entry__tournament=tournament)
     if tournament.cutoff:
         faults = faults.filter(shown("match__job__"))

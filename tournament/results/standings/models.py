@@ -1,6 +1,6 @@
-"""What finished tournaments come to, kept so that no page adds up their jobs again.
+"""Stored totals of finished tournaments, so that pages do not have to add up their jobs.
 
-Only `keeping` writes these rows; all of them follow from jobs, matches and entries.
+Only `results.totals` writes these rows. All of them can be derived from jobs, matches and entries.
 """
 
 from __future__ import annotations
@@ -14,7 +14,10 @@ from tournament.results.standings.points import Tally
 
 
 class Totals(models.Model):
-    """A tally as columns, and by opponent: `against` has its numbers by the key of the team."""
+    """Abstract base model that stores a `Tally` as columns.
+
+    `against` maps each opponent's team ID to the numbers of the tally against that opponent.
+    """
 
     jobs = models.PositiveIntegerField(default=0)
     won = models.PositiveIntegerField(default=0)
@@ -42,7 +45,7 @@ TALLY = [field.name for field in fields(Tally)]
 
 
 class EntryTotals(Totals):
-    """What a finished tournament was to one entry; `rank` is None if it was taken out."""
+    """An entry's totals in a finished tournament. `rank` is None if the team was removed."""
 
     entry = models.OneToOneField(
         "tournaments.Entry", on_delete=models.CASCADE, primary_key=True, related_name="totals"
@@ -56,8 +59,11 @@ class EntryTotals(Totals):
 
 
 class TeamTotals(Totals):
-    """All finished tournaments of a team: the tally of those that count for the leaderboard, which
-    are `tournaments`, and what it did against each other team in all of them."""
+    """A team's totals over all of its finished tournaments.
+
+    The tally covers only the tournaments that count towards the leaderboard, and `tournaments` is
+    their number. `against` also covers unrated tournaments.
+    """
 
     team = models.OneToOneField(
         "agents.Team", on_delete=models.CASCADE, primary_key=True, related_name="totals"
@@ -69,8 +75,10 @@ class TeamTotals(Totals):
 
 
 class TournamentTotals(models.Model):
-    """The matches of a finished tournament (see `statistics`); there is a row exactly if what it
-    comes to is kept."""
+    """The match statistics of a finished tournament, as a serialised `Statistics`.
+
+    A tournament has this row if and only if its totals are stored.
+    """
 
     tournament = models.OneToOneField(
         "tournaments.Tournament", on_delete=models.PROTECT, primary_key=True, related_name="totals"
@@ -82,9 +90,9 @@ class TournamentTotals(models.Model):
 
 
 class SiteTotals(models.Model):
-    """The one row for the matches of finished tournaments, by the key of their course.
+    """A single row with the match statistics of all finished tournaments, keyed by course ID.
 
-    Whoever changes totals locks it.
+    Any code that changes stored totals must lock this row.
     """
 
     THE_SITE = 1
@@ -100,7 +108,7 @@ class SiteTotals(models.Model):
 
     @classmethod
     def row(cls) -> SiteTotals:
-        """To read; not stored before the first tournament is finished."""
+        """Return the row for reading, or an unsaved empty row if no tournament has finished yet."""
         return cls.objects.filter(pk=cls.THE_SITE).first() or cls()
 
     @classmethod

@@ -1,9 +1,9 @@
-"""Points and places: pure functions, no database.
+"""The scoring and ranking rules, as pure functions that do not use the database.
 
-A job is worth three points to its winner and one to each team of a draw. A void job (both agents
-failed to load in all three matches) is worth nothing to anybody: not playing is never better than
-losing. Forfeits need no rule here: a match's score has them counted in already, as
-min(the guilty team's score on the board, -1).
+A job (a pairing of three matches) is worth three points to its winner, or one point to each team in
+a draw. A void job, in which both agents failed to load in all three matches, is worth no points, so
+not playing is never better than losing. Forfeits need no rule in this module, because a forfeited
+match is already scored as min(the forfeiting team's score on the board, -1).
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ DRAW_POINTS = 1
 
 @dataclass
 class Tally:
-    """What a team collected in its counted jobs. `score` is its own score difference."""
+    """A team's results, summed over its counted jobs. `score` is the team's score difference."""
 
     jobs: int = 0
     won: int = 0
@@ -39,12 +39,12 @@ class Tally:
 
     @property
     def numbers(self) -> tuple[int, ...]:
-        """All fields in their order; `Tally(*numbers)` is the same tally."""
+        """The field values in declaration order, so that `Tally(*numbers)` recreates the tally."""
         return tuple(vars(self).values())
 
     @property
     def average(self) -> float:
-        """Points per job, 0 to 3; 0 when nothing was played."""
+        """Points per job, from 0 to 3, or 0 if no jobs were played."""
         return self.points / self.jobs if self.jobs else 0.0
 
     def __add__(self, other: Tally) -> Tally:
@@ -64,7 +64,11 @@ class Tally:
 
 @dataclass(frozen=True)
 class Played:
-    """One done job: `outcome` is first, second, draw or void; `score` is the first team's view."""
+    """The result of one finished job between the entries `first` and `second`.
+
+    `outcome` is "first", "second", "draw" or "void". `score` is from the first team's point of
+    view.
+    """
 
     first: int
     second: int
@@ -78,7 +82,10 @@ class Played:
 
 @dataclass
 class Place:
-    """A line of a table: `rank` is shared by teams that nothing separates, and 0 for baselines."""
+    """A team's row in a ranking. Teams that tie on every criterion share a rank.
+
+    Baseline teams are not ranked and have rank 0.
+    """
 
     key: int
     tally: Tally
@@ -86,11 +93,11 @@ class Place:
     rank: int = 0
     extra: dict[str, object] = field(default_factory=dict)
     is_baseline: bool = False
-    opponents: int = 0  # their points, where these separate teams
+    opponents: int = 0  # The opponents' total points, for the Swiss tie-break.
 
 
 def tally_of(played: Played, *, first: bool) -> Tally:
-    """What one job is worth to its first (or second) team."""
+    """Return one job's tally for its first team, or for its second team if `first` is False."""
     won = played.outcome == ("first" if first else "second")
     return Tally(
         jobs=1,
@@ -106,15 +113,15 @@ def tally_of(played: Played, *, first: bool) -> Tally:
 def rank(
     places: Iterable[Place], *, by_average: bool = False, strengths: Mapping[int, int] | None = None
 ) -> list[Place]:
-    """Orders the lines and gives them their rank.
+    """Sort the teams from best to worst, set their `rank` and return them.
 
-    More points come first (points per job with `by_average`), then more jobs won, then the better
-    score difference, then more matches won. Teams equal in all of them share a rank and stand in
-    order of their names; the next team's rank leaves the gap that sport tables leave. `strengths`
-    go before all that.
+    Teams are compared by `strengths` if given, then by points, opponents' points, jobs won, score
+    difference and matches won. With `by_average`, the points, jobs won and score difference per job
+    are compared after `strengths` instead. Tied teams share a rank and are ordered by name. The
+    ranks after a tie are skipped, as in 1, 2, 2, 4.
     """
 
-    def worth(place: Place) -> tuple[float, ...]:
+    def sort_key(place: Place) -> tuple[float, ...]:
         tally, strength = place.tally, (strengths or {}).get(place.key, -inf)
         if by_average:
             jobs = tally.jobs or 1
@@ -122,9 +129,9 @@ def rank(
         return (strength, tally.points, place.opponents, tally.won, tally.score, tally.matches_won)
 
     ordered = sorted(places, key=lambda place: (place.name.casefold(), place.key))
-    ordered.sort(key=worth, reverse=True)
+    ordered.sort(key=sort_key, reverse=True)
     position = 1
-    for _, group in groupby(ordered, key=worth):
+    for _, group in groupby(ordered, key=sort_key):
         tied = [place for place in group if not place.is_baseline]
         for place in tied:
             place.rank = position

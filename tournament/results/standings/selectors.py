@@ -1,6 +1,7 @@
-"""Reading tables: what finished tournaments come to is kept, live ones are added up.
+"""Queries for standings and team histories.
 
-Each function has a fixed number of queries, however many tournaments and jobs there are.
+Finished tournaments are read from stored totals, and live tournaments are computed from their jobs.
+Each function runs a fixed number of queries, however many tournaments and jobs exist.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ NO_TALLY = Tally()
 
 @dataclass(frozen=True)
 class Line:
-    """One line of a tournament's standings; `rank` is None for a team that was taken out."""
+    """One row of a tournament's standings. `rank` is None for a team that was removed."""
 
     entry: Entry
     tally: Tally
@@ -34,7 +35,7 @@ class Line:
 
 @dataclass(frozen=True)
 class Season:
-    """A team's part in one tournament."""
+    """A team's result in one tournament. `teams` is the number of ranked teams."""
 
     entry: Entry
     tally: Tally
@@ -44,14 +45,16 @@ class Season:
 
 @dataclass(frozen=True)
 class Opponent:
-    """What a team did against one other."""
+    """An opposing team, with the tally that a given team achieved against it."""
 
     team: Team
     tally: Tally
 
 
 def standings(tournament: Tournament) -> list[Line]:
-    """The lines in order of their ranks, then the teams that were taken out. Four queries."""
+    """Return a tournament's standings in rank order, with removed teams last. Takes
+    four queries.
+    """
     entries = list(_entries(tournament))
     if tournament.system == System.ROUND_ROBIN and all(map(_is_kept, entries)):
         places = aggregates.places(entries, {entry.pk: entry.totals.tally for entry in entries})
@@ -64,12 +67,15 @@ def standings(tournament: Tournament) -> list[Line]:
         Line(by_key[place.key], place.tally, faults.get(place.key, 0), place.rank, place.opponents)
         for place in places
     ]
-    out = [entry for entry in entries if not entry.is_active]
-    return lines + [Line(entry, NO_TALLY, faults.get(entry.pk, 0), None) for entry in out]
+    removed = [entry for entry in entries if not entry.is_active]
+    return lines + [Line(entry, NO_TALLY, faults.get(entry.pk, 0), None) for entry in removed]
 
 
 def tables(tournament: Tournament) -> dict[str, list[Line]]:
-    """The standings as a page has them, by title: a final and each group have their own."""
+    """Return the standings split into the tables that a page shows, keyed by title.
+
+    The final and each group get their own table.
+    """
     lines = standings(tournament)
     if tournament.system == System.ROUND_ROBIN:
         return {"": lines}
@@ -89,20 +95,22 @@ def tables(tournament: Tournament) -> dict[str, list[Line]]:
 
 
 def group_tallies(tournament: Tournament, entries: list[Entry]) -> dict[int, Tally]:
-    """Return each entry's results before the final; nothing for a format without groups."""
+    """Return each entry's group-stage tally by entry ID, or {} for a format without groups."""
     if tournament.system != System.GROUPS:
         return {}
     return systems.group_tallies(tournament, entries, aggregates.played(tournament))
 
 
 def entries_of(team: Team) -> QuerySet[Entry]:
-    """The team's part in tournaments that are live or finished, the latest first."""
+    """Return a team's entries in live and finished tournaments that are not hidden,
+    newest first.
+    """
     entries = Entry.objects.filter(not_hidden(), team=team, tournament__state__in=STARTED_STATES)
     return entries.order_by("-tournament__started_at", "-pk")
 
 
 def history(entries: QuerySet[Entry]) -> list[Season]:
-    """These entries with the team's rank in each tournament. Four queries."""
+    """Return the team's tally and rank in the tournament of each entry. Takes four queries."""
     own = list(entries.select_related("tournament", "agent", "totals"))
     live = {entry.tournament for entry in own if not _is_kept(entry)}
     fields: dict[int, list[Entry]] = {one.pk: [] for one in live}
@@ -118,9 +126,11 @@ def history(entries: QuerySet[Entry]) -> list[Season]:
 
 
 def head_to_head(team: Team) -> list[Opponent]:
-    """What the team did against each opponent in tournaments that started. Four queries."""
-    kept = TeamTotals.objects.filter(team=team).first()
-    table = {int(key): Tally(*numbers) for key, numbers in (kept.against if kept else {}).items()}
+    """Return a team's record against each opponent in started tournaments. Takes four queries."""
+    stored = TeamTotals.objects.filter(team=team).first()
+    table = {
+        int(key): Tally(*numbers) for key, numbers in (stored.against if stored else {}).items()
+    }
     live = Entry.objects.filter(tournament__in=unsettled())
     own = set(live.filter(team=team).values_list("pk", flat=True))
     for opponent, tally in aggregates.against(own):
@@ -131,7 +141,7 @@ def head_to_head(team: Team) -> list[Opponent]:
 
 
 def _is_kept(entry: Entry) -> bool:
-    """No query if it was read with its totals."""
+    """Return True if the entry has stored totals. Runs no query if `totals` was preloaded."""
     return hasattr(entry, "totals")
 
 

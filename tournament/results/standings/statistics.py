@@ -1,4 +1,4 @@
-"""What all those matches say together, as sums that can be kept, added and taken away again."""
+"""Match statistics, represented as sums that can be stored, added and subtracted."""
 
 from __future__ import annotations
 
@@ -19,7 +19,11 @@ from tournament.results.standings.models import SiteTotals, TournamentTotals
 
 @dataclass(frozen=True)
 class Sums:
-    """Sums over matches; `difference` has no sign, `milliseconds` are those of playing."""
+    """Sums over a set of matches.
+
+    `red`, `blue` and `drawn` count the outcomes. `difference` is the sum of the absolute scores,
+    and `milliseconds` is the total playing time.
+    """
 
     matches: int = 0
     red: int = 0
@@ -31,7 +35,7 @@ class Sums:
 
     @property
     def margin(self) -> float:
-        """By how much the sides were apart in a match; 0 when nothing was played."""
+        """The average absolute score per match, or 0 if no matches were played."""
         return self.difference / self.matches if self.matches else 0.0
 
     @property
@@ -40,7 +44,7 @@ class Sums:
 
     @property
     def seconds(self) -> float:
-        """What all of them took together."""
+        """The total playing time in seconds."""
         return self.milliseconds / 1000
 
     @property
@@ -56,7 +60,7 @@ class Sums:
 
 @dataclass(frozen=True)
 class Statistics:
-    """Matches by layout, by how they ended, and the faults in them by kind."""
+    """Match sums by layout, match counts by type of ending, and fault counts by kind."""
 
     layouts: dict[str, Sums] = field(default_factory=dict)
     ends: dict[str, int] = field(default_factory=dict)
@@ -75,7 +79,7 @@ class Statistics:
         )
 
     def __sub__(self, other: Statistics) -> Statistics:
-        """`other` must once have been added."""
+        """Subtract statistics that were previously added to these statistics."""
         left = {name: self._on(name) - other._on(name) for name in self.layouts}
         return Statistics(
             {name: sums for name, sums in left.items() if sums.matches},
@@ -87,7 +91,7 @@ class Statistics:
         return self.layouts.get(layout, Sums())
 
     def document(self) -> dict[str, Any]:
-        """For a JSON field; `of` reads it."""
+        """Serialise the statistics for a JSON field. `Statistics.of()` reverses this."""
         layouts = {name: astuple(sums) for name, sums in self.layouts.items()}
         return {"layouts": layouts, "ends": self.ends, "faults": self.faults}
 
@@ -98,19 +102,22 @@ class Statistics:
 
 
 def statistics(tournament: Tournament | None = None, course: AnyCourse = FIRST) -> Statistics:
-    """Over one tournament, or the live and finished ones of a course. Five queries at most."""
+    """Return the match statistics of `tournament`, or of a course's live and finished tournaments.
+
+    Takes at most five queries.
+    """
     if tournament is None:
         live = unsettled().filter(course=course)
         finished = SiteTotals.row().statistics.get(str(key_of(course)), {})
         return Statistics.of(finished) + count_matches(*live)
-    kept = TournamentTotals.objects.filter(tournament=tournament).first()
-    if kept is not None:
-        return Statistics.of(kept.statistics)
+    stored = TournamentTotals.objects.filter(tournament=tournament).first()
+    if stored is not None:
+        return Statistics.of(stored.statistics)
     return count_matches(tournament)
 
 
 def count_matches(*tournaments: Tournament) -> Statistics:
-    """Adds up the matches of these tournaments as far as they show them. Three queries."""
+    """Compute statistics from the visible matches of the given tournaments. Takes three queries."""
     done = Match.objects.filter(shown_of(*tournaments, way="job__")).order_by()
     names = [each.name for each in fields(Sums)]
     layouts = done.values("layout_name").annotate(**_SUMS).values_list("layout_name", *_SUMS)
@@ -125,7 +132,8 @@ def count_matches(*tournaments: Tournament) -> Statistics:
     )
 
 
-# By the fields of Sums, in their order; a name of its own where the model has a field of that name.
+# One aggregate per field of `MatchSums`, in the same order. Names that would clash with a model
+# field are changed.
 _SUMS: dict[str, Any] = {
     "number": Count("pk"),
     "red": Count("pk", filter=Q(winner=Winner.RED)),
@@ -133,6 +141,6 @@ _SUMS: dict[str, Any] = {
     "drawn": Count("pk", filter=Q(winner=Winner.DRAW)),
     "difference": Sum(Abs("score")),
     "all_moves": Sum("moves"),
-    # Whole numbers, so that what is taken away leaves nothing behind.
+    # Whole milliseconds, so that subtraction leaves no rounding error.
     "time": Sum(Cast(Round(F("seconds") * 1000), BigIntegerField())),
 }

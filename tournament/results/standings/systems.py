@@ -1,4 +1,4 @@
-"""Places in each system: a round robin, Swiss rounds, groups with a final."""
+"""Ranking for each tournament format: round robin, Swiss, and groups with a final."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ WALKOVER = Tally(jobs=1, won=1)
 
 
 def places(tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Played]) -> list[Place]:
-    """The entries that take part in order of their ranks, each with all that it collected."""
+    """Rank the active entries according to the tournament's format, each with its overall tally."""
     table = aggregates.tallies(jobs)
     if tournament.system == System.ROUND_ROBIN:
         return aggregates.places(entries, table)
@@ -43,7 +43,7 @@ def places(tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Play
 def stages(
     tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Played]
 ) -> dict[int, list[Place]]:
-    """The table of the FINAL, and that of each group by its number."""
+    """Return the ranking of each group by group number, and of the final under the key `FINAL`."""
     early = aggregates.tallies(job for job in jobs if job.round <= tournament.rounds)
     late = aggregates.tallies(job for job in jobs if job.round > tournament.rounds)
     finalists = [one for one in entries if (at := one.in_final_since) and tournament.shows(at)]
@@ -56,14 +56,14 @@ def stages(
 def group_tallies(
     tournament: Tournament, entries: Sequence[Entry], jobs: Sequence[Played]
 ) -> defaultdict[int, Tally]:
-    """Return the results before the final, with a win for each job against a removed team.
+    """Return each entry's group-stage tally, counting a job against a removed team as a win.
 
-    If that job was played and won, its score still counts.
+    If such a job was played and won, its score still counts.
     """
     early = [job for job in jobs if job.round <= tournament.rounds]
     table = swiss_tallies(tournament, entries, early, before=tournament.rounds + 1)
-    if out := [one.pk for one in entries if not one.is_active]:
-        wins = Q(first__in=out, outcome="second") | Q(second__in=out, outcome="first")
+    if removed := [one.pk for one in entries if not one.is_active]:
+        wins = Q(first__in=removed, outcome="second") | Q(second__in=removed, outcome="first")
         won = tournament.jobs.filter(aggregates.VALID, shown_of(tournament), wins)
         rows = won.filter(round__lte=tournament.rounds).values_list("first", "second", "score")
         for first, second, score in rows:
@@ -78,23 +78,26 @@ def swiss_tallies(
     jobs: Sequence[Played],
     before: int = MAX_ROUNDS + 1,
 ) -> defaultdict[int, Tally]:
-    """With a win for each round without an opponent, or with one that was taken out."""
+    """Return each entry's tally, adding a win for every bye and every job against a removed team.
+
+    Wins are added only for the rounds before round `before`.
+    """
     table = defaultdict(Tally, aggregates.tallies(jobs))
-    free = [one.pk for one in entries for number in one.byes_in(tournament) if number < before]
-    if out := [one.pk for one in entries if not one.is_active and not one.team.is_baseline]:
-        theirs = Q(first__in=out, one_sided=False) | Q(second__in=out)
+    walkovers = [one.pk for one in entries for number in one.byes_in(tournament) if number < before]
+    if removed := [one.pk for one in entries if not one.is_active and not one.team.is_baseline]:
+        theirs = Q(first__in=removed, one_sided=False) | Q(second__in=removed)
         lost = tournament.jobs.filter(theirs, round__lt=before)
-        for paired_at, *two in lost.values_list("created_at", "first", "second"):
-            free += two if tournament.shows(paired_at) else []
-    for key in free:
+        for paired_at, *pair in lost.values_list("created_at", "first", "second"):
+            walkovers += pair if tournament.shows(paired_at) else []
+    for key in walkovers:
         table[key] += WALKOVER
     return table
 
 
 def _swiss(tournament: Tournament, teams: Sequence[Entry], jobs: Sequence[Played]) -> list[Place]:
-    """Of teams with equal points, the one whose opponents have more is ahead (Buchholz).
+    """Rank teams by points, breaking ties by their opponents' total points (the Buchholz score).
 
-    A round without a result (a bye, an opponent that was removed, an annulled job) counts as one
+    A round without a result (a bye, a removed opponent or an annulled job) counts as a round
     against an opponent with the team's own points.
     """
     found = aggregates.places(teams, swiss_tallies(tournament, teams, jobs))

@@ -1,3 +1,5 @@
+"""`manage.py delete_person`: permanently delete an account and its personal data."""
+
 from __future__ import annotations
 
 from argparse import ArgumentParser

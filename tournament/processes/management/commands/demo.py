@@ -1,4 +1,4 @@
-"""`manage.py demo`: a whole tournament with sample teams, then the site to look at."""
+"""`manage.py demo`: play a tournament between sample teams, then serve the site."""
 
 from __future__ import annotations
 
@@ -79,36 +79,36 @@ class Command(BaseCommand):
             return
         serve = not options["no_serve"]
         tell_children(options["host"], options["port"])
-        with running(*(() if serve else ("--no-web",))) as stack:
+        with running(*(() if serve else ("--no-web",))) as site:
             if options["again"] or not self._is_finished():
-                self._play(stack, options)
+                self._play(site, options)
             if serve:
                 self._say(f"\nThe site is running at {address(options['host'], options['port'])}/")
-                self._say(f"Log messages and outgoing emails are written to {stack.log}")
+                self._say(f"Log messages and outgoing emails are written to {site.log}")
                 self._say("Press Ctrl-C to stop the site.")
-                stack.run_on()
+                site.run_on()
 
-    def _play(self, stack: Stack, options: dict[str, Any]) -> None:
+    def _play(self, site: Stack, options: dict[str, Any]) -> None:
         self.stdout.write("Creating sample accounts, teams and submissions...")
         names = entrants.entrant_names(options["teams"])
-        made = people.ensure_people(students=len(names))
-        if made:
-            self._say(report.logins(made))
+        created = people.ensure_people(students=len(names))
+        if created:
+            self._say(report.logins(created))
         entrants.ensure_entrants(names)
-        progress.checks(stack, self.stdout)
+        progress.checks(site, self.stdout)
         self._say(report.verdicts(entrants.demo_agents()))
         tournament = demo_tournament.ensure_started(
             again=options["again"], length=options["length"]
         )
-        progress.matches(stack, self.stdout, tournament)
-        progress.pictures(stack, self.stdout, tournament)
+        progress.matches(site, self.stdout, tournament)
+        progress.pictures(site, self.stdout, tournament)
         self._show(tournament)
 
     def _show_finished(self) -> bool:
         if not self._is_finished():
             return False
         tournament = demo_tournament.latest()
-        assert tournament is not None  # noqa: S101 - it is finished
+        assert tournament is not None  # noqa: S101 - checked above
         self._say("The demo tournament has already been played. Use --again to play another.")
         self._show(tournament)
         return True
@@ -135,9 +135,11 @@ class Command(BaseCommand):
             )
 
     def _check_numbers(self, options: dict[str, Any]) -> None:
-        for name, least, most in (("length", 1, MAX_LENGTH), ("teams", 2, entrants.MOST)):
-            if not least <= options[name] <= most:
-                raise CommandError(f"--{name} must be between {least} and {most}.", returncode=2)
+        for name, minimum, maximum in (("length", 1, MAX_LENGTH), ("teams", 2, entrants.MOST)):
+            if not minimum <= options[name] <= maximum:
+                raise CommandError(
+                    f"--{name} must be between {minimum} and {maximum}.", returncode=2
+                )
 
     def _check_port(self, host: str, port: int) -> None:
         with socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET) as probe:

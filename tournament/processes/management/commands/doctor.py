@@ -1,4 +1,4 @@
-"""`manage.py doctor`: says what is wrong with this site's set-up, and what to do."""
+"""`manage.py doctor`: report problems with the site's set-up and suggest fixes."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tournament.processes.doctor.prerequisites import missing_tools, pending_mig
 from tournament.web.stalls import report
 from tournament.web.stalls.stall import Stall
 
-LOST = """\
+LOST_FILES_HINT = """\
     Restore these files from a backup of VAR_DIR/store that is at least as recent as the database.
     You do not need to delete the existing files first. If you have no such backup, run
     `manage.py doctor --make-again` to regenerate the replays, agent logs and GIFs of tournaments
@@ -53,12 +53,12 @@ class Command(BaseCommand):
             self.stdout.write(line)
         pending = pending_migrations()
         lost = {} if pending else lost_files()
-        for what, count in lost.items():
+        for kind, count in lost.items():
             self.stdout.write(
-                self.style.ERROR(f"missing from the store: {what} ({count} file{pluralize(count)})")
+                self.style.ERROR(f"missing from the store: {kind} ({count} file{pluralize(count)})")
             )
         if lost:
-            self.stdout.write(LOST)
+            self.stdout.write(LOST_FILES_HINT)
         stalls = [] if pending else report.of_site()
         self._print_stalls(stalls)
         notes = [*pending, *missing_tools()]
@@ -79,21 +79,21 @@ class Command(BaseCommand):
             self.stdout.write(f"    {stall.hint}")
 
     def _make_again(self) -> None:
-        again = make_again()
+        queued = make_again()
         self.stdout.write(
-            f"Queued {again.jobs} job{pluralize(again.jobs)} and {again.pictures} "
-            f"GIF{pluralize(again.pictures)}. To process the queue, both `manage.py master` and "
+            f"Queued {queued.jobs} job{pluralize(queued.jobs)} and {queued.pictures} "
+            f"GIF{pluralize(queued.pictures)}. To process the queue, both `manage.py master` and "
             "`manage.py worker` must be running."
         )
-        if again.left:
+        if queued.left:
             self.stdout.write(
-                f"Skipped {again.left} job{pluralize(again.left)} that cannot be re-run, for "
+                f"Skipped {queued.left} job{pluralize(queued.left)} that cannot be re-run, for "
                 "example because a submission or the runtime image is missing. The recorded "
                 "results still count."
             )
-        unfilmed = checks_without_film()
-        for number, check in enumerate(unfilmed, start=1):
-            self.stdout.write(f"Regenerating the GIF for check {number} of {len(unfilmed)}")
+        without_gif = checks_without_film()
+        for number, check in enumerate(without_gif, start=1):
+            self.stdout.write(f"Regenerating the GIF for check {number} of {len(without_gif)}")
             try:
                 film_again(check)
             except (BackendUnavailable, HostFault) as error:

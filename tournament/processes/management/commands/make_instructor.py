@@ -1,3 +1,5 @@
+"""`manage.py make_instructor`: give existing accounts the instructor role in a course."""
+
 from __future__ import annotations
 
 from argparse import ArgumentParser

@@ -1,3 +1,5 @@
+"""`manage.py master`: run the process that schedules matches and records their results."""
+
 from __future__ import annotations
 
 import signal
@@ -49,7 +51,7 @@ class Command(BaseCommand):
 
 @contextmanager
 def _stopped_by_signals() -> Iterator[threading.Event]:
-    """An event that SIGINT and SIGTERM set; what they did before is restored at the end."""
+    """Yield an event that SIGINT and SIGTERM set. Restore the previous signal handlers on exit."""
     stop = threading.Event()
     before = {number: signal.getsignal(number) for number in (signal.SIGINT, signal.SIGTERM)}
     for number in before:

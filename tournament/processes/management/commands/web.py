@@ -1,4 +1,4 @@
-"""`manage.py web`: the pages, served by gunicorn."""
+"""`manage.py web`: serve the site with gunicorn."""
 
 from __future__ import annotations
 
@@ -35,11 +35,12 @@ class Command(BaseCommand):
     def handle(
         self, *args: Any, host: str, port: int, processes: int, threads: int, **options: Any
     ) -> None:
-        danger = demo_accounts_in_danger(host)
-        if danger:
-            raise CommandError(danger, returncode=2)
+        error = demo_accounts_in_danger(host)
+        if error:
+            raise CommandError(error, returncode=2)
         processes, threads = max(1, processes), max(1, threads)
-        # Of the threads BOINC clients get a share, and of the database's connections each process.
+        # The site derives the BOINC clients' share of threads, and each process's share of database
+        # connections, from these settings.
         for name, number in (("WEB_PROCESSES", processes), ("WEB_THREADS", threads)):
             os.environ.pop(f"{name}_FILE", None)
             os.environ[name] = str(number)
@@ -50,9 +51,9 @@ class Command(BaseCommand):
 
 
 def gunicorn_command(address: str, processes: int, threads: int) -> list[str]:
-    """Gunicorn with processes of several threads, without its control socket.
+    """Return the command line that runs gunicorn with threaded workers and no control socket.
 
-    Nothing is logged of requests; where an operator turns that on, queries are left out, since
+    The access log is off by default. If an operator turns it on, it omits query strings, because
     BOINC clients send passwords in them.
     """
     visitor = "%({x-forwarded-for}i)s" if settings.SECURE_PROXY_SSL_HEADER else "%(h)s"

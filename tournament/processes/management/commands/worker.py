@@ -1,4 +1,7 @@
-"""`manage.py worker`: checks, GIFs and other background work; with `--play` matches instead."""
+"""`manage.py worker`: run background work such as submission checks and GIF rendering.
+
+With `--play`, the command instead plays matches as a lab machine for another site.
+"""
 
 from __future__ import annotations
 
@@ -42,12 +45,12 @@ class Command(BaseCommand):
         )
 
     def execute(self, *args: Any, **options: Any) -> str | None:
-        """A machine that only plays has no site that could be checked."""
+        """Skip the system checks with `--play`, because a lab machine has no site to check."""
         options["skip_checks"] = options["skip_checks"] or options["play"]
         return super().execute(*args, **options)
 
     def handle(self, *args: Any, processes: int | None, play: bool, **options: Any) -> None:
-        warnings.filterwarnings("ignore", category=SecurityWarning)  # tournament.W004 says it
+        warnings.filterwarnings("ignore", category=SecurityWarning)  # See check tournament.W004.
         if play:
             _play(os.cpu_count() or 1 if processes is None else max(1, processes))
         else:
@@ -58,25 +61,25 @@ class Command(BaseCommand):
         stop, numpy = Event(), NumpyForOthers()
         pools: list[Any] = []
 
-        def begin(sender: Any, **kwargs: Any) -> None:
+        def on_ready(sender: Any, **kwargs: Any) -> None:
             pools.append(sender.pool)
             pool_watchdog.watch(sender.pool)
             start_sweeper(stop, numpy)
 
-        def end(**kwargs: Any) -> None:
+        def on_shutdown(**kwargs: Any) -> None:
             for pool in pools:
                 pool_watchdog.unwatch(pool)
             stop.set()
 
-        worker_ready.connect(begin)
-        worker_shutting_down.connect(end)
+        worker_ready.connect(on_ready)
+        worker_shutting_down.connect(on_shutdown)
         subprocesses.tie_forks()
         celery_app.worker_main(worker_arguments(processes))
 
 
 def _play(processes: int) -> None:
     from tournament.processes.lab import (
-        run_lab_worker,  # workers for all else need no master's side
+        run_lab_worker,  # Imported late, because only lab machines need it.
     )
 
     try:
@@ -86,7 +89,10 @@ def _play(processes: int) -> None:
 
 
 def worker_arguments(processes: int) -> list[str]:
-    """Celery's arguments: a queue for each kind of work, so that GIFs never hold up checks."""
+    """Return the command-line arguments for the Celery worker.
+
+    Each kind of work has its own queue, so that GIFs never delay submission checks.
+    """
     queues = ",".join(kind.name for kind in work.kinds()) or "none"
     return [
         *("--quiet", "worker", "--pool", "prefork", "--concurrency", str(max(1, processes))),

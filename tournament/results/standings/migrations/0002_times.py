@@ -1,4 +1,4 @@
-"""What is kept of matches has their time, too: `migrate` writes the rows anew at its end."""
+"""Delete the stored totals, which lack playing times. `migrate` recreates them when it finishes."""
 
 from typing import Any
 

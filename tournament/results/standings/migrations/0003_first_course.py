@@ -1,4 +1,4 @@
-"""The statistics of the site become those of its first course."""
+"""Assign the site-wide match statistics to the first course."""
 
 from typing import Any
 
