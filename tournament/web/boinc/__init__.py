@@ -1,1 +1,5 @@
-"""BOINC's own calls: what clients ask of a project, at the addresses that they know."""
+"""The HTTP endpoints that BOINC clients call to attach, fetch work and transfer files.
+
+The protocol itself is implemented in `pymw_bridge.boinc`. Start with `urls.py`, then read
+`scheduler.py`.
+"""

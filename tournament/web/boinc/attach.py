@@ -1,4 +1,4 @@
-"""What a client or the BOINC Manager asks before it attaches."""
+"""Endpoints that a BOINC client or the BOINC Manager calls before it attaches to the project."""
 
 from __future__ import annotations
 
@@ -41,7 +41,11 @@ XML = "text/xml; charset=utf-8"
 
 @require_safe
 def master_page(request: HttpRequest) -> HttpResponse:
-    """What people attach to: a page with two lines for clients, and the way on for people."""
+    """Serve the project's master URL, which BOINC clients attach to.
+
+    Clients read the scheduler's URL from two tags in the page. Human visitors get a link to the
+    instructions for volunteers.
+    """
     tags = mark_safe(write_master_page_lines(project_settings().addresses[0]))  # noqa: S308 - ours
     page = format_html(
         '<!doctype html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n{}'
@@ -57,9 +61,10 @@ def master_page(request: HttpRequest) -> HttpResponse:
 
 @require_safe
 def project_config(request: HttpRequest) -> HttpResponse:
-    """What the project is called, and for which platforms it has programs.
+    """Return the project's name and supported platforms as XML.
 
-    Its address is the one that it was asked at, so that nobody attaches twice.
+    The master URL in the reply follows the path of the request, so that a client does not attach to
+    the project twice under different URLs.
     """
     usable = AppVersion.objects.workers().order_by("platform")
     names = usable.values_list("platform", flat=True).distinct()
@@ -74,43 +79,47 @@ def project_config(request: HttpRequest) -> HttpResponse:
 
 @require_safe
 def lookup_account(request: HttpRequest) -> HttpResponse:
-    """The account key for an e-mail address and the BOINC password; slows down guessing.
+    """Return the account key for an email address and BOINC password.
 
-    Whether there is an account of this address is never told, nor by how long an answer takes.
+    Failed attempts are rate-limited. Neither the reply nor its timing reveals whether the email
+    address has an account.
     """
     email = clean_email(request.GET.get("email_addr", "")[:MAX_PARAMETER])
-    given = request.GET.get("passwd_hash", "")[:MAX_PARAMETER]
-    place = throttle.place(request)
-    tries = ((LOOKUP_ADDRESS, f"{email}|{place}"), (LOOKUP_PLACE, place))
-    wait = throttle.wait(*tries)
+    password_hash = request.GET.get("passwd_hash", "")[:MAX_PARAMETER]
+    ip = throttle.place(request)
+    limits = ((LOOKUP_ADDRESS, f"{email}|{ip}"), (LOOKUP_PLACE, ip))
+    wait = throttle.wait(*limits)
     if wait is not None:
         minutes = int(wait.total_seconds() // 60) + 1
         advice = f"Try again in {minutes} minute{pluralize(minutes)}."
         return _error(BoincError.GENERIC, f"Too many failed attempts. {advice}")
-    volunteer = _volunteer(email, given)
+    volunteer = _authenticate(email, password_hash)
     if volunteer is None:
-        throttle.count(*tries)
+        throttle.count(*limits)
         return _error(BoincError.BAD_PASSWD, WRONG)
-    return _key_of(volunteer)
+    return _account_key_response(volunteer)
 
 
 @require_safe
 def create_account(request: HttpRequest) -> HttpResponse:
-    """Accounts are made on the site only: one of nobody in particular would count for nothing."""
+    """Reject the request, because accounts can be created only on the website.
+
+    Results from an anonymous account would not count.
+    """
     return _error(BoincError.ACCT_CREATION_DISABLED, ELSEWHERE)
 
 
-def _volunteer(email: str, given: str) -> Volunteer | None:
-    """The volunteer whose address and password these are."""
+def _authenticate(email: str, password_hash: str) -> Volunteer | None:
+    """Return the active volunteer with this email address and password hash, or None."""
     people = Volunteer.objects.filter(user__is_active=True).select_related("user")
     found = people.filter(user__email=email).first()
-    # Nobody's password takes as long to make as somebody's.
-    right = passwd_hash(email_password(found or Volunteer(user_id=0, nonce="")), email)
-    same = hmac.compare_digest(given.lower().encode("utf-8", "replace"), right.encode())
+    # Compute a hash for unknown email addresses too, so that the timing reveals nothing.
+    expected = passwd_hash(email_password(found or Volunteer(user_id=0, nonce="")), email)
+    same = hmac.compare_digest(password_hash.lower().encode("utf-8", "replace"), expected.encode())
     return found if same and found is not None and found.user.email == email else None
 
 
-def _key_of(volunteer: Volunteer) -> HttpResponse:
+def _account_key_response(volunteer: Volunteer) -> HttpResponse:
     try:
         device = device_for_email(user=volunteer.user)
     except TooManyDevices as error:

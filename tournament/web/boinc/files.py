@@ -1,4 +1,4 @@
-"""Files: outputs that clients send, programs and inputs that they fetch."""
+"""File transfer endpoints, where BOINC clients upload outputs and download programs and inputs."""
 
 from __future__ import annotations
 
@@ -17,14 +17,15 @@ from tournament.web.boinc.middleware import declared_length, plain
 from tournament.web.replays.views import FOR_EVER
 
 PIECE = 65_536
-# So many bytes the system takes at once: whoever reads them slowly holds no thread.
+# Maximum size in bytes of a download that needs no download slot. The operating system buffers this
+# much at once, so a slow client cannot block a thread.
 SHORT = 16_384
 BUSY = UploadReply(UploadStatus.TRANSIENT, message="too many uploads; try again shortly")
 
 
 @require_POST
 def upload(request: HttpRequest, result: str, token: str) -> HttpResponse:
-    """Takes an output as it comes in: nothing of it is held in memory or parsed as a form."""
+    """Receive a result's output file as a stream, without buffering it or parsing it as a form."""
     try:
         with slots(SENDING).one():
             reply = uploads().receive(result, token, request.read, declared_length(request))
@@ -35,13 +36,13 @@ def upload(request: HttpRequest, result: str, token: str) -> HttpResponse:
 
 @require_safe
 def public_file(request: HttpRequest, name: str) -> HttpResponseBase:
-    """A program or public input; its name means its content for ever."""
+    """Serve a program or a public input file. The content of a given file name never changes."""
     return _sent(request, downloads().public(name))
 
 
 @require_safe
 def private_file(request: HttpRequest, result: str, token: str, name: str) -> HttpResponseBase:
-    """An input of a result that is being computed, for whoever has its token."""
+    """Serve an input file of a BOINC result in progress to a client that has the result's token."""
     return _sent(request, downloads().private(result, token, name))
 
 
@@ -50,31 +51,31 @@ def _sent(request: HttpRequest, found: Download | None) -> HttpResponseBase:
         raise Http404
     part = part_of(found.nbytes, request.headers.get("Range", ""))
     if part.end - part.start <= SHORT:
-        return _described(StreamingHttpResponse([_bytes_of(found.path, part)]), found, part)
-    taking = slots(TAKING)
+        return _described(StreamingHttpResponse([_read_range(found.path, part)]), found, part)
+    download_slots = slots(TAKING)
     try:
-        taking.take()
+        download_slots.take()
     except Crowded:
         return plain("Too many downloads; try again shortly.", status=503)
     try:
-        file = Held(found.path.open("rb"), taking)
+        file = Held(found.path.open("rb"), download_slots)
     except BaseException:
-        taking.give_back()
+        download_slots.give_back()
         raise
-    return _described(_streamed(file, found, part), found, part)
+    return _described(_streaming_response(file, found, part), found, part)
 
 
-def _bytes_of(path: Path, part: Part) -> bytes:
+def _read_range(path: Path, part: Part) -> bytes:
     with path.open("rb") as file:
         file.seek(part.start)
         return file.read(part.end - part.start)
 
 
-def _streamed(file: Held, found: Download, part: Part) -> HttpResponseBase:
+def _streaming_response(file: Held, found: Download, part: Part) -> HttpResponseBase:
     file.seek(part.start)
     if part.end == found.nbytes:
         return FileResponse(file)
-    return StreamingHttpResponse(_Pieces(file, part.end - part.start))
+    return StreamingHttpResponse(_FileChunks(file, part.end - part.start))
 
 
 def _described(response: HttpResponseBase, found: Download, part: Part) -> HttpResponseBase:
@@ -89,8 +90,8 @@ def _described(response: HttpResponseBase, found: Download, part: Part) -> HttpR
     return response
 
 
-class _Pieces:
-    """So many bytes of a file, piece by piece."""
+class _FileChunks:
+    """Response body that yields the next `nbytes` bytes of a file in chunks."""
 
     def __init__(self, file: Held, nbytes: int) -> None:
         self._file = file

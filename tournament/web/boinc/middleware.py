@@ -1,10 +1,10 @@
-"""The way in for BOINC clients: past everything that only pages need.
+"""Middleware that routes BOINC client requests directly to their views, and helpers for those
+views.
 
-Clients have no session and no cookie, show nothing in a browser and authenticate each request by
-what is in it. So their addresses are answered before sessions, CSRF tokens and page headers, which
-also saves time: a project of a thousand hosts answers many requests a second.
-
-How long the body of a request says it is.
+BOINC clients have no session or cookies, display nothing in a browser, and send their credentials
+with each request. Their requests therefore skip the middleware for sessions, CSRF protection and
+page headers. Skipping it also saves time, because a project with a thousand hosts answers many
+requests a second.
 """
 
 from __future__ import annotations
@@ -24,7 +24,10 @@ log = logging.getLogger(__name__)
 
 
 class BoincMiddleware:
-    """Answers what clients ask by its view alone, everything else goes on."""
+    """Middleware that calls the views for BOINC clients directly, skipping all later middleware.
+
+    Other requests pass through unchanged.
+    """
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
         self._get_response = get_response
@@ -41,7 +44,7 @@ class BoincMiddleware:
         except StoreUnavailable:
             response = plain("The project is temporarily unavailable.", status=503)
         except Exception:
-            # Neither the body nor the query of a request is ever logged: they hold keys.
+            # Never log the body or the query string of a request, because they contain keys.
             log.exception("%s %s failed", request.method, request.path_info)
             response = plain("Internal server error.", status=500)
         response.headers.setdefault("Cache-Control", "no-store")
@@ -51,24 +54,28 @@ class BoincMiddleware:
 
 
 def is_of_clients(path: str) -> bool:
-    """Whether BOINC clients ask for it. Nothing else of the site has the ending of PHP."""
+    """Return True if the path is an endpoint for BOINC clients.
+
+    No other URL on the site ends in `.php`.
+    """
     return path.startswith(PREFIX) or path.endswith(".php")
 
 
 def plain(text: str, *, status: int) -> HttpResponse:
-    """A sentence for whoever reads a client's log."""
+    """Return a one-line plain text response, to be read in a BOINC client's log."""
     return HttpResponse(f"{text}\n", status=status, content_type="text/plain; charset=utf-8")
 
 
-_MOST_DIGITS = 15
+_MAX_DIGITS = 15
 
 
 def declared_length(request: HttpRequest) -> int | None:
-    """Bytes; None if the request does not say it in decimal digits.
+    """Return the request's Content-Length in bytes, or None if it is missing or not a decimal
+    number.
 
-    Lengths of more than 15 digits are one and the same: 10^15, more than anybody takes.
+    A value with more than 15 digits is returned as 10^15, which exceeds every size limit.
     """
     text = request.META.get("CONTENT_LENGTH") or ""
     if not (text.isascii() and text.isdigit()):
         return None
-    return int(text) if len(text) <= _MOST_DIGITS else 10**_MOST_DIGITS
+    return int(text) if len(text) <= _MAX_DIGITS else 10**_MAX_DIGITS

@@ -1,4 +1,4 @@
-"""The scheduler RPC: clients report what they computed and get more to compute."""
+"""The BOINC scheduler endpoint, where clients report finished results and request more work."""
 
 from __future__ import annotations
 
@@ -14,17 +14,17 @@ from tournament.volunteers.boinc_store import DjangoStore
 from tournament.volunteers.project import downloads, project_settings, uploads
 from tournament.web.boinc.middleware import declared_length, plain
 
-MAX_REQUEST = 8_000_000  # 64 reports at a time, each with up to 64 kB that the program wrote
-SLOWEST = 20.0  # seconds in which a request must have arrived
-PIECE = 65_536
+MAX_REQUEST = 8_000_000  # up to 64 reports, each with 64 kB of program output
+SLOWEST = 20.0  # seconds allowed for receiving a request
+CHUNK_SIZE = 65_536
 
 
 @require_POST
 def scheduler(request: HttpRequest) -> HttpResponse:
-    """Answers any body; one that is too large is refused.
+    """Handle a BOINC scheduler request. A body that is too large gets a 413 response.
 
-    Who finds no slot, or sends too slowly, is told to come back: clients take an error for a
-    reason to wait longer each time.
+    If no upload slot is free or the client sends too slowly, the reply is a normal one that asks
+    the client to retry later. An HTTP error would make the client wait longer after each attempt.
     """
     if (declared_length(request) or 0) > MAX_REQUEST:
         return plain(f"The request is too large. The limit is {MAX_REQUEST} bytes.", status=413)
@@ -46,11 +46,14 @@ def scheduler(request: HttpRequest) -> HttpResponse:
 
 
 def _read(request: HttpRequest) -> bytes:
-    """The body, not by `request.body`: its limits are those of forms. Raises OSError."""
-    until = time.monotonic() + SLOWEST
-    pieces = []
-    while piece := request.read(PIECE):
-        pieces.append(piece)
-        if time.monotonic() > until:
+    """Read the request body. Raise OSError if reading fails or takes too long.
+
+    `request.body` is not used, because it applies Django's size limits for forms.
+    """
+    deadline = time.monotonic() + SLOWEST
+    chunks = []
+    while chunk := request.read(CHUNK_SIZE):
+        chunks.append(chunk)
+        if time.monotonic() > deadline:
             raise TimeoutError("the request arrives too slowly")
-    return b"".join(pieces)
+    return b"".join(chunks)

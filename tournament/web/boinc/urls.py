@@ -1,6 +1,7 @@
-"""Addresses of BOINC clients. They are a fact of the protocol or of replies.
+"""URLs for BOINC clients. Each is either fixed by the protocol or sent to clients in replies.
 
-All are below /boinc/. Clients that are given the site's own address ask for some of them there.
+All are under `/boinc/`. A client that is given the site's root URL requests some of them at the
+root instead.
 """
 
 from __future__ import annotations

@@ -1,3 +1,5 @@
+"""Forms for disputing a match and for an instructor's ruling on a match."""
+
 from __future__ import annotations
 
 from typing import Any

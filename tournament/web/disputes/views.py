@@ -1,3 +1,5 @@
+"""Views for disputing a match and for an instructor's ruling on a match."""
+
 from __future__ import annotations
 
 from typing import Any
@@ -21,16 +23,20 @@ from .forms import ContestForm, RulingForm
 
 
 def section_of(request: HttpRequest, match: Match) -> dict[str, Any]:
-    """What the page of a match has for its two teams and the staff."""
+    """Return the template context for the disputes section of a match page.
+
+    The context is empty unless the user may read the debug logs of one of the two teams, as their
+    members and the staff may.
+    """
     if not any(allowed(request.user, Resource.LOGS, one.team) for one in (match.red, match.blue)):
         return {}
-    contests, team = list(contests_of(match).select_related("team")), _own_team(request, match)
-    asked = any(one.team == team and one.state != "failed" for one in contests)
+    disputes, team = list(contests_of(match).select_related("team")), _own_team(request, match)
+    already_disputed = any(one.team == team and one.state != "failed" for one in disputes)
     return {
-        "contests": contests,
-        "is_played_again": not all(one.is_over for one in contests),
+        "contests": disputes,
+        "is_played_again": not all(one.is_over for one in disputes),
         "own_team": team,
-        "may_contest": not asked and bool(team or may(request, Resource.MANAGE)),
+        "may_contest": not already_disputed and bool(team or may(request, Resource.MANAGE)),
         "contest_form": ContestForm(),
         "ruling_form": RulingForm(match=match),
     }
@@ -46,7 +52,7 @@ def live(request: HttpRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.ACCOUNT)
 def contest(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Or accepts the answer."""
+    """Open a dispute about a match, or accept the outcome of a dispute if `accept` is posted."""
     match = match_for(request, pk)
     team = _own_team(request, match)
     if team is None:
@@ -63,7 +69,7 @@ def contest(request: SignedInRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def ruling(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Shows what it would change; with `publish` it is made."""
+    """Preview the effects of a ruling on a match, or apply the ruling if `publish` is posted."""
     match = match_for(request, pk)
     publishes = "publish" in request.POST
     with told(request, "Ruling published. Both teams will be notified." if publishes else ""):

@@ -1,3 +1,5 @@
+"""Forms for defining a grading scheme and for filling in a learning platform's gradebook."""
+
 from __future__ import annotations
 
 import re
@@ -100,7 +102,7 @@ class GradingForm(forms.Form):
         return [self[name] for name in PARTS if name in self.fields]
 
     def total(self) -> str:
-        """Return the sum of the parts as the page shows them."""
+        """Return the total points of the grading scheme's parts, formatted for display."""
         values = (parse_number(str(part.value())) for part in self.parts())
         return format_number(sum(filter(None, values), Decimal()))
 
@@ -133,12 +135,13 @@ class ExportForm(forms.Form):
 
 
 class FillForm(forms.Form):
-    """The questions of a grade export. The uploaded file is a signed, hidden field.
+    """Options for filling grades into an uploaded gradebook, such as the column and the maximum.
 
-    Raises BadSignature if that field is missing.
+    The gradebook itself is sent back in a signed, hidden field. The constructor raises BadSignature
+    if that field is missing.
     """
 
-    # Which answers are required depends on the column, so only the server checks that.
+    # The required fields depend on the chosen column, so only the server checks them.
     use_required_attribute = False
 
     sheet = forms.CharField(widget=forms.HiddenInput)
@@ -192,7 +195,7 @@ class FillForm(forms.Form):
 
     @classmethod
     def of(cls, sheet: Sheet, title: str) -> FillForm:
-        """Return the form for a new upload, filled in as far as that is safe."""
+        """Return the form for a newly uploaded gradebook, prefilled with safe defaults."""
         column = suggest_column(sheet, title)
         data = QueryDict(mutable=True)
         data["sheet"] = signing.dumps(astuple(sheet), salt=_SALT, compress=True)
@@ -206,7 +209,10 @@ class FillForm(forms.Form):
         return form
 
     def asks_unit(self) -> bool:
-        """Return False if points and percentages give the same file. Call after validation."""
+        """Return True if the user must choose between points and percentages.
+
+        No choice is needed if both would produce the same file. Call this after validation.
+        """
         column = self.cleaned_data.get("column")
         if "unit" not in self.fields or column is None:
             return "unit" in self.fields

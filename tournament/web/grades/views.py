@@ -1,3 +1,7 @@
+"""Views for grading schemes, for publishing and exporting grades, and for a student's
+own grades.
+"""
+
 from __future__ import annotations
 
 import io
@@ -50,19 +54,19 @@ def index(request: HttpRequest) -> HttpResponse:
 @requires(Resource.MANAGE)
 def create(request: HttpRequest, slug: str) -> HttpResponse:
     tournament = get_object_or_404(Tournament, slug=slug, state__in=STARTED_STATES)
-    return _rule(request, Grading(tournament=tournament, name=tournament.name))
+    return _edit_scheme(request, Grading(tournament=tournament, name=tournament.name))
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def edit(request: HttpRequest, pk: int) -> HttpResponse:
-    return _rule(request, _found(pk))
+    return _edit_scheme(request, _found(pk))
 
 
 @require_safe
 @requires(Resource.STAFF)
 def detail(request: HttpRequest, pk: int) -> HttpResponse:
-    """The preview."""
+    """Show a preview of the grades that a grading scheme produces."""
     grading = _found(pk)
     preview = selectors.preview_of(grading)
     values = [one.value for one in preview.grades]
@@ -102,9 +106,12 @@ def remove(request: SignedInRequest, pk: int) -> HttpResponse:
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.STAFF)
 def fill(request: HttpRequest, pk: int) -> HttpResponseBase:
-    """Takes a platform's export, says what becomes of each row, and gives it back filled."""
+    """Fill grades into a gradebook exported from a learning platform.
+
+    The page previews the outcome for each row, then offers the completed file for download.
+    """
     grading = _found(pk)
-    with suppress(BadSignature):  # there is none yet
+    with suppress(BadSignature):  # no gradebook has been uploaded yet
         return _review(request, grading, FillForm(request.POST, grading.name))
     with told(request):
         sheet = cleaned(ExportForm(request.POST, request.FILES))["file"]
@@ -136,7 +143,7 @@ def _found(pk: int) -> Grading:
     return get_object_or_404(Grading.objects.select_related("tournament"), pk=pk)
 
 
-def _rule(request: HttpRequest, grading: Grading) -> HttpResponse:
+def _edit_scheme(request: HttpRequest, grading: Grading) -> HttpResponse:
     form = GradingForm(request.POST or None, grading=grading)
     if form.is_valid():
         with told(request):
@@ -172,5 +179,5 @@ def _review(request: HttpRequest, grading: Grading, form: FillForm) -> HttpRespo
     return render(request, "grades/fill.html", context)
 
 
-def _file_name(grading: Grading, ending: str) -> str:
-    return f"{slugify(grading.name) or grading.tournament.slug}-grades.{ending}"
+def _file_name(grading: Grading, extension: str) -> str:
+    return f"{slugify(grading.name) or grading.tournament.slug}-grades.{extension}"

@@ -1,3 +1,5 @@
+"""The form for adding a layout to a course."""
+
 from __future__ import annotations
 
 from pathlib import PurePath
@@ -16,7 +18,7 @@ from tournament.domain.courses.models import FIRST, AnyCourse
 from tournament.domain.layouts.models import MAX_NAME
 from tournament.domain.layouts.services import clean_name, refuse_twin
 
-_DRAWN = {
+_TEXTAREA_ATTRS = {
     "rows": 16,
     "cols": MAX_SIDE,
     "class": "layout-text",
@@ -28,9 +30,9 @@ _DRAWN = {
 
 
 class LayoutForm(forms.Form):
-    """A board as a file or as text. What is in a file takes the place of the text."""
+    """A new layout, uploaded as a file or entered as text. A file overrides the text."""
 
-    use_required_attribute = False  # a file has a name already
+    use_required_attribute = False  # the name defaults to the file name
 
     file = forms.FileField(
         label="Layout file (.lay)",
@@ -43,7 +45,7 @@ class LayoutForm(forms.Form):
         label="Layout text",
         required=False,
         strip=False,
-        widget=forms.Textarea(attrs=_DRAWN),
+        widget=forms.Textarea(attrs=_TEXTAREA_ATTRS),
     )
     name = forms.CharField(
         max_length=200,
@@ -69,7 +71,10 @@ class LayoutForm(forms.Form):
         self.remarks: list[str] = []
 
     def _with_file(self, data: QueryDict, file: UploadedFile[Any]) -> QueryDict:
-        """What was sent, with the text of the file where it can be seen and mended."""
+        """Copy the uploaded file into the form's text field, where the user can see and correct it.
+
+        A blank name is replaced with the file name.
+        """
         data["name"] = data.get("name", "").strip() or PurePath(file.name or "").stem
         try:
             data["text"] = layout_text(file.read(MAX_BYTES + 1))
@@ -78,7 +83,11 @@ class LayoutForm(forms.Form):
         return data
 
     def clean_text(self) -> str:
-        """Keeps the board in `layout`, and what is unfair about it in `remarks`."""
+        """Parse and validate the layout text.
+
+        The parsed layout is stored in `self.layout`, and warnings about unfairness in
+        `self.remarks`.
+        """
         if self._unreadable:
             raise ValidationError(self._unreadable)
         text: str = self.cleaned_data["text"]

@@ -1,4 +1,4 @@
-"""The text of a board as an SVG drawing: the data of its paths, ten units a cell."""
+"""Conversion of a layout's text to SVG path data, at ten units per cell."""
 
 from __future__ import annotations
 
@@ -13,7 +13,10 @@ _PILLAR = "m-2-2h4v4h-4z"
 
 
 class Drawing:
-    """What `layouts/_drawing.html` draws, also of a board that is not finished yet."""
+    """The SVG path data of a layout, for the `layouts/_drawing.html` template.
+
+    The layout may be incomplete or invalid.
+    """
 
     def __init__(self, text: str) -> None:
         rows = [line.strip()[:MAX_SIDE] for line in text.strip().splitlines()[:MAX_SIDE]]
@@ -27,23 +30,29 @@ class Drawing:
 
     @property
     def view(self) -> str:
-        """The part to be seen: to the outer edge of the border, which is not as wide as a cell."""
+        """The SVG `viewBox`, cropped to the outer edge of the border wall, which is thinner than a
+        cell.
+        """
         return f"{EDGE} {EDGE} {self.width - 2 * EDGE} {self.height - 2 * EDGE}"
 
     @property
     def walls(self) -> str:
-        """Lines from wall to wall, squares where four stand together, pillars where one does."""
+        """The SVG path data of the walls.
+
+        Adjacent wall cells are joined by lines, square blocks of four are filled, and an isolated
+        cell becomes a pillar.
+        """
         columns = ["".join(column) for column in zip(*self._rows, strict=True)]
         lines = []
         for y, row in enumerate(self._rows):
-            for first, last in _runs(row):
+            for first, last in _wall_runs(row):
                 if first < last:
-                    lines.append(f"M{_at(first)} {_at(y)}H{_at(last)}")
+                    lines.append(f"M{_centre(first)} {_centre(y)}H{_centre(last)}")
                 elif "%" not in columns[first][max(0, y - 1) : y] + columns[first][y + 1 : y + 2]:
-                    lines.append(f"M{_at(first)} {_at(y)}{_PILLAR}")
+                    lines.append(f"M{_centre(first)} {_centre(y)}{_PILLAR}")
         for x, column in enumerate(columns):
-            runs = ((first, last) for first, last in _runs(column) if first < last)
-            lines += [f"M{_at(x)} {_at(first)}V{_at(last)}" for first, last in runs]
+            runs = ((first, last) for first, last in _wall_runs(column) if first < last)
+            lines += [f"M{_centre(x)} {_centre(first)}V{_centre(last)}" for first, last in runs]
         return "".join([*lines, *self._squares()])
 
     def _squares(self) -> Iterator[str]:
@@ -51,29 +60,29 @@ class Drawing:
             both = "".join(
                 here if here == there else " " for here, there in zip(row, below, strict=True)
             )
-            for first, last in _runs(both):
+            for first, last in _wall_runs(both):
                 if first < last:
-                    yield f"M{_at(first)} {_at(y)}H{_at(last)}v{CELL}H{_at(first)}z"
+                    yield f"M{_centre(first)} {_centre(y)}H{_centre(last)}v{CELL}H{_centre(first)}z"
 
     def _points(self, kind: Container[str], mark: str = "h0") -> str:
         return "".join(
-            f"M{_at(x)} {_at(y)}{mark}"
+            f"M{_centre(x)} {_centre(y)}{mark}"
             for y, row in enumerate(self._rows)
             for x, here in enumerate(row)
             if here in kind
         )
 
 
-def _at(cell: int) -> int:
-    """The middle of a cell."""
+def _centre(cell: int) -> int:
+    """Return the SVG coordinate of the centre of the cell with this row or column index."""
     return cell * CELL + CELL // 2
 
 
-def _runs(line: str) -> Iterator[tuple[int, int]]:
-    """The first and last place of each run of walls."""
-    place = 0
-    for here, run in groupby(line):
+def _wall_runs(line: str) -> Iterator[tuple[int, int]]:
+    """Yield the first and last index of each run of wall characters in `line`."""
+    index = 0
+    for char, run in groupby(line):
         length = len(list(run))
-        if here == "%":
-            yield place, place + length - 1
-        place += length
+        if char == "%":
+            yield index, index + length - 1
+        index += length

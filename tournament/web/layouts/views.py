@@ -1,4 +1,4 @@
-"""The page of layouts, the form for a new one, and the files to play on at home."""
+"""Views for listing, adding, retiring and downloading a course's layouts."""
 
 from __future__ import annotations
 
@@ -28,7 +28,9 @@ from tournament.web.layouts.svg import Drawing
 
 @dataclass(frozen=True)
 class Card:
-    """A layout as the page shows it; those that are shipped have no row."""
+    """A layout on the list page. `row` is None for built-in layouts, which are not in
+    the database.
+    """
 
     layout: Layout
     row: CourseLayout | None = None
@@ -42,7 +44,7 @@ class Card:
 @require_safe
 @requires(Resource.STANDINGS)
 def index(request: HttpRequest) -> HttpResponse:
-    """All layouts; the retired ones for instructors only."""
+    """List the course's own layouts and the built-in ones. Only instructors see retired layouts."""
     may_manage = may(request, Resource.MANAGE)
     rows = list(course_of(request).layouts.select_related("added_by"))
     played = tournaments_on(
@@ -67,12 +69,12 @@ def add(request: SignedInRequest) -> HttpResponse:
     if request.method != "POST":
         return render(request, "layouts/form.html", {"form": LayoutForm()})
     form = LayoutForm(request.POST, request.FILES, course_of(request))
-    if form.is_valid() and _added(request, form):
+    if form.is_valid() and _try_to_add(request, form):
         return redirect("layouts:list")
-    return render(request, "layouts/form.html", _looked_at(form), status=400)
+    return render(request, "layouts/form.html", _preview_context(form), status=400)
 
 
-def _added(request: SignedInRequest, form: LayoutForm) -> bool:
+def _try_to_add(request: SignedInRequest, form: LayoutForm) -> bool:
     assert form.layout is not None  # noqa: S101 - the form is valid
     name = form.cleaned_data["name"]
     try:
@@ -89,25 +91,25 @@ def _added(request: SignedInRequest, form: LayoutForm) -> bool:
 @require_POST
 @requires(Resource.MANAGE)
 def look(request: HttpRequest) -> HttpResponse:
-    """How a layout looks while it is being drawn, and what is wrong with it."""
+    """Render a live preview of the layout being edited, with its errors and warnings."""
     return render(
         request,
         "layouts/_look.html",
-        _looked_at(LayoutForm(request.POST, request.FILES, course_of(request))),
+        _preview_context(LayoutForm(request.POST, request.FILES, course_of(request))),
     )
 
 
-def _looked_at(form: LayoutForm) -> dict[str, Any]:
+def _preview_context(form: LayoutForm) -> dict[str, Any]:
     form.is_valid()
     text = form["text"].value() or ""
-    said = [*form.errors.get("text", ()), *form.remarks, "This layout is fair to both sides."]
-    return {"form": form, "drawing": Drawing(text) if text.strip() else None, "say": said[0]}
+    feedback = [*form.errors.get("text", ()), *form.remarks, "This layout is fair to both sides."]
+    return {"form": form, "drawing": Drawing(text) if text.strip() else None, "say": feedback[0]}
 
 
 @require_POST
 @requires(Resource.MANAGE)
 def control(request: HttpRequest, pk: int, action: str) -> HttpResponse:
-    """Retire a layout, offer it again, or remove it."""
+    """Retire, restore or delete a layout, depending on `action`."""
     layout = get_object_or_404(CourseLayout, pk=pk)
     if action == "remove":
         try:
@@ -128,8 +130,8 @@ def control(request: HttpRequest, pk: int, action: str) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def download(request: HttpRequest, name: str) -> HttpResponseBase:
-    """The file of one of the course's own layouts."""
-    # Some databases also find names with other accents.
+    """Serve one of the course's own layouts as a `.lay` file."""
+    # Compare the names again in Python, because some databases ignore accents.
     found = course_of(request).layouts.filter(name=name)
     row = next((one for one in found if one.name == name), None)
     if row is None:
@@ -140,7 +142,7 @@ def download(request: HttpRequest, name: str) -> HttpResponseBase:
 @require_safe
 @requires(Resource.STANDINGS)
 def download_all(request: HttpRequest) -> HttpResponseBase:
-    """A zip of the course's own layouts that are not retired."""
+    """Serve a ZIP archive of the course's own layouts, except the retired ones."""
     packed = io.BytesIO()
     with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED) as archive:
         for row in course_of(request).layouts.filter(retired=False):
@@ -148,5 +150,7 @@ def download_all(request: HttpRequest) -> HttpResponseBase:
     return _file(packed.getvalue(), "layouts.zip", "application/zip")
 
 
-def _file(data: bytes, name: str, kind: str) -> FileResponse:
-    return FileResponse(io.BytesIO(data), as_attachment=True, filename=name, content_type=kind)
+def _file(data: bytes, name: str, content_type: str) -> FileResponse:
+    return FileResponse(
+        io.BytesIO(data), as_attachment=True, filename=name, content_type=content_type
+    )

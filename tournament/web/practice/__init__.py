@@ -1,0 +1,5 @@
+"""Pages where a team requests practice matches or compares two of its submissions, outside any
+tournament.
+
+The matches are run by `tournament.classroom.practice`. Start with `views.py`.
+"""

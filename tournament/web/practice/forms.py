@@ -1,3 +1,7 @@
+"""Forms for requesting practice matches and comparisons, and for setting a course's
+limits on them.
+"""
+
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
@@ -13,7 +17,7 @@ from tournament.web.common.fields import PlainCheckboxes
 from tournament.web.common.number_fields import IntegerField
 
 Offered = Mapping[str, Sequence[Opponent]]
-GONE = {"invalid_choice": "This option is no longer available. Choose another one."}
+STALE_CHOICE_ERRORS = {"invalid_choice": "This option is no longer available. Choose another one."}
 
 
 def _version_field(label: str, versions: Sequence[Agent], initial: int = 0) -> forms.Field:
@@ -24,7 +28,7 @@ def _version_field(label: str, versions: Sequence[Agent], initial: int = 0) -> f
         choices=choices,
         coerce=by_key.get,
         initial=choices[initial:][0][0] if choices[initial:] else None,
-        error_messages=GONE,
+        error_messages=STALE_CHOICE_ERRORS,
     )
 
 
@@ -43,7 +47,7 @@ class PracticeForm(forms.Form):
         self.fields["opponent"] = forms.TypedChoiceField(
             choices=[(kind, [(one.key, one) for one in all_]) for kind, all_ in offered.items()],
             coerce={one.key: one for all_ in offered.values() for one in all_}.get,
-            error_messages=GONE,
+            error_messages=STALE_CHOICE_ERRORS,
         )
         self.fields["boards"] = forms.TypedMultipleChoiceField(
             choices=[(name, name) for name in by_name],
@@ -52,7 +56,7 @@ class PracticeForm(forms.Form):
             label="Layouts",
             help_text="You play two matches on each layout, one as red and one as blue.",
             widget=PlainCheckboxes,
-            error_messages={**GONE, "required": "Select at least one layout."},
+            error_messages={**STALE_CHOICE_ERRORS, "required": "Select at least one layout."},
         )
         self.fields["publishes"] = forms.BooleanField(
             label="Make these matches public if the other team agrees", required=False
@@ -64,7 +68,8 @@ class ComparisonForm(forms.Form):
         self, *args: Any, versions: Sequence[Agent], offered: Offered, **kwargs: Any
     ) -> None:
         super().__init__(*args, **kwargs)
-        # Nobody has allowed hundreds of matches against their team.
+        # Leave out other teams. They agreed to practice, not to the hundreds of matches in a
+        # comparison.
         by_key = {one.key: one for kind in offered if kind != PARTNERS for one in offered[kind]}
         self.fields["new"] = _version_field("New submission", versions)
         self.fields["old"] = _version_field("Old submission", versions, 1)
@@ -74,7 +79,7 @@ class ComparisonForm(forms.Form):
             coerce=by_key.get,
             initial=[one.key for one in offered.get(BASELINES, ())] or OPPONENTS,
             widget=PlainCheckboxes,
-            error_messages={**GONE, "required": "Select at least one opponent."},
+            error_messages={**STALE_CHOICE_ERRORS, "required": "Select at least one opponent."},
             required="browser" not in self.data,
         )
 
@@ -85,7 +90,7 @@ class ComparisonForm(forms.Form):
 
 
 class LendingForm(forms.Form):
-    """Fields of a course."""
+    """A course's limits on practice matches and comparisons. Each field is a field of `Course`."""
 
     practice_matches = IntegerField(
         label="Practice matches per team in 24 hours", min_value=0, max_value=10_000

@@ -1,4 +1,4 @@
-"""Watching a match of a practice."""
+"""The replay viewer page for a practice match."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .views import PRIVATE, visible
 @require_safe
 @purpose(PRIVATE)
 def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
-    found = _found(request, pk, number)
+    found = _get_match(request, pk, number)
     practice = found.practice
     agent, setup = practice.match_at(number - 1)
     opponent = opponents.of_match(practice, setup)
@@ -36,10 +36,10 @@ def match(request: HttpRequest, pk: int, number: int) -> HttpResponse:
 
 def find(request: HttpRequest, pk: int, number: int) -> WatchableMatch:
     """Look up a practice match for the viewer's JSON views, if the visitor may see the match."""
-    return _watchable(_found(request, pk, number))
+    return _watchable(_get_match(request, pk, number))
 
 
-def _found(request: HttpRequest, pk: int, number: int) -> PracticeMatch:
+def _get_match(request: HttpRequest, pk: int, number: int) -> PracticeMatch:
     return get_object_or_404(visible(request, pk).matches, number=number)
 
 

@@ -1,4 +1,4 @@
-"""Asking for practice, and following it."""
+"""Views for requesting practice matches and comparisons, and for following their progress."""
 
 from __future__ import annotations
 
@@ -34,7 +34,10 @@ LATEST = 8
 @requires(Resource.ACCOUNT)
 @require_http_methods(["GET", "HEAD", "POST"])
 def index(request: SignedInRequest) -> HttpResponse:
-    """Both forms; the one with `old` asks for a comparison."""
+    """Show and handle the forms for practice matches and for comparing two submissions.
+
+    A POST request that includes the `old` field is a comparison.
+    """
     team = team_of(request.user, course_of(request))
     if team is None:
         return redirect("agents:my_team")
@@ -56,7 +59,9 @@ def index(request: SignedInRequest) -> HttpResponse:
     if form.is_valid():
         require(request.user, Resource.UPLOAD, team)
         try:
-            return redirect(_asked(form.cleaned_data, boards, here="browser" in request.POST))
+            return redirect(
+                _start_practice(form.cleaned_data, boards, here="browser" in request.POST)
+            )
         except Refusal as refusal:
             form.add_error(None, str(refusal))
     context = {
@@ -70,8 +75,12 @@ def index(request: SignedInRequest) -> HttpResponse:
     return render(request, "practice/index.html", context, status=422 if posted else 200)
 
 
-def _asked(data: dict[str, Any], boards: list[Layout], *, here: bool) -> str:
-    """The address at which it is played."""
+def _start_practice(data: dict[str, Any], boards: list[Layout], *, here: bool) -> str:
+    """Start the requested practice or comparison, and return the URL of its page.
+
+    With `in_browser`, a comparison is not started on the server. The URL of the page that plays it
+    in the browser is returned instead.
+    """
     if "old" not in data:
         return services.practise(**data).get_absolute_url()
     if here:
@@ -82,7 +91,7 @@ def _asked(data: dict[str, Any], boards: list[Layout], *, here: bool) -> str:
 @requires(Resource.ACCOUNT)
 @require_POST
 def allow(request: SignedInRequest) -> HttpResponse:
-    """Other teams to practise against the own one, or not."""
+    """Set whether other teams may practise against the user's team."""
     team, wanted = team_of(request.user, course_of(request)), bool(request.POST.get("allowed"))
     if team is not None:
         require(request.user, Resource.UPLOAD, team)
@@ -103,7 +112,7 @@ def lend(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def of_team(request: HttpRequest, slug: str) -> HttpResponse:
-    """What the visitor may see of a team's practice."""
+    """List the team's practice runs that the visitor may see."""
     team = get_object_or_404(Team, slug=slug)
     found = selectors.practices_of(team, private=allowed(request.user, Resource.LOGS, team))
     page = Paginator(found, PER_PAGE).get_page(request.GET.get("page"))
@@ -151,7 +160,11 @@ def publish(request: HttpRequest, pk: int) -> HttpResponse:
 
 
 def visible(request: HttpRequest, pk: int) -> Practice:
-    """Raises what `require` does, unless it is public or the visitor's."""
+    """Return the practice run with this primary key, if the visitor may see it.
+
+    A private run raises SignInNeeded or PermissionDenied unless the visitor may read the debug logs
+    of a team involved.
+    """
     found = Practice.objects.select_related("team", "partner", "agent__team", "old__team")
     practice = get_object_or_404(found, pk=pk)
     if not practice.is_public:

@@ -1,4 +1,6 @@
-"""The page of one match, where it is watched move by move, and the documents that it asks for."""
+"""The replay viewer page for a tournament match, and the match look-up for the viewer's
+JSON views.
+"""
 
 from __future__ import annotations
 

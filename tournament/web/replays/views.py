@@ -1,4 +1,7 @@
-"""Serving pictures and replays out of the store. A name is its content, so caches keep it."""
+"""Views that serve the GIFs, stills and replays of matches from the file store.
+
+Images are addressed by their SHA-256 digest, so public ones can be cached permanently.
+"""
 
 from __future__ import annotations
 
@@ -24,19 +27,19 @@ FOR_EVER = "public, max-age=31536000, immutable"
 @require_safe
 @requires(Resource.GIF)
 def gif(request: HttpRequest, sha256: str) -> HttpResponseBase:
-    return _picture(request, sha256, Q(sha256=sha256), "image/gif")
+    return _serve_image(request, sha256, Q(sha256=sha256), "image/gif")
 
 
 @require_safe
 @requires(Resource.GIF)
 def still(request: HttpRequest, sha256: str) -> HttpResponseBase:
-    return _picture(request, sha256, Q(still_sha256=sha256), "image/png")
+    return _serve_image(request, sha256, Q(still_sha256=sha256), "image/png")
 
 
 @require_safe
 @requires(Resource.REPLAY)
 def replay(request: HttpRequest, pk: int) -> HttpResponseBase:
-    """The replay document of a match, to download; `pacman_engine verify` plays it again."""
+    """Serve a match's replay as a JSON download, which `pacman_engine verify` can re-simulate."""
     match = match_for(request, pk)
     response = HttpResponse(store.get(match.replay_sha256), content_type="application/json")
     name = slugify(f"{match.red.team.name} {match.blue.team.name} {match.job_id} {match.number}")
@@ -47,22 +50,25 @@ def replay(request: HttpRequest, pk: int) -> HttpResponseBase:
 @require_POST
 @requires(Resource.MANAGE)
 def draw(request: HttpRequest, pk: int) -> HttpResponse:
-    """Draws the picture of a match again that failed or was lost."""
+    """Regenerate a match's GIF after rendering failed or the file was lost."""
     match = get_object_or_404(Match.objects.select_related("job").defer("job__spec"), pk=pk)
     draw_again(match=match)
     return redirect(match.job)
 
 
-def _picture(request: HttpRequest, sha256: str, wanted: Q, kind: str) -> HttpResponseBase:
-    # Only what a match shows may be fetched by name: the store holds private content too.
-    is_public = Gif.objects.filter(wanted, shown("match__job__")).exists()
+def _serve_image(
+    request: HttpRequest, sha256: str, condition: Q, content_type: str
+) -> HttpResponseBase:
+    # Serve only digests that belong to a match's images, because the store also contains private
+    # files.
+    is_public = Gif.objects.filter(condition, shown("match__job__")).exists()
     if not is_public:
-        match_for(request, get_list_or_404(Gif, wanted)[0].match_id)
+        match_for(request, get_list_or_404(Gif, condition)[0].match_id)
     etag = f'"{sha256}"'
     if request.headers.get("If-None-Match") == etag:
         response: HttpResponseBase = HttpResponseNotModified()
     else:
-        response = FileResponse(store.path(sha256).open("rb"), content_type=kind)
+        response = FileResponse(store.path(sha256).open("rb"), content_type=content_type)
     response["Cache-Control"] = FOR_EVER if is_public else "private, no-cache"
     response["ETag"] = etag
     return response

@@ -1,4 +1,7 @@
-"""The two steps of an import. Between them the list lies in the page, not on the server."""
+"""Forms for the two steps of a roster import: upload and review.
+
+Between the steps, the roster is stored in a signed, hidden form field rather than on the server.
+"""
 
 from __future__ import annotations
 
@@ -32,7 +35,9 @@ _SALT = "tournament.rosters"
 
 
 class ListForm(forms.Form):
-    """Gives `table`."""
+    """A roster, uploaded as a file or pasted as text. `cleaned_data["table"]` is the
+    parsed table.
+    """
 
     file = forms.FileField(
         label="Drop a file here or choose one", required=False, allow_empty_file=True
@@ -72,7 +77,11 @@ class ListForm(forms.Form):
 
 
 class ReviewForm(forms.Form):
-    """What the columns mean, and what else is decided. Raises BadSignature for a foreign list."""
+    """The review step of a roster import: the meaning of each column, and the import options.
+
+    The constructor raises BadSignature if the hidden `table` field is missing or was not signed by
+    this site.
+    """
 
     table = forms.CharField(widget=forms.HiddenInput)
     rule = forms.CharField(
@@ -102,7 +111,7 @@ class ReviewForm(forms.Form):
 
     @classmethod
     def of(cls, table: Table) -> ReviewForm:
-        """Filled in as the table was understood."""
+        """Return the form for a newly read table, prefilled with the guessed column meanings."""
         data = QueryDict("invite=on", mutable=True)
         data["table"] = signing.dumps(astuple(table), salt=_SALT, compress=True)
         data.update({f"column-{at}": meaning for at, meaning in enumerate(guess(table))})
@@ -127,7 +136,7 @@ class ReviewForm(forms.Form):
         return [Meaning(self.cleaned_data.get(name, "")) for name in self.names]
 
     def columns(self) -> list[tuple[forms.BoundField, list[str]]]:
-        """The field of each, and some of its cells."""
+        """Return each column's form field together with up to three sample cells."""
         rows = [cells for _, cells in self.sheet.rows[:20]]
         return [
             (self[name], [row[at] for row in rows if row[at]][:3])
@@ -135,7 +144,7 @@ class ReviewForm(forms.Form):
         ]
 
     def plan(self, course: Course) -> Plan:
-        """Of what is valid in the form."""
+        """Return the import plan for the course, based on the fields that passed validation."""
         questions = Questions(self.data)
         lines = read_lines(self.sheet, self.meanings, self.cleaned_data.get("rule", ""), questions)
         return plan_of(course, lines, self.meanings, questions, self.assistants)

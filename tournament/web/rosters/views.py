@@ -1,4 +1,4 @@
-"""The page that takes a list, shows what was understood, and imports it."""
+"""The roster import page, which reads a list of students, previews the changes and applies them."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ from tournament.web.common.current_course import course_of
 from .forms import ListForm, ReviewForm
 
 SHOWN = 500
-"""Lines of each kind on the page."""
+"""Maximum number of rows in each list on the review page."""
 
 
 @require_http_methods(["GET", "HEAD", "POST"])
 @requires(Resource.MANAGE)
 def page(request: SignedInRequest) -> HttpResponse:
-    with suppress(BadSignature):  # there is no list yet
+    with suppress(BadSignature):  # no roster has been uploaded yet
         return _review(request, ReviewForm(request.POST))
     data = (request.POST, request.FILES) if request.method == "POST" else ()
     form = ListForm(*data, upload_too_large=getattr(request, "upload_too_large", False))

@@ -1,3 +1,5 @@
+"""The form for creating and editing a series of scheduled tournaments."""
+
 from __future__ import annotations
 
 from calendar import day_name
@@ -16,7 +18,7 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.web.common.fields import PlainCheckboxes
 from tournament.web.tournaments.forms import TournamentForm, initial_of
 
-WHEN = ("at", "first_day", "last_day", "weekdays", "also", "without")
+SCHEDULE_FIELDS = ("at", "first_day", "last_day", "weekdays", "also", "without")
 
 
 def _day(label: str, help_text: str) -> forms.DateField:
@@ -24,12 +26,12 @@ def _day(label: str, help_text: str) -> forms.DateField:
     return forms.DateField(label=label, help_text=help_text, required=False, widget=widget)
 
 
-def _is_far(day: date) -> bool:
+def _is_too_far_from_today(day: date) -> bool:
     return abs(day.year - timezone.now().year) > MAX_YEARS
 
 
 class SeriesForm(TournamentForm):
-    """That of a tournament, with dates in the place of its deadline."""
+    """The tournament form, with a schedule of dates instead of a single deadline."""
 
     name = forms.CharField(
         max_length=MAX_NAME,
@@ -89,12 +91,14 @@ class SeriesForm(TournamentForm):
 
     def _dates(self, field: str, since: date) -> list[str]:
         days = read_dates(self.cleaned_data[field], since)
-        if far := [day for day in days if _is_far(date.fromisoformat(day))]:
+        if far := [day for day in days if _is_too_far_from_today(date.fromisoformat(day))]:
             raise forms.ValidationError(f"Check the year of {far[0]}. It is too far from today.")
         return days
 
     def warnings_about_dates(self) -> list[str]:
-        """Name the newly entered dates that have no effect, often because of a wrong year."""
+        """Return warnings about newly entered dates that have no effect, often due to a
+        wrong year.
+        """
         data, today = self.cleaned_data, timezone.localdate().isoformat()
         old = {name: getattr(self.series, name, []) for name in ("also", "without")}
         unskipped = Series(course=self.of_course, **(self._when() | {"without": []})).days
@@ -112,7 +116,7 @@ class SeriesForm(TournamentForm):
 
     def clean(self) -> dict[str, Any]:
         data = super().clean()
-        if all(name in data for name in WHEN):
+        if all(name in data for name in SCHEDULE_FIELDS):
             if data["last_day"]:
                 data["first_day"] = data["first_day"] or timezone.localdate()
             if problem := self._problem(Series(course=self.of_course, **self._when())):
@@ -126,7 +130,7 @@ class SeriesForm(TournamentForm):
         if first and last and not 0 <= (last - first).days < MOST_DAYS:
             return "The last day is before the first day." if last < first else TOO_LONG
         days = series.days
-        if far := [day for day in days if _is_far(day)]:
+        if far := [day for day in days if _is_too_far_from_today(day)]:
             return f"Check the year of {far[0]}. It is too far from today."
         if days and (days[-1] - days[0]).days >= MOST_DAYS:
             return TOO_LONG
@@ -135,7 +139,7 @@ class SeriesForm(TournamentForm):
         return ""
 
     def _when(self) -> dict[str, Any]:
-        return {name: self.cleaned_data[name] for name in WHEN}
+        return {name: self.cleaned_data[name] for name in SCHEDULE_FIELDS}
 
     def values(self) -> dict[str, Any]:
         pattern = super().values()
@@ -145,10 +149,10 @@ class SeriesForm(TournamentForm):
 
 
 def _initial(series: Series) -> dict[str, Any]:
-    like = Tournament(name=series.name, all_ready=not series.teams, **series.pattern)
-    like.shown_until, like.public_at = series.shown_until, series.public_at
+    template = Tournament(name=series.name, all_ready=not series.teams, **series.pattern)
+    template.shown_until, template.public_at = series.shown_until, series.public_at
     return {
-        **initial_of(like),
-        **{name: getattr(series, name) for name in (*WHEN, "teams")},
+        **initial_of(template),
+        **{name: getattr(series, name) for name in (*SCHEDULE_FIELDS, "teams")},
         **{name: write_dates(getattr(series, name)) for name in ("also", "without")},
     }

@@ -1,3 +1,5 @@
+"""Views for managing a series of scheduled tournaments, and the course's calendar feed."""
+
 from __future__ import annotations
 
 from django.contrib import messages
@@ -30,7 +32,11 @@ def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
     course = course_of(request)
     form = SeriesForm(request.POST or None, course=course, series=series, initial=copied(request))
     if not form.is_valid():
-        context = {"form": form, "series": series, "kept": _before_saving(series) if series else ""}
+        context = {
+            "form": form,
+            "series": series,
+            "kept": _removed_dates_warning(series) if series else "",
+        }
         return render(request, "series/form.html", context, status=400 if form.errors else 200)
     about_dates = form.warnings_about_dates()
     with told(request, "Series saved. Its tournaments will start automatically."):
@@ -39,13 +45,17 @@ def edit(request: SignedInRequest, pk: int | None = None) -> HttpResponse:
         else:
             services.change(series=series, actor=request.user, **form.values())
             series.refresh_from_db()
-        for warning in filter(None, [*about_dates, _kept(series), _own(series)]):
+        for warning in filter(None, [*about_dates, _kept_runs_warning(series), _own(series)]):
             messages.warning(request, warning)
     return redirect(series or "tournaments:list")
 
 
-def _kept(series: Series) -> str:
-    """Name the runs that do not follow the series' dates."""
+def _kept_runs_warning(series: Series) -> str:
+    """Return a warning that lists the tournaments that are kept even if their dates leave the
+    series.
+
+    Return an empty string if there are none.
+    """
     runs = [
         f"{one} (deadline: {format_moment(one.submissions_close_at, series.course.zone)})"
         if one.submissions_close_at
@@ -61,16 +71,18 @@ def _kept(series: Series) -> str:
     )
 
 
-def _before_saving(series: Series) -> str:
-    """Say what happens to individually changed runs if their date is removed."""
+def _removed_dates_warning(series: Series) -> str:
+    """Return a warning about what happens to individually edited tournaments if their dates are
+    removed.
+    """
     kept = services.customised_nights(series)
     names = [f"“{one}”" for one in services.own_settings(series) if one not in kept]
     if not names:
-        return _kept(series)
+        return _kept_runs_warning(series)
     return (
         f"The settings of {get_text_list(names, 'and')} were changed individually. If you end the"
         " series or skip the date of such a run, the run is deleted along with its settings."
-        f" {_kept(series)}"
+        f" {_kept_runs_warning(series)}"
     )
 
 
@@ -91,7 +103,7 @@ def detail(request: HttpRequest, pk: int) -> HttpResponse:
         "page": Paginator(nights.order_by("-night"), SHOWN).get_page(request.GET.get("page")),
         "moments": [series.moment(day) for day in days[:SHOWN]],
         "left": len(days),
-        "kept": _before_saving(series),
+        "kept": _removed_dates_warning(series),
     }
     return render(request, "series/detail.html", context)
 
@@ -102,7 +114,7 @@ def end(request: HttpRequest, pk: int) -> HttpResponse:
     series = get_object_or_404(Series, pk=pk)
     with told(request, "Series ended. No more tournaments will be scheduled."):
         services.end(series=series)
-        messages.warning(request, _kept(series))
+        messages.warning(request, _kept_runs_warning(series))
     return redirect(series)
 
 

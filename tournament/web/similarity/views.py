@@ -1,3 +1,5 @@
+"""Staff views that show similar code in a tournament's submissions and download all the sources."""
+
 from __future__ import annotations
 
 from typing import Any
@@ -18,7 +20,7 @@ from tournament.web.common.access import requires
 from tournament.web.common.lookups import find
 from tournament.web.tournaments.views.pages import PER_PAGE, page
 
-SHOWN, LONGEST = 30, 20_000  # passages, and characters of each
+SHOWN, MAX_PASSAGE_LENGTH = 30, 20_000  # on the page that compares two teams
 
 
 @never_cache
@@ -60,13 +62,13 @@ def pair(request: HttpRequest, slug: str, first: int, second: int) -> HttpRespon
     context = {
         "tournament": tournament,
         "title": " and ".join(entry.team.name for entry in entries),
-        "passages": [list(map(_side, entries, code, both)) for both in found[:SHOWN]],
+        "passages": [list(map(_passage_context, entries, code, both)) for both in found[:SHOWN]],
         "more": len(found[SHOWN:]),
         "cut": [(one, result.cut[one.number]) for one in entries if one.number in result.cut],
     }
     return render(request, "similarity/pair.html", context)
 
 
-def _side(entry: Entry, code: Files, passage: Passage) -> dict[str, Any]:
+def _passage_context(entry: Entry, code: Files, passage: Passage) -> dict[str, Any]:
     lines = code[passage.file].split("\n")[passage.first - 1 : passage.last]
-    return {"entry": entry, "passage": passage, "text": "\n".join(lines)[:LONGEST]}
+    return {"entry": entry, "passage": passage, "text": "\n".join(lines)[:MAX_PASSAGE_LENGTH]}

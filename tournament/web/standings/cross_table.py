@@ -1,6 +1,7 @@
-"""The cross-table: every team against every other, in blocks so that a page stays small.
+"""The cross-table, which shows each team's result against every other team.
 
-Cells of the cross-table as the template shows them.
+The table is split into blocks to keep pages small. `cross_table` builds one block, and
+`format_rows` prepares it for the template.
 """
 
 from __future__ import annotations
@@ -21,7 +22,7 @@ BLOCK = 16
 
 @dataclass
 class Cell:
-    """What the row's team did against the column's; several rounds share one cell."""
+    """The results of the row's team against the column's team, combined over all rounds."""
 
     jobs: list[Job] = field(default_factory=list)
     tally: Tally = field(default_factory=Tally)
@@ -29,7 +30,7 @@ class Cell:
 
     @property
     def result(self) -> str:
-        """win, draw, loss or void over the done rounds; empty before the first."""
+        """The overall result: "win", "draw", "loss" or "void". Empty until a round has finished."""
         tally = self.tally
         if not tally.jobs:
             return ""
@@ -41,14 +42,16 @@ class Cell:
 
     @property
     def state(self) -> str:
-        """The state that deserves attention first, for a cell without a result."""
+        """The most urgent state among the cell's jobs, shown while the cell has no result."""
         states = {JobState.CANCELLED if job.annulled else job.state for job in self.jobs}
         order = (JobState.UNDECIDED, JobState.RUNNING, JobState.WAITING, JobState.CANCELLED)
         return next((str(state) for state in order if state in states), "")
 
     @property
     def job(self) -> Job | None:
-        """The job to look at: the latest one that is done and counts, else the first."""
+        """The job that the cell links to: the latest finished job that is not annulled, or else the
+        first job.
+        """
         done = [job for job in self.jobs if job.state == JobState.DONE and not job.annulled]
         return done[-1] if done else next(iter(self.jobs), None)
 
@@ -61,7 +64,7 @@ class Row:
 
 @dataclass(frozen=True)
 class CrossTable:
-    """`rows` against `columns`; a cell is None on the diagonal."""
+    """One block of the cross-table. A cell is None where a team would meet itself."""
 
     columns: list[Line]
     rows: list[Row]
@@ -70,7 +73,7 @@ class CrossTable:
 def cross_table(
     tournament: Tournament, lines: Sequence[Line], *, row_block: int = 0, column_block: int = 0
 ) -> CrossTable:
-    """One block of the table of the given standings lines. Two queries."""
+    """Build one block of the cross-table from the rows of the standings, in two queries."""
     rows = list(lines[row_block * BLOCK : (row_block + 1) * BLOCK])
     columns = list(lines[column_block * BLOCK : (column_block + 1) * BLOCK])
     jobs = _jobs(tournament, [*rows, *columns])
@@ -78,8 +81,8 @@ def cross_table(
     films = set(drawn.values_list("match__job", flat=True))
     cells: dict[tuple[int, int], Cell] = {}
     for job in jobs:
-        _add(cells, job, film=job.pk in films, first=True)
-        _add(cells, job, film=job.pk in films, first=False)
+        _add_job(cells, job, film=job.pk in films, first=True)
+        _add_job(cells, job, film=job.pk in films, first=False)
     return CrossTable(columns, [Row(line, _row(line, columns, cells)) for line in rows])
 
 
@@ -111,7 +114,7 @@ def _jobs(tournament: Tournament, lines: list[Line]) -> list[Job]:
     )
 
 
-def _add(cells: dict[tuple[int, int], Cell], job: Job, *, film: bool, first: bool) -> None:
+def _add_job(cells: dict[tuple[int, int], Cell], job: Job, *, film: bool, first: bool) -> None:
     pair = (job.first_id, job.second_id) if first else (job.second_id, job.first_id)
     cell = cells.setdefault(pair, Cell())
     cell.jobs.append(job)
@@ -121,14 +124,14 @@ def _add(cells: dict[tuple[int, int], Cell], job: Job, *, film: bool, first: boo
 
 
 def blocks(teams: int) -> list[tuple[int, int, int]]:
-    """(block, first place, last place) of every block; places count from 1."""
+    """Return (block index, first rank, last rank) for each block of the table. Ranks start at 1."""
     return [
         (start // BLOCK, start + 1, min(start + BLOCK, teams)) for start in range(0, teams, BLOCK)
     ]
 
 
-RESULTS = {"win": "won", "draw": "drew", "loss": "lost", "void": "void"}
-STATES = {
+RESULT_LABELS = {"win": "won", "draw": "drew", "loss": "lost", "void": "void"}
+STATE_LABELS = {
     "waiting": "waiting to be played",
     "running": "in progress",
     "undecided": "needs a decision",
@@ -138,7 +141,7 @@ STATES = {
 
 @dataclass(frozen=True)
 class CellWords:
-    """What templates/components/crosstab_cells.html takes."""
+    """A cross-table cell, formatted for the `components/crosstab_cells.html` template."""
 
     outcome: str
     score: str = ""
@@ -155,17 +158,17 @@ class RowWords:
 
 
 def rows_in_words(table: CrossTable) -> list[RowWords]:
-    return [RowWords(row.line, _row_text(row, table.columns)) for row in table.rows]
+    return [RowWords(row.line, _format_row(row, table.columns)) for row in table.rows]
 
 
-def _row_text(row: Row, columns: list[Line]) -> list[CellWords]:
+def _format_row(row: Row, columns: list[Line]) -> list[CellWords]:
     return [
-        _cell(cell, row.line.entry.team.name, column.entry.team.name)
+        _format_cell(cell, row.line.entry.team.name, column.entry.team.name)
         for cell, column in zip(row.cells, columns, strict=True)
     ]
 
 
-def _cell(cell: Cell | None, own: str, other: str) -> CellWords:
+def _format_cell(cell: Cell | None, own: str, other: str) -> CellWords:
     if cell is None:
         return CellWords("self")
     pair = f"{own} vs {other}"
@@ -173,10 +176,12 @@ def _cell(cell: Cell | None, own: str, other: str) -> CellWords:
         return CellWords("", label=f"{pair}: no pairing to show")
     url = cell.job.get_absolute_url()
     if not cell.result:
-        return CellWords(cell.state, url=url, label=f"{pair}: {STATES[cell.state]}")
+        return CellWords(cell.state, url=url, label=f"{pair}: {STATE_LABELS[cell.state]}")
     tally = cell.tally
     score = f"{tally.matches_won}\N{EN DASH}{tally.matches_lost}"
-    label = f"{pair}: {RESULTS[cell.result]}, matches {score}, score difference {tally.score:+}"
+    label = (
+        f"{pair}: {RESULT_LABELS[cell.result]}, matches {score}, score difference {tally.score:+}"
+    )
     decided = _deciding_score(cell)
     if decided:
         label += ", which broke the tie"
@@ -184,7 +189,9 @@ def _cell(cell: Cell | None, own: str, other: str) -> CellWords:
 
 
 def _deciding_score(cell: Cell) -> int:
-    """The score difference, where equal numbers of matches left the decision of a job to it."""
+    """Return the score difference if it broke a tie in matches in the cell's only job,
+    or else 0.
+    """
     tally = cell.tally
     on_score = tally.jobs == 1 and tally.matches_won == tally.matches_lost
     return tally.score if on_score and cell.result in ("win", "loss") else 0

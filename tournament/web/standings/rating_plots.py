@@ -1,4 +1,7 @@
-"""Intervals as numbers for SVG, in per cent of a field: words keep their size on a phone."""
+"""Coordinates for the SVG plots of ratings and their confidence intervals.
+
+Coordinates are percentages of the plot area, so that text keeps its size on small screens.
+"""
 
 from __future__ import annotations
 
@@ -11,9 +14,9 @@ from typing import NamedTuple
 
 from tournament.results.ratings.models import Rating, TeamRating, VersionRating
 
-_STEPS = (10, 20, 50, 100, 200, 500, 1000, 2000)
-_MOST_TICKS, _AIR = 5, 0.12
-_FAR_BEHIND = 600  # the middle wins 64 times as often
+_TICK_STEPS = (10, 20, 50, 100, 200, 500, 1000, 2000)
+_MAX_TICKS, _PADDING = 5, 0.12
+_FAR_BEHIND = 600  # rating points below the median, or odds of 64 to 1
 _LABEL_HEIGHT, _LABEL_WIDTH = 9, 7
 
 
@@ -23,27 +26,32 @@ class Axis(NamedTuple):
 
     @classmethod
     def around(cls, ratings: Iterable[Rating], air: float = 0.0) -> Axis:
-        ends = [one.points + way * one.margin for one in ratings for way in (-1, 1)]
+        ends = [one.points + sign * one.margin for one in ratings for sign in (-1, 1)]
         low, high = min(ends, default=0), max(ends, default=0)
-        more = max(air * (high - low), 10)
-        return cls(low - more, high + more)
+        extra = max(air * (high - low), 10)
+        return cls(low - extra, high + extra)
 
     @classmethod
     def of_a_field(cls, ratings: Sequence[Rating]) -> Axis:
-        """Without guesses, and without those far behind, such as agents that always crash: they
-        would leave no room for all others."""
+        """Return an axis for the ratings of a course's teams, ignoring outliers.
+
+        Ratings without any matches are ignored. So are ratings far below the median, such as those
+        of agents that always crash, because they would squeeze all the others together.
+        """
         known = [one for one in ratings if one.matches] or ratings
-        least = median([one.points for one in known] or [0]) - _FAR_BEHIND
-        return cls.around(one for one in known if one.points >= least)
+        minimum = median([one.points for one in known] or [0]) - _FAR_BEHIND
+        return cls.around(one for one in known if one.points >= minimum)
 
     def at(self, points: float) -> float:
         return round(min(100, max(0, 100 * (points - self.low) / (self.high - self.low))), 1)
 
     def interval(self, rating: Rating) -> Interval:
-        return Interval(*(self.at(rating.points + way * rating.margin) for way in (-1, 0, 1)))
+        return Interval(*(self.at(rating.points + sign * rating.margin) for sign in (-1, 0, 1)))
 
     def ticks(self) -> range:
-        step = next((s for s in _STEPS if self.high - self.low <= s * _MOST_TICKS), _STEPS[-1])
+        step = next(
+            (s for s in _TICK_STEPS if self.high - self.low <= s * _MAX_TICKS), _TICK_STEPS[-1]
+        )
         return range(int(self.low // step + 1) * step, int(self.high) + 1, step)
 
 
@@ -58,7 +66,11 @@ class Interval(NamedTuple):
 
 
 class Box(NamedTuple):
-    """A version over the tournaments that it played; `has_room` for its name."""
+    """A submission's box in the rating history plot.
+
+    `x` spans the tournaments that the submission played, and `y` is the confidence interval of its
+    rating. `show_label` is True if there is space for its name.
+    """
 
     rating: VersionRating
     x: Interval
@@ -67,7 +79,10 @@ class Box(NamedTuple):
 
 
 class Change(NamedTuple):
-    """From one version to the next; `percent` is how sure its direction is."""
+    """The change in rating from one submission to the next.
+
+    `percent` is the confidence that the rating really moved in that direction.
+    """
 
     rating: VersionRating
     before: VersionRating | None = None
@@ -78,7 +93,11 @@ class Change(NamedTuple):
 
 @dataclass(frozen=True)
 class History:
-    """`grid` and `baselines` are heights with their words; `changes` has the latest first."""
+    """The data for the plot of a team's rating history.
+
+    `grid` contains (y position, rating) pairs, and `baselines` contains (y position, team name)
+    pairs. `changes` is ordered newest first.
+    """
 
     boxes: list[Box]
     grid: list[tuple[float, int]]
@@ -91,29 +110,33 @@ class History:
 
 
 def history(versions: Sequence[VersionRating], baselines: Sequence[TeamRating]) -> History | None:
-    """Of versions in the order in which they played, beside the baselines nearest to the last."""
+    """Build the rating history plot of a team's submissions, or return None if there are none.
+
+    `versions` must be in the order in which they played. The plot includes up to three baselines,
+    those rated closest to the last submission.
+    """
     if not versions:
         return None
     near = sorted(baselines, key=lambda one: abs(one.mean - versions[-1].mean))[:3]
-    low, high = Axis.around([*versions, *near], _AIR)
-    axis, down = Axis(low, high), Axis(high, low)
+    low, high = Axis.around([*versions, *near], _PADDING)
+    axis, y_axis = Axis(low, high), Axis(high, low)
     lines: list[tuple[float, str]] = []
     for one in near:
-        if all(abs(down.at(one.points) - y) > _LABEL_HEIGHT for y, _ in lines):
-            lines.append((down.at(one.points), one.team.name))
+        if all(abs(y_axis.at(one.points) - y) > _LABEL_HEIGHT for y, _ in lines):
+            lines.append((y_axis.at(one.points), one.team.name))
     changes = [Change(versions[0]), *(_change(*two) for two in pairwise(versions))]
-    grid = [(down.at(points), points) for points in axis.ticks()]
-    return History([*_boxes(versions, down)], grid, lines, changes[::-1])
+    grid = [(y_axis.at(points), points) for points in axis.ticks()]
+    return History([*_boxes(versions, y_axis)], grid, lines, changes[::-1])
 
 
-def _boxes(versions: Sequence[VersionRating], down: Axis) -> Iterator[Box]:
+def _boxes(versions: Sequence[VersionRating], y_axis: Axis) -> Iterator[Box]:
     time = Axis(min(one.first for one in versions), versions[-1].last + 1)
-    named = 200.0
+    last_label_x = 200.0
     for one in reversed(versions):
         x = Interval(*map(time.at, (one.first, (one.first + one.last + 1) / 2, one.last + 1)))
-        has_room = abs(named - x.middle) > _LABEL_WIDTH
-        named = x.middle if has_room else named
-        yield Box(one, x, down.interval(one), has_room)
+        show_label = abs(last_label_x - x.middle) > _LABEL_WIDTH
+        last_label_x = x.middle if show_label else last_label_x
+        yield Box(one, x, y_axis.interval(one), show_label)
 
 
 def _change(before: VersionRating, after: VersionRating) -> Change:

@@ -1,4 +1,4 @@
-"""Statistics as words and rounded numbers, for templates/standings/_statistics.html."""
+"""Match statistics, formatted for the `standings/_statistics.html` template."""
 
 from __future__ import annotations
 
@@ -12,14 +12,17 @@ from tournament.domain.tournaments.models import Tournament
 from tournament.results.standings.statistics import statistics
 
 MILLION = 1_000_000
-LAYOUTS = 50  # on a page; every random maze is one
+LAYOUTS = 50  # every random maze counts as a layout
 
 
 def figures(
     tournament: Tournament | None = None, *, page: str | None = None, course: AnyCourse = FIRST
 ) -> dict[str, Any]:
-    """The template's context, over one tournament or over all; what there is most of comes first,
-    except for the ends of matches."""
+    """Return the template context with the match statistics of a tournament or a whole course.
+
+    Faults and layouts are sorted by frequency, highest first. The ways that matches ended are
+    sorted by name.
+    """
     found = statistics(tournament, course)
     total = found.total
     layouts = sorted(found.layouts.items(), key=lambda item: (-item[1].matches, item[0]))
@@ -32,11 +35,11 @@ def figures(
         "average_moves": f"{total.average_moves:.0f}",
         "time": duration(total.seconds),
         "average_time": f"{total.average_seconds:.1f}",
-        "faults": [(fault_words(kind), number) for kind, number in _most_first(found.faults)],
+        "faults": [(fault_words(kind), number) for kind, number in _by_frequency(found.faults)],
         "ends": [(end_words(end), number) for end, number in sorted(found.ends.items())],
         "page": Paginator(layouts, LAYOUTS).get_page(page),
     }
 
 
-def _most_first(numbers: dict[str, int]) -> list[tuple[str, int]]:
+def _by_frequency(numbers: dict[str, int]) -> list[tuple[str, int]]:
     return sorted(numbers.items(), key=lambda item: (-item[1], item[0]))

@@ -1,3 +1,5 @@
+"""Views for a course's leaderboard, the comparison of two teams, and the match statistics."""
+
 from __future__ import annotations
 
 from django.http import HttpRequest, HttpResponse
@@ -31,7 +33,7 @@ def board(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def two(request: HttpRequest) -> HttpResponse:
-    """Which of two teams is better, by ?team=SLUG&team=SLUG."""
+    """Compare the ratings of two teams, selected with `?team=SLUG&team=SLUG`."""
     lines = leaderboard(course=course_of(request))
     rated = {line.team.slug: line.rating for line in lines if line.rating}
     chosen = [rated[slug] for slug in dict.fromkeys(request.GET.getlist("team")) if slug in rated]
@@ -46,7 +48,7 @@ def two(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def numbers(request: HttpRequest) -> HttpResponse:
-    """What all matches of the course say together."""
+    """Show statistics over all the matches in the course."""
     return render(
         request,
         "standings/statistics.html",

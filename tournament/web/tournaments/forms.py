@@ -1,3 +1,5 @@
+"""Forms for setting up a tournament, removing a team from it and granting an extension."""
+
 from __future__ import annotations
 
 from collections.abc import Iterable
@@ -40,7 +42,7 @@ from tournament.web.tournaments.visibility_form import ResultsForm, results_of
 
 MAX_MAZES = 20
 MAX_SEED = 10**9
-# An automatic start with a deadline older than this is taken for a typing error.
+# A deadline further in the past than this is rejected as a typo if the start is automatic.
 LONG_AGO = timedelta(days=30)
 ALL, CHOSEN, WITH_BASELINES = "all", "chosen", "baselines"
 SCHEDULE = ("system", "rounds", "group_size", "finalists")
@@ -56,18 +58,18 @@ BACKENDS = {
 }
 
 
-def _seconds(name: str, label: str, help_text: str, most: int) -> number_fields.FloatField:
+def _seconds_field(name: str, label: str, help_text: str, maximum: int) -> number_fields.FloatField:
     return number_fields.FloatField(
         label=label,
         help_text=help_text,
         min_value=0.01,
-        max_value=most,
+        max_value=maximum,
         initial=f"{getattr(DEFAULTS, name):g}",
     )
 
 
 class TournamentForm(ResultsForm):
-    """Everything that an instructor decides about a tournament before it starts."""
+    """All the tournament settings that an instructor chooses before the start."""
 
     name = forms.CharField(max_length=MAX_NAME)
     field = forms.ChoiceField(
@@ -170,19 +172,19 @@ class TournamentForm(ResultsForm):
         initial=ComputedBy.DEADLINE,
         widget=forms.RadioSelect,
     )
-    startup = _seconds(
+    startup = _seconds_field(
         "startup",
         "Start-up limit (seconds)",
         "The time allowed for loading and initialising an agent.",
         120,
     )
-    move = _seconds(
+    move = _seconds_field(
         "move",
         "Move limit (seconds)",
         "An agent that takes longer for one move forfeits the match.",
         60,
     )
-    warning = _seconds(
+    warning = _seconds_field(
         "warning",
         "Warning threshold (seconds)",
         "An agent that takes longer for one move gets a warning.",
@@ -195,7 +197,7 @@ class TournamentForm(ResultsForm):
         initial=DEFAULTS.warnings,
         help_text="An agent with this many warnings forfeits the match.",
     )
-    total = _seconds(
+    total = _seconds_field(
         "total",
         "Total limit (seconds)",
         "The time allowed for all of an agent's moves in a match.",
@@ -224,10 +226,10 @@ class TournamentForm(ResultsForm):
         self.fields["backend"].choices = [  # type: ignore[attr-defined]
             (one.name, BACKENDS[one.name]) for one in self.standings if _can_be_chosen(one)
         ]
-        # A first version that is still being checked may be ready when the tournament begins.
-        handed_in = Q(agents__state__in=[AgentState.READY, AgentState.CHECKING])
-        handed_in |= Q(pk__in=self.initial.get("teams", ()))
-        teams = Team.objects.filter(handed_in, course=self.course).distinct().order_by("name")
+        # Include teams whose first submission is still being checked. It may be ready by the start.
+        has_submitted = Q(agents__state__in=[AgentState.READY, AgentState.CHECKING])
+        has_submitted |= Q(pk__in=self.initial.get("teams", ()))
+        teams = Team.objects.filter(has_submitted, course=self.course).distinct().order_by("name")
         self.fields["teams"].queryset = teams  # type: ignore[attr-defined]
         rows = list(teams.values_list("pk", "name", "is_baseline"))
         self.fields["teams"].widget.choices = [row[:2] for row in rows]
@@ -251,7 +253,7 @@ class TournamentForm(ResultsForm):
 
     @property
     def notes(self) -> list[str]:
-        """What the backends lack here, as sentences."""
+        """Messages that explain what each sandbox backend is missing on this server."""
         return [not_here(one) for one in self.standings if one.missing]
 
     @property
@@ -264,14 +266,19 @@ class TournamentForm(ResultsForm):
 
     @property
     def worst_case(self) -> WorstCase:
-        """Of what stands in the form; of the defaults where that is no number."""
+        """The tournament's worst-case running time with the values in the form.
+
+        A field without a valid number counts with its initial value.
+        """
         limits = {name: self._number(name) for name in LIMITS}
         jobs, length = self._schedule().jobs(*self._teams()), int(self._number("length"))
         return WorstCase.of(jobs=jobs, length=length, limits=limits)
 
     @cached_property
     def ready_teams(self) -> tuple[int, int]:
-        """How many teams and baselines would take part if every team with a ready agent did."""
+        """The numbers of (student teams, baselines) that have a submission ready to play in the
+        sandbox.
+        """
         ready = Agent.objects.filter(state=AgentState.READY, native_only=False)
         has_one = Exists(ready.filter(team=OuterRef("pk")))
         teams = Team.objects.filter(PLAYS, has_one, course=self.course).order_by()
@@ -280,7 +287,7 @@ class TournamentForm(ResultsForm):
 
     @cached_property
     def native_teams(self) -> int:
-        """How many teams' version that plays can do so only in a native tournament."""
+        """The number of teams whose active submission can play only on the `native` backend."""
         if not Agent.objects.filter(native_only=True).exists():
             return 0
         return ready_agents(self.course).filter(native_only=True).count()
@@ -296,7 +303,7 @@ class TournamentForm(ResultsForm):
         return Schedule(*map(self._value, SCHEDULE))
 
     def _teams(self) -> tuple[int, int]:
-        """How many teams, and how many baselines."""
+        """Return the numbers of (student teams, baselines) that the form currently selects."""
         if self["field"].value() == CHOSEN:
             chosen = set(map(str, self["teams"].value() or ()))
             baselines = chosen & {str(key) for key, _ in self.fields["baselines"].choices}
@@ -306,7 +313,11 @@ class TournamentForm(ResultsForm):
         return self.ready_teams
 
     def _check_start(self, data: dict[str, Any]) -> None:
-        """What starts by itself has nobody to read its plan."""
+        """Validate the deadline and the number of teams for a tournament that starts automatically.
+
+        These problems must be caught in the form, because nobody reviews the plan before an
+        automatic start.
+        """
         if data.get("starts_itself") and data.get("submissions_close_at", True) is None:
             self.add_error("submissions_close_at", "An automatic start needs a deadline.")
         closes: datetime | None = data.get("submissions_close_at")
@@ -321,7 +332,7 @@ class TournamentForm(ResultsForm):
             self.add_error("system", problem)
 
     def _check_extensions(self, teams: Iterable[Team]) -> None:
-        """Reject a selection without a team that would still enter through its extension."""
+        """Reject a selection that omits a team with an open extension, which would play anyway."""
         if self.tournament is None:
             return
         left_out = self.tournament.extensions.filter(outcome="").exclude(team__in=teams)
@@ -342,13 +353,13 @@ class TournamentForm(ResultsForm):
         return name
 
     def clean_mazes(self) -> list[str]:
-        words = [word for word in self.cleaned_data["mazes"].replace(",", " ").split() if word]
-        if len(words) > MAX_MAZES:
+        seeds = [seed for seed in self.cleaned_data["mazes"].replace(",", " ").split() if seed]
+        if len(seeds) > MAX_MAZES:
             raise ValidationError(f"Enter at most {MAX_MAZES} seeds.")
-        for word in words:
-            if not (word.isascii() and word.isdigit() and int(word) < MAX_SEED):
+        for seed in seeds:
+            if not (seed.isascii() and seed.isdigit() and int(seed) < MAX_SEED):
                 raise ValidationError("Enter whole numbers below 1,000,000,000, such as 7, 42.")
-        return [f"RANDOM{int(word)}" for word in dict.fromkeys(words)]
+        return [f"RANDOM{int(seed)}" for seed in dict.fromkeys(seeds)]
 
     def clean(self) -> dict[str, Any]:
         data = super().clean() or {}
@@ -368,7 +379,10 @@ class TournamentForm(ResultsForm):
         return data
 
     def values(self) -> dict[str, Any]:
-        """What the services take, from a form that is valid."""
+        """Return the keyword arguments for `create_tournament` or `update_draft`.
+
+        The form must be valid.
+        """
         data = self.cleaned_data
         limits = {name: data[name] for name in LIMITS}
         return {
@@ -412,9 +426,9 @@ def initial_of(tournament: Tournament | None) -> dict[str, Any]:
     }
 
 
-def _can_be_chosen(standing: Standing) -> bool:
-    # The sandbox can be chosen before its image is built; the start asks for it.
-    return standing.complete or standing.name == Backend.WASM
+def _can_be_chosen(status: Standing) -> bool:
+    # The sandbox can be chosen before its image is built. The image is needed only at the start.
+    return status.complete or status.name == Backend.WASM
 
 
 def _layout_label(layout: Layout) -> str:
@@ -422,7 +436,7 @@ def _layout_label(layout: Layout) -> str:
 
 
 class TakeOutForm(forms.Form):
-    """Taking a team out of a tournament."""
+    """A request to withdraw or disqualify a team from a tournament."""
 
     state = forms.ChoiceField(
         choices=[("withdrawn", "Withdraw"), ("disqualified", "Disqualify")],

@@ -10,7 +10,7 @@ from tournament.web.tournaments.views import pages as views
 app_name = "tournaments"
 
 _SLUG = "tournaments/<slug:slug>/"
-_JOB = "tournaments/_job.html"  # the part of its page that changes
+_JOB = "tournaments/_job.html"  # the live-updating part of the job page
 
 urlpatterns = [
     path("tournaments/", views.index, name="list"),

@@ -1,3 +1,5 @@
+"""The form that makes a tournament's results public, frozen or hidden."""
+
 from __future__ import annotations
 
 from typing import Any
@@ -10,7 +12,9 @@ from tournament.web.common.fields import MomentField
 
 
 class ResultsForm(forms.Form):
-    """Who sees the results, and when."""
+    """The visibility of a tournament's results (public, frozen or hidden), and when to publish
+    them.
+    """
 
     results = forms.ChoiceField(
         choices={
@@ -30,7 +34,7 @@ class ResultsForm(forms.Form):
         data, now = self.cleaned_data, timezone.now()
         frozen_at, before = data.get("frozen_at") or now, self.initial.get("frozen_at")
         if before and before.replace(second=0, microsecond=0) == frozen_at:
-            frozen_at = before  # the form has no seconds
+            frozen_at = before  # keep the seconds, which the form field drops
         until = {"frozen": frozen_at, "hidden": HIDDEN}.get(data.get("results", ""))
         data["shown"] = {"shown_until": until, "public_at": until and data.get("public_at")}
         if until and data.get("public_at") and data["public_at"] <= max(until, now):
@@ -43,7 +47,7 @@ class ResultsForm(forms.Form):
 
 
 def results_of(tournament: Tournament) -> dict[str, Any]:
-    """What a ResultsForm begins with."""
+    """Return the initial data of a `VisibilityForm` for the tournament."""
     until, public_at = tournament.shown_until, tournament.public_at
     if until is None or (public_at and public_at <= timezone.now()):
         return {}

@@ -1,3 +1,5 @@
+"""Forms for creating a volunteer's account key and for blocking a host."""
+
 from __future__ import annotations
 
 from django import forms
@@ -9,7 +11,7 @@ MAX_REASON = 200
 
 
 class DeviceForm(forms.Form):
-    """A new key for one of the person's computers."""
+    """The name of a volunteer's computer that needs a new BOINC account key."""
 
     name = forms.CharField(
         label="Computer name",
@@ -22,6 +24,9 @@ class DeviceForm(forms.Form):
 
 
 class ReasonForm(forms.Form):
-    """Why an instructor believes a host no more; it is written down, and its owner reads it."""
+    """An instructor's reason for blocking a host.
+
+    The reason is stored and shown to the host's owner.
+    """
 
     reason = forms.CharField(max_length=MAX_REASON)

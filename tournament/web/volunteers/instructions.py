@@ -1,4 +1,7 @@
-"""What a volunteer types: commands by system, with the project's address and the key filled in."""
+"""Instructions for installing BOINC and attaching to this project, for each operating system.
+
+The commands have the project's URL and the volunteer's account key filled in.
+"""
 
 from __future__ import annotations
 
@@ -22,16 +25,18 @@ UNTRIED = {
     "x86_64-apple-darwin": "Not yet tested on a real Mac.",
     "arm64-apple-darwin": "Not yet tested on a real Mac.",
 }
-"""What is known of a worker before a computer with the system has had a result confirmed."""
+"""Caveats about the volunteer app, shown until a host on that platform has returned a
+valid result.
+"""
 SERVICE = "sudo systemctl enable --now boinc-client"
 ANYWHERE = "sudo boinccmd"
-# Where the client's password stands, which boinccmd reads from the current folder.
+# `boinccmd` reads the client's password from the current directory, so run it in BOINC's own.
 IN_ITS_FOLDER = "sudo sh -c 'cd /var/lib/boinc && boinccmd {}'"
 
 
 @dataclass(frozen=True)
 class Step:
-    """A command to copy with its label; without a command the label is an instruction."""
+    """One setup step: a command to copy with its label, or just an instruction in `label`."""
 
     id: str
     label: str
@@ -40,7 +45,9 @@ class Step:
 
 @dataclass(frozen=True)
 class System:
-    """How to install and attach on one system, and its platforms that get work."""
+    """The setup steps for one operating system, and its BOINC platforms that have a
+    published app.
+    """
 
     slug: str
     name: str
@@ -49,15 +56,16 @@ class System:
 
     @property
     def is_untried(self) -> bool:
-        """Whether there is a worker, but none that is known to work."""
+        """True if the system has a published volunteer app, but none that is known to work."""
         return bool(self.platforms) and all(one.doubt for one in self.platforms)
 
 
 @dataclass(frozen=True)
 class Platform:
-    """A platform with a program, by BOINC's name and in words.
+    """A BOINC platform for which the volunteer app is published.
 
-    `confirmed` is how many computers with it had a result confirmed here.
+    `confirmed` is the number of hosts on this platform that have returned a valid result to this
+    site.
     """
 
     name: str
@@ -69,12 +77,17 @@ class Platform:
 
     @property
     def doubt(self) -> str:
-        """Why it may not work, "" if it is known to."""
+        """A warning that the app may not work on this platform, or an empty string if it is known
+        to work.
+        """
         return "" if self.confirmed else UNTRIED.get(self.name, "")
 
 
 def systems(*, url: str, key: str, platforms: Collection[Platform]) -> list[System]:
-    """The systems in the order of the page; `platforms` are those with a published program."""
+    """Return the setup instructions for each operating system, in display order.
+
+    `platforms` are the BOINC platforms for which the volunteer app is published.
+    """
     attach = f"--project_attach {url} {key or YOUR_KEY}"
 
     def published(*names: str) -> tuple[Platform, ...]:
@@ -83,31 +96,35 @@ def systems(*, url: str, key: str, platforms: Collection[Platform]) -> list[Syst
     linux, windows = published(LINUX), published("windows_x86_64")
     macs = published("x86_64-apple-darwin", "arm64-apple-darwin")
     return [
-        System("debian", "Debian, Ubuntu, Mint", _debian(attach), linux),
-        System("fedora", "Fedora", _service("fedora", "dnf install boinc-client", attach), linux),
-        System("arch", "Arch Linux", _service("arch", "pacman -S boinc-nox", attach), linux),
-        System("windows", "Windows", _manager("windows", url), windows),
-        System("macos", "macOS", _manager("macos", url), macs),
+        System("debian", "Debian, Ubuntu, Mint", _debian_steps(attach), linux),
+        System(
+            "fedora", "Fedora", _systemd_steps("fedora", "dnf install boinc-client", attach), linux
+        ),
+        System("arch", "Arch Linux", _systemd_steps("arch", "pacman -S boinc-nox", attach), linux),
+        System("windows", "Windows", _manager_steps("windows", url), windows),
+        System("macos", "macOS", _manager_steps("macos", url), macs),
     ]
 
 
 def commands(url: str) -> dict[str, str]:
-    """What to type later: suspend, resume, detach, messages."""
+    """Return the shell commands for managing an attached client: suspend, resume, detach and
+    messages.
+    """
     operations = {name: f"--project {url} {name}" for name in ("suspend", "resume", "detach")}
     return {
-        name: f"{ANYWHERE} {words}"
-        for name, words in {**operations, "messages": "--get_messages"}.items()
+        name: f"{ANYWHERE} {arguments}"
+        for name, arguments in {**operations, "messages": "--get_messages"}.items()
     }
 
 
-def _debian(attach: str) -> tuple[Step, ...]:
+def _debian_steps(attach: str) -> tuple[Step, ...]:
     return (
         Step("debian-install", "Install BOINC", "sudo apt install boinc-client"),
         Step("debian-attach", "Attach to this project", f"{ANYWHERE} {attach}"),
     )
 
 
-def _service(slug: str, install: str, attach: str) -> tuple[Step, ...]:
+def _systemd_steps(slug: str, install: str, attach: str) -> tuple[Step, ...]:
     return (
         Step(f"{slug}-install", "Install BOINC", f"sudo {install}"),
         Step(f"{slug}-start", "Start BOINC now and at every boot", SERVICE),
@@ -115,7 +132,7 @@ def _service(slug: str, install: str, attach: str) -> tuple[Step, ...]:
     )
 
 
-def _manager(slug: str, url: str) -> tuple[Step, ...]:
+def _manager_steps(slug: str, url: str) -> tuple[Step, ...]:
     return (
         Step(f"{slug}-get", "Install BOINC from boinc.berkeley.edu and open BOINC Manager."),
         Step(f"{slug}-url", "Choose Tools > Add project and enter this URL", url),

@@ -1,4 +1,4 @@
-"""How far a result is, in the words of a person instead of BOINC's four states."""
+"""Mapping from the state fields of a BOINC result to a single phase that people can understand."""
 
 from __future__ import annotations
 
@@ -8,7 +8,9 @@ from tournament.volunteers.states import Outcome, ServerState, ValidateState
 
 
 class Phase(TextChoices):
-    """Where a result is; every combination of states belongs to exactly one."""
+    """The progress of a BOINC result. Each combination of BOINC's states maps to
+    exactly one phase.
+    """
 
     UNSENT = "unsent", "Waiting for a host"
     COMPUTING = "computing", "In progress"
@@ -24,7 +26,8 @@ class Phase(TextChoices):
 
 
 OVER = ServerState.OVER
-# (server state, outcome, validate state); None = whatever it is. The first row that fits counts.
+# Rows of (phase, server state, outcome, validate state). None matches any value, and the first
+# matching row wins.
 _ROWS: tuple[tuple[Phase, ServerState | None, Outcome | None, ValidateState | None], ...] = (
     (Phase.UNSENT, ServerState.INACTIVE, None, None),
     (Phase.UNSENT, ServerState.UNSENT, None, None),
@@ -46,7 +49,7 @@ _ROWS: tuple[tuple[Phase, ServerState | None, Outcome | None, ValidateState | No
 
 
 def phase_of(server_state: int, outcome: int, validate_state: int) -> Phase:
-    """The phase of a result with these states (BOINC's numbers)."""
+    """Return the phase of a result, given BOINC's numeric state codes."""
     for phase, *wanted in _ROWS:
         seen = zip(wanted, (server_state, outcome, validate_state), strict=True)
         if all(want is None or want == state for want, state in seen):
@@ -57,7 +60,7 @@ def phase_of(server_state: int, outcome: int, validate_state: int) -> Phase:
 
 
 def in_phase(phase: Phase) -> Q:
-    """The results of a phase, as a condition on their rows."""
+    """Return a filter that selects the `Result` rows in the given phase."""
     found = Q()
     for row, *wanted in _ROWS:
         if row == phase:

@@ -1,4 +1,6 @@
-"""Sentences about hosts and results, for people who never heard of quorums."""
+"""Plain-language explanations of the status of hosts and results, for people who do not
+know BOINC.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +13,7 @@ from tournament.volunteers.states import ClientState, Outcome
 
 from .result_phases import Phase
 
-# What a client answers with when somebody ended the task by hand.
+# Exit statuses that a BOINC client reports when a task was aborted manually.
 EXIT_ABORTED = frozenset({-197, 197, 202, 203})
 EXIT_UNSTARTED_LATE = 200
 UNDER_WAY = {
@@ -37,17 +39,20 @@ ENDED = {
 
 
 def result_words(result: Result, phase: Phase) -> str:
-    """What a result does, or why it did not count; "" where the phase says it all."""
+    """Explain a BOINC result's progress, or why it did not count.
+
+    Return an empty string if the phase needs no explanation.
+    """
     if phase == Phase.COMPUTING:
         return UNDER_WAY.get(ClientState(result.client_state), "")
     if phase == Phase.REFUSED:
         return result.problem or "This result differs from other computers' results for the job."
     if phase == Phase.BROKEN:
-        return result.problem or _broken(result)
+        return result.problem or _failure_reason(result)
     return ENDED[phase]
 
 
-def _broken(result: Result) -> str:
+def _failure_reason(result: Result) -> str:
     if result.exit_status == EXIT_UNSTARTED_LATE:
         return (
             "The job had not started by its deadline. Check that the computer's clock is correct."
@@ -64,7 +69,7 @@ def _broken(result: Result) -> str:
 
 
 def trust_words(host: Host, *, admitted: bool) -> str:
-    """What becomes of what this host returns, and why; needs no query."""
+    """Explain whether and when the host's results are accepted. Runs no queries."""
     if host.is_server:
         return "Results computed by this server are accepted without confirmation."
     if host.distrusted:
@@ -76,16 +81,16 @@ def trust_words(host: Host, *, admitted: bool) -> str:
         return "This computer will receive work once an instructor has approved its owner."
     if not host.trusted:
         return "This computer's results count once another volunteer's computer has confirmed them."
-    right = host.consecutive_valid
-    enough = settings.VOLUNTEER_RELIABLE_AFTER
-    if right < enough:
+    streak = host.consecutive_valid
+    required = settings.VOLUNTEER_RELIABLE_AFTER
+    if streak < required:
         return (
             "An instructor has marked this computer as trusted. Its results still need"
-            f" confirmation until it has returned {enough} valid results in a row ({right} so"
+            f" confirmation until it has returned {required} valid results in a row ({streak} so"
             " far)."
         )
     return (
-        f"This computer is trusted and has a streak of {right} valid result{pluralize(right)}, so"
+        f"This computer is trusted and has a streak of {streak} valid result{pluralize(streak)}, so"
         " most of its results are accepted immediately. The rest are checked by another computer."
         " Only the checked results count as confirmed jobs."
     )

@@ -1,8 +1,11 @@
-"""Why a workunit waits, in one sentence: a pure function of what is known about it and the hosts.
+"""Pure functions that explain in one sentence why a BOINC workunit is waiting.
 
-The rules are those of dispatching: a host gets one result of a workunit per owner, after a while
-another one if that came to nothing, never one in which its owner's team plays, and what is for
-trusted hosts goes to no other.
+They mirror the scheduler's rules:
+
+- Each volunteer gets one result per workunit. If that attempt fails, the volunteer may get another
+  after a delay.
+- A host never gets a workunit in which its owner's team plays.
+- Work that is reserved for trusted hosts is not sent to other hosts.
 """
 
 from __future__ import annotations
@@ -20,7 +23,11 @@ _LOST = frozenset({Phase.BROKEN, Phase.MISSED, Phase.LEFT, Phase.UNNEEDED})
 
 @dataclass(frozen=True)
 class Attempt:
-    """A result of the workunit: its phase, whose host has it (0 = this server), who may take it."""
+    """One BOINC result of a workunit.
+
+    `owner` is the user ID of the host's owner, or 0 for this server. `for_trusted` is True if only
+    a trusted host may compute the result.
+    """
 
     phase: Phase
     owner: int = 0
@@ -29,9 +36,10 @@ class Attempt:
 
 @dataclass(frozen=True)
 class Waiting:
-    """A workunit: `excluded` are owners that must not compute it.
+    """The facts about a BOINC workunit that determine why it is waiting.
 
-    `has_program` tells whether a program that can compute it is published.
+    `excluded` contains the IDs of the users who must not compute the workunit. `has_program` is
+    True if a volunteer app that can compute it is published.
     """
 
     reach: Reach
@@ -62,7 +70,7 @@ class Shortage(Enum):
 
 @dataclass(frozen=True)
 class Present:
-    """A host that was in touch lately, may compute, and is not distrusted."""
+    """A host that has contacted the server recently, is allowed to compute, and is not blocked."""
 
     owner: int
     trusted: bool = False
@@ -70,9 +78,10 @@ class Present:
 
 
 def why_it_waits(workunit: Waiting, present: Sequence[Present], *, master: bool) -> str:
-    """A sentence without its full stop; "" when nothing is waited for.
+    """Return a sentence, without a full stop, that explains why the workunit is waiting.
 
-    `present` are the hosts that could compute at all, `master` tells whether a master runs.
+    Return an empty string if the workunit is not waiting. `present` lists the online hosts that may
+    get work. `master` is True if the site's master process is running.
     """
     if workunit.has_failed:
         return ""
@@ -90,7 +99,7 @@ def why_it_waits(workunit: Waiting, present: Sequence[Present], *, master: bool)
             " not running"
         )
     if any(attempt.phase == Phase.COMPUTING for attempt in workunit.attempts):
-        return _under_way(workunit)
+        return _in_progress_reason(workunit)
     unsent = [attempt for attempt in workunit.attempts if attempt.phase == Phase.UNSENT]
     if not unsent:
         return (
@@ -99,19 +108,19 @@ def why_it_waits(workunit: Waiting, present: Sequence[Present], *, master: bool)
             else "The site's master process is not running"
         )
     if all(attempt.for_trusted for attempt in unsent):
-        return _for_trusted(present, master)
+        return _trusted_host_reason(present, master)
     if any(attempt.for_trusted for attempt in unsent) and master:
         return "This server will play the job unless a host takes it first"
-    return _for_hosts(workunit, present)
+    return _unsent_reason(workunit, present)
 
 
-def _under_way(workunit: Waiting) -> str:
+def _in_progress_reason(workunit: Waiting) -> str:
     if any(attempt.phase == Phase.PROVISIONAL for attempt in workunit.attempts):
         return "Another host is confirming the provisional result"
     return ""
 
 
-def _for_trusted(present: Sequence[Present], master: bool) -> str:
+def _trusted_host_reason(present: Sequence[Present], master: bool) -> str:
     if master:
         return "Waiting for confirmation by this server or a trusted host"
     if any(host.trusted for host in present):
@@ -126,31 +135,33 @@ def _for_trusted(present: Sequence[Present], master: bool) -> str:
 
 
 def shortage(workunit: Waiting, present: Sequence[Present]) -> Shortage | None:
-    """Return why none of the `present` hosts may take the workunit; None if one may."""
+    """Return the reason why none of the `present` hosts may take the workunit, or None
+    if one may.
+    """
     if not workunit.has_program:
         return Shortage.NO_APP
     if not present:
         return Shortage.NO_HOST
     if workunit.reach == Reach.TRUSTED and not any(host.trusted for host in present):
         return Shortage.NO_TRUSTED_HOST
-    if not _allowed(workunit, present):
+    if not _eligible_hosts(workunit, present):
         return Shortage.CONFLICT_OF_INTEREST
-    return None if _fresh(workunit, present) else Shortage.NO_SECOND_OWNER
+    return None if _untried_hosts(workunit, present) else Shortage.NO_SECOND_OWNER
 
 
-def _allowed(workunit: Waiting, present: Sequence[Present]) -> list[Present]:
+def _eligible_hosts(workunit: Waiting, present: Sequence[Present]) -> list[Present]:
     able = [host for host in present if host.trusted or workunit.reach != Reach.TRUSTED]
     return [host for host in able if host.owner not in workunit.excluded]
 
 
-def _fresh(workunit: Waiting, present: Sequence[Present]) -> list[Present]:
-    """Return the allowed hosts whose owner has not had the workunit yet."""
+def _untried_hosts(workunit: Waiting, present: Sequence[Present]) -> list[Present]:
+    """Return the eligible hosts whose owners have not yet been sent the workunit."""
     had = {attempt.owner for attempt in workunit.attempts if attempt.owner}
-    return [host for host in _allowed(workunit, present) if host.owner not in had]
+    return [host for host in _eligible_hosts(workunit, present) if host.owner not in had]
 
 
-def _for_hosts(workunit: Waiting, present: Sequence[Present]) -> str:
-    """For what any host of the right kind may take: which of the conditions none fulfils."""
+def _unsent_reason(workunit: Waiting, present: Sequence[Present]) -> str:
+    """Explain why a workunit that is open to volunteers' hosts has not been sent to one yet."""
     match shortage(workunit, present):
         case Shortage.NO_APP:
             return "Waiting for a version of the volunteer app that can run this job"
@@ -160,9 +171,9 @@ def _for_hosts(workunit: Waiting, present: Sequence[Present]) -> str:
         case Shortage.CONFLICT_OF_INTEREST:
             return "Every online host belongs to a member of one of the two teams"
         case Shortage.NO_SECOND_OWNER:
-            owners = {host.owner for host in _allowed(workunit, present)}
-            return _for_another_owner(workunit, owners)
-    fresh = _fresh(workunit, present)
+            owners = {host.owner for host in _eligible_hosts(workunit, present)}
+            return _second_owner_reason(workunit, owners)
+    fresh = _untried_hosts(workunit, present)
     free = [host for host in fresh if not host.busy]
     if not free:
         count = len(fresh)
@@ -170,7 +181,7 @@ def _for_hosts(workunit: Waiting, present: Sequence[Present]) -> str:
     return "Will be sent to the next host that asks for work"
 
 
-def _for_another_owner(workunit: Waiting, owners: set[int]) -> str:
+def _second_owner_reason(workunit: Waiting, owners: set[int]) -> str:
     kept = {attempt.owner for attempt in workunit.attempts if attempt.phase not in _LOST}
     if owners <= kept:
         return (

@@ -1,1 +1,4 @@
-"""Pages of tournaments and jobs."""
+"""Views for tournaments and their jobs.
+
+Start with `pages.py` for the tabs that visitors read, or `manage.py` for the instructors' actions.
+"""

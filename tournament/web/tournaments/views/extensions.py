@@ -1,4 +1,6 @@
-"""The tab on which a team gets more time, or enters after the start."""
+"""A tournament's Extensions tab, where instructors give a team more time or add it
+after the start.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""The page of one job: three matches, the picture, the faults, and the private logs."""
+"""The page of one job (a pairing of two teams), with its three matches, GIF, faults and
+debug logs.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +41,9 @@ class MatchCard:
 
 @dataclass(frozen=True)
 class TeamLogs:
-    """What one team's agent left behind in the three matches; for its own people."""
+    """One team's debug logs from the three matches of a job. Only the team and the
+    staff see them.
+    """
 
     entry: Entry
     side: str
@@ -53,7 +57,9 @@ class TeamLogs:
 
 @dataclass(frozen=True)
 class Before:
-    """What a job had come to before it was played again, and whose hosts had said so."""
+    """The result that a job had before it was requeued, and the hosts that had computed that
+    result.
+    """
 
     verdict: str
     players: list[Player]
@@ -68,12 +74,12 @@ def job(request: HttpRequest, pk: int, template: str = "tournaments/job.html") -
 @require_safe
 @requires(Resource.GIF)
 def film(request: HttpRequest, pk: int) -> HttpResponse:
-    """The film of a job's representative match alone, as the cross-table shows it."""
+    """Render only the GIF of a job's representative match, for display in the cross-table."""
     found = job_for(request, pk)
     gif = Gif.objects.filter(match__job=found).exclude(sha256="").first()
     if gif is None:
         raise Http404("This pairing has no GIF.")
-    context = {**_film(found, gif), "caption": "", "eager": True}
+    context = {**_gif_context(found, gif), "caption": "", "eager": True}
     return render(request, "components/film.html", context)
 
 
@@ -95,7 +101,7 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
         "played_in": duration(job.seconds or 0.0),
         "cards": [_card(job, match) for match in job.matches.all()],
         "gif": gif,
-        "film": _film(job, gif) if gif is not None and store.has(gif.sha256) else None,
+        "film": _gif_context(job, gif) if gif is not None and store.has(gif.sha256) else None,
         "filmed": filmed,
         "replay_is_here": filmed is not None and store.has(filmed.replay_sha256),
         "requeue_url": reverse("tournaments:requeue", args=[job.pk]),
@@ -112,12 +118,12 @@ def _context(request: HttpRequest, job: Job) -> dict[str, Any]:
 def _before(job: Job, viewer: Visitor) -> Before | None:
     if job.former is None:
         return None
-    was = job.former
-    verdict = _verdict(job, was["outcome"], was["wins"], was["score"])
-    return Before(verdict, players(was["hosts"], viewer) if was["hosts"] else [])
+    previous = job.former
+    verdict = _verdict(job, previous["outcome"], previous["wins"], previous["score"])
+    return Before(verdict, players(previous["hosts"], viewer) if previous["hosts"] else [])
 
 
-def _film(job: Job, gif: Gif) -> dict[str, str]:
+def _gif_context(job: Job, gif: Gif) -> dict[str, str]:
     number = job.representative
     pair = f"{job.first.team.name} vs {job.second.team.name}"
     return {
@@ -136,9 +142,9 @@ def _card(job: Job, match: Match) -> MatchCard:
 
 
 def _fault(match: Match, side: str, move: int, kind: str) -> str:
-    guilty = match.red if side == "red" else match.blue
+    entry = match.red if side == "red" else match.blue
     when = f" at move {move}" if move else " before the first move"
-    return f"{guilty.team.name} {fault_words(kind)}{when}"
+    return f"{entry.team.name} {fault_words(kind)}{when}"
 
 
 def verdict_of(job: Job) -> str:
@@ -146,7 +152,10 @@ def verdict_of(job: Job) -> str:
 
 
 def _verdict(job: Job, outcome: str, wins: Sequence[int], score: int) -> str:
-    """An outcome of the job in one sentence, seen from its first team; empty if there is none."""
+    """Describe a job's outcome in one sentence, or return an empty string if there is no outcome.
+
+    `wins` and `score` are given from the first team's point of view.
+    """
     first, second = job.first.team.name, job.second.team.name
     if outcome == JobWinner.DRAW:
         return f"{first} and {second} drew {wins[0]}\N{EN DASH}{wins[1]}."
@@ -160,20 +169,22 @@ def _verdict(job: Job, outcome: str, wins: Sequence[int], score: int) -> str:
 
 
 def _logs(request: HttpRequest, job: Job) -> list[TeamLogs]:
-    """The logs that this visitor may read, with the times of that team's agents."""
+    """Return the debug logs that the visitor may read, each with plots of that team's
+    time usage.
+    """
     pairs = [(job.first, "first", job.first_logs), (job.second, "second", job.second_logs)]
-    mine = [
+    readable = [
         pair for pair in pairs if pair[2] and allowed(request.user, Resource.LOGS, pair[0].team)
     ]
-    replays = [_replay(match) for match in job.matches.all()] if mine else []
+    replays = [_replay(match) for match in job.matches.all()] if readable else []
     shown = job.representative or 1
-    return [_read_logs(entry, side, sha256, replays, shown) for entry, side, sha256 in mine]
+    return [_read_logs(entry, side, sha256, replays, shown) for entry, side, sha256 in readable]
 
 
 def _read_logs(
     entry: Entry, side: str, sha256: str, replays: list[tuple[Match, dict[str, Any]]], shown: int
 ) -> TeamLogs:
-    """The logs of one team, of which the match that the page shows is unfolded."""
+    """Load one team's debug logs. `shown` is the number of the match whose log starts expanded."""
     try:
         logs = plain_document([opened_log(log) for log in json.loads(store.get(sha256))])
     except store.Missing:
@@ -195,7 +206,9 @@ def _replay(match: Match) -> tuple[Match, dict[str, Any]]:
 
 
 def _plot(match: Match, replay: dict[str, Any], side: str) -> TimePlot | None:
-    """The times of the first or the second team; None where none were counted."""
+    """Return the time usage plot for the "first" or "second" team, or None if no times were
+    recorded.
+    """
     if "evidence" not in replay:
         return None
     colour = "red" if match.red_is_first == (side == "first") else "blue"

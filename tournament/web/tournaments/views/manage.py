@@ -1,4 +1,7 @@
-"""What instructors do with a tournament: every action is a POST that ends in a message."""
+"""Instructors' views for creating, editing and controlling a tournament.
+
+Every action is a POST request that ends with a flash message and a redirect.
+"""
 
 from __future__ import annotations
 
@@ -64,7 +67,7 @@ def edit(request: HttpRequest, slug: str) -> HttpResponse:
     form = TournamentForm(request.POST or None, tournament=tournament)
     if request.method == "POST" and form.is_valid():
         values = form.values()
-        return _do(
+        return _run_action(
             request,
             tournament,
             lambda: update_draft(tournament=tournament, actor=_actor(request), **values),
@@ -104,16 +107,18 @@ def settings(request: HttpRequest, slug: str) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def control(request: HttpRequest, slug: str, action: str) -> HttpResponse:
-    """Start, wait no longer, pause, resume or cancel."""
+    """Apply one of the `ACTIONS`, such as start, pause or cancel, to the tournament."""
     tournament = find(request, slug)
     act, done = ACTIONS[action]
-    return _do(request, tournament, lambda: act(tournament=tournament, actor=_actor(request)), done)
+    return _run_action(
+        request, tournament, lambda: act(tournament=tournament, actor=_actor(request)), done
+    )
 
 
 @require_POST
 @requires(Resource.MANAGE)
 def results(request: HttpRequest, slug: str) -> HttpResponse:
-    """Hides, freezes or publishes them."""
+    """Hide, freeze or publish the tournament's results."""
     tournament = find(request, slug)
     form = ResultsForm(request.POST, initial=results_of(tournament))
     form.fields["results"].required = True
@@ -125,25 +130,31 @@ def results(request: HttpRequest, slug: str) -> HttpResponse:
 
 
 def copied(request: HttpRequest) -> dict[str, Any]:
-    """With ?like=SLUG the choices of that tournament, without its name and times."""
+    """Return initial form data copied from the tournament named by `?like=SLUG`.
+
+    The name, the dates and the automatic start are not copied. Without the parameter, the defaults
+    are returned.
+    """
     slug = request.GET.get("like")
     like = course_of(request).tournaments.filter(slug=slug).first() if slug else None
-    own = ("name", "submissions_close_at", "starts_itself", "frozen_at", "public_at")
-    return {name: value for name, value in initial_of(like).items() if name not in own}
+    not_copied = ("name", "submissions_close_at", "starts_itself", "frozen_at", "public_at")
+    return {name: value for name, value in initial_of(like).items() if name not in not_copied}
 
 
-def _started(tournament: Tournament) -> str:
+def _start_message(tournament: Tournament) -> str:
     if tournament.state == TournamentState.STARTING:
         return "The tournament will start automatically when the checks below have finished."
     return "Tournament started. The first pairings have been queued."
 
 
 Words = str | Callable[[Any], str]
-"""What is said when it is done; a function gets what the action returned."""
+"""The message for a successful action, or a function that builds it from the action's
+return value.
+"""
 
 ACTIONS: dict[str, tuple[Callable[..., object], Words]] = {
-    "start": (start_tournament, _started),
-    "start-now": (partial(start_tournament, wait=False), _started),
+    "start": (start_tournament, _start_message),
+    "start-now": (partial(start_tournament, wait=False), _start_message),
     "recall": (recall, "Tournament reverted to draft."),
     "pause": (controls.pause, "Tournament paused. Pairings in progress will still finish."),
     "resume": (controls.resume, "Tournament resumed."),
@@ -172,7 +183,7 @@ def take_out(request: HttpRequest, slug: str, number: int) -> HttpResponse:
         return redirect("tournaments:settings", slug)
     state = EntryState(form.cleaned_data["state"])
     reason = form.cleaned_data["reason"]
-    return _do(
+    return _run_action(
         request,
         tournament,
         lambda: controls.take_out(entry=entry, state=state, reason=reason, actor=_actor(request)),
@@ -185,7 +196,7 @@ def take_out(request: HttpRequest, slug: str, number: int) -> HttpResponse:
 def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     tournament = find(request, slug)
     entry = _entry(tournament, number)
-    return _do(
+    return _run_action(
         request,
         tournament,
         lambda: controls.reinstate(entry=entry, actor=_actor(request)),
@@ -198,7 +209,7 @@ def reinstate(request: HttpRequest, slug: str, number: int) -> HttpResponse:
 def requeue(request: HttpRequest, pk: int) -> HttpResponse:
     job = _job(pk)
     new = request.POST.get("seeds") == "new"
-    return _do(
+    return _run_action(
         request,
         job,
         lambda: controls.requeue(job=job, actor=_actor(request), new_seeds=new),
@@ -214,7 +225,7 @@ def drop(request: HttpRequest, pk: int) -> HttpResponse:
     if job.state == JobState.DONE and not reason:
         messages.error(request, "Enter a reason for annulling the pairing. Both teams will see it.")
         return redirect(job)
-    return _do(
+    return _run_action(
         request,
         job,
         lambda: controls.drop(job=job, actor=_actor(request), reason=reason),
@@ -226,7 +237,7 @@ def drop(request: HttpRequest, pk: int) -> HttpResponse:
 @requires(Resource.MANAGE)
 def count_again(request: HttpRequest, pk: int) -> HttpResponse:
     job = _job(pk)
-    return _do(
+    return _run_action(
         request,
         job,
         lambda: controls.count_again(job=job, actor=_actor(request)),
@@ -234,10 +245,10 @@ def count_again(request: HttpRequest, pk: int) -> HttpResponse:
     )
 
 
-def _do(
+def _run_action(
     request: HttpRequest, target: Tournament | Job, act: Callable[[], object], done: Words
 ) -> HttpResponse:
-    """Does it and says so, or says why not; then back to where it can be seen."""
+    """Run `act`, flash a success or error message, and redirect to the target's page."""
     try:
         result = act()
     except REFUSED as error:

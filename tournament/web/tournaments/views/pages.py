@@ -1,4 +1,6 @@
-"""The pages of tournaments that everybody may read, and their live parts."""
+"""The list of tournaments, the read-only tabs of a tournament, and their live-updating
+fragments.
+"""
 
 from __future__ import annotations
 
@@ -63,11 +65,17 @@ def index(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def detail(request: HttpRequest, slug: str) -> HttpResponse:
-    """The standings; of a draft, what starting it would mean."""
+    """Show the tournament's standings, or a preview of its teams and pairings if it has not
+    started.
+    """
     tournament = find(request, slug)
     if tournament.state in (TournamentState.DRAFT, TournamentState.STARTING):
         return page(
-            request, tournament, "draft", "tournaments/draft.html", **_plan(request, tournament)
+            request,
+            tournament,
+            "draft",
+            "tournaments/draft.html",
+            **_draft_context(request, tournament),
         )
     table = standings_table(tournament).part(own_team(request, tournament))
     return page(request, tournament, "standings", "tournaments/standings.html", table=table)
@@ -76,7 +84,7 @@ def detail(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def live_head(request: HttpRequest, slug: str) -> HttpResponse:
-    """The live part at the top of every tab."""
+    """Render the live progress fragment at the top of every tournament tab."""
     tournament = find(request, slug)
     return render(request, "tournaments/_progress.html", head_of(request, tournament))
 
@@ -91,9 +99,12 @@ def live_standings(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @requires(Resource.MANAGE)
 def live_waits(request: HttpRequest, slug: str) -> HttpResponse:
-    """The checks that a start waits for; once it waits no more, word that the page is another."""
+    """Render the live list of submission checks that the tournament's start is waiting for.
+
+    Once the wait is over, the fragment reports that the page is out of date.
+    """
     tournament = find(request, slug)
-    awaited = [place for place in places_of(tournament) if place.is_awaited]
+    awaited = [entrant for entrant in places_of(tournament) if entrant.is_awaited]
     context = {"tournament": tournament, "awaited": awaited}
     return render(request, "tournaments/_waits.html", context)
 
@@ -101,11 +112,11 @@ def live_waits(request: HttpRequest, slug: str) -> HttpResponse:
 @require_safe
 @requires(Resource.STANDINGS)
 def cross_table(request: HttpRequest, slug: str) -> HttpResponse:
-    """One block of the cross-table, and the others to choose from."""
+    """Show one block of the cross-table, with controls for choosing another block."""
     tournament = find(request, slug)
-    places, rows, columns = _blocks(request, tournament)
+    all_blocks, rows, columns = _blocks(request, tournament)
     context = {
-        "blocks": places,
+        "blocks": all_blocks,
         "row_block": rows,
         "column_block": columns,
         "table": crosstable(tournament, rows, columns).part(own_team(request, tournament)),
@@ -174,8 +185,11 @@ def export(request: HttpRequest, slug: str, table: str, form: str) -> HttpRespon
 
 
 def own_team(request: HttpRequest, tournament: Tournament) -> int | None:
-    """The key of the visitor's team, to mark its rows: the one in which they took part, else that
-    of today."""
+    """Return the primary key of the visitor's team, for highlighting its rows, or None.
+
+    The team in which the visitor took part in this tournament takes precedence over their current
+    team.
+    """
     if not request.user.is_authenticated:
         return None
     took_part = Participant.objects.filter(user=request.user, entry__tournament=tournament)
@@ -186,7 +200,10 @@ def own_team(request: HttpRequest, tournament: Tournament) -> int | None:
 def page(
     request: HttpRequest, tournament: Tournament, tab: str, template: str, **context: Any
 ) -> HttpResponse:
-    """One tab of a tournament's pages, with the head they share."""
+    """Render one tab of a tournament, with the header and tab bar that all tabs share.
+
+    If the results are hidden from the visitor, a notice is rendered instead.
+    """
     shared = {**head_of(request, tournament), "tabs": _tabs(request, tournament, tab)}
     if tournament.is_hidden and not tournament.shows_all:
         return render(request, "tournaments/hidden.html", shared)
@@ -203,7 +220,7 @@ def head_of(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
     return {
         "tournament": tournament,
         "began": _since(tournament),
-        "lead": _lead(tournament, teams),
+        "lead": _summary(tournament, teams),
         "played_by": who_computes(tournament).label if choices_here() else "",
         "offered": who_computes(tournament) != ComputedBy.SERVER,
         "progress": found,
@@ -215,14 +232,16 @@ def head_of(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
 
 
 def _since(tournament: Tournament) -> datetime | None:
-    """Since when it is in its state, as far as the row tells."""
+    """Return when the tournament finished, or else when it started. Return None while
+    it is paused.
+    """
     if tournament.state == TournamentState.PAUSED:
         return None
     return tournament.finished_at or tournament.started_at
 
 
-def _lead(tournament: Tournament, teams: int) -> str:
-    """What it is, in one line."""
+def _summary(tournament: Tournament, teams: int) -> str:
+    """Return a one-line summary of the tournament's size, format and rules."""
     parts = [
         counted(teams, "team") if teams else "",
         "" if tournament.system == System.ROUND_ROBIN else tournament.get_system_display(),
@@ -234,11 +253,11 @@ def _lead(tournament: Tournament, teams: int) -> str:
     return " · ".join(part for part in parts if part)
 
 
-def _plan(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
+def _draft_context(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
     plan = plan_of(tournament)
     entering = Paginator(plan.entering, OF_A_PLAN).get_page(request.GET.get("page"))
     close = tournament.submissions_close_at
-    words = f"{counted(len(plan.entering), 'team')} will play {counted(plan.jobs, 'pairing')}"
+    summary = f"{counted(len(plan.entering), 'team')} will play {counted(plan.jobs, 'pairing')}"
     return {
         "plan": plan,
         "no_host": hosts.no_host(tournament),
@@ -247,8 +266,8 @@ def _plan(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
         "left_out": Paginator(plan.left_out, OF_A_PLAN).get_page(request.GET.get("out")),
         "awaited": plan.awaited,
         "takes": duration(plan.estimate.seconds) if plan.jobs else "",
-        "takes_words": _takes_words(tournament, duration(plan.estimate.spread)),
-        "start_words": f"{words} of three matches. Starting locks in the teams' submissions and"
+        "takes_words": _estimate_caption(tournament, duration(plan.estimate.spread)),
+        "start_words": f"{summary} of three matches. Starting locks in the teams' submissions and"
         " all match settings. After that, you can pause or cancel the tournament but not edit it.",
         "urls": {
             action.replace("-", "_"): reverse("tournaments:control", args=[tournament.slug, action])
@@ -258,10 +277,13 @@ def _plan(request: HttpRequest, tournament: Tournament) -> dict[str, Any]:
     }
 
 
-def _takes_words(tournament: Tournament, spread: str) -> str:
-    """What the estimate is of: how many hosts will help, and when, nobody knows."""
-    here = who_computes(tournament) == ComputedBy.SERVER
-    return f"estimated time{'' if here else ' on this server alone'} (± {spread})"
+def _estimate_caption(tournament: Tournament, spread: str) -> str:
+    """Return the caption for the tournament's estimated duration.
+
+    The estimate covers only this server, because help from volunteers' hosts cannot be predicted.
+    """
+    server_only = who_computes(tournament) == ComputedBy.SERVER
+    return f"estimated time{'' if server_only else ' on this server alone'} (± {spread})"
 
 
 def _tabs(request: HttpRequest, tournament: Tournament, current: str) -> list[dict[str, Any]]:
@@ -282,18 +304,19 @@ def _tabs(request: HttpRequest, tournament: Tournament, current: str) -> list[di
         tabs.append(("extensions", "Extensions", "extensions/"))
         tabs.append(("settings", "Settings", "settings/"))
     return [
-        {"url": base + path, "word": word, "current": name == current} for name, word, path in tabs
+        {"url": base + path, "word": label, "current": name == current}
+        for name, label, path in tabs
     ]
 
 
 def _blocks(
     request: HttpRequest, tournament: Tournament
 ) -> tuple[list[tuple[int, int, int]], int, int]:
-    """All blocks of the cross-table, and which of them the visitor wants as rows and columns."""
-    places = blocks(tournament.entries.filter(state=EntryState.ACTIVE).count())
-    last = max(0, len(places) - 1)
+    """Return (all cross-table blocks, requested row block index, requested column block index)."""
+    all_blocks = blocks(tournament.entries.filter(state=EntryState.ACTIVE).count())
+    last = max(0, len(all_blocks) - 1)
     wanted = (request.GET.get(name, "0") for name in ("rows", "columns"))
     rows, columns = (
         min(int(w), last) if w.isascii() and w.isdigit() and len(w) < 4 else 0 for w in wanted
     )
-    return places, rows, columns
+    return all_blocks, rows, columns

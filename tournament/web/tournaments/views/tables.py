@@ -1,7 +1,9 @@
-"""Standings and cross-table as parts of pages that a whole course may have open at once.
+"""The standings and the cross-table as cached HTML fragments, which a whole course may poll at
+once.
 
-Of a live tournament each process makes a table once for all who look at it, and a browser that has
-it already is told so. What differs from visitor to visitor, the own team, is marked afterwards.
+While a tournament is live, each process renders a table once for all visitors. A browser that
+already has the current version gets a 304 response. The visitor's own team is highlighted
+afterwards, so that the cached HTML is the same for everyone.
 """
 
 from __future__ import annotations
@@ -26,23 +28,27 @@ from tournament.web.standings.cross_table import cross_table, rows_in_words
 
 @dataclass(frozen=True)
 class Table:
-    """A table of a tournament; `name` tells it from the tournament's others."""
+    """A cacheable HTML table of a tournament. `name` must be unique among the
+    tournament's tables.
+    """
 
     tournament: Tournament
     name: str
     make: Callable[[], str]
 
     def part(self, team: int | None) -> SafeString:
-        """For the page around it."""
-        return _mark(self._html(self._version()), team)
+        """Return the table's HTML for embedding in a page, with the given team highlighted."""
+        return _highlight_team(self._html(self._version()), team)
 
     def answer(self, request: HttpRequest, team: int | None) -> HttpResponse:
-        """The live part alone, or word that the browser has it already."""
+        """Return the table as a standalone fragment, or a 304 response if the browser's copy is
+        current.
+        """
         version = self._version()
         etag = quote_etag(f"{version}.{team}")
         response = get_conditional_response(request, etag=etag)
         if response is None:
-            response = HttpResponse(_mark(self._html(version), team))
+            response = HttpResponse(_highlight_team(self._html(version), team))
         response["ETag"] = etag
         patch_cache_control(response, private=True, no_cache=True)
         return response
@@ -55,7 +61,7 @@ class Table:
         return "-frozen" if self.tournament.cutoff else ""
 
     def _html(self, version: str) -> str:
-        if not self.tournament.is_live:  # its pictures may still come
+        if not self.tournament.is_live:  # not cached, since GIFs may still be added
             return self.make()
         return remembered(f"{self.name}-{self.tournament.pk}{self._view}", version, self.make)
 
@@ -82,7 +88,7 @@ def standings_table(tournament: Tournament) -> Table:
 
 
 def crosstable(tournament: Tournament, row_block: int, column_block: int) -> Table:
-    """One block of it."""
+    """Return one block of the tournament's cross-table."""
 
     def make() -> str:
         lines = [line for line in standings(tournament) if line.rank is not None]
@@ -99,7 +105,7 @@ def crosstable(tournament: Tournament, row_block: int, column_block: int) -> Tab
     return Table(tournament, f"crosstable-{row_block}-{column_block}", make)
 
 
-def _mark(table: str, team: int | None) -> SafeString:
-    """Marks the rows and columns of the visitor's team."""
+def _highlight_team(table: str, team: int | None) -> SafeString:
+    """Highlight the rows and columns of the visitor's team in a table's HTML."""
     own = f'data-team="{team}"'
     return mark_safe(table.replace(own, f'{own} class="is-own"'))  # noqa: S308 - from a template

@@ -1,1 +1,6 @@
-"""Reading the BOINC project for pages; each with a fixed number of queries."""
+"""Read-only queries behind the volunteer pages.
+
+Each function runs a fixed number of database queries.
+
+Start with `own_hosts.py` for a volunteer's own pages, or `staff.py` for the instructors' pages.
+"""

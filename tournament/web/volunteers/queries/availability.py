@@ -1,4 +1,4 @@
-"""Whether the hosts that are online may play a tournament."""
+"""Checks of whether any volunteer's host that is online may compute a tournament's jobs."""
 
 from __future__ import annotations
 
@@ -19,31 +19,38 @@ from tournament.web.volunteers.wait_reasons import Shortage, Waiting, shortage
 from .staff import open_workunits, present_hosts, waiting_states
 
 SAMPLE = 200
-"""How many of a tournament's waiting workunits are examined, the oldest first."""
+"""Maximum number of a tournament's waiting workunits to examine, oldest first."""
 
 
 def shortage_of(tournament: Tournament) -> Shortage | None:
-    """Return why no available host may play the tournament; None if one may, or none is needed."""
+    """Return the reason why no online host may compute the tournament's jobs.
+
+    Return None if a host may compute them, or if the tournament needs no volunteers.
+    """
     if not volunteers_help() or who_computes(tournament) == ComputedBy.SERVER:
         return None
     if tournament.state != TournamentState.RUNNING:
-        return _expected(tournament)
+        return _predicted_shortage(tournament)
     if Workunit.objects.filter(batch=tournament.slug).exists():
-        return _observed(tournament)
-    expected = _expected(tournament)
-    return None if expected == Shortage.NO_APP else expected  # without an app the server plays
+        return _observed_shortage(tournament)
+    expected = _predicted_shortage(tournament)
+    # the server plays if no app is published
+    return None if expected == Shortage.NO_APP else expected
 
 
 def hosts_holding(tournament: Tournament) -> int:
-    """Return how many volunteers' hosts have an unfinished result of the tournament."""
+    """Return the number of volunteers' hosts that have a result in progress for the tournament."""
     held = Result.objects.filter(
         server_state=ServerState.IN_PROGRESS, workunit__batch=tournament.slug, user__isnull=False
     )
     return held.order_by().values("host").distinct().count()
 
 
-def _expected(tournament: Tournament) -> Shortage | None:
-    """Predict the shortage for workunits that do not exist yet."""
+def _predicted_shortage(tournament: Tournament) -> Shortage | None:
+    """Predict why no host could take the tournament's workunits, before any have been created.
+
+    Return None if no shortage of hosts is expected.
+    """
     app = APPS.get(tournament.engine_version or ENGINE_VERSION)
     workunit = Waiting(_reach(tournament), has_program=app in playable_apps())
     present = present_hosts(tournament.course_id)
@@ -55,7 +62,10 @@ def _expected(tournament: Tournament) -> Shortage | None:
 
 
 def _reach(tournament: Tournament) -> Reach:
-    """Return who may play the jobs if the tournament starts now, or at its scheduled time."""
+    """Return the `Reach` of the tournament's jobs: all volunteers, or only trusted hosts.
+
+    The tournament is assumed to start now, or at its scheduled time if it starts automatically.
+    """
     if tournament.computed_by != ComputedBy.DEADLINE:
         return Reach.TRUSTED if tournament.computed_by == ComputedBy.TRUSTED else Reach.VOLUNTEERS
     closes = tournament.submissions_close_at
@@ -66,8 +76,11 @@ def _reach(tournament: Tournament) -> Reach:
     return Reach.TRUSTED if is_private else Reach.VOLUNTEERS
 
 
-def _observed(tournament: Tournament) -> Shortage | None:
-    """Return the most common shortage, if every waiting workunit has one."""
+def _observed_shortage(tournament: Tournament) -> Shortage | None:
+    """Return the most common reason why no host may take the tournament's waiting workunits.
+
+    Return None if any of the workunits can make progress.
+    """
     results = Result.objects.filter(workunit__batch=tournament.slug)
     if results.filter(server_state=ServerState.IN_PROGRESS).exists():
         return None

@@ -1,4 +1,4 @@
-"""What a volunteer sees of their own: devices, hosts, what runs, what was given."""
+"""Queries for a volunteer's own account keys, hosts, running jobs and contribution."""
 
 from __future__ import annotations
 
@@ -23,7 +23,10 @@ UNSETTLED = (ValidateState.INIT, ValidateState.INCONCLUSIVE)
 
 @dataclass(frozen=True)
 class Contribution:
-    """What somebody gave; `valid` counts results that were confirmed."""
+    """A volunteer's contribution, summed over their hosts.
+
+    `valid` is the number of confirmed results.
+    """
 
     hosts: int = 0
     valid: int = 0
@@ -34,7 +37,7 @@ class Contribution:
 
 @dataclass(frozen=True)
 class HostLine:
-    """A host with what it computes now."""
+    """A row in a list of hosts, with the host's status and the results that it is computing."""
 
     host: Host
     state: str
@@ -49,18 +52,23 @@ class HostLine:
 
 
 def devices_of(user: User) -> list[Device]:
-    """The devices whose keys are valid, each with `host_count`. One query."""
+    """Return the user's devices whose keys are not revoked, annotated with
+    `host_count`. One query.
+    """
     found = Device.objects.filter(user=user, revoked_at=None)
     return list(found.annotate(host_count=Count("hosts", filter=Q(hosts__merged_into=0))))
 
 
 def volunteer_of(user: User) -> Volunteer | None:
-    """The person as a volunteer, if they ever began to be one. One query."""
+    """Return the user's `Volunteer` row, or None if the user has never volunteered. One query."""
     return Volunteer.objects.filter(user=user).select_related("user").first()
 
 
 def is_admitted(user: User, volunteer: Volunteer | None, course: AnyCourse = FIRST) -> bool:
-    """Whether their hosts get work of the course, or will as soon as they begin. One query."""
+    """Return True if the user's hosts are approved to get work from the course. One query.
+
+    For a user who has not volunteered yet, return True if the approval will be automatic.
+    """
     if volunteer is None:
         own = user.enrolments.filter(course=course, has_left=False)
         return (own if user.invited else own.filter(admitted_to(course))).exists()
@@ -68,7 +76,7 @@ def is_admitted(user: User, volunteer: Volunteer | None, course: AnyCourse = FIR
 
 
 def contribution_of(user: User) -> Contribution:
-    """What the person's hosts gave, also those that are gone. Two queries."""
+    """Return the total contribution of the user's hosts, including former ones. Two queries."""
     own = Host.objects.filter(user=user)
     sums = own.aggregate(
         hosts=Count("pk", filter=Q(merged_into=0)), valid=Sum("valid"), credit=Sum("credit")
@@ -81,13 +89,13 @@ def contribution_of(user: User) -> Contribution:
 
 
 def hosts_of(user: User) -> QuerySet[Host]:
-    """The person's hosts, the one seen last first."""
+    """Return the user's hosts, most recently seen first."""
     found = Host.objects.filter(user=user, merged_into=0)
     return found.select_related("device", "user").order_by("-last_rpc", "-pk")
 
 
 def host_lines(hosts: list[Host], *, admitted: bool) -> list[HostLine]:
-    """The hosts with what they compute. Two queries."""
+    """Return a display row for each host, with its results in progress. Two queries."""
     running: dict[int, list[ResultLine]] = {host.pk: [] for host in hosts}
     for line in running_on(hosts):
         running[line.result.host_id or 0].append(line)
@@ -95,13 +103,13 @@ def host_lines(hosts: list[Host], *, admitted: bool) -> list[HostLine]:
 
 
 def running_on(hosts: list[Host]) -> list[ResultLine]:
-    """What these hosts compute, in the order in which it was sent. Two queries."""
+    """Return the results that the hosts are computing, in the order they were sent. Two queries."""
     rows = Result.objects.filter(host__in=hosts, server_state=ServerState.IN_PROGRESS)
     return lines_of(rows.select_related("workunit").defer("stderr").order_by("sent", "pk"))
 
 
 def host_line(host: Host, running: list[ResultLine], *, admitted: bool) -> HostLine:
-    """One host with what it computes; no query."""
+    """Build the display row for one host. Runs no queries."""
     return HostLine(
         host=host,
         state="here" if is_here(host.last_rpc) else "away",
@@ -113,13 +121,13 @@ def host_line(host: Host, running: list[ResultLine], *, admitted: bool) -> HostL
 
 
 def trust_of(host: Host) -> str:
-    """trusted, distrusted or ordinary."""
+    """Return the host's trust level: "trusted", "distrusted" or "ordinary"."""
     if host.distrusted:
         return "distrusted"
     return "trusted" if host.trusted else "ordinary"
 
 
 def last_results(host: Host) -> QuerySet[Result]:
-    """What became of all that the host was ever sent, the latest first."""
+    """Return the host's results that are no longer in progress, most recently sent first."""
     over = host.results.filter(server_state=ServerState.OVER)
     return over.select_related("workunit").order_by("-sent", "-pk")

@@ -1,4 +1,4 @@
-"""Where a tournament's job is, and which hosts computed it."""
+"""Queries that show which volunteers' hosts are computing a tournament job, or have computed it."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ HERE = {
 
 @dataclass(frozen=True)
 class Visitor:
-    """Who looks: the key of their account, and whether they manage the job's course."""
+    """The person viewing a job's page: their user ID, and whether they manage the job's course."""
 
     user: int | None
     manages: bool
@@ -32,8 +32,10 @@ class Visitor:
 
 @dataclass(frozen=True)
 class Player:
-    """Whose host plays or played a job, as far as a visitor may know; `url` is that of its page,
-    "" if that is not for them."""
+    """A description of a host that computed a job, limited to the details that the visitor may see.
+
+    `url` links to the host's page. It is empty if the visitor may not open that page.
+    """
 
     words: str
     url: str = ""
@@ -41,11 +43,15 @@ class Player:
 
 @dataclass(frozen=True)
 class Whereabouts:
-    """The attempts at a job in its present generation.
+    """The attempts by hosts to compute a job since it was last requeued.
 
-    `counts` is the one that decided it; `waits_for` says what a provisional result waits for, ""
-    if there is none; `here` says that the server took the job back and plays it or did, else "".
-    `remembered` are the hosts that agreed on its result when the attempts are kept no more.
+    - `canonical_result` is the primary key of the result that decided the job, or 0.
+    - `waits_for` names the kind of computer that must confirm a provisional result. It is empty if
+      there is no such result.
+    - `server_note` is a message that the server took the job back to play it. Otherwise it is
+      empty.
+    - `recorded_hosts` lists the hosts that agreed on the result, once the attempts have been
+      purged.
     """
 
     lines: list[tuple[ResultLine, Player]] = field(default_factory=list)
@@ -56,29 +62,32 @@ class Whereabouts:
 
 
 def whereabouts(job: Job, viewer: Visitor | None) -> Whereabouts | None:
-    """None if no host was ever meant to get the job. At most two queries."""
+    """Return the hosts' attempts at the job, or None if it was never offered to hosts.
+
+    Runs at most two queries.
+    """
     workunit = Workunit.objects.filter(key=job.task_key).order_by("-pk").first()
     if workunit is None:
-        return _remembered(job, viewer)
+        return _from_recorded_hosts(job, viewer)
     rows = workunit.results.select_related("host", "user__volunteer").defer("stderr")
     shown = [row for row in rows.order_by("pk") if row.outcome != Outcome.DIDNT_NEED]
     lines = [(line_of(row), player_of(row, viewer)) for row in shown]
     waits_for = "" if workunit.canonical else _waits_for([line for line, _ in lines])
     taken_back = workunit.error_mask and not workunit.canonical
-    here = HERE.get(JobState(job.state), "") if taken_back else ""
-    return Whereabouts(lines, "" if here else waits_for, workunit.canonical, here)
+    server_note = HERE.get(JobState(job.state), "") if taken_back else ""
+    return Whereabouts(lines, "" if server_note else waits_for, workunit.canonical, server_note)
 
 
-def _remembered(job: Job, viewer: Visitor | None) -> Whereabouts | None:
+def _from_recorded_hosts(job: Job, viewer: Visitor | None) -> Whereabouts | None:
     if job.state != JobState.DONE or not job.hosts:
         return None
     return Whereabouts(remembered=players(job.hosts, viewer))
 
 
 def players(hosts: Sequence[int], viewer: Visitor | None) -> list[Player]:
-    """Whose these hosts are (their numbers, as in `Job.hosts`). One query."""
+    """Describe the hosts with these primary keys, as stored in `Job.hosts`. One query."""
     found = Host.objects.filter(pk__in=hosts).select_related("user__volunteer")
-    return [_player(host, host.user, viewer) for host in found.order_by("pk")]
+    return [_describe_host(host, host.user, viewer) for host in found.order_by("pk")]
 
 
 def _waits_for(lines: list[ResultLine]) -> str:
@@ -91,13 +100,16 @@ def _waits_for(lines: list[ResultLine]) -> str:
 
 
 def player_of(result: Result, viewer: Visitor | None) -> Player:
-    """Whose host has the result; no query if it was read with its host, user and volunteer."""
+    """Describe the host that the result was sent to.
+
+    Runs no queries if the result was loaded with its host, user and volunteer.
+    """
     if result.host is None:
         return Player("a trusted computer" if result.for_trusted else "a computer")
-    return _player(result.host, result.user, viewer)
+    return _describe_host(result.host, result.user, viewer)
 
 
-def _player(host: Host, owner: User | None, viewer: Visitor | None) -> Player:
+def _describe_host(host: Host, owner: User | None, viewer: Visitor | None) -> Player:
     if host.is_server:
         return Player("this server")
     if viewer is not None:
@@ -110,6 +122,6 @@ def _player(host: Host, owner: User | None, viewer: Visitor | None) -> Player:
 
 
 def _public_name(user: User | None) -> str:
-    """The name of somebody who agreed to be named, else "a volunteer"."""
+    """Return the user's name if they agreed to show it, or else "a volunteer"."""
     volunteer = getattr(user, "volunteer", None)
     return str(user) if volunteer is not None and volunteer.shows_name else "a volunteer"

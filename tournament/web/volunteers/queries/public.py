@@ -1,4 +1,6 @@
-"""What everybody may know of the volunteers: totals, and a table with the names they allow."""
+"""Queries for public information about volunteers: totals, the ranking and the
+supported platforms.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +15,9 @@ from tournament.web.volunteers.instructions import Platform
 
 @dataclass(frozen=True)
 class Now:
-    """The volunteers' hosts that are here now and may get work."""
+    """The number of volunteers' hosts that are online and may get work, and their total
+    CPU cores.
+    """
 
     hosts: int = 0
     cores: int = 0
@@ -21,7 +25,7 @@ class Now:
 
 @dataclass(frozen=True)
 class Totals:
-    """What all volunteers gave so far; `valid` are confirmed results."""
+    """The total contribution of all volunteers. `valid` is the number of confirmed results."""
 
     volunteers: int = 0
     hosts: int = 0
@@ -30,19 +34,19 @@ class Totals:
 
 
 def volunteers_now() -> Now:
-    """How many hosts of volunteers are here. One query."""
+    """Count the volunteers' available hosts and their cores. One query."""
     sums = able_hosts().aggregate(hosts=Count("pk"), cores=Sum("ncpus"))
     return Now(hosts=sums["hosts"], cores=sums["cores"] or 0)
 
 
 def able_hosts() -> QuerySet[Host]:
-    """Volunteers' hosts that are here and may get work."""
+    """Return the volunteers' hosts that are online and may get work."""
     found = Host.objects.filter(here(), admitted("user"), merged_into=0, distrusted="")
     return found.filter(user__isnull=False)
 
 
 def totals() -> Totals:
-    """Two queries."""
+    """Return the total contribution of all volunteers. Two queries."""
     hosts = Host.objects.filter(user__isnull=False)
     sums = hosts.aggregate(
         hosts=Count("pk", filter=Q(merged_into=0)), valid=Sum("valid"), credit=Sum("credit")
@@ -52,7 +56,11 @@ def totals() -> Totals:
 
 
 def givers() -> QuerySet[Volunteer]:
-    """Whoever gave something that counted, most first; needs no more queries for the table."""
+    """Return the volunteers who have earned credit, highest credit first.
+
+    The rows are annotated with everything that the ranking table shows, so it needs no further
+    queries.
+    """
     counts = {
         "host_count": Count("user__hosts", filter=Q(user__hosts__merged_into=0)),
         "valid": Sum("user__hosts__valid"),
@@ -62,21 +70,26 @@ def givers() -> QuerySet[Volunteer]:
 
 
 def place_of(volunteer: Volunteer) -> int | None:
-    """The person's place in the table; None before anything of theirs counted. One query."""
+    """Return the volunteer's rank by credit, or None if they have no credit yet. One query."""
     if volunteer.credit <= 0:
         return None
     return Volunteer.objects.filter(credit__gt=volunteer.credit).count() + 1
 
 
 def platforms() -> list[str]:
-    """The platforms for which a program is published. One query."""
+    """Return the names of the platforms for which the volunteer app is published. One query."""
     usable = AppVersion.objects.workers().order_by("platform")
     return list(usable.values_list("platform", flat=True).distinct())
 
 
 def platforms_in_words() -> list[Platform]:
-    """The same with what is known of them, the ones that are known to work first. Two queries."""
-    right = Host.objects.filter(user__isnull=False, merged_into=0, distrusted="", valid__gt=0)
-    counts = dict(right.order_by().values_list("platform").annotate(Count("pk")))
+    """Return the published platforms with their counts of confirmed hosts. Two queries.
+
+    Platforms that are known to work come first.
+    """
+    confirmed_hosts = Host.objects.filter(
+        user__isnull=False, merged_into=0, distrusted="", valid__gt=0
+    )
+    counts = dict(confirmed_hosts.order_by().values_list("platform").annotate(Count("pk")))
     found = [Platform(name, counts.get(name, 0)) for name in platforms()]
     return sorted(found, key=lambda one: (one.confirmed == 0, bool(one.doubt), one.words))

@@ -1,4 +1,4 @@
-"""Results as lines of a list: each with its phase, its words and the job it is about."""
+"""BOINC results as table rows, each with its phase, an explanation and its tournament job."""
 
 from __future__ import annotations
 
@@ -14,13 +14,13 @@ from tournament.web.volunteers.result_phases import Phase, phase_of
 from tournament.web.volunteers.status_text import result_words
 
 MAX_SAID = 4000
-"""Characters of the end of a failed program's output that a page shows."""
+"""Maximum number of characters to show from the end of a failed program's output."""
 TELLING = (Phase.BROKEN, Phase.REFUSED)
 
 
 @dataclass(frozen=True)
 class ResultLine:
-    """A result as a person sees it; `job` is None for tasks of other programs."""
+    """A BOINC result prepared for display. `job` is None if the task is not a tournament job."""
 
     result: Result
     phase: Phase
@@ -41,13 +41,18 @@ class ResultLine:
 
     @property
     def took(self) -> str:
-        """How long it was computed, once it is over; "" if that is unknown."""
+        """The formatted computing time of a finished result, or an empty string if it
+        is unknown.
+        """
         row = self.result
         return duration(row.elapsed) if row.elapsed and not self.is_running else ""
 
     @property
     def said(self) -> str:
-        """What the program left behind when it failed; needs `stderr`."""
+        """The end of the program's error output if the result failed or was rejected.
+
+        Load the result with its `stderr` field.
+        """
         return self.result.stderr[-MAX_SAID:] if self.phase in TELLING else ""
 
     @property
@@ -56,7 +61,7 @@ class ResultLine:
 
     @property
     def since(self) -> datetime | None:
-        """Since when it is in its phase, as far as its row tells."""
+        """The time when the result entered its current phase, approximated from its timestamps."""
         row = self.result
         if self.phase == Phase.UNSENT:
             return moment(row.created)
@@ -64,25 +69,28 @@ class ResultLine:
 
 
 def line_of(result: Result, job: Job | None = None) -> ResultLine:
-    """The line of a result; no query."""
+    """Build the display row for a result. Runs no queries."""
     phase = phase_of(result.server_state, result.outcome, result.validate_state)
     return ResultLine(result, phase, result_words(result, phase), job)
 
 
 def lines_of(results: Iterable[Result]) -> list[ResultLine]:
-    """The lines of results, which need their `workunit`, with their jobs. One query."""
+    """Build the display rows for results, including their jobs. One query.
+
+    Load the results with their `workunit`.
+    """
     rows = list(results)
     jobs = jobs_by_key(row.workunit.key for row in rows)
     return [line_of(row, jobs.get(job_key(row.workunit.key))) for row in rows]
 
 
 def job_key(task_key: str) -> str:
-    """The key of the job that a task is about (see `Job.task_key`)."""
+    """Return the job key contained in a task key (see `Job.task_key`)."""
     return task_key.rpartition("#")[0]
 
 
 def jobs_by_key(task_keys: Iterable[str]) -> dict[str, Job]:
-    """The jobs of tasks by their own keys, with both teams. One query."""
+    """Return the tasks' jobs, with both teams loaded, in a dict keyed by job key. One query."""
     keys = {job_key(key) for key in task_keys} - {""}
     jobs = Job.objects.filter(key__in=keys).select_related("first__team", "second__team")
     return {job.key: job for job in jobs.defer("spec")}

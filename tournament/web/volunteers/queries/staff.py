@@ -1,4 +1,4 @@
-"""What instructors see: people who want to help, hosts, the queue, results, who did what."""
+"""Queries for the instructors' pages about volunteers, hosts, the queue, results and activity."""
 
 from __future__ import annotations
 
@@ -32,9 +32,10 @@ from .result_rows import ResultLine, job_key, jobs_by_key, line_of
 
 
 def people(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Volunteer]:
-    """Everybody who has begun to volunteer, those who wait first, with hosts and last contact.
+    """Return the volunteers that the course may see, with those awaiting approval first.
 
-    `show` is waiting, admitted or "" for all.
+    Each is annotated with a host count and the time of last contact. `show` is "waiting",
+    "admitted", or "" for all.
     """
     found = Volunteer.objects.select_related("user", "admitted_by").annotate(
         host_count=Count("user__hosts", filter=Q(user__hosts__merged_into=0)),
@@ -53,18 +54,20 @@ def people(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Volunteer]:
 
 
 def waiting_people(course: AnyCourse = FIRST) -> int:
-    """How many people have a device and are not admitted. One query."""
+    """Count the volunteers who have an account key but are not yet approved. One query."""
     has_device = Exists(Device.objects.filter(user=OuterRef("user"), revoked_at=None))
     return people(show="waiting", course=course).filter(has_device).count()
 
 
 def needs(course: AnyCourse = FIRST) -> list[Need]:
-    """What volunteers need from an instructor. One query at most."""
+    """Return an instructor's to-do item if volunteers are waiting for approval. At most
+    one query.
+    """
     waiting = waiting_people(course) if volunteers_help() else 0
     if not waiting:
         return []
-    words = "1 volunteer is" if waiting == 1 else f"{waiting} volunteers are"
-    return [Need(f"{words} waiting for approval", reverse("volunteers:people"))]
+    subject = "1 volunteer is" if waiting == 1 else f"{waiting} volunteers are"
+    return [Need(f"{subject} waiting for approval", reverse("volunteers:people"))]
 
 
 # --- Hosts -------------------------------------------------------------------------------------
@@ -77,7 +80,10 @@ HOST_FILTERS = {
 
 
 def all_hosts(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Host]:
-    """Hosts of volunteers, the one seen last first; `show` is a key of HOST_FILTERS or ""."""
+    """Return the volunteers' hosts, most recently seen first.
+
+    `show` is a key of `HOST_FILTERS`, or "" for all hosts.
+    """
     found = Host.objects.filter(known_to(course), merged_into=0, user__isnull=False)
     if show == "here":
         found = found.filter(here())
@@ -90,7 +96,7 @@ def all_hosts(*, show: str = "", course: AnyCourse = FIRST) -> QuerySet[Host]:
 
 
 def host_rows(hosts: list[Any]) -> list[HostLine]:
-    """Those of `all_hosts` as lines of the table; no query."""
+    """Build table rows from hosts returned by `all_hosts`. Runs no queries."""
     return [host_line(host, [], admitted=host.is_in) for host in hosts]
 
 
@@ -99,7 +105,9 @@ def host_rows(hosts: list[Any]) -> list[HostLine]:
 
 @dataclass(frozen=True)
 class QueueLine:
-    """A workunit that is not over; `why` it waits, "" while a host computes it."""
+    """A table row for an unfinished workunit. `wait_reason` is empty while a host is
+    computing it.
+    """
 
     workunit: Workunit
     results: list[ResultLine]
@@ -120,13 +128,13 @@ def _results_of(course: AnyCourse) -> QuerySet[Result]:
 
 
 def open_workunits(course: AnyCourse = FIRST) -> QuerySet[Workunit]:
-    """Workunits whose outcome was not yet handed over, the oldest first."""
-    under_way = (AssimilateState.INIT, AssimilateState.READY)
-    return workunits_of(course).filter(assimilate_state__in=under_way).order_by("pk")
+    """Return the workunits that have not been assimilated yet, oldest first."""
+    unfinished = (AssimilateState.INIT, AssimilateState.READY)
+    return workunits_of(course).filter(assimilate_state__in=unfinished).order_by("pk")
 
 
 def workunit_counts(course: AnyCourse = FIRST) -> dict[str, int]:
-    """How many workunits are under way, ended, and without a result. One query."""
+    """Return the numbers of "open", "done" and "failed" workunits. One query."""
     rows = workunits_of(course).aggregate(
         open=Count("pk", filter=~Q(assimilate_state=AssimilateState.DONE)),
         done=Count("pk", filter=Q(canonical__gt=0)),
@@ -136,7 +144,7 @@ def workunit_counts(course: AnyCourse = FIRST) -> dict[str, int]:
 
 
 def result_counts(course: AnyCourse = FIRST) -> dict[Phase, int]:
-    """Results by phase. One query."""
+    """Count the course's results in each phase. One query."""
     states = ("server_state", "outcome", "validate_state")
     rows = _results_of(course).order_by().values_list(*states).annotate(n=Count("pk"))
     found: Counter[Phase] = Counter()
@@ -146,7 +154,10 @@ def result_counts(course: AnyCourse = FIRST) -> dict[Phase, int]:
 
 
 def queue_lines(workunits: list[Workunit], course: AnyCourse = FIRST) -> list[QueueLine]:
-    """The workunits with their results, jobs, and why they wait. Five queries."""
+    """Build the queue's table rows, with each workunit's results, job and wait reason.
+
+    Five queries.
+    """
     results = _result_lines(workunits)
     jobs = jobs_by_key(workunit.key for workunit in workunits)
     present, master = present_hosts(course), current_master() is not None
@@ -154,13 +165,13 @@ def queue_lines(workunits: list[Workunit], course: AnyCourse = FIRST) -> list[Qu
     lines = []
     for workunit in workunits:
         attempts = results[workunit.pk]
-        why = why_it_waits(_waiting(workunit, attempts, apps), present, master=master)
-        lines.append(QueueLine(workunit, attempts, why, jobs.get(job_key(workunit.key))))
+        reason = why_it_waits(_waiting(workunit, attempts, apps), present, master=master)
+        lines.append(QueueLine(workunit, attempts, reason, jobs.get(job_key(workunit.key))))
     return lines
 
 
 def waiting_states(workunits: list[Workunit]) -> list[Waiting]:
-    """Return what decides which hosts may take each workunit. Two queries."""
+    """Return, for each workunit, the facts that determine which hosts may take it. Two queries."""
     results, apps = _result_lines(workunits), playable_apps()
     return [_waiting(workunit, results[workunit.pk], apps) for workunit in workunits]
 
@@ -188,32 +199,37 @@ def _waiting(workunit: Workunit, lines: list[ResultLine], apps: set[str]) -> Wai
 
 
 def present_hosts(course: AnyCourse = FIRST) -> list[Present]:
-    """The hosts that are here and may get work; busy = a job for every core. One query."""
-    under_way = Count("results", filter=Q(results__server_state=ServerState.IN_PROGRESS))
+    """Return the online hosts that may get work from the course. One query.
+
+    A host counts as busy if it has a job for each of its cores.
+    """
+    in_progress = Count("results", filter=Q(results__server_state=ServerState.IN_PROGRESS))
     return [
         Present(host.user_id or 0, host.trusted, host.under_way >= host.ncpus)
-        for host in able_hosts().filter(admitted_to(course)).annotate(under_way=under_way)
+        for host in able_hosts().filter(admitted_to(course)).annotate(under_way=in_progress)
     ]
 
 
 def results_in(phase: Phase | None, course: AnyCourse = FIRST) -> QuerySet[Result]:
-    """All results or those of one phase, the latest first."""
+    """Return the course's results, newest first, optionally only those in one phase."""
     found = _results_of(course).filter(in_phase(phase) if phase else Q())
     return found.select_related("workunit", "host", "user").defer("stderr").order_by("-pk")
 
 
-# --- Who did what ------------------------------------------------------------------------------
+# --- Activity log --------------------------------------------------------------------------------
 
 
 def events(course: AnyCourse = FIRST) -> QuerySet[ProjectEvent]:
-    strangers = Volunteer.objects.exclude(known_to(course)).values("user")
-    foreign = Q(user__in=strangers) | Q(host__user__in=strangers)
+    outsiders = Volunteer.objects.exclude(known_to(course)).values("user")
+    foreign = Q(user__in=outsiders) | Q(host__user__in=outsiders)
     found = ProjectEvent.objects.exclude(foreign | Q(workunit__batch__in=foreign_batches(course)))
     return found.select_related("actor", "user", "host__user", "workunit")
 
 
 def oldest_wait(course: AnyCourse = FIRST) -> float | None:
-    """For how many seconds the oldest unsent result has waited; None if none waits. One query."""
+    """Return the age in seconds of the oldest unsent result, or None if there is none.
+    One query.
+    """
     unsent = _results_of(course).filter(server_state=ServerState.UNSENT).order_by("created")
     created = unsent.values_list("created", flat=True).first()
     return None if created is None else max(0.0, time.time() - created)

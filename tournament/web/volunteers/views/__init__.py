@@ -1,1 +1,4 @@
-"""The pages of volunteers and of instructors about them (BOINC's own calls: rpc_views)."""
+"""Views for volunteers, and for the instructors who oversee them.
+
+Start with `volunteer.py`. The endpoints that BOINC clients call are in `tournament.web.boinc`.
+"""

@@ -1,4 +1,6 @@
-"""My hosts, and the page of one host for its owner and the instructors."""
+"""The list of a volunteer's own hosts, and the page of one host for its owner and the
+instructors.
+"""
 
 from __future__ import annotations
 
@@ -30,14 +32,18 @@ RESULTS_PER_PAGE = 25
 @require_safe
 @requires(Resource.ACCOUNT, IN_YOUR_NAME)
 def hosts(request: SignedInRequest) -> HttpResponse:
-    context = {**_hosts(request), "tabs": tabs(request, "hosts"), "lead": _lead_of_all()}
+    context = {
+        **_list_context(request),
+        "tabs": tabs(request, "hosts"),
+        "lead": _list_introduction(),
+    }
     return render(request, "volunteers/hosts.html", context)
 
 
 @require_safe
 @requires(Resource.ACCOUNT)
 def live_hosts(request: SignedInRequest) -> HttpResponse:
-    return render(request, "volunteers/_hosts.html", _hosts(request))
+    return render(request, "volunteers/_hosts.html", _list_context(request))
 
 
 @require_safe
@@ -52,8 +58,11 @@ def live_host(request: HttpRequest, pk: int) -> HttpResponse:
     return render(request, "volunteers/_host.html", _host(request, pk))
 
 
-def _lead_of_all() -> str:
-    """How fresh the page is: a client tells how far it is, but not that somebody paused it."""
+def _list_introduction() -> str:
+    """Return the introduction to the list of hosts, which explains how current the list is.
+
+    A BOINC client reports its progress periodically, but does not report that a job was paused.
+    """
     poll = duration(settings.VOLUNTEER_POLL)
     return (
         f"Each of your computers reports its progress about every {poll}. Jobs that you have "
@@ -61,7 +70,7 @@ def _lead_of_all() -> str:
     )
 
 
-def _hosts(request: SignedInRequest) -> dict[str, Any]:
+def _list_context(request: SignedInRequest) -> dict[str, Any]:
     page = Paginator(mine.hosts_of(request.user), HOSTS_PER_PAGE).get_page(request.GET.get("page"))
     is_admitted = mine.is_admitted(
         request.user, mine.volunteer_of(request.user), course_of(request)
@@ -99,23 +108,23 @@ def _host(request: HttpRequest, pk: int) -> dict[str, Any]:
         "line": mine.host_line(found, running, admitted=admitted),
         "page": page,
         "results": results,
-        "lead": _lead(found),
+        "lead": _host_summary(found),
         "usual": duration(found.elapsed) if found.elapsed else "",
         "failures": found.errors + found.missed,
-        "nothing": _nothing(found),
+        "nothing": _no_results_message(found),
         "is_own": found.user_id == request.user.pk,
         "may_manage": manage,
     }
 
 
-def _nothing(host: Host) -> str:
-    """Why there may be no results to show."""
+def _no_results_message(host: Host) -> str:
+    """Return the message to show when a host has no results to list."""
     if host.valid or host.invalid or host.errors or host.missed:
         return "No recent results. Records of older results have expired."
     return "This computer has not finished any jobs yet."
 
 
-def _lead(host: Host) -> str:
+def _host_summary(host: Host) -> str:
     if host.is_server:
         return (
             "This is the site's own server. When volunteers' computers cannot confirm a result,"

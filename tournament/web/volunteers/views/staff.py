@@ -1,4 +1,6 @@
-"""The instructors' pages about volunteers: people, hosts, queue, results, log."""
+"""Instructors' pages for overseeing volunteers, their hosts, the work queue, results
+and activity.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +51,7 @@ HOST_FILTERS = {"": "All", **staff.HOST_FILTERS}
 @requires(Resource.MANAGE)
 def people(request: HttpRequest) -> HttpResponse:
     show = _choice(request, PEOPLE_FILTERS)
-    page = _pages(request, staff.people(show=show, course=course_of(request)))
+    page = _paginate(request, staff.people(show=show, course=course_of(request)))
     waiting = [str(one.pk) for one in page if not one.is_in]
     context = {"page": page, "show": show, "waiting": ",".join(waiting), "count": len(waiting)}
     return _part(request, "people", filters=_filters(PEOPLE_FILTERS, show), **context)
@@ -59,7 +61,7 @@ def people(request: HttpRequest) -> HttpResponse:
 @requires(Resource.MANAGE)
 def hosts(request: HttpRequest) -> HttpResponse:
     show = _choice(request, HOST_FILTERS)
-    page = _pages(request, staff.all_hosts(show=show, course=course_of(request)))
+    page = _paginate(request, staff.all_hosts(show=show, course=course_of(request)))
     lines = staff.host_rows(list(page))
     context = {"page": page, "lines": lines, "show": show, "platforms": platforms_in_words()}
     return _part(request, "all_hosts", filters=_filters(HOST_FILTERS, show), **context)
@@ -68,7 +70,7 @@ def hosts(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.MANAGE)
 def queue(request: HttpRequest) -> HttpResponse:
-    page = _pages(request, staff.open_workunits(course_of(request)))
+    page = _paginate(request, staff.open_workunits(course_of(request)))
     wait = staff.oldest_wait(course_of(request))
     context = {
         "page": page,
@@ -78,7 +80,7 @@ def queue(request: HttpRequest) -> HttpResponse:
         "master": current_master() is not None,
         "platforms": platforms(),
         "poll": duration(settings.VOLUNTEER_POLL),
-        "patience": _patience(),
+        "patience": _fallback_delay(),
         "keep_days": settings.VOLUNTEER_KEEP_DAYS,
     }
     return _part(request, "queue", **context)
@@ -87,12 +89,12 @@ def queue(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.MANAGE)
 def results(request: HttpRequest) -> HttpResponse:
-    words = {"": "All", **dict(Phase.choices)}
-    show = _choice(request, words)
-    page = _pages(request, staff.results_in(Phase(show) if show else None, course_of(request)))
+    labels = {"": "All", **dict(Phase.choices)}
+    show = _choice(request, labels)
+    page = _paginate(request, staff.results_in(Phase(show) if show else None, course_of(request)))
     counts = {str(phase): n for phase, n in staff.result_counts(course_of(request)).items()}
     counts[""] = sum(counts.values())
-    shown = {value: word for value, word in words.items() if counts.get(value) or value == show}
+    shown = {value: label for value, label in labels.items() if counts.get(value) or value == show}
     keep_days = settings.VOLUNTEER_KEEP_DAYS
     context = {"page": page, "lines": lines_of(page), "show": show, "keep_days": keep_days}
     return _part(request, "results", filters=_filters(shown, show, counts), **context)
@@ -101,7 +103,7 @@ def results(request: HttpRequest) -> HttpResponse:
 @require_safe
 @requires(Resource.MANAGE)
 def log(request: HttpRequest) -> HttpResponse:
-    return _part(request, "log", page=_pages(request, staff.events(course_of(request))))
+    return _part(request, "log", page=_paginate(request, staff.events(course_of(request))))
 
 
 @require_POST
@@ -119,9 +121,12 @@ def admit(request: SignedInRequest, pk: int) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def admit_all(request: SignedInRequest) -> HttpResponse:
-    """Admits the people whom the page showed as waiting; who came since then goes on waiting."""
-    words = request.POST.get("people", "").split(",")[:PER_PAGE]
-    shown = [int(pk) for pk in words if re.fullmatch(r"\d{1,9}", pk, re.ASCII)]
+    """Approve the volunteers that the submitted page listed as waiting.
+
+    Volunteers who signed up after the page was rendered are not approved.
+    """
+    posted_ids = request.POST.get("people", "").split(",")[:PER_PAGE]
+    shown = [int(pk) for pk in posted_ids if re.fullmatch(r"\d{1,9}", pk, re.ASCII)]
     waiting = staff.people(show="waiting", course=course_of(request)).filter(pk__in=shown)
     for volunteer in waiting:
         admitting.admit(user=volunteer.user, actor=request.user, course=course_of(request))
@@ -149,7 +154,7 @@ JUDGEMENTS: dict[str, tuple[Callable[..., object], str]] = {
 @require_POST
 @requires(Resource.MANAGE)
 def judge(request: HttpRequest, pk: int, action: str) -> HttpResponse:
-    """Trust, untrust or restore a host."""
+    """Mark a host as trusted, revoke that trust, or restore a blocked host."""
     host = _host(request, pk)
     act, done = JUDGEMENTS[action]
     try:
@@ -164,7 +169,7 @@ def judge(request: HttpRequest, pk: int, action: str) -> HttpResponse:
 @require_POST
 @requires(Resource.MANAGE)
 def distrust(request: SignedInRequest, pk: int) -> HttpResponse:
-    """Believes a host no more; its owner reads why."""
+    """Block a host, so that its results no longer count. The host's owner sees the reason."""
     host = _host(request, pk)
     form = ReasonForm(request.POST)
     if not form.is_valid():
@@ -187,7 +192,7 @@ WORKUNIT_ACTIONS: dict[str, tuple[Callable[..., object], str]] = {
 @require_POST
 @requires(Resource.MANAGE)
 def workunit(request: HttpRequest, pk: int, action: str) -> HttpResponse:
-    """Abort or issue again what is under way."""
+    """Abort or reissue an unfinished workunit."""
     found = get_object_or_404(staff.workunits_of(course_of(request)), pk=pk)
     act, done = WORKUNIT_ACTIONS[action]
     try:
@@ -200,46 +205,49 @@ def workunit(request: HttpRequest, pk: int, action: str) -> HttpResponse:
 
 
 def _part(request: HttpRequest, current: str, **context: Any) -> HttpResponse:
-    """One of the pages with the head that they share."""
+    """Render one tab of the instructors' volunteer pages, with the shared tab bar."""
     waiting = staff.waiting_people(course_of(request))
     context["parts"] = [
         {
             "url": reverse(f"volunteers:{name}"),
-            "word": word,
+            "word": label,
             "current": name == current,
             "count": waiting if name == "people" else 0,
         }
-        for name, word in PARTS.items()
+        for name, label in PARTS.items()
     ]
     return render(request, f"volunteers/staff/{current}.html", context)
 
 
-def _patience() -> str:
-    """How long a job waits for hosts before this server plays it; "" if it never does."""
+def _fallback_delay() -> str:
+    """Return the formatted time that a job waits for a host before this server plays it.
+
+    Return an empty string if the server never takes over.
+    """
     fallback = settings.PYMW_INTERFACE == "fallback"
     return duration(settings.VOLUNTEER_PATIENCE) if fallback else ""
 
 
-def _pages(request: HttpRequest, rows: QuerySet[Any]) -> Page[Any]:
+def _paginate(request: HttpRequest, rows: QuerySet[Any]) -> Page[Any]:
     return Paginator(rows, PER_PAGE).get_page(request.GET.get("page"))
 
 
-def _choice(request: HttpRequest, words: dict[str, str]) -> str:
+def _choice(request: HttpRequest, labels: dict[str, str]) -> str:
     show = request.GET.get("show", "")
-    return show if show in words else ""
+    return show if show in labels else ""
 
 
 def _filters(
-    words: dict[str, str], current: str, counts: dict[str, int] | None = None
+    labels: dict[str, str], current: str, counts: dict[str, int] | None = None
 ) -> list[dict[str, Any]]:
     return [
         {
             "url": f"?show={value}" if value else "?",
-            "word": word,
+            "word": label,
             "current": value == current,
             "count": counts.get(value, 0) if counts is not None else None,
         }
-        for value, word in words.items()
+        for value, label in labels.items()
     ]
 
 

@@ -1,4 +1,8 @@
-"""The page "Volunteer": is it safe, what do I type; keys, the BOINC password, the name."""
+"""The Volunteer page and the public ranking of volunteers.
+
+The Volunteer page explains how to attach a computer safely. It also manages the volunteer's account
+keys, BOINC password and name visibility.
+"""
 
 from __future__ import annotations
 
@@ -43,7 +47,7 @@ def start(request: SignedInRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.ACCOUNT)
 def add_device(request: SignedInRequest) -> HttpResponse:
-    """Makes a key and shows how to attach with it."""
+    """Create an account key for a computer, then show how to attach the computer with it."""
     form = DeviceForm(request.POST)
     if not form.is_valid():
         return _page(request, form, status=422)
@@ -58,7 +62,9 @@ def add_device(request: SignedInRequest) -> HttpResponse:
 @require_POST
 @requires(Resource.ACCOUNT)
 def attach_tab(request: SignedInRequest) -> HttpResponse:
-    """What the script of this page needs to call the scheduler, as any client does."""
+    """Return, as JSON, the account key and scheduler URL that let a browser tab act as a BOINC
+    client.
+    """
     try:
         device = devices.device_for_tabs(user=request.user)
     except devices.TooManyDevices as error:
@@ -92,18 +98,18 @@ def new_password(request: SignedInRequest) -> HttpResponse:
 def show_name(request: SignedInRequest) -> HttpResponse:
     shows = bool(request.POST.get("shows_name"))
     people.show_name(user=request.user, shows_name=shows)
-    words = "shown in" if shows else "hidden from"
-    messages.success(request, f"Your name is now {words} the list of volunteers.")
+    visibility = "shown in" if shows else "hidden from"
+    messages.success(request, f"Your name is now {visibility} the list of volunteers.")
     return redirect("volunteers:start")
 
 
 @require_safe
 @requires(Resource.VOLUNTEERS)
 def everybody(request: HttpRequest) -> HttpResponse:
-    """The table of those who gave something, with the names they allow."""
+    """Show the ranking of volunteers by credit. Names appear only with the volunteer's consent."""
     page = Paginator(public.givers(), PER_PAGE).get_page(request.GET.get("page"))
-    for place, one in enumerate(page, page.start_index()):
-        one.place = place
+    for rank, one in enumerate(page, page.start_index()):
+        one.place = rank
     context = {
         "page": page,
         "now": public.volunteers_now(),
@@ -114,19 +120,19 @@ def everybody(request: HttpRequest) -> HttpResponse:
 
 
 def tabs(request: HttpRequest, current: str) -> list[dict[str, Any]]:
-    """The tabs of the volunteer's pages for this visitor."""
-    words = {"start": "How it works", "hosts": "My computers", "everybody": "All volunteers"}
+    """Return the tabs of the volunteer pages that the visitor may open."""
+    labels = {"start": "How it works", "hosts": "My computers", "everybody": "All volunteers"}
     if not request.user.is_authenticated:
-        del words["hosts"]
+        del labels["hosts"]
     return [
-        {"url": reverse(f"volunteers:{name}"), "word": word, "current": name == current}
-        for name, word in words.items()
+        {"url": reverse(f"volunteers:{name}"), "word": label, "current": name == current}
+        for name, label in labels.items()
     ]
 
 
 def _page(request: SignedInRequest, form: DeviceForm, status: int = 200) -> HttpResponse:
     url = master_url()
-    own = _own(request, form) if request.user.is_authenticated else {"key": ""}
+    own = _user_context(request, form) if request.user.is_authenticated else {"key": ""}
     platforms = public.platforms_in_words()
     context = {
         "tabs": tabs(request, "start"),
@@ -141,11 +147,11 @@ def _page(request: SignedInRequest, form: DeviceForm, status: int = 200) -> Http
     return render(request, "volunteers/start.html", context, status=status)
 
 
-def _own(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
-    """What the page has for somebody who is signed in."""
+def _user_context(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
+    """Return the part of the Volunteer page's context that belongs to the signed-in user."""
     volunteer = mine.volunteer_of(request.user)
     keys = mine.devices_of(request.user)
-    device = _chosen(request, keys)
+    device = _selected_device(request, keys)
     return {
         "volunteer": volunteer,
         "admitted": mine.is_admitted(request.user, volunteer, course_of(request)),
@@ -161,8 +167,8 @@ def _own(request: SignedInRequest, form: DeviceForm) -> dict[str, Any]:
     }
 
 
-def _chosen(request: HttpRequest, found: list[Device]) -> Device | None:
-    """The device that the address names, else the last one if nothing has used it yet."""
+def _selected_device(request: HttpRequest, found: list[Device]) -> Device | None:
+    """Return the device selected by `?device=`, or else the last device if it is still unused."""
     wanted = request.GET.get("device", "")
     named = [device for device in found if str(device.pk) == wanted]
     unused = [one for one in found[-1:] if one.last_seen is None and not one.is_by_email]
