@@ -1,9 +1,10 @@
-"""The command line of a stand-alone project: `python -m pymw_bridge.boinc serve|device|release|…`.
+"""Command line of a standalone BOINC project: `python -m pymw_bridge.boinc COMMAND`.
 
-`check` looks at the project of somebody else, which runs the official BOINC server.
+The `check` command is the exception: it inspects an external project that runs the official BOINC
+server.
 
-Exit code 0: done; 1: `check` found something to change; 2: bad input or something is missing, with
-one sentence that says what to do.
+The exit code is 0 on success, 1 if `check` found a problem, and 2 for bad input or a missing
+prerequisite. Exit code 2 comes with a one-line error message.
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ _PROGRAM = "python -m pymw_bridge.boinc"
 
 
 def main(arguments: Sequence[str] | None = None) -> int:
-    """Run one command; returns its exit code (argparse itself exits with 2 on bad options)."""
+    """Run one command and return its exit code. For invalid options, argparse exits with code 2."""
     options = _parser().parse_args(arguments)
     try:
         code = options.run(options)
@@ -40,15 +41,15 @@ def main(arguments: Sequence[str] | None = None) -> int:
         UnusableFolder,
         ValueError,
     ) as error:
-        return _complain(str(error))
+        return _print_error(str(error))
     except OSError as error:
         name = f"{error.filename}: " if error.filename else ""
-        return _complain(f"{name}{error.strerror or error}")
+        return _print_error(f"{name}{error.strerror or error}")
     return code or 0
 
 
-def _complain(sentence: str) -> int:
-    print(f"pymw_bridge.boinc: {sentence}", file=sys.stderr)
+def _print_error(message: str) -> int:
+    print(f"pymw_bridge.boinc: {message}", file=sys.stderr)
     return BAD_INPUT
 
 
@@ -59,37 +60,41 @@ def _parser() -> argparse.ArgumentParser:
         " compute your PyMW tasks. To send a PyMW program's tasks to the project, run"
         " the program with `-i boinc`.",
     )
-    where = argparse.ArgumentParser(add_help=False)
-    where.add_argument(
+    dir_option = argparse.ArgumentParser(add_help=False)
+    dir_option.add_argument(
         "--dir",
         type=folder,
         default=default_folder(),
         help="project folder (default: $PYMW_BOINC_PROJECT, or var/boinc if that is not set)",
     )
-    kinds = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
+    subparsers = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
     _add_serve(
-        kinds.add_parser("serve", parents=[where], help="serve the project, creating it if needed")
-    )
-    _add_device(
-        kinds.add_parser(
-            "device", help="add, list or revoke devices (one account key per computer)"
-        ),
-        where,
-    )
-    _add_release(
-        kinds.add_parser(
-            "release", parents=[where], help="sign and publish a version of the volunteer app"
+        subparsers.add_parser(
+            "serve", parents=[dir_option], help="serve the project, creating it if needed"
         )
     )
-    status = kinds.add_parser(
-        "status", parents=[where], help="show statistics, app versions and the last client contact"
+    _add_device(
+        subparsers.add_parser(
+            "device", help="add, list or revoke devices (one account key per computer)"
+        ),
+        dir_option,
+    )
+    _add_release(
+        subparsers.add_parser(
+            "release", parents=[dir_option], help="sign and publish a version of the volunteer app"
+        )
+    )
+    status = subparsers.add_parser(
+        "status",
+        parents=[dir_option],
+        help="show statistics, app versions and the last client contact",
     )
     status.description = (
         "Show the project's statistics, its app versions and when a client last contacted it."
     )
     status.set_defaults(run=commands.status)
     _add_check(
-        kinds.add_parser("check", help="check a project that runs the official BOINC server")
+        subparsers.add_parser("check", help="check a project that runs the official BOINC server")
     )
     return parser
 
@@ -130,18 +135,22 @@ def _add_serve(parser: argparse.ArgumentParser) -> None:
     )
 
 
-def _add_device(parser: argparse.ArgumentParser, where: argparse.ArgumentParser) -> None:
+def _add_device(parser: argparse.ArgumentParser, dir_option: argparse.ArgumentParser) -> None:
     parser.description = (
         "Manage the computers that may attach to the project. Each computer has its own account "
         "key."
     )
-    kinds = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
-    add = kinds.add_parser("add", parents=[where], help="add a device and print its account key")
+    subparsers = parser.add_subparsers(title="commands", required=True, metavar="COMMAND")
+    add = subparsers.add_parser(
+        "add", parents=[dir_option], help="add a device and print its account key"
+    )
     add.set_defaults(run=commands.add_device)
     add.add_argument("name", metavar="NAME", help="name of the computer or its owner")
-    listing = kinds.add_parser("list", parents=[where], help="list devices")
+    listing = subparsers.add_parser("list", parents=[dir_option], help="list devices")
     listing.set_defaults(run=commands.list_devices)
-    revoke = kinds.add_parser("revoke", parents=[where], help="revoke a device's account key")
+    revoke = subparsers.add_parser(
+        "revoke", parents=[dir_option], help="revoke a device's account key"
+    )
     revoke.set_defaults(run=commands.revoke_device)
     revoke.add_argument(
         "number",

@@ -1,7 +1,7 @@
-"""What travels to a volunteer's machine and back: the `task` document and the `result` file.
+"""The files exchanged with a volunteer's host: the `task` document and the `result` file.
 
-Both are read as hostile on either side. The task is JSON; the result is gzip of the JSON of a
-`ResultDocument`, decompressed only up to a limit.
+Both sides treat these files as untrusted input. The task document is JSON. The result file is a
+gzipped `ResultDocument` in JSON, and is decompressed only up to a size limit.
 """
 
 from __future__ import annotations
@@ -26,20 +26,20 @@ __all__ = [
 ]
 
 TASK_NAME = "task"
-"""Open name of the task document in the slot."""
+"""Logical file name (BOINC's "open name") of the task document in the client's slot directory."""
 IMAGE_NAME = "image"
-"""Open name of the runtime image."""
+"""Logical file name of the runtime image in the client's slot directory."""
 RESULT_NAME = "result"
-"""Open name of the output file."""
+"""Logical file name of the output file in the client's slot directory."""
 
 WORKUNIT_FORMAT = "pymw-workunit/1"
 _SHA256 = re.compile(r"[0-9a-f]{64}")
 _HEX = re.compile(r"(?:[0-9a-f]{2}){0,64}")
 _ENTRY = re.compile(r"[A-Za-z_][\w.]*:[A-Za-z_]\w*")
 _NAME = re.compile(r"[A-Za-z_]\w*")
-_MOST_FUEL = 2**62
+_MAX_FUEL = 2**62
 _LIMITS = Limits()
-_GZIP = 31  # zlib's number for a gzip header and trailer
+_GZIP = 31  # zlib's `wbits` value for the gzip format
 _SCHEMA: dict[str, Any] = {
     "function": str,
     "source": str,
@@ -55,13 +55,17 @@ _SCHEMA: dict[str, Any] = {
 
 @dataclass(frozen=True)
 class WorkunitDocument:
-    """A task for a worker on somebody else's machine.
+    """The description of a task that is sent to a worker on a remote machine.
 
-    `function` is "module:name" of a trusted entry, or the name of a function in `source`, Python
-    that runs in the interpreter only. `files` are the task's data files: open name in the slot ->
-    name in the directory of the task. `image` is the SHA-256 of the runtime image, "" for none;
-    `wasmtime` the version that must run it. `fuel` limits a function (0: the default limit);
-    `seed` (hex) decides its randomness.
+    - `function` is either the "module:name" of a trusted entry point or the name of a function in
+      `source`.
+    - `source` is Python code that runs only in the WebAssembly sandbox.
+    - `files` maps each data file's logical name in BOINC's slot directory to its name in the task's
+      working directory.
+    - `image` is the SHA-256 of the runtime image, or "" if the task needs no image.
+    - `wasmtime` is the wasmtime version that must run the image.
+    - `fuel` is the function's instruction budget. 0 selects the default.
+    - `seed` is the hexadecimal seed for the function's random numbers.
     """
 
     function: str
@@ -75,8 +79,11 @@ class WorkunitDocument:
     seed: str = ""
 
     def dump(self) -> bytes:
-        """The document, the same bytes for the same task. Raises CodecError for what `load` would
-        refuse, TypeError if the arguments are not plain JSON."""
+        """Serialise the document to canonical JSON, so that equal tasks give identical bytes.
+
+        Raises CodecError if `load` would reject the document, and TypeError if the arguments are
+        not plain JSON.
+        """
         check_plain(self.args)
         check_plain(self.kwargs)
         self._check()
@@ -84,7 +91,9 @@ class WorkunitDocument:
 
     @classmethod
     def load(cls, data: bytes, limits: Limits = _LIMITS) -> WorkunitDocument:
-        """Read and check a document. CodecError says what is wrong with it."""
+        """Parse and validate a serialised document. Raises CodecError if the document
+        is invalid.
+        """
         document = cls(**read_document(data, WORKUNIT_FORMAT, _SCHEMA, limits))
         document._check()
         return document
@@ -101,8 +110,8 @@ class WorkunitDocument:
             raise CodecError("wasmtime: must be set if and only if image is set")
         if self.source and not self.image:
             raise CodecError("image: required for a function that is sent as source code")
-        if type(self.fuel) is not int or not 0 <= self.fuel <= _MOST_FUEL:
-            raise CodecError(f"fuel: must be an integer from 0 to {_MOST_FUEL}")
+        if type(self.fuel) is not int or not 0 <= self.fuel <= _MAX_FUEL:
+            raise CodecError(f"fuel: must be an integer from 0 to {_MAX_FUEL}")
         if not _HEX.fullmatch(self.seed):
             raise CodecError("seed: must be at most 64 bytes in lowercase hexadecimal")
         self._check_files()
@@ -118,7 +127,9 @@ class WorkunitDocument:
 
 
 def _is_plain_name(name: object) -> bool:
-    """Whether it names a file in a folder and nothing else, on any system."""
+    """Return True if `name` is a file name without a path that is safe on every
+    operating system.
+    """
     return (
         isinstance(name, str)
         and 0 < len(name) <= 200
@@ -129,7 +140,7 @@ def _is_plain_name(name: object) -> bool:
 
 
 def pack_output(result: ResultDocument) -> bytes:
-    """The content of an output file, the same bytes for the same result."""
+    """Return the gzipped content of an output file. Equal results give identical bytes."""
     packer = zlib.compressobj(6, zlib.DEFLATED, _GZIP)
     return packer.compress(result.dump().encode("ascii")) + packer.flush()
 
@@ -140,32 +151,33 @@ def write_output(path: Path, result: ResultDocument) -> None:
 
 
 def read_output(output: Path | bytes, most_bytes: int) -> ResultDocument:
-    """The result in an output file, or in its bytes.
+    """Parse an output file, given as a path or as bytes.
 
-    CodecError says what is wrong: `most_bytes` limits the file and what comes out of it.
+    Raises CodecError if the file is invalid. `max_bytes` limits both the compressed and the
+    decompressed size.
     """
     return ResultDocument.load(_unpacked(output, most_bytes), Limits(size=most_bytes))
 
 
-def _unpacked(output: Path | bytes, most_bytes: int) -> bytes:
-    data = output if isinstance(output, bytes) else _read(output, most_bytes)
-    if len(data) > most_bytes:
-        raise CodecError(f"the output file is larger than {most_bytes} bytes")
+def _unpacked(output: Path | bytes, max_bytes: int) -> bytes:
+    data = output if isinstance(output, bytes) else _read(output, max_bytes)
+    if len(data) > max_bytes:
+        raise CodecError(f"the output file is larger than {max_bytes} bytes")
     unpacker = zlib.decompressobj(_GZIP)
     try:
-        text = unpacker.decompress(data, most_bytes + 1)
+        text = unpacker.decompress(data, max_bytes + 1)
     except zlib.error as error:
         raise CodecError(f"the output file is not a valid gzip file: {error}") from error
-    if len(text) > most_bytes:
-        raise CodecError(f"the output is larger than {most_bytes} bytes when decompressed")
+    if len(text) > max_bytes:
+        raise CodecError(f"the output is larger than {max_bytes} bytes when decompressed")
     if not unpacker.eof or unpacker.unused_data:
         raise CodecError("the output file is truncated or has trailing data")
     return text
 
 
-def _read(path: Path, most_bytes: int) -> bytes:
+def _read(path: Path, max_bytes: int) -> bytes:
     try:
         with path.open("rb") as file:
-            return file.read(most_bytes + 1)
+            return file.read(max_bytes + 1)
     except OSError as error:
         raise CodecError(f"the output file cannot be read: {error.strerror}") from error

@@ -1,4 +1,4 @@
-"""A worker as clients get it: versions of an app, one for each of its platforms."""
+"""Conversion of a signed build of the volunteer app into BOINC app versions, one per platform."""
 
 from __future__ import annotations
 
@@ -13,21 +13,27 @@ from pymw_bridge.boinc.worker_folder import WorkerFile, WorkerFolder
 __all__ = ["next_number", "versions_of"]
 
 API_VERSION = "7.20.0"
-"""Says to clients that a program speaks through a mapped file; anything from 6.0 on does."""
+"""BOINC API version reported to clients.
+
+From 6.0 on, clients talk to the app through a memory-mapped file.
+"""
 FIRST_NUMBER = 100
 
 
 def next_number(numbers: Iterable[int]) -> int:
-    """The number of a new version after those that there are: 1.00 for the first one."""
+    """Return the version number after the highest in `numbers`, or 100 (version 1.00) if there are
+    none.
+    """
     return max(numbers, default=FIRST_NUMBER - 1) + 1
 
 
 def versions_of(
     worker: WorkerFolder, *, app_name: str, friendly_name: str, number: int, kind: str
 ) -> list[AppVersion]:
-    """The versions of an app that a signed worker is; OSError if a file of it cannot be read.
+    """Return one `AppVersion` for each platform of a signed build of the volunteer app.
 
-    The name of a file means its content for ever, and begins with `kind`.
+    Each file name starts with `kind` and is derived from the file's content, so a name is never
+    reused for different content. Raises OSError if a file cannot be read.
     """
     return [
         AppVersion(
@@ -43,17 +49,17 @@ def versions_of(
     ]
 
 
-def _file(path: Path, one: WorkerFile, kind: str) -> AppFile:
+def _file(path: Path, worker_file: WorkerFile, kind: str) -> AppFile:
     with path.open("rb") as file:
         md5 = hashlib.file_digest(file, lambda: hashlib.md5(usedforsecurity=False)).hexdigest()
     ending = path.suffix.lower()
-    suffix = ending if ending in (".exe", ".dll") else ""  # which Windows insists on
+    suffix = ending if ending in (".exe", ".dll") else ""  # Windows requires these extensions
     return AppFile(
-        name=public_name(kind, one.sha256) + suffix,
-        sha256=one.sha256,
+        name=public_name(kind, worker_file.sha256) + suffix,
+        sha256=worker_file.sha256,
         md5=md5,
         nbytes=path.stat().st_size,
-        signature=one.signature,
-        main_program=not one.open_name,
-        open_name=one.open_name,
+        signature=worker_file.signature,
+        main_program=not worker_file.open_name,
+        open_name=worker_file.open_name,
     )

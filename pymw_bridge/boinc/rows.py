@@ -1,7 +1,7 @@
-"""What a project remembers, as plain rows: people's devices, hosts, files, workunits, results.
+"""Dataclasses for a BOINC project's database rows: devices, hosts, files, workunits and results.
 
-Times are seconds since the epoch, sizes bytes, durations seconds. An id of 0 means "not stored
-yet"; a `Store` gives the number.
+Times are seconds since the epoch, sizes are bytes and durations are seconds. An `id` of 0 means
+that the row has not been stored yet; the `Store` assigns the ID.
 """
 
 from __future__ import annotations
@@ -34,16 +34,17 @@ __all__ = [
 ]
 
 _ABORTED_EXITS = frozenset({202, 203})
-"""Exit statuses of results that the project, or the volunteer, aborted."""
+"""Exit statuses of results that were aborted by the project or by the volunteer."""
 EXIT_OUT_OF_MEMORY = 205
 """Exit status with which the volunteer app returns a job that exceeds its client's swap limit."""
 
 
 @dataclass(frozen=True, slots=True)
 class Device:
-    """Whom a valid account key belongs to. `admitted`: whether this person's hosts get work.
+    """The device that a valid account key identifies, with details of its owner.
 
-    With `batches` they get only workunits of these.
+    `admitted` is True if the owner's hosts may receive work. If `batches` is set, the hosts receive
+    only workunits from those batches.
     """
 
     id: int
@@ -58,10 +59,11 @@ class Device:
 
 @dataclass(slots=True)
 class Host:
-    """A computer of an owner, as its client describes it and as it has behaved.
+    """A volunteer's computer, with the details that its client reports and its track record.
 
-    `cpid` is md5(the client's host_cpid + the owner's e-mail address) in hex. `trusted` is an
-    instructor's word; `distrusted` means that nothing of it counts any more, and why.
+    `cpid` is the MD5 hex digest of the client's `host_cpid` plus the owner's email address.
+    `trusted` is set by an instructor. A non-empty `distrusted` is the reason why the host's results
+    are no longer accepted.
     """
 
     id: int
@@ -87,18 +89,18 @@ class Host:
     consecutive_valid: int = 0
     max_jobs_per_day: int = 0
     jobs_today: int = 0
-    day: int = 0  # days since the epoch that `jobs_today` counts
+    day: int = 0  # the day that `jobs_today` refers to, in days since the epoch
     valid: int = 0
     invalid: int = 0
     errors: int = 0
     missed: int = 0
-    elapsed: float = 0.0  # a running average; 0 = unknown
+    elapsed: float = 0.0  # running average of seconds per result; 0 if unknown
     credit: float = 0.0
 
 
 @dataclass(frozen=True, slots=True)
 class AppFile:
-    """A file of an app version; `signature` is the text of `signing.sign_file`."""
+    """A file of an app version. `signature` is the text returned by `SigningKey.sign_file`."""
 
     name: str
     sha256: str
@@ -111,7 +113,7 @@ class AppFile:
 
 @dataclass(frozen=True, slots=True)
 class AppVersion:
-    """A signed program for one platform; `number` 102 means 1.02."""
+    """A signed build of a BOINC app for one platform. A `number` of 102 means version 1.02."""
 
     id: int
     app_name: str
@@ -127,16 +129,17 @@ class AppVersion:
 
 
 def number_text(number: int) -> str:
-    """The number of a version as people write it: 102 is 1.02."""
+    """Format a version number for display, for example 102 as "1.02"."""
     return f"{number // 100}.{number % 100:02}"
 
 
 @dataclass(frozen=True, slots=True)
 class InputFile:
-    """A file that a workunit needs.
+    """An input file of a workunit.
 
-    `name` means this content for ever; `open_name` is what the worker finds in its slot. `private`
-    files are downloaded with a token that lives as long as the result. `sticky` ones stay with
+    `name` is the physical name, which is never reused for different content. `open_name` is the
+    logical name under which the app finds the file in its slot directory. Downloading a `private`
+    file requires a token that is valid while the result is in progress. A `sticky` file stays on
     the host for later workunits.
     """
 
@@ -151,12 +154,16 @@ class InputFile:
 
 @dataclass(slots=True)
 class Workunit:
-    """One task on its way through hosts; a canonical result or an error mask is its end.
+    """A BOINC workunit: one task to be computed by hosts.
 
-    `key` is the task's key of idempotency. `excluded` are owners that must not compute it.
-    `needs_trusted`: agreement alone does not end it, one of the agreeing hosts must be trusted.
-    `seconds_estimate` and `seconds_bound` are of one core: how long it takes, and after how long a
-    client may give it up. `files` are filled where a method says so.
+    It ends with a canonical result or an error mask.
+
+    - `key` is the task's idempotency key.
+    - `excluded` lists the owners whose hosts must not compute the workunit.
+    - `needs_trusted` requires at least one of the agreeing hosts to be trusted.
+    - `seconds_estimate` is the expected run time on one core.
+    - `seconds_bound` is the run time on one core after which a client may abort the job.
+    - `files` is loaded only by the store methods that document it.
     """
 
     id: int
@@ -184,7 +191,7 @@ class Workunit:
     max_output: int = 4_000_000
     files: tuple[InputFile, ...] = ()
     need_validate: bool = False
-    canonical: int = 0  # id of the canonical result
+    canonical: int = 0  # ID of the canonical result
     error_mask: ErrorMask = ErrorMask.NONE
     assimilate_state: AssimilateState = AssimilateState.INIT
     file_delete_state: FileDeleteState = FileDeleteState.INIT
@@ -192,11 +199,14 @@ class Workunit:
 
 @dataclass(slots=True)
 class Result:
-    """One attempt of one host at a workunit.
+    """A BOINC result: one attempt by one host to compute a workunit.
 
-    `for_trusted`: only trusted hosts may get it. `digest` is the evidence that the validator found
-    in its output, "" until it was read; `faults` whether it charges somebody's program with a
-    fault, which only a trusted host may confirm. `problem` says why it was refused.
+    - `for_trusted` restricts the result to trusted hosts.
+    - `digest` is the hash that the validator computed from the output, or "" if the output has not
+      been read yet.
+    - `faults` is True if the output blames a submitted program for a fault. Only a trusted host can
+      confirm such an output.
+    - `problem` is the reason why the result was rejected.
     """
 
     id: int
@@ -208,8 +218,8 @@ class Result:
     client_state: ClientState = ClientState.NEW
     validate_state: ValidateState = ValidateState.INIT
     file_delete_state: FileDeleteState = FileDeleteState.INIT
-    priority: int = 0  # of its workunit
-    reach: Reach = Reach.VOLUNTEERS  # of its workunit
+    priority: int = 0  # copied from the workunit
+    reach: Reach = Reach.VOLUNTEERS  # copied from the workunit
     for_trusted: bool = False
     host: int = 0
     owner: int = 0
@@ -231,8 +241,10 @@ class Result:
 
     @property
     def given_up(self) -> bool:
-        """Whether nothing failed: it was aborted, or never uploaded, as clients do, now and then,
-        with what has been settled without them."""
+        """True if the result was aborted or its upload was abandoned. Neither counts as a failure.
+
+        Clients sometimes abandon the upload when the workunit was completed without their result.
+        """
         uploading = self.client_state is ClientState.FILES_UPLOADING and self.exit_status == 0
         return uploading or self.exit_status in _ABORTED_EXITS
 
@@ -244,10 +256,10 @@ class Result:
 
 @dataclass(frozen=True, slots=True)
 class Taker:
-    """Whose host was sent a result of a workunit.
+    """The owner and host to which a result of a workunit was sent.
 
-    `lost`: when that result ended without an output that counts (`LOST_OUTCOMES`); 0 = it is under
-    way, or has an output, whatever was found in it.
+    `lost` is the time at which the result ended without a usable output (see `LOST_OUTCOMES`). It
+    is 0 if the result is still in progress or has an output, valid or not.
     """
 
     owner: int
@@ -257,7 +269,7 @@ class Taker:
 
 @dataclass(slots=True)
 class Assignment:
-    """A result together with its workunit: what a host is handed."""
+    """A result together with its workunit, as the scheduler assigns them to a host."""
 
     result: Result
     workunit: Workunit = field(repr=False)

@@ -1,4 +1,4 @@
-"""How a project behaves: its addresses, its delays, and whom it believes."""
+"""Settings of a BOINC project: URLs, keys, delays, quotas and validation rules."""
 
 from __future__ import annotations
 
@@ -10,30 +10,45 @@ __all__ = ["ProjectSettings"]
 
 @dataclass(frozen=True, slots=True)
 class ProjectSettings:
-    """Everything about a project that is no row. Delays in seconds.
+    """The configuration of a BOINC project. All delays are in seconds.
 
-    Addresses: `master_url` ends with a slash and has a dot in its host name; the others are made
-    from it unless they are given. `upload_url` and `download_url` are beginnings of addresses.
+    URLs and apps:
 
-    `programs` says, by the app of a workunit, the apps whose versions compute it: a host gets one
-    of the first that has any for it. Apps that are not in there compute their own workunits.
+    - `master_url` must end with a slash and have a dot in its host name. The other URLs default to
+      paths below it.
+    - `upload_url` and `download_url` are URL prefixes.
+    - `programs` maps a workunit's app to the apps that can compute it, in order of preference. A
+      host gets the first app that has a version for its platform. An app that is not listed
+      computes its own workunits.
 
-    `public_key` is the text of the key that app versions are signed with; `key_signatures` has, by
-    the text of a former key, the signature with which that key introduces the present one.
-    `secret` is the key of tokens and lots; nobody but the server may know it.
+    Keys:
 
-    Whom it believes: `quorum` agreeing owners, or a trusted host after `reliable_after` valid
-    results in a row, except for one in so many as it has in a row (a spot check). `replay_share` of
-    all workunits is computed on the server too. `believe_all`: every host is the operator's own,
-    and one result is enough (stand-alone projects only).
+    - `public_key` is the text of the public code-signing key.
+    - `key_signatures` maps the text of each former key to that key's signature of the current key.
+    - `secret` is the HMAC key for tokens and random choices. Only the server may know it.
 
-    How much a host gets: work for `horizon` seconds a core, at most `most_per_cpu` results at a
-    time and `most_per_request` in one reply, at most `daily_quota` a core and day. Who failed,
-    aborted or missed a workunit may have it again after `retake_delay`, and after twice as long
-    each further time.
+    Validation:
 
-    What it keeps of workunits that are over: their files for `delete_delay`, their rows until the
-    last deadline of their results is `purge_delay` ago (0 = for ever).
+    - `quorum` is the number of different owners whose results must agree.
+    - After `reliable_after` consecutive valid results, a trusted host needs no confirmation. With a
+      streak of n valid results, one result in n is still spot-checked.
+    - `replay_share` is the fraction of workunits that the server also computes.
+    - `believe_all` accepts a single result from any host. It is only for standalone projects, where
+      the operator owns every host.
+
+    Work per host:
+
+    - A host gets `horizon` seconds of work per core.
+    - The limits are `most_per_cpu` results in progress per core, `most_per_request` results per
+      reply, and `daily_quota` results per core and day.
+    - An owner who failed, aborted or missed a workunit can get it again after `retake_delay`. The
+      delay doubles each time.
+
+    Retention of finished workunits:
+
+    - Files are kept for `delete_delay`.
+    - Rows are kept until `purge_delay` after the last deadline of the workunit's results. 0 keeps
+      them permanently.
     """
 
     name: str
@@ -57,13 +72,13 @@ class ProjectSettings:
     most_per_request: int = 16
     daily_quota: int = 1000
     retake_delay: float = 300.0
-    trusted_wait: float = 60.0  # so long the server alone may take what is `for_trusted`
+    trusted_wait: float = 60.0  # how long a `for_trusted` result is reserved for the server
     delete_delay: float = 3600.0
     purge_delay: float = 30 * 86_400.0
 
     @property
     def addresses(self) -> tuple[str, str, str]:
-        """The addresses of scheduler, uploads and downloads."""
+        """The scheduler URL, the upload URL prefix and the download URL prefix."""
         return (
             self.scheduler_url or f"{self.master_url}scheduler",
             self.upload_url or f"{self.master_url}file_upload_handler/",

@@ -1,11 +1,11 @@
-"""Keys and signatures as BOINC clients check them: RSA of 1024 bits over an MD5 in hex.
+"""Code signing as BOINC clients verify it: 1024-bit RSA over an MD5 hex digest.
 
-Both are facts of BOINC, whose buffers hold no longer key: an integrity check on top of HTTPS, no
-more. So the private key belongs on a machine that serves nothing.
+BOINC dictates both algorithms, and its buffers cannot hold a longer key. The signature is therefore
+only an integrity check on top of HTTPS. Keep the private key on a machine that is not a server.
 
-Texts are those of BOINC: a public key is the number of its bits, then modulus and exponent in hex;
-a signature is its bytes in hex; both have 64 digits a line and end with a line of one dot. White
-space around them means nothing.
+Keys and signatures use BOINC's text format. A public key is its bit count, followed by the modulus
+and the exponent in hex. A signature is its bytes in hex. Both have 64 digits per line and end with
+a line that contains a single dot. Surrounding whitespace is ignored.
 """
 
 from __future__ import annotations
@@ -30,23 +30,22 @@ _HEX = re.compile(r"(?:[0-9a-f]{2})*")
 
 
 class UnusableKey(ValueError):
-    """This text or file is no key that BOINC clients can use; the message says why."""
+    """The text or file is not a key that BOINC clients can use."""
 
 
 @dataclass(frozen=True, slots=True)
 class SigningKey:
-    """The private key of a project. Made by `generate` or `load`."""
+    """A project's private code-signing key. Create instances with `generate` or `load`."""
 
     _key: rsa.RSAPrivateKey = field(repr=False)
 
     @classmethod
     def generate(cls) -> SigningKey:
-        """A new key."""
         return cls(rsa.generate_private_key(_PUBLIC_EXPONENT, KEY_BITS))
 
     @classmethod
     def load(cls, pem: bytes) -> SigningKey:
-        """The key that `dump` wrote (PKCS#8 in PEM, no password); raises UnusableKey."""
+        """Load a key in the format of `dump` (unencrypted PKCS#8 PEM). Raises UnusableKey."""
         try:
             key = serialization.load_pem_private_key(pem, password=None)
         except (ValueError, TypeError) as error:
@@ -56,7 +55,10 @@ class SigningKey:
         return cls(key)
 
     def dump(self) -> bytes:
-        """The private key for a file that only its owner may read."""
+        """Return the private key as unencrypted PEM.
+
+        Store it in a file that only its owner can read.
+        """
         return self._key.private_bytes(
             serialization.Encoding.PEM,
             serialization.PrivateFormat.PKCS8,
@@ -65,54 +67,58 @@ class SigningKey:
 
     @property
     def public_text(self) -> str:
-        """The public key as clients get it."""
+        """The public key in BOINC's text format."""
         numbers = self._key.public_key().public_numbers()
         both = (number.to_bytes(_NBYTES, "big") for number in (numbers.n, numbers.e))
-        return f"{KEY_BITS}\n{_block(b''.join(both))}"
+        return f"{KEY_BITS}\n{_to_hex_block(b''.join(both))}"
 
     def sign(self, md5: str) -> str:
-        """The signature of something whose MD5 is `md5` (32 lower-case hex digits)."""
-        return _block(self._key.sign(md5.encode("ascii"), PKCS1v15(), NoDigestInfo()))
+        """Return the signature of an MD5 digest, given as 32 lower-case hex digits."""
+        return _to_hex_block(self._key.sign(md5.encode("ascii"), PKCS1v15(), NoDigestInfo()))
 
     def sign_file(self, path: Path) -> str:
-        """The signature of a file of an app version."""
+        """Return the signature of the file's MD5 digest, in BOINC's text format."""
         return self.sign(_md5_of_file(path))
 
     def introduce(self, public_text: str) -> str:
-        """The signature that makes clients which trust this key accept `public_text` instead."""
+        """Sign a new public key, so that clients which trust the current key accept the new key."""
         return self.sign(_md5_of_key(public_text))
 
 
 def verify(public_text: str, md5: str, signature: str) -> bool:
-    """Whether a client with this public key accepts `signature` for `md5`.
+    """Return True if a client with this public key would accept `signature` for the digest `md5`.
 
-    Raises UnusableKey if the public key is none; a malformed signature is just wrong.
+    A malformed signature returns False. An invalid public key raises UnusableKey.
     """
     key = _public_key(public_text)
     try:
-        signed = key.recover_data_from_signature(_bytes_of(signature), PKCS1v15(), None)
+        signed = key.recover_data_from_signature(_from_hex_block(signature), PKCS1v15(), None)
     except (InvalidSignature, ValueError):
         return False
     return signed == md5.encode("ascii")
 
 
 def verify_file(public_text: str, path: Path, signature: str) -> bool:
-    """Whether `signature` is the one of this file; like `verify`."""
+    """Return True if `signature` is valid for the file. An invalid public key raises
+    UnusableKey.
+    """
     return verify(public_text, _md5_of_file(path), signature)
 
 
 def verify_introduction(former_text: str, public_text: str, signature: str) -> bool:
-    """Whether clients that trust `former_text` accept `public_text` with `signature`."""
+    """Return True if `signature` makes clients that trust the key `former_text` accept the key
+    `public_text`.
+    """
     return verify(former_text, _md5_of_key(public_text), signature)
 
 
-def _block(data: bytes) -> str:
+def _to_hex_block(data: bytes) -> str:
     digits = data.hex()
     lines = [digits[at : at + 64] for at in range(0, len(digits), 64)]
     return "\n".join([*lines, ".", ""])
 
 
-def _bytes_of(block: str) -> bytes:
+def _from_hex_block(block: str) -> bytes:
     digits, dot, rest = block.partition(".")
     digits = "".join(digits.split())
     if not dot or rest.strip() or not _HEX.fullmatch(digits):
@@ -123,7 +129,7 @@ def _bytes_of(block: str) -> bytes:
 def _public_key(text: str) -> rsa.RSAPublicKey:
     bits, _, block = text.strip().partition("\n")
     try:
-        data = _bytes_of(block)
+        data = _from_hex_block(block)
         if bits.strip() != str(KEY_BITS) or len(data) != 2 * _NBYTES:
             raise ValueError(f"expected a key of {KEY_BITS} bits")
         modulus, exponent = (
@@ -140,7 +146,9 @@ def _md5_of_file(path: Path) -> str:
 
 
 def _md5_of_key(public_text: str) -> str:
-    """Of the text as clients keep it: without white space around it."""
+    """Return the MD5 hex digest of the key text as clients store it, without surrounding
+    whitespace.
+    """
     return _md5(public_text.strip().encode()).hexdigest()
 
 

@@ -1,7 +1,7 @@
 """The states of workunits and results, with BOINC's own names and numbers.
 
-The numbers are a fact of BOINC's database and protocol; tables and replies of ours use them as
-they are, so that people who know BOINC can read ours.
+BOINC's database and protocol define the numbers. This project's tables and replies use them
+unchanged, so that anyone who knows BOINC can read them.
 """
 
 from __future__ import annotations
@@ -24,12 +24,14 @@ __all__ = [
 ]
 
 OLDEST_CLIENT = (7, 2)
-"""The version, (major, minor), from which on clients understand replies; older ones find no
-address in them to fetch their files from."""
+"""The oldest supported client version, as (major, minor).
+
+Older clients cannot read the download URLs in scheduler replies.
+"""
 
 
 class ServerState(IntEnum):
-    """Where a result is, seen from the server."""
+    """The state of a result on the server."""
 
     INACTIVE = 1
     UNSENT = 2
@@ -41,13 +43,13 @@ RESULT_TRANSITIONS: Mapping[ServerState, frozenset[ServerState]] = {
     ServerState.INACTIVE: frozenset({ServerState.UNSENT, ServerState.OVER}),
     ServerState.UNSENT: frozenset({ServerState.IN_PROGRESS, ServerState.OVER}),
     ServerState.IN_PROGRESS: frozenset({ServerState.OVER}),
-    # A report that comes after the deadline turns "no reply" into what it really was.
+    # A report that arrives after the deadline replaces NO_REPLY with the actual outcome.
     ServerState.OVER: frozenset({ServerState.OVER}),
 }
 
 
 class Outcome(IntEnum):
-    """How a result ended; means something once it is over."""
+    """The way a result ended. Only meaningful once its server state is OVER."""
 
     INIT = 0
     SUCCESS = 1
@@ -62,11 +64,11 @@ class Outcome(IntEnum):
 LOST_OUTCOMES = frozenset(
     {Outcome.CLIENT_ERROR, Outcome.NO_REPLY, Outcome.DIDNT_NEED, Outcome.CLIENT_DETACHED}
 )
-"""Outcomes of results that hosts had and that came to nothing anybody could read."""
+"""Outcomes of results that were sent to a host but produced no output."""
 
 
 class ValidateState(IntEnum):
-    """What the validator thinks of a successful result."""
+    """The validator's verdict on a successful result."""
 
     INIT = 0
     VALID = 1
@@ -77,7 +79,7 @@ class ValidateState(IntEnum):
 
 
 class ClientState(IntEnum):
-    """Where a result is, as its client reports it."""
+    """The state of a result as reported by the BOINC client."""
 
     NEW = 0
     FILES_DOWNLOADING = 1
@@ -90,7 +92,7 @@ class ClientState(IntEnum):
 
 
 class AssimilateState(IntEnum):
-    """Whether the outcome of a workunit has been handed to whoever wanted it."""
+    """Progress of handing a workunit's outcome to the task that requested it."""
 
     INIT = 0
     READY = 1
@@ -98,7 +100,7 @@ class AssimilateState(IntEnum):
 
 
 class FileDeleteState(IntEnum):
-    """Whether the files of a workunit may go."""
+    """Progress of deleting a workunit's files."""
 
     INIT = 0
     READY = 1
@@ -107,7 +109,7 @@ class FileDeleteState(IntEnum):
 
 
 class ErrorMask(IntFlag):
-    """Why a workunit has no canonical result."""
+    """The reasons why a workunit ended without a canonical result."""
 
     NONE = 0
     COULDNT_SEND = 1
@@ -119,7 +121,7 @@ class ErrorMask(IntFlag):
 
 
 class Reach(IntEnum):
-    """Which hosts may get a workunit."""
+    """The group of hosts that may receive a workunit."""
 
     TRUSTED = 1
     VOLUNTEERS = 2

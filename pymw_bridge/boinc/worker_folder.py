@@ -1,7 +1,7 @@
-"""A worker for several systems in one folder, on its way from where it is built to volunteers.
+"""The build folder of the volunteer app, which contains executables for several platforms.
 
-`worker.json` lists the files by BOINC's names of the platforms, with their SHA-256 and, once they
-are signed, their signatures.
+The manifest `worker.json` lists the files by BOINC platform name, with their SHA-256 digests and,
+after signing, their signatures.
 """
 
 from __future__ import annotations
@@ -21,17 +21,23 @@ __all__ = ["LIST", "ONE_FILE", "UnusableFolder", "WorkerFile", "WorkerFolder"]
 LIST: Final = "worker.json"
 FORMAT: Final = "pymw-worker/1"
 ONE_FILE: Final = "x86_64-pc-linux-gnu"
-"""The platform of a program that comes without a list."""
+"""The platform assumed for a single executable that has no manifest."""
 _PLATFORM = re.compile(r"(?=.{1,80}$)[a-z0-9_]+(-[a-z0-9_]+)*", re.ASCII)
 
 
 class UnusableFolder(Exception):
-    """The text says what is wrong with a folder or program, and what to do."""
+    """The build folder or executable cannot be used. The message explains how to fix
+    the problem.
+    """
 
 
 @dataclass(frozen=True, slots=True)
 class WorkerFile:
-    """A file of a worker. `open_name` is what the program finds it by, "" for the program."""
+    """A file of the volunteer app.
+
+    `open_name` is the logical name under which the executable opens the file. It is "" for the
+    executable itself.
+    """
 
     path: str
     open_name: str
@@ -41,8 +47,11 @@ class WorkerFile:
 
 @dataclass(frozen=True, slots=True)
 class WorkerFolder:
-    """`files` by platform, the program first; `wasmtime` is the version of the library, "" if there
-    is none."""
+    """A build of the volunteer app for one or more platforms.
+
+    `files` maps each platform to its files, with the executable first. `wasmtime` is the version of
+    the bundled wasmtime library, or "" if there is no library.
+    """
 
     folder: Path
     wasmtime: str
@@ -50,7 +59,10 @@ class WorkerFolder:
 
     @classmethod
     def read(cls, folder: Path) -> WorkerFolder:
-        """The worker in a folder, its files unchanged since it was built; or UnusableFolder."""
+        """Read a build folder.
+
+        Raises UnusableFolder if the manifest is invalid or a file has changed since the build.
+        """
         try:
             content = json.loads((folder / LIST).read_text("utf-8"))
             if content["format"] != FORMAT:
@@ -72,9 +84,10 @@ class WorkerFolder:
 
     @classmethod
     def at(cls, place: Path, platform: str | None = None) -> WorkerFolder:
-        """The worker in a folder; or a program, as a worker for one platform (ONE_FILE).
+        """Load a build folder, or treat a single executable as a build for one platform.
 
-        UnusableFolder or OSError if there is none.
+        The platform of an executable defaults to `DEFAULT_PLATFORM`. Raises UnusableFolder or
+        OSError if the path is not usable.
         """
         if place.is_dir():
             if platform is not None:
@@ -91,34 +104,42 @@ class WorkerFolder:
         return cls(place.parent, "", {platform: (WorkerFile(place.name, "", _sha256_of(place)),)})
 
     def signed(self, sign: Callable[[Path], str]) -> WorkerFolder:
-        """The same with the signature of every file."""
+        """Return a copy of this build in which every file has the signature computed by `sign`."""
         files = {
-            platform: tuple(replace(one, signature=sign(self.folder / one.path)) for one in some)
-            for platform, some in self.files.items()
+            platform: tuple(
+                replace(one, signature=sign(self.folder / one.path)) for one in platform_files
+            )
+            for platform, platform_files in self.files.items()
         }
         return replace(self, files=files)
 
     def write(self) -> None:
-        """Write down what there is; the files themselves must lie there already."""
-        files = {platform: [asdict(one) for one in some] for platform, some in self.files.items()}
+        """Write the manifest `worker.json`. The listed files must already be in the folder."""
+        files = {
+            platform: [asdict(one) for one in platform_files]
+            for platform, platform_files in self.files.items()
+        }
         content = {"format": FORMAT, "wasmtime": self.wasmtime, "files": files}
         text = json.dumps(content, indent=2, sort_keys=True) + "\n"
         write_whole(self.folder / LIST, text.encode(), PUBLIC)
 
     def _check(self) -> None:
-        for platform, some in self.files.items():
-            if not _PLATFORM.fullmatch(platform) or [one.open_name for one in some].count("") != 1:
+        for platform, platform_files in self.files.items():
+            if (
+                not _PLATFORM.fullmatch(platform)
+                or [one.open_name for one in platform_files].count("") != 1
+            ):
                 raise UnusableFolder(f"{self.folder / LIST} is damaged. Run `make worker` again.")
-            for one in some:
+            for one in platform_files:
                 self._check_file(one)
 
-    def _check_file(self, one: WorkerFile) -> None:
-        path = self.folder / one.path
+    def _check_file(self, file: WorkerFile) -> None:
+        path = self.folder / file.path
         try:
             found = _sha256_of(path)
         except OSError as error:
             raise UnusableFolder(f"{path} cannot be read: {error.strerror}.") from error
-        if found != one.sha256:
+        if found != file.sha256:
             raise UnusableFolder(f"{path} has changed since it was built. Build or copy it again.")
 
 
@@ -128,11 +149,11 @@ def _sha256_of(path: Path) -> str:
 
 
 def _file(content: Any) -> WorkerFile:
-    one = WorkerFile(**content)
-    path = PurePosixPath(one.path)
-    if path.is_absolute() or ".." in path.parts or not all(map(_is_text, asdict(one).values())):
-        raise ValueError(one.path)
-    return one
+    file = WorkerFile(**content)
+    path = PurePosixPath(file.path)
+    if path.is_absolute() or ".." in path.parts or not all(map(_is_text, asdict(file).values())):
+        raise ValueError(file.path)
+    return file
 
 
 def _is_text(value: Any) -> bool:

@@ -1,1 +1,4 @@
-"""PyMW functions inside the interpreter: shipped as source, run where nothing can be reached."""
+"""Runs PyMW functions that are sent as source code, inside the WebAssembly sandbox.
+
+Start with `run.run_function`. The modules `guest` and `program` run inside the sandbox.
+"""

@@ -1,8 +1,10 @@
-"""The program of the image: takes files and a function as source, calls it, tells what came of it.
+"""Code that runs inside the sandbox: receives data files and a function's source, and calls the
+function.
 
-Requests and replies are JSON. `["file", name, piece]` adds base64 to a data file;
-`["run", {source, function, args, kwargs}]` answers `{"ok": value}`, or `{"error": {...}}` as in a
-`ResultDocument`. One guest runs one function.
+Requests and replies are JSON. `["file", name, chunk]` appends a base64 chunk to a data file.
+`["run", {source, function, args, kwargs}]` calls the function. The reply is `{"ok":
+value}`, or `{"error": {...}}` in the format of a `ResultDocument`. Each guest runs only one
+function.
 """
 
 from __future__ import annotations
@@ -23,9 +25,9 @@ HOME = "/home"
 SOURCE = "/source/task.py"
 MODULE = "task"
 PROGRESS = 3
-"""The stream on which a function's progress leaves the guest, beside output and errors."""
-_OWN = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-_REHEARSAL = "def rehearse(*, progress):\n    progress(0.5)\n    return len('a')\n"
+"""Number of the output stream for progress reports. Streams 1 and 2 are stdout and stderr."""
+_PACKAGE_DIR = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
+_WARM_UP_SOURCE = "def rehearse(*, progress):\n    progress(0.5)\n    return len('a')\n"
 
 
 class _Files(Protocol):
@@ -43,19 +45,22 @@ _pieces: dict[str, bytearray] = {}
 
 
 def prepare(machine: _Machine) -> None:
-    """Called while the image is built, before there is a machine."""
+    """Keep a reference to the virtual file system.
+
+    Called during the image build, before `machine` is installed.
+    """
     _files.append(machine.files)
 
 
 def rehearse(machine: _Machine) -> None:
-    """Run something on the machine that is now installed."""
-    _run(_REHEARSAL, "rehearse", [], {}, lambda share: None)
+    """Warm up the image by running a trivial function, after `machine` has been installed."""
+    _run(_WARM_UP_SOURCE, "rehearse", [], {}, lambda share: None)
     del sys.modules[MODULE]
     machine.files.remove(SOURCE)
 
 
 def answer(request: str) -> str:
-    """Carry out one request."""
+    """Handle one JSON request and return the JSON reply."""
     try:
         kind, *content = json.loads(request)
         if kind == "file":
@@ -65,8 +70,8 @@ def answer(request: str) -> str:
         return '{"error":{"type":"MemoryError","message":"","traceback":""}}'
 
 
-def _take(name: str, piece: str) -> str:
-    _pieces.setdefault(name, bytearray()).extend(base64.b64decode(piece))
+def _take(name: str, chunk: str) -> str:
+    _pieces.setdefault(name, bytearray()).extend(base64.b64decode(chunk))
     return '{"ok":null}'
 
 
@@ -84,18 +89,18 @@ def _told(task: dict[str, Any]) -> str:
 
 
 def _error(error: BaseException) -> dict[str, str]:
-    _, name, message, trace = describe(error, _OWN)
+    _, name, message, trace = describe(error, _PACKAGE_DIR)
     return {"type": name, "message": message, "traceback": trace}
 
 
 def _run(
-    source: str, name: str, args: list[Any], kwargs: dict[str, Any], tell: Callable[[float], None]
+    source: str, name: str, args: list[Any], kwargs: dict[str, Any], report: Callable[[float], None]
 ) -> Any:
     _files[0].mount(SOURCE, source.encode())
     module = sys.modules[MODULE] = ModuleType(MODULE)
     module.__file__ = SOURCE
-    exec(compile(source, SOURCE, "exec"), module.__dict__)  # noqa: S102 - what the image is for
-    value = call_with_progress(getattr(module, name), args, kwargs, tell)
+    exec(compile(source, SOURCE, "exec"), module.__dict__)  # noqa: S102 - sandboxed
+    value = call_with_progress(getattr(module, name), args, kwargs, report)
     try:
         check_plain(value)
     except TypeError as error:

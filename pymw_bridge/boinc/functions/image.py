@@ -1,4 +1,4 @@
-"""The runtime image that shipped functions run in."""
+"""The WebAssembly runtime image that runs functions sent as source code."""
 
 from __future__ import annotations
 
@@ -23,28 +23,31 @@ _ENTRY = "pymw_bridge.boinc.functions.program"
 
 @cache
 def recipe() -> Recipe:
-    """What goes into the image."""
+    """Return the build recipe of the image: its entry point and source files."""
     return Recipe(entry=_ENTRY, sources=sources([_ENTRY], _locate), label="pymw functions")
 
 
 def _locate(module: str) -> Path | None:
-    """Where a module of the image lies here; None for one that others see to."""
+    """Return the source file for a module of the image, or None for modules provided elsewhere."""
     if module in STAND_INS:
         return STAND_INS[module]
     return module_file(_ROOT, module) if module.startswith("pymw_bridge.") else None
 
 
 def function_image(store: ImageStore, progress: Progress | None = None) -> Image:
-    """The image, from a store of images or built now and kept there; raises `ImageError`."""
+    """Return the image from `store`, building it first if it is missing. Raises `ImageError`."""
 
-    def tell(step: str) -> None:
+    def log_step(step: str) -> None:
         _log.warning("%s; the image is stored in %s", step, store.folder)
 
-    return ensure(recipe(), store, progress or tell)
+    return ensure(recipe(), store, progress or log_step)
 
 
 def users_folder() -> Path:
-    """Where images are kept for all programs of a user: $IMAGES_DIR, else in the user's cache."""
-    from platformdirs import user_cache_path  # PyMW's local interfaces need no package
+    """Return the current user's image folder: `$IMAGES_DIR`, or a folder in the user's cache
+    directory.
+    """
+    # Imported late, because PyMW's local interfaces must work without third-party packages.
+    from platformdirs import user_cache_path
 
     return Path(os.environ.get("IMAGES_DIR") or user_cache_path("pymw", appauthor=False) / "images")

@@ -1,7 +1,8 @@
-"""The image of shipped functions as the program of a job: runs the slot's task in another guest.
+"""Entry point of the runtime image for functions that are sent as source code.
 
-For a host that gives the first guest of a job more functions than others (`world.wit`). For any
-other request this is the function's side, as in each guest.
+The volunteer app gives the first guest of a job additional host functions (see `world.wit`). That
+guest reads the task from BOINC's slot directory and runs the function in a second guest. All other
+requests are passed to the `guest` module.
 """
 
 from __future__ import annotations
@@ -27,21 +28,27 @@ rehearse = guest.rehearse
 
 
 def prepare(machine: Any) -> None:
-    """Called while the image is built, before there is a machine."""
+    """Keep a reference to the virtual file system.
+
+    Called during the image build, before `machine` is installed.
+    """
     guest.prepare(machine)
     _files.append(machine.files)
 
 
 def answer(request: str) -> str:
-    """Run the task of the slot if that is the request, else answer as a function's guest."""
+    """Run the task in the slot directory if `request` is "task". Pass any other request to
+    `guest.answer`.
+    """
     return _task() if request == TASK_NAME else guest.answer(request)
 
 
 def _task() -> str:
-    """A word, a line feed, and what belongs to it.
+    """Run the task in the slot directory, and return a status word, a newline and a payload.
 
-    "done": the content of the output file. "refused": why this program can never run it. "later":
-    why this machine cannot run it now.
+    - "done" is followed by the content of the output file.
+    - "refused" is followed by the reason why this app can never run the task.
+    - "later" is followed by the reason why this machine cannot run the task at the moment.
     """
     try:
         document = WorkunitDocument.load(_read(TASK_NAME), _LIMITS)
@@ -63,8 +70,11 @@ def _result(document: WorkunitDocument) -> bytes:
 
 
 def _read(name: str) -> bytes:
-    """A file of the slot; the host answers "ok", a line feed, its content, or "no"."""
-    word, _, content = wit_world.file_read(name).partition("\n")
-    if word != "ok":
+    """Read a file from BOINC's slot directory. Raises OSError if the file cannot be read.
+
+    The sandbox runtime replies either with "ok", a newline and the content, or with "no".
+    """
+    status, _, content = wit_world.file_read(name).partition("\n")
+    if status != "ok":
         raise OSError(f"{name} cannot be read")
     return str(content).encode("latin-1")

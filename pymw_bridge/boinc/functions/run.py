@@ -1,4 +1,6 @@
-"""Running a shipped function in a guest: what comes back is a result, whatever it does."""
+"""Execution of a submitted function in a sandboxed guest. Every outcome becomes a
+`ResultDocument`.
+"""
 
 from __future__ import annotations
 
@@ -24,12 +26,12 @@ from pymw_bridge.plain_json import check_plain
 __all__ = ["DEFAULT_FUEL", "run_function"]
 
 DEFAULT_FUEL = 600 * FUEL_PER_SECOND
-"""What a function may use if its document does not say: ten reference minutes."""
+"""Fuel limit for a function whose document sets no limit: 600 reference seconds."""
 MOST_REPLY = 32_000_000
-"""Characters of a result's JSON."""
-_OUTPUT = 32_000  # bytes kept of the beginning and of the end of each stream
+"""Maximum length of a result's JSON, in characters."""
+_CAPTURED_BYTES = 32_000  # bytes kept from the start and from the end of each stream
 _PIECE = 3 << 20
-_FUEL_OF_A_PIECE = 60 * FUEL_PER_SECOND
+_FUEL_PER_CHUNK = 60 * FUEL_PER_SECOND
 Report = Callable[[float], None]
 
 
@@ -40,22 +42,24 @@ def run_function(
     *,
     progress: Report | None = None,
 ) -> ResultDocument:
-    """Run the function of a document; its data files (name in the task's directory -> path).
+    """Run the document's function in a new sandboxed guest and return the result.
 
-    Whatever the function does is a result, the same on every machine but for `seconds`; the type of
-    an error is the exception's, or `OutOfFuel`, `OutOfMemory`, `StackExhausted`, `Trapped`,
-    `BadReply`. Raises `InterpreterError` or OSError if this machine failed: then there is no
-    result.
+    `files` maps each data file's name in the task's working directory to its path on this machine.
+
+    Any behaviour of the function produces a result, which is identical on every machine except for
+    `seconds`. The error type is the name of the function's exception, or one of `OutOfFuel`,
+    `OutOfMemory`, `StackExhausted`, `Trapped` and `BadReply`. Raises `InterpreterError` or OSError
+    if this machine fails.
     """
     return in_guest_thread(lambda: _Call(image, document, files, progress or _ignore).perform())
 
 
 def _ignore(share: float) -> None:
-    """Nobody wants to know."""
+    """Discard a progress report."""
 
 
 class _Call:
-    """One function in one guest, with what it prints."""
+    """One call of a function in its own guest, with the captured stdout and stderr."""
 
     def __init__(
         self, image: Image, document: WorkunitDocument, files: Mapping[str, Path], report: Report
@@ -63,7 +67,7 @@ class _Call:
         self._document = document
         self._files = files
         self._report = report
-        self._streams = {1: Captured(_OUTPUT), 2: Captured(_OUTPUT)}
+        self._streams = {1: Captured(_CAPTURED_BYTES), 2: Captured(_CAPTURED_BYTES)}
         self._guest = Guest(image, seed=_seed(document), write=self._keep)
 
     def _keep(self, stream: int, data: bytes) -> None:
@@ -75,26 +79,26 @@ class _Call:
     def _tell(self, data: bytes) -> None:
         try:
             share = float(data)
-        except ValueError:  # whatever runs in there may write what it likes
+        except ValueError:  # untrusted code can write anything to this stream
             return
         if 0 <= share <= 1:
             self._report(share)
 
     def perform(self) -> ResultDocument:
-        began = monotonic()
+        started = monotonic()
         try:
-            told = self._answer()
+            outcome = self._answer()
         finally:
             self._guest.close()
         stdout, stderr = (_clean(self._streams[number].text()) for number in (1, 2))
-        seconds = round(monotonic() - began, 3)
-        return ResultDocument(**told, stdout=stdout, stderr=stderr, seconds=seconds)
+        seconds = round(monotonic() - started, 3)
+        return ResultDocument(**outcome, stdout=stdout, stderr=stderr, seconds=seconds)
 
     def _answer(self) -> dict[str, Any]:
         for request in self._requests():
-            told = self._ask(request, _FUEL_OF_A_PIECE)
-            if not told["ok"]:
-                return told
+            outcome = self._ask(request, _FUEL_PER_CHUNK)
+            if not outcome["ok"]:
+                return outcome
         return self._ask(self._order(), self._document.fuel or DEFAULT_FUEL)
 
     def _ask(self, request: str, fuel: int) -> dict[str, Any]:
@@ -110,8 +114,8 @@ class _Call:
 
     def _requests(self) -> Iterator[str]:
         for name, path in sorted(self._files.items()):
-            for piece in _pieces(path):
-                yield json.dumps(["file", name, base64.b64encode(piece).decode()])
+            for chunk in _pieces(path):
+                yield json.dumps(["file", name, base64.b64encode(chunk).decode()])
 
     def _order(self) -> str:
         fields = ("source", "function", "args", "kwargs")
@@ -119,21 +123,26 @@ class _Call:
 
 
 def _seed(document: WorkunitDocument) -> bytes:
-    """Without a seed each task has its own lots, the same on every host."""
+    """Return the guest's random seed.
+
+    Without an explicit seed, hash the document so that all hosts agree.
+    """
     text = document.seed or hashlib.sha256(document.dump()).hexdigest()
     return f"function:{text}".encode()
 
 
 def _pieces(path: Path) -> Iterator[bytes]:
     with path.open("rb") as file:
-        piece = file.read(_PIECE)
-        yield piece
-        while piece := file.read(_PIECE):
-            yield piece
+        chunk = file.read(_PIECE)
+        yield chunk
+        while chunk := file.read(_PIECE):
+            yield chunk
 
 
 def _read(reply: str) -> dict[str, Any]:
-    """The first fields of a `ResultDocument`. What is in the guest may answer anything."""
+    """Parse the guest's untrusted reply into the `ok` and `value` or `error` fields of a
+    `ResultDocument`.
+    """
     if len(reply) > MOST_REPLY:
         return _failure(
             "BadReply", f"The function's result is longer than {MOST_REPLY} characters."
@@ -146,8 +155,8 @@ def _read(reply: str) -> dict[str, Any]:
     if isinstance(content, dict) and content.keys() == {"ok"}:
         return {"ok": True, "value": content["ok"]}
     try:
-        told = content["error"]
-        return _failure(told["type"], told["message"], told["traceback"])
+        details = content["error"]
+        return _failure(details["type"], details["message"], details["traceback"])
     except (TypeError, LookupError, AttributeError):
         return _failure("BadReply", "The sandbox returned an invalid result.")
 
@@ -158,5 +167,5 @@ def _failure(kind: str, message: str, traceback: str = "") -> dict[str, Any]:
 
 
 def _clean(text: str) -> str:
-    """Without half characters, which cannot be stored or shown."""
+    """Replace lone surrogates, which cannot be stored or displayed."""
     return text.encode("utf-8", "replace").decode("utf-8")

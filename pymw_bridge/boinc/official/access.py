@@ -1,4 +1,6 @@
-"""Getting into a project: its address, the key of an account there, and what is in the way."""
+"""Access to an official BOINC project: its URL, the account key, and advice when access
+is denied.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +22,7 @@ PROJECT = "PYMW_OFFICIAL_PROJECT"
 KEY = "PYMW_OFFICIAL_KEY"
 _KEY = re.compile(r"[0-9A-Za-z_]{8,255}")
 
-# What the operator of a project does about a refusal, by how that begins.
+# Advice for each server error, keyed by the start of the error message.
 _ADVICE = {
     "bad authenticator": (
         "the account key is wrong; you can find yours on the project's website, on your account"
@@ -43,9 +45,10 @@ _ADVICE = {
 
 
 def client_of(project: str | None, key: str | None) -> Client:
-    """A client of the project at an address, for the account with a key.
+    """Return a `Client` for the project URL and account key.
 
-    What is not given is taken from the environment; InterfaceException if it is not there either.
+    Missing arguments are read from the environment. Raises InterfaceException if a value is still
+    missing or is invalid.
     """
     url = project or os.environ.get(PROJECT, "")
     if not url:
@@ -67,9 +70,9 @@ def client_of(project: str | None, key: str | None) -> Client:
 
 
 def enter(client: Client, app: str) -> None:
-    """Try whether the account may submit jobs; InterfaceException says what is in the way.
+    """Raise InterfaceException, with advice, if the account may not submit jobs to `app`.
 
-    A project that does not answer now may do so later: that is only logged.
+    An unavailable server is only logged, because it may come back later.
     """
     try:
         client.discard_batch(client.create_batch(app, batch_name()))
@@ -85,9 +88,11 @@ def enter(client: Client, app: str) -> None:
 
 
 def advice(refusal: Refused, app: str) -> str:
-    """What somebody must do about a refusal; its own words if that is not known."""
+    """Return advice on how to fix a rejected request, or the server's own message for an unknown
+    error.
+    """
     text = str(refusal)
-    for beginning, sentence in _ADVICE.items():
-        if text.startswith(beginning):
-            return sentence.format(app=app)
+    for prefix, template in _ADVICE.items():
+        if text.startswith(prefix):
+            return template.format(app=app)
     return text

@@ -1,6 +1,7 @@
-"""Whether a project is set up for masters, and what its operator must change if not.
+"""The `python -m pymw_bridge.boinc check` command.
 
-`python -m pymw_bridge.boinc check`: looks at a project as a master does.
+It tests whether an official BOINC project accepts PyMW tasks, using the same requests as a master,
+and lists the changes that the project's operator must make.
 """
 
 from __future__ import annotations
@@ -29,12 +30,15 @@ from pymw_bridge.master import Master
 __all__ = ["check", "findings", "held_up"]
 
 
-_LOCAL = ("127.0.0.1", "::1", "localhost")
+_LOCAL_HOSTS = ("127.0.0.1", "::1", "localhost")
 
 
 def findings(client: Client, app: str) -> Iterator[str]:
-    """Sentences that say what is not as it should be; none if tasks can be submitted."""
-    if urlsplit(client.url).scheme == "http" and urlsplit(client.url).hostname not in _LOCAL:
+    """Yield a message for each problem with the project's set-up.
+
+    Yield nothing if tasks can be submitted.
+    """
+    if urlsplit(client.url).scheme == "http" and urlsplit(client.url).hostname not in _LOCAL_HOSTS:
         yield "Your account key is being sent unencrypted. Use the project's https:// URL."
     try:
         if has_messages_of_php(client.ping()):
@@ -42,23 +46,23 @@ def findings(client: Client, app: str) -> Iterator[str]:
                 "The server's replies contain PHP warnings. Ask the project's operator to set"
                 " `php_admin_flag display_errors off` in the web server configuration."
             )
-        yield from _refusals(client, app)
+        yield from _submission_problems(client, app)
     except NoServer as problem:
         yield f"No BOINC server that accepts jobs was found at {client.url}: {problem}."
     except ServerAway as problem:
         yield f"The project is not accepting requests at the moment: {problem}. Try again later."
 
 
-def _refusals(client: Client, app: str) -> Iterator[str]:
-    questions: Sequence[Callable[[], object]] = (
+def _submission_problems(client: Client, app: str) -> Iterator[str]:
+    probes: Sequence[Callable[[], object]] = (
         client.batches,
         lambda: client.discard_batch(client.create_batch(app, batch_name())),
     )
-    for ask in questions:
+    for probe in probes:
         try:
-            ask()
+            probe()
         except NoAccess as refusal:
-            yield f"{_capital(advice(refusal, app))}."
+            yield f"{_capitalise(advice(refusal, app))}."
             return
         except Refused as refusal:
             yield f"The project rejected a standard request: {refusal}."
@@ -72,7 +76,9 @@ def _refusals(client: Client, app: str) -> Iterator[str]:
 
 
 def held_up(copies: Sequence[str], app: str) -> str:
-    """Why a job is not done, from what the server says of its copies."""
+    """Explain why a job has not finished, given the states that the server reports for
+    its copies.
+    """
     if any(state.startswith("Completed") for state in copies):
         return (
             "A host has computed the task, but no validator is checking results. Ask the"
@@ -91,16 +97,18 @@ def held_up(copies: Sequence[str], app: str) -> str:
     )
 
 
-def _capital(sentence: str) -> str:
-    return sentence[:1].upper() + sentence[1:]
+def _capitalise(text: str) -> str:
+    return text[:1].upper() + text[1:]
 
 
-TO_CHANGE = 1
-_KEPT = 30  # seconds in which a project that deletes outputs has done so
+PROBLEMS_FOUND = 1
+_KEPT = 30  # seconds to wait before checking that the project still has the output
 
 
 def check(options: argparse.Namespace) -> int:
-    """Say what must be changed; exit code 1 if there is something."""
+    """Run the `check` command: print the project's set-up problems, and return 1 if
+    there are any.
+    """
     client = client_of(options.project, None)
     try:
         found = list(findings(client, options.app))
@@ -112,26 +120,26 @@ def check(options: argparse.Namespace) -> int:
         if options.job:
             return _try_job(options.project, options.app, options.job)
         print("To check that tasks are computed and results are kept, add --job SECONDS.")
-    return TO_CHANGE if found else 0
+    return PROBLEMS_FOUND if found else 0
 
 
 def _try_job(project: str, app: str, seconds: int) -> int:
     interface, key = OfficialInterface(project=project, app=app), f"check {secrets.token_hex(8)}"
     with Master(interface) as master:
-        task = master.submit_task(_answer, (6, 7), key=key)
+        task = master.submit_task(_multiply, (6, 7), key=key)
         print(f"Waiting up to {seconds} seconds for a host to compute a small task.", flush=True)
-        began = time.monotonic()
+        started = time.monotonic()
         try:
             task.result(timeout=seconds)
         except TimeoutError:
             print(interface.get_status()["trouble"] or held_up(interface.copies(task), app))
-            return TO_CHANGE
+            return PROBLEMS_FOUND
         except TaskError as error:
             print(f"The test task failed: {error.message}.")
-            return TO_CHANGE
+            return PROBLEMS_FOUND
         finally:
             task.cancel()
-    print(f"A host computed the test task in {time.monotonic() - began:.0f} seconds.")
+    print(f"A host computed the test task in {time.monotonic() - started:.0f} seconds.")
     return _try_output(project, key)
 
 
@@ -147,13 +155,13 @@ def _try_output(project: str, key: str) -> int:
                 " that they do not fetch immediately. Ask the project's operator to set"
                 " delete_delay_hours in config.xml, then run bin/stop and bin/start."
             )
-            return TO_CHANGE
+            return PROBLEMS_FOUND
         except ServerAway as problem:
             print(f"The project is not responding: {problem}. Try again later.")
-            return TO_CHANGE
+            return PROBLEMS_FOUND
     print("Test passed: the task's output is still on the project's server.")
     return 0
 
 
-def _answer(one: int, other: int) -> int:
+def _multiply(one: int, other: int) -> int:
     return one * other

@@ -1,4 +1,6 @@
-"""A client of an official server's web requests: one method for each operation."""
+"""Client for the official BOINC server's remote job submission API, with one method per
+operation.
+"""
 
 from __future__ import annotations
 
@@ -20,12 +22,12 @@ _FILES = "job_file.php"
 _OUTPUTS = "get_output.php"
 _NO_OUTPUT = b"ERROR:"
 _MOST_TEXT = 300
-# A new project has no table for files that belong to a batch.
+# Files are not tied to a batch, because a new project lacks the table for that.
 _NO_BATCH = ("batch_id", 0)
 
 
 class Fate(Enum):
-    """What became of a job of a certain name."""
+    """The result of looking up a job by name on the server."""
 
     UNKNOWN = "there is none"
     DONE = "it has a result"
@@ -33,9 +35,10 @@ class Fate(Enum):
 
 
 class Client:
-    """Speaks for one account. Raises Refused, ServerAway, BrokenReply (see `replies`).
+    """Client for the job submission API of an official BOINC server, acting for one account.
 
-    Everything but `create_batch` may be sent again after a reply was lost.
+    Methods raise the exceptions in `replies`: RequestRejected, ServerAway and BrokenReply.
+    Every request except `create_batch` is safe to repeat after a lost reply.
     """
 
     def __init__(self, web: Web, key: str) -> None:
@@ -44,17 +47,22 @@ class Client:
         self.url = web.url
 
     def root_of(self, task_key: str | None) -> str:
-        """What the names of all jobs for a task begin with, for this account."""
+        """Return the prefix that the names of all of a task's jobs share under this account."""
         return root_of(self._key, task_key)
 
     def ping(self) -> bytes:
-        """The reply as it came; whether there is a server, and how it is set up."""
+        """Ping the server and return the raw reply, which callers can inspect for
+        set-up problems.
+        """
         data = self._web.post(_JOBS, "<ping>x</ping>")
         replies.read(data, "ping")
         return data
 
     def create_batch(self, app: str, name: str) -> int:
-        """Make a batch; its number. Twice the same name makes two."""
+        """Create a batch and return its ID.
+
+        Calling this twice with the same name creates two batches.
+        """
         fields = [("app_name", app), ("batch_name", name), ("expire_time", 0)]
         number = replies.read(self._ask("create_batch", fields), "create_batch").integer_of(
             "batch_id"
@@ -64,44 +72,49 @@ class Client:
         return number
 
     def submit(self, app: str, batch: int, jobs: Sequence[Job]) -> None:
-        """Put jobs into a batch, which takes some only once."""
+        """Submit jobs to a batch. The server accepts only one submission per batch."""
         text = submission(self._key, app, batch, jobs)
         replies.read(self._web.post(_JOBS, text), "submit_batch")
 
     def batches(self) -> list[BatchInfo]:
-        """The account's batches that are not retired."""
+        """Return the account's batches that are not retired."""
         return replies.read_batches(self._ask("query_batches"))
 
     def changes(self, batches: Iterable[str], since: float) -> Changes:
-        """The jobs of batches (by name) that changed after a moment of the server's time."""
+        """Return the states of the jobs in the named batches that changed after the server time
+        `since`.
+        """
         fields: list[tuple[str, object]] = [("batch_name", name) for name in batches]
         fields.append(("min_mod_time", int(since)))
         return replies.read_changes(self._ask("query_batch2", fields))
 
     def failures(self, batch: int) -> dict[str, Failure]:
-        """By name, the failed jobs of a batch."""
+        """Return the failures of a batch's jobs, keyed by job name."""
         fields = [("batch_id", batch), ("get_job_details", 1)]
         return replies.read_failures(self._ask("query_batch", fields))
 
     def names(self, batch: int) -> list[str]:
-        """The names of a batch's jobs."""
+        """Return the names of a batch's jobs."""
         return list(self.numbers(batch))
 
     def copies(self, batch: int, job: str) -> list[str]:
-        """In words of the server, how each copy of a job is."""
+        """Return the server's status text for each copy (BOINC result) of the named job."""
         return self.copies_of(self.numbers(batch)[job])
 
     def copies_of(self, number: int) -> list[str]:
-        """The same for a job by its number."""
+        """Return the server's status text for each copy (BOINC result) of the job with this ID."""
         return replies.read_copies(self._ask("query_job", [("job_id", number)]))
 
     def numbers(self, batch: int) -> dict[str, int]:
-        """By name, the numbers of a batch's jobs."""
+        """Return the IDs of a batch's jobs, keyed by job name."""
         fields = [("batch_id", batch), ("get_job_details", 0)]
         return replies.read_numbers(self._ask("query_batch", fields))
 
     def fate(self, job: str) -> Fate:
-        """What became of a job, also if its batch is retired."""
+        """Look up whether the named job exists and has a result.
+
+        This also works for retired batches.
+        """
         operation = "query_completed_job"
         try:
             replies.read(self._ask(operation, [("job_name", job)]), operation)
@@ -112,29 +125,31 @@ class Client:
         except BrokenReply as problem:
             if b"<completed_job>" not in problem.said:
                 raise
-            return Fate.NO_RESULT  # the server always fails on a job that has no good result
+            return Fate.NO_RESULT  # the server always fails on a job without a valid result
         return Fate.DONE
 
     def abort_jobs(self, names: Collection[str]) -> None:
-        """Cancel jobs; at the first that does not exist the server stops, and refuses."""
+        """Cancel the named jobs.
+
+        The server stops at the first unknown name and rejects the request.
+        """
         replies.read(self._ask("abort_jobs", [("job_name", name) for name in names]), "abort_jobs")
 
     def abort_batch(self, batch: int) -> None:
-        """Cancel all jobs of a batch."""
+        """Cancel all jobs in a batch."""
         replies.read(self._ask("abort_batch", [("batch_id", batch)]), "abort_batch")
 
     def retire_batch(self, batch: int) -> None:
-        """Say that nobody will ask for a batch any more; outputs stay as long as the project
-        keeps them."""
+        """Mark a batch as no longer needed. Its outputs remain until the project deletes them."""
         replies.read(self._ask("retire_batch", [("batch_id", batch)]), "retire_batch")
 
     def discard_batch(self, batch: int) -> None:
-        """Leave no empty batch behind; it does no harm if the project keeps it."""
+        """Retire an unused batch. A rejection is ignored, because a leftover batch is harmless."""
         with suppress(Refused):
             self.retire_batch(batch)
 
     def has_template(self, app: str) -> bool:
-        """Whether the project has templates of its own for the jobs of an app."""
+        """Return True if the project defines its own job templates for the app."""
         try:
             replies.read(self._ask("get_templates", [("app_name", app)]), "get_templates")
         except Refused as refusal:
@@ -144,22 +159,25 @@ class Client:
         return True
 
     def absent(self, names: Sequence[str]) -> list[str]:
-        """Those of these input files that the project does not have."""
+        """Return the input file names in `names` that the project does not have."""
         data = self._ask("query_files", [_NO_BATCH, *_physical(names)], page=_FILES)
         return [names[index] for index in replies.read_absent(data) if index < len(names)]
 
     def upload(self, files: Sequence[tuple[str, bytes]]) -> None:
-        """Give the project input files (name, content) that it does not have."""
+        """Upload new input files, given as (name, content) pairs."""
         names = [name for name, _ in files]
         text = request("upload_files", self._key, [_NO_BATCH, *_physical(names)])
         replies.read(self._web.post(_FILES, text, files), "upload_files")
 
     def output(self, job: str) -> bytes:
-        """The output that counts of a job; Refused if there is none."""
+        """Download the job's canonical output. Raises RequestRejected if there is no output."""
         return self._output(cmd="workunit_file", wu_name=job, auth_str=self._key)
 
     def output_of_copy(self, job: str, number: int) -> bytes:
-        """The output of a copy of a job, of which the first is 0; Refused if there is none."""
+        """Download the output of one copy of a job, numbered from 0.
+
+        Raises RequestRejected if there is no output.
+        """
         copy = f"{job}_{number}"
         key = hashlib.md5(f"{self._key}{copy}".encode(), usedforsecurity=False).hexdigest()
         return self._output(cmd="result_file", result_name=copy, auth_str=key)
@@ -171,7 +189,6 @@ class Client:
         return data
 
     def close(self) -> None:
-        """Close the connections."""
         self._web.close()
 
     def _ask(

@@ -1,4 +1,8 @@
-"""Outcomes of jobs on their way to their tasks, each once; and the end of jobs nobody wants."""
+"""Delivery of finished jobs' outcomes to their tasks, and cancellation of jobs that are no longer
+needed.
+
+Each outcome is delivered once.
+"""
 
 from __future__ import annotations
 
@@ -24,10 +28,10 @@ __all__ = ["Collector"]
 
 _log = logging.getLogger(__name__)
 
-_AT_ONCE = 200
-_MOST_UNUSABLE = 3  # outputs of a task that are none
-_MOST_BROKEN = 5
-_MEANINGS = {
+_JOBS_PER_STEP = 200
+_MAX_UNUSABLE_OUTPUTS = 3  # unusable outputs after which a task fails
+_MAX_BROKEN_REPLIES = 5
+_FAILURE_MESSAGES = {
     "too_many_error_results": "too many hosts failed",
     "too_many_success_results": "too many results were returned without reaching agreement",
     "too_many_total_results": "the maximum number of attempts was reached",
@@ -38,10 +42,11 @@ _MEANINGS = {
 
 
 class Collector:
-    """Settles tasks whose jobs have ended, and ends jobs whose tasks were dropped.
+    """Completes the tasks whose jobs have ended, and cancels the jobs of dropped tasks.
 
-    A batch is retired only when the results of all its tasks are known for good (in the journal, if
-    there is one); until then the next master meets its jobs again.
+    A batch is retired only after the results of all its tasks are final, which includes being
+    written to the journal if there is one. Until then, a restarted master can reattach to the
+    batch's jobs.
     """
 
     def __init__(
@@ -60,11 +65,11 @@ class Collector:
         self._delivered: list[Attempt] = []
         self._finished: list[Batch] = []
         self._unusable: WeakKeyDictionary[Task, int] = WeakKeyDictionary()
-        self._stranded: WeakKeyDictionary[Task, int] = WeakKeyDictionary()  # copies that failed
+        self._stranded: WeakKeyDictionary[Task, int] = WeakKeyDictionary()  # failed copies per task
 
     def end_dropped(self) -> bool:
-        """Cancel the jobs of some of the tasks that were dropped; whether there were any."""
-        numbers = self._tasks.dropped(_AT_ONCE)
+        """Cancel the jobs of a limited number of dropped tasks. Return True if there were any."""
+        numbers = self._tasks.dropped(_JOBS_PER_STEP)
         dropped = [one for number in numbers if (one := self._ledger.numbered(number)) is not None]
         self._abort([attempt.name for attempt in dropped if attempt.state not in ("DONE", "ERROR")])
         for attempt in dropped:
@@ -73,26 +78,30 @@ class Collector:
         return bool(numbers)
 
     def collect(self) -> bool:
-        """Settle a bounded number of tasks; whether there were any."""
-        ended = list(self._ledger.ended.values())[:_AT_ONCE]
+        """Deliver the outcomes of a limited number of finished jobs. Return True if
+        there were any.
+        """
+        ended = list(self._ledger.ended.values())[:_JOBS_PER_STEP]
         tasks = self._tasks.known([attempt.id for attempt in ended])
         waited_for = [attempt for attempt in ended if attempt.id in tasks]
         for attempt in ended:
-            if attempt.id not in tasks:  # its task was dropped
-                self._ledger.tell(attempt)
+            if attempt.id not in tasks:  # the task was dropped
+                self._ledger.stop_waiting(attempt)
         self._collect_failures([one for one in waited_for if one.state == "ERROR"], tasks)
         self._collect_outputs([one for one in waited_for if one.state == "DONE"], tasks)
         return bool(ended)
 
     def retire(self) -> bool:
-        """Be done with batches whose tasks all know how they ended; whether there were any."""
+        """Retire the batches whose outcomes have all been delivered. Return True if
+        there were any.
+        """
         delivered, self._delivered = self._delivered, []
         for attempt in delivered:
             self._end(attempt, over=attempt.over)
         busy = bool(self._finished)
         while self._finished:
             batch = self._finished[-1]
-            with _if_there():
+            with _ignore_missing_batch():
                 self._client.retire_batch(batch.id)
             self._ledger.close(batch)
             self._finished.pop()
@@ -105,7 +114,10 @@ class Collector:
             self._finished.append(batch)
 
     def _abort(self, names: Sequence[str]) -> None:
-        """The server stops at the first name that it does not know."""
+        """Cancel the named jobs.
+
+        The server stops at the first unknown name, so retry without that name.
+        """
         left = list(names)
         while left:
             try:
@@ -122,7 +134,7 @@ class Collector:
     def _collect_failures(self, failed: Sequence[Attempt], tasks: dict[int, Task]) -> None:
         for batch in {one.batch.id: None for one in failed if one.batch is not None}:
             failures: dict[str, Failure] = {}
-            with _if_there():
+            with _ignore_missing_batch():
                 failures = self._client.failures(batch)
             for attempt in failed:
                 if attempt.batch is not None and attempt.batch.id == batch:
@@ -130,7 +142,7 @@ class Collector:
                     self._collect_failure(tasks[attempt.id], attempt, failure)
 
     def _collect_failure(self, task: Task, attempt: Attempt, failure: Failure) -> None:
-        if attempt.failed and failure.reason == "cancelled":  # see `stranded`
+        if attempt.failed and failure.reason == "cancelled":  # see `StalledJobCanceller`
             count = self._stranded.pop(task, 0) + attempt.failed
             if count <= MOST_ERRORS:
                 _log.warning("resubmitting %s (failed copies so far: %s)", task.name, count)
@@ -143,24 +155,26 @@ class Collector:
     # Outputs.
 
     def _collect_outputs(self, done: Sequence[Attempt], tasks: dict[int, Task]) -> None:
-        away = None
+        unavailable = None
         pairs = [(tasks[attempt.id], attempt) for attempt in done]
         for (task, attempt), outcome in zip(
             pairs, self._helpers.map(self._outcome, pairs), strict=True
         ):
             if isinstance(outcome, ServerAway):
-                away = outcome
+                unavailable = outcome
             elif isinstance(outcome, Unusable):
                 self._try_again(task, attempt, str(outcome))
             elif outcome.kind is not None and attempt.met:
-                self._renew(task, attempt)  # an error that was told before is not the last word
+                self._renew(task, attempt)  # retry instead of reusing an error from an earlier run
             else:
                 self._settle(task, attempt, outcome)
-        if away is not None:
-            raise away
+        if unavailable is not None:
+            raise unavailable
 
     def _outcome(self, pair: tuple[Task, Attempt]) -> Ending | Unusable | ServerAway:
-        """What the job of a task came to, or why nobody knows."""
+        """Download the outcome of a task's job, or return the exception that prevented the
+        download.
+        """
         task, attempt = pair
         try:
             return told(self._opinions.result(task, attempt.name))
@@ -170,28 +184,28 @@ class Collector:
             return problem
         except BrokenReply as problem:
             attempt.broken += 1
-            return problem if attempt.broken < _MOST_BROKEN else Unusable(str(problem))
+            return problem if attempt.broken < _MAX_BROKEN_REPLIES else Unusable(str(problem))
         except ServerAway as problem:
             return problem
 
     def _try_again(self, task: Task, attempt: Attempt, problem: str) -> None:
         self._unusable[task] = self._unusable.get(task, 0) + (not attempt.met)
-        if self._unusable[task] < _MOST_UNUSABLE:
+        if self._unusable[task] < _MAX_UNUSABLE_OUTPUTS:
             _log.warning("computing %s again: %s", task.name, problem)
             self._renew(task, attempt)
         else:
             self._settle(task, attempt, Ending(kind=WorkunitFailed, message=problem))
 
     def _renew(self, task: Task, attempt: Attempt) -> None:
-        """Let a task have another attempt."""
+        """End this attempt and queue the task for a new job."""
         self._end(attempt, over=True)
         self._tasks.renew(task)
 
-    def _settle(self, task: Task, attempt: Attempt, ending: Ending) -> None:
-        attempt.over = ending.kind is not None
-        self._ledger.tell(attempt)
+    def _settle(self, task: Task, attempt: Attempt, outcome: Ending) -> None:
+        attempt.over = outcome.kind is not None
+        self._ledger.stop_waiting(attempt)
         if self._tasks.settle(task):
-            ending.tell(task)
+            outcome.tell(task)
             when_known(task, partial(self._deliver, attempt))
 
     def _deliver(self, attempt: Attempt) -> None:
@@ -200,8 +214,8 @@ class Collector:
 
 
 @contextmanager
-def _if_there() -> Iterator[None]:
-    """It does not matter if the project has forgotten a batch."""
+def _ignore_missing_batch() -> Iterator[None]:
+    """Ignore the server's "no such batch" error."""
     try:
         yield
     except Refused as refusal:
@@ -211,12 +225,14 @@ def _if_there() -> Iterator[None]:
 
 def _failed(failure: Failure) -> Ending:
     statuses = failure.exit_statuses
-    reasons = [_MEANINGS.get(failure.reason, failure.reason[:100] or "the project gave no reason")]
+    reasons = [
+        _FAILURE_MESSAGES.get(failure.reason, failure.reason[:100] or "the project gave no reason")
+    ]
     if statuses:
-        words = ", ".join(f"{status} ({count}x)" for status, count in Counter(statuses).items())
-        reasons.append(f"exit status on the hosts: {words}")
-    stopped = bool(statuses) and set(statuses) == {TIME_LIMIT_EXCEEDED}
+        summary = ", ".join(f"{status} ({count}x)" for status, count in Counter(statuses).items())
+        reasons.append(f"exit status on the hosts: {summary}")
+    timed_out = bool(statuses) and set(statuses) == {TIME_LIMIT_EXCEEDED}
     return Ending(
-        kind=TaskTimeout if stopped else WorkunitFailed,
+        kind=TaskTimeout if timed_out else WorkunitFailed,
         message=f"no host returned a valid result: {'; '.join(reasons)}",
     )

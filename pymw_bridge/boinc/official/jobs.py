@@ -1,4 +1,6 @@
-"""Tasks become jobs: their documents, the files that go with them, on which terms."""
+"""Conversion of PyMW tasks into jobs for an official BOINC server, with their input files and
+limits.
+"""
 
 from __future__ import annotations
 
@@ -18,15 +20,19 @@ from pymw_bridge.task import Task
 
 __all__ = ["Order", "make_order"]
 
-_MOST_PRIORITY = 1 << 30
-# A project knows hosts by their speed, which is up to so many times that of our estimates.
-_FASTEST = 10
+_MAX_PRIORITY = 1 << 30
+# The project converts limits to time using each host's speed. A host may be up to this many times
+# faster than the speed that our estimates assume.
+_MAX_SPEED_FACTOR = 10
 
 
 @dataclass(frozen=True, slots=True)
 class Order:
-    """A task with the job that is to be submitted for it, and the files to be there before, by
-    their names at the project. `app`: "" = the usual one."""
+    """A task, the job to submit for it, and the files to upload first.
+
+    `files` maps each file's name on the server to its local path. An empty `app` selects the
+    default app.
+    """
 
     task: Task
     attempt: Attempt
@@ -36,12 +42,16 @@ class Order:
 
 
 def make_order(packer: Packer, task: Task, attempt: Attempt, terms: Terms, votes: Votes) -> Order:
-    """The order of an attempt. OSError if a data file cannot be read."""
+    """Build the job request for one attempt at a task.
+
+    Raises OSError if a data file cannot be read.
+    """
     document = packer.document(task, terms, attempt.name)
-    # The project deletes a job's own file with the first job that ends, so no two may be equal.
+    # The seed makes every job's document unique. Identical inline files would be shared, and the
+    # project would delete the shared file when the first of those jobs ends.
     seed = document.seed or hashlib.sha256(attempt.name.encode()).hexdigest()
-    own = InputFile(TASK_NAME, text=replace(document, seed=seed).dump().decode("ascii"))
-    inputs, files = [own], {}
+    task_file = InputFile(TASK_NAME, text=replace(document, seed=seed).dump().decode("ascii"))
+    inputs, files = [task_file], {}
     for number, (path, _) in enumerate(task.call.files, start=1):
         name = staged_name(packer.hashed(Path(path)).md5)
         files[name] = Path(path)
@@ -54,7 +64,7 @@ def make_order(packer: Packer, task: Task, attempt: Attempt, terms: Terms, votes
     priority = task.priority if terms.priority is None else terms.priority
     job = Job(
         name=attempt.name,
-        priority=int(min(_MOST_PRIORITY, max(-_MOST_PRIORITY, priority))),
+        priority=int(min(_MAX_PRIORITY, max(-_MAX_PRIORITY, priority))),
         files=tuple(inputs),
         template=_template(packer, task, terms, votes),
         output=RESULT_NAME,
@@ -67,7 +77,7 @@ def _template(packer: Packer, task: Task, terms: Terms, votes: Votes) -> Templat
     return Template(
         delay_bound=terms.delay_bound,
         fpops_estimate=terms.seconds_estimate * FLOPS,
-        fpops_bound=max(seconds * FLOPS * _FASTEST, 2 * terms.seconds_estimate * FLOPS),
+        fpops_bound=max(seconds * FLOPS * _MAX_SPEED_FACTOR, 2 * terms.seconds_estimate * FLOPS),
         memory_bound=terms.memory_bound,
         disk_bound=terms.disk_bound,
         max_output=packer.longest_output(task, terms),

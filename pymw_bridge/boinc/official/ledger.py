@@ -1,4 +1,6 @@
-"""What a master knows of its jobs at a project: which stand for which tasks, and how they are."""
+"""The master's in-memory record of its jobs on an official BOINC server, with their states and
+batches.
+"""
 
 from __future__ import annotations
 
@@ -11,15 +13,16 @@ from pymw_bridge.boinc.official.names import job_name, parse_job
 
 __all__ = ["Attempt", "Batch", "Ledger"]
 
-_REMEMBERED = 100_000
-_ENDS = ("DONE", "ERROR")
+_MAX_SPENT_ENTRIES = 100_000
+_FINAL_STATES = ("DONE", "ERROR")
 
 
 @dataclass(slots=True, eq=False)
 class Batch:
-    """Jobs that were submitted together; `wanted` are those whose outcome a task here waits for.
+    """A group of jobs that were submitted together.
 
-    `asked`: the changes of its jobs are known up to the last question about all batches.
+    `wanted` contains the names of the jobs that a local task is waiting for. `polled` is True if
+    the jobs' states are known up to the last poll, so that the next poll only needs the changes.
     """
 
     id: int
@@ -27,17 +30,21 @@ class Batch:
     asked: bool = False
     jobs: set[str] = field(default_factory=set)
     wanted: set[str] = field(default_factory=set)
-    rest: set[str] = field(default_factory=set)  # those that are not over and done with
+    rest: set[str] = field(default_factory=set)  # names of the jobs that may still be needed
 
 
 @dataclass(slots=True, eq=False)
 class Attempt:
-    """One job. `over`: it has no outcome any more for a task that comes with its key.
+    """One attempt at a task, which corresponds to one job on the server.
 
-    `met`: it had ended before a task here asked for it. `batch` is None if that is retired.
-    `broken`: so often the server failed on its output. `failed`: so many copies had failed while
-    no host had another, when it was `looked_at` last. `failed_since`: when that number was first
-    seen. `computing`: a host had a copy at the last look, or there has been no look yet.
+    - `batch` is None if the job's batch has been retired.
+    - `finished_earlier` is True if the job had finished before a local task requested it.
+    - `spent` is True if the job cannot provide an outcome to a new task with the same key.
+    - `broken` counts the server errors while downloading the output.
+    - `failed` is the number of failed copies at the last check (`checked_at`), provided that no
+      other copy was in progress.
+    - `failed_since` is the time at which the current value of `failed` was first seen.
+    - `computing` is True if a host had a copy at the last check, or if there has been no check yet.
     """
 
     id: int
@@ -56,15 +63,15 @@ class Attempt:
 
     @property
     def name(self) -> str:
-        """The job's name."""
+        """The name of this attempt's job on the server."""
         return job_name(self.root, self.number)
 
 
 class Ledger:
-    """All attempts, by their names. One thread writes.
+    """Registry of all attempts, indexed by job name and by ID. Only one thread may modify it.
 
-    `ended` are those that have ended and whose task has not been told yet, by id.
-    `newest_taken` is the submission time of the newest job that a host has taken.
+    `ended` contains, by ID, the finished attempts whose outcome has not been delivered to the task
+    yet. `newest_taken` is the submission time of the newest job that a host has taken.
     """
 
     def __init__(self) -> None:
@@ -78,19 +85,22 @@ class Ledger:
         self._spent: dict[str, int] = {}
 
     def attempt(self, root: str, number: int = 0) -> Attempt:
-        """An attempt that is not in the ledger yet; 0 = the one after the last."""
+        """Create an attempt without adding it to the ledger.
+
+        A `number` of 0 selects the task's next attempt number.
+        """
         latest = self._latest.get(root)
         last = latest.number if latest is not None else self._spent.get(root, 0)
         return Attempt(next(self._numbers), root, number or last + 1, None)
 
     def spend(self, root: str, number: int) -> None:
-        """So many attempts at a task have been made that have no outcome."""
-        if len(self._spent) >= _REMEMBERED:
-            self._spent.clear()  # the project still knows their names
+        """Record that a task's attempts up to `number` have ended without an outcome."""
+        if len(self._spent) >= _MAX_SPENT_ENTRIES:
+            self._spent.clear()  # safe, because the server rejects reused job names
         self._spent[root] = number
 
     def enter(self, attempt: Attempt, batch: Batch | None = None) -> None:
-        """The project has the job."""
+        """Add an attempt whose job exists on the server."""
         attempt.batch = batch
         self._by_id[attempt.id] = self._by_name[attempt.name] = attempt
         latest = self._latest.get(attempt.root)
@@ -102,7 +112,9 @@ class Ledger:
             batch.rest.add(attempt.name)
 
     def learn(self, batch: Batch, states: dict[str, str]) -> None:
-        """Enter the jobs of a batch that another master, or a former life of this one, made."""
+        """Add the jobs of a batch that was created by another master or by an earlier run of this
+        master.
+        """
         for name, state in states.items():
             parsed = parse_job(name)
             if parsed is not None and name not in self._by_name:
@@ -113,45 +125,52 @@ class Ledger:
                 self.enter(attempt, batch)
 
     def move(self, name: str, state: str) -> Attempt | None:
-        """The project says how a job is; the attempt, if that is news of one."""
+        """Record a job state reported by the server.
+
+        Return the attempt if it is known and its state changed.
+        """
         attempt = self._by_name.get(name)
         if attempt is None or attempt.state == state:
             return None
         attempt.state, attempt.looked_at = state, time.monotonic()
         if state in ("IN_PROGRESS", "DONE"):
             self.newest_taken = max(self.newest_taken, attempt.since)
-        if attempt.batch is not None and name in attempt.batch.wanted and state in _ENDS:
+        if attempt.batch is not None and name in attempt.batch.wanted and state in _FINAL_STATES:
             self.ended[attempt.id] = attempt
         return attempt
 
     def latest(self, root: str) -> Attempt | None:
-        """The last attempt at a task."""
+        """Return the latest attempt whose job name has this prefix, or None."""
         return self._latest.get(root)
 
     def known(self, name: str) -> Attempt | None:
-        """The attempt whose job has this name."""
+        """Return the attempt with this job name, or None."""
         return self._by_name.get(name)
 
     def numbered(self, number: int) -> Attempt | None:
-        """The attempt with this id."""
         return self._by_id.get(number)
 
     def want(self, attempt: Attempt) -> None:
-        """A task waits for the outcome."""
+        """Record that a task is waiting for the attempt's outcome."""
         if attempt.batch is not None:
             attempt.batch.wanted.add(attempt.name)
-        if attempt.state in _ENDS:
+        if attempt.state in _FINAL_STATES:
             self.ended[attempt.id] = attempt
 
-    def tell(self, attempt: Attempt) -> None:
-        """Its task has been told, or wants another attempt: nobody waits for it."""
+    def stop_waiting(self, attempt: Attempt) -> None:
+        """Record that no task is waiting for the attempt, because its outcome was delivered or the
+        task will be retried.
+        """
         self.ended.pop(attempt.id, None)
         if attempt.batch is not None:
             attempt.batch.wanted.discard(attempt.name)
 
     def end(self, attempt: Attempt) -> Batch | None:
-        """No task needs the job any more; its batch, if that has no other job left."""
-        self.tell(attempt)
+        """Record that the attempt's job is no longer needed.
+
+        Return its batch if that was the batch's last open job.
+        """
+        self.stop_waiting(attempt)
         batch = attempt.batch
         if batch is None:
             self._forget([attempt.name])
@@ -160,20 +179,20 @@ class Ledger:
         return None if batch.rest else batch
 
     def batch(self, name: str) -> Batch | None:
-        """A batch by its name."""
+        """Return the batch with this name, or None."""
         return self._batches.get(name)
 
     def wanted(self) -> list[Batch]:
-        """The batches for whose jobs a task here waits."""
+        """Return the batches that contain a job for which a local task is waiting."""
         return [batch for batch in self._batches.values() if batch.wanted]
 
     def awaited(self, state: str) -> list[Attempt]:
-        """Return the attempts in this state for which a task here is waiting."""
+        """Return the attempts in this state for which a local task is waiting."""
         wanted = (self._by_name[name] for batch in self.wanted() for name in batch.wanted)
         return [attempt for attempt in wanted if attempt.state == state]
 
     def close(self, batch: Batch) -> None:
-        """Forget a batch with all its jobs."""
+        """Remove a batch and all its jobs from the ledger."""
         self._batches.pop(batch.name, None)
         self._forget(batch.jobs)
 

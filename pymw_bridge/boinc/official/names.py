@@ -1,7 +1,7 @@
-"""Names that a master gives to jobs and batches.
+"""Naming of the jobs and batches that a master submits to an official BOINC server.
 
-A job's name is made of its task's key and the number of the attempt. The project takes each name
-once, for ever: so a task can be submitted any number of times, and is there once.
+A job's name is derived from the task's key and the attempt number. The server never accepts the
+same name twice, so submitting a task repeatedly creates only one job.
 """
 
 from __future__ import annotations
@@ -17,28 +17,36 @@ _BATCH = re.compile(r"pymw_[0-9a-f]{32}")
 
 
 def root_of(account_key: str, key: str | None) -> str:
-    """What the names of all attempts at a task begin with; by chance if it has no key."""
+    """Return the prefix of all job names for the task with this key.
+
+    A task without a key gets a random prefix.
+    """
     if key is None:
         return f"pymw_{secrets.token_hex(16)}"
     return f"pymw_{hashlib.sha256(f'{account_key} {key}'.encode()).hexdigest()[:32]}"
 
 
 def job_name(root: str, attempt: int) -> str:
-    """The name of an attempt, the first of which is 1."""
+    """Return the job name for an attempt. Attempts are numbered from 1."""
     return f"{root}_{attempt}"
 
 
 def parse_job(name: str) -> tuple[str, int] | None:
-    """(root, attempt) of a job's name; None if it is no job of ours."""
+    """Split a job name into (prefix, attempt number), or return None if PyMW did not create the
+    job.
+    """
     match = _JOB.fullmatch(name)
     return (match[1], int(match[2])) if match else None
 
 
 def batch_name() -> str:
-    """A new name: the project would make two batches of the same, and mix them up."""
+    """Return a new random batch name.
+
+    The server accepts duplicate names but then confuses the batches.
+    """
     return f"pymw_{secrets.token_hex(16)}"
 
 
 def is_ours(batch: str) -> bool:
-    """Whether a batch is a master's."""
+    """Return True if the batch name has the format that PyMW masters use."""
     return _BATCH.fullmatch(batch) is not None

@@ -1,6 +1,7 @@
-"""How jobs get on: one question for all that changed, however many there are.
+"""Polling of an official BOINC server for job states.
 
-When to ask a project again: soon while something happens, later when nothing does.
+One request fetches the changes of any number of jobs. The polling interval is short while jobs are
+changing, and grows while nothing changes.
 """
 
 from __future__ import annotations
@@ -16,13 +17,14 @@ from pymw_bridge.boinc.tasks.open_tasks import OpenTasks
 __all__ = ["Follower", "Pace"]
 
 
-# The server keeps times in whole seconds, and never tells what changes later in the same one.
+# Seconds by which consecutive polls overlap. The server stores whole seconds, so it would never
+# report a change made later in the same second.
 _OVERLAP = 5.0
-_AT_ONCE = 50
+_NEW_BATCHES_PER_REQUEST = 50
 
 
 class Follower:
-    """Asks for the states of jobs for which tasks wait."""
+    """Polls the server for the states of the jobs that tasks are waiting for."""
 
     def __init__(self, client: Client, ledger: Ledger, tasks: OpenTasks) -> None:
         self._client = client
@@ -30,18 +32,21 @@ class Follower:
         self._tasks = tasks
         self._since = 0.0
         self.last_begun = 0.0
-        """When a job was last seen with a host that had none before; monotonic."""
+        """The monotonic time at which a poll last found that a job had started or ended."""
 
     def follow(self) -> bool:
-        """Ask about all of them; whether something has changed."""
+        """Poll all jobs that tasks are waiting for. Return True if any job's state changed."""
         wanted = self._ledger.wanted()
         new = [batch for batch in wanted if not batch.asked]
-        questions = [(new[at : at + _AT_ONCE], 0.0) for at in range(0, len(new), _AT_ONCE)]
-        asked = [batch for batch in wanted if batch.asked]
-        if asked:
-            questions.append((asked, self._since))
+        queries = [
+            (new[at : at + _NEW_BATCHES_PER_REQUEST], 0.0)
+            for at in range(0, len(new), _NEW_BATCHES_PER_REQUEST)
+        ]
+        polled = [batch for batch in wanted if batch.asked]
+        if polled:
+            queries.append((polled, self._since))
         times, changed = [], False
-        for batches, since in questions:
+        for batches, since in queries:
             changes = self._changes(batches, since)
             times.append(changes.server_time)
             for batch in batches:
@@ -64,7 +69,10 @@ class Follower:
         return bool(moved)
 
     def _changes(self, batches: Sequence[Batch], since: float) -> Changes:
-        """One batch that the project has forgotten would keep it from telling of the others."""
+        """Fetch the changes in the batches, skipping any batch that the server no longer has.
+
+        A single unknown batch makes the server reject the whole request.
+        """
         left = list(batches)
         while left:
             try:
@@ -79,7 +87,10 @@ class Follower:
         return Changes(since + _OVERLAP, {})
 
     def _lose(self, batch: Batch) -> None:
-        """Its tasks get jobs again, or the outcomes that are still there."""
+        """Drop a batch that the server no longer has, and queue its tasks again.
+
+        Each task then gets a new job, or its old outcome if that is still available.
+        """
         attempts = [attempt for name in batch.wanted if (attempt := self._ledger.known(name))]
         tasks = self._tasks.known([attempt.id for attempt in attempts])
         self._ledger.close(batch)
@@ -87,33 +98,36 @@ class Follower:
             self._tasks.renew(task)
 
 
-_SLOWER = 1.2
-_MOST_IDLE = 60.0
+_BACKOFF_FACTOR = 1.2
+_MAX_INTERVAL = 60.0
 
 
 class Pace:
-    """Says when the next look at all jobs is due; looks take half of the time at most."""
+    """Schedules polls at an adaptive interval. Polling takes at most half of the elapsed time."""
 
     def __init__(self, poll: float) -> None:
         self._poll = self._pause = poll
         self._next = 0.0
-        self._hurried = False  # since the last look began
+        self._hurried = False  # `hurry` was called after the last poll started
 
     @property
     def rest(self) -> float:
-        """Seconds until the next look."""
+        """Seconds until the next poll is due."""
         return max(0.0, self._next - time.monotonic())
 
     def hurry(self) -> None:
-        """Look at once, and again if a look is under way."""
+        """Make the next poll due immediately, even if a poll is in progress."""
         self._next = 0.0
         self._hurried = True
 
     def look(self, question: Callable[[], bool]) -> None:
-        """Look at all jobs: ask a question, which tells whether there was news."""
+        """Run one poll by calling `query`, and schedule the next.
+
+        `query` returns True if anything changed.
+        """
         self._hurried = False
-        began = time.monotonic()
-        news = question()
+        started = time.monotonic()
+        changed = question()
         now = time.monotonic()
-        self._pause = self._poll if news else min(_MOST_IDLE, self._pause * _SLOWER)
-        self._next = 0.0 if self._hurried else now + max(self._pause, now - began)
+        self._pause = self._poll if changed else min(_MAX_INTERVAL, self._pause * _BACKOFF_FACTOR)
+        self._next = 0.0 if self._hurried else now + max(self._pause, now - started)

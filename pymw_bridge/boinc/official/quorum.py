@@ -1,4 +1,4 @@
-"""What the copies of a job say, and whether that is enough to believe it."""
+"""Validation of an official server's outputs: a quorum of a job's copies must agree."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from pymw_bridge.task import Task
 __all__ = ["Examine", "Opinions", "Unbelievable", "Unusable", "Votes", "examine"]
 
 Examine = Callable[[Task, bytes], Finding]
-"""What is in an output of a task. The bytes are a stranger's; called from several threads."""
+"""A function that checks a task's output. The bytes are untrusted, and several threads call it."""
 
-MOST_BYTES = 64 << 20
+MAX_OUTPUT_BYTES = 64 << 20
 _MOST_COPIES = 16
-_MOST_VOTES = 5
+_MAX_COPIES = 5
 _DELETED = (
     "the project had already deleted the output; ask its operator to set delete_delay_hours in"
     " config.xml"
@@ -27,9 +27,9 @@ _DELETED = (
 
 
 class Votes:
-    """So many `copies` of each job are computed, `quorum` of them must agree; may be changed.
+    """The number of `copies` to compute of each job, and the `quorum` of copies that must agree.
 
-    InterfaceException for numbers that a project would not take.
+    Both can be changed later. Raises InterfaceException for values that a project would reject.
     """
 
     def __init__(self, quorum: int) -> None:
@@ -37,33 +37,35 @@ class Votes:
         self.change(quorum, quorum)
 
     def change(self, quorum: int, copies: int) -> None:
-        """For jobs that are submitted from now on, and for results that come."""
-        if not 1 <= quorum <= copies <= _MOST_VOTES:
-            said = f"got quorum={quorum!r}, copies={copies!r}"
+        """Set the quorum and the number of copies for future submissions and incoming results."""
+        if not 1 <= quorum <= copies <= _MAX_COPIES:
+            received = f"got quorum={quorum!r}, copies={copies!r}"
             raise InterfaceException(
-                f"quorum and copies must satisfy 1 <= quorum <= copies <= {_MOST_VOTES}; {said}"
+                f"quorum and copies must satisfy 1 <= quorum <= copies <= {_MAX_COPIES}; {received}"
             )
         self.quorum, self.copies = quorum, copies
 
 
 class Unusable(Exception):
-    """There is no output, or none that can be used: another attempt may bring one."""
+    """The job's output is missing or unusable. Another attempt may succeed."""
 
 
 class Unbelievable(Exception):
-    """Hosts may not say that: another attempt would change nothing."""
+    """The output makes a claim that hosts are not trusted to make. Another attempt
+    would not help.
+    """
 
 
 def examine(task: Task, output: bytes) -> Finding:
-    """Believes what an output says, if it can be read."""
+    """Accept any output that can be parsed, and return a `Finding` with its digest."""
     try:
-        return Finding(result_digest(read_output(output, MOST_BYTES)))
+        return Finding(result_digest(read_output(output, MAX_OUTPUT_BYTES)))
     except CodecError as error:
         return Finding(problem=f"the result cannot be read: {error}")
 
 
 class Opinions:
-    """Fetches outputs; a quorum of a job's copies must say the same."""
+    """Downloads a job's outputs and accepts a result once a quorum of the copies agree."""
 
     def __init__(self, client: Client, votes: Votes, examine: Examine) -> None:
         self._client = client
@@ -71,7 +73,10 @@ class Opinions:
         self._examine = examine
 
     def result(self, task: Task, job: str) -> ResultDocument:
-        """What a job that is done came to. Raises Unusable, Unbelievable, ServerAway."""
+        """Return the agreed result of a finished job.
+
+        Raises UnusableOutput, InvalidOutput or ServerAway.
+        """
         votes: dict[str, int] = {}
         problem = ""
         for output in self._outputs(job):
@@ -85,11 +90,11 @@ class Opinions:
             if finding.digest:
                 votes[finding.digest] = votes.get(finding.digest, 0) + 1
                 if votes[finding.digest] == self._votes.quorum:
-                    return read_output(output, MOST_BYTES)
+                    return read_output(output, MAX_OUTPUT_BYTES)
         raise Unusable(problem or "the hosts' results do not agree")
 
     def _outputs(self, job: str) -> Iterator[bytes]:
-        """The output that counts, or those of all copies if more than one must be believed."""
+        """Yield the canonical output if the quorum is 1, and otherwise the output of every copy."""
         if self._votes.quorum == 1:
             try:
                 yield self._client.output(job)
@@ -100,7 +105,7 @@ class Opinions:
         for number in range(_MOST_COPIES):
             try:
                 yield self._client.output_of_copy(job, number)
-            except Refused as refusal:  # a copy that failed has none
+            except Refused as refusal:  # a failed copy has no output
                 if "no job instance" in str(refusal):
                     break
                 missing = refusal

@@ -1,4 +1,6 @@
-"""Finding out which jobs the project has already, and leaving nothing behind there."""
+"""Discovery of the jobs that already exist on an official BOINC server, and clean-up of abandoned
+batches.
+"""
 
 from __future__ import annotations
 
@@ -13,21 +15,25 @@ __all__ = ["Stock"]
 
 _LONGEST_SUBMISSION = 60.0
 _DAY = 86_400.0
-_UNCLAIMED = 7 * _DAY  # so long outcomes are kept for whoever comes for them
+_UNCLAIMED_RETENTION = 7 * _DAY  # how long unclaimed outcomes are kept
 
 
 class Stock:
-    """Looks at the batches that masters of this account have made."""
+    """Synchronises the ledger with the batches that PyMW masters have created under
+    this account.
+    """
 
     def __init__(self, client: Client, ledger: Ledger) -> None:
         self._client = client
         self._ledger = ledger
-        self._half_made: dict[str, float] = {}  # batches, and since when they are
+        self._half_made: dict[str, float] = {}  # batch name -> time first seen incomplete
 
     def take(self) -> None:
-        """Enter all jobs that the ledger does not have.
+        """Add all of the server's jobs that are missing from the ledger, and retire abandoned
+        batches.
 
-        ServerAway while one of the batches is being made: its jobs are still to come.
+        Raises ServerAway while a batch is still being submitted, because its job list is
+        incomplete.
         """
         for info in self._client.batches():
             if is_ours(info.name):
@@ -36,7 +42,7 @@ class Stock:
 
     def _enter(self, info: BatchInfo, states: dict[str, str], server_time: float) -> None:
         known = self._ledger.batch(info.name)
-        if known is None and _is_left_over(info, states, server_time):
+        if known is None and _is_abandoned(info, states, server_time):
             self._client.discard_batch(info.id)
             return
         if info.state == BatchState.NEW and states:
@@ -45,15 +51,19 @@ class Stock:
         self._ledger.learn(known or Batch(info.id, info.name), states)
 
     def _give_up_if_half_made(self, info: BatchInfo) -> None:
-        """A submission that failed in the middle leaves jobs in a batch that has not begun."""
+        """Abort a batch whose submission failed part-way, leaving jobs in a batch that never
+        started.
+
+        Raises ServerAway as long as the submission could still be in progress.
+        """
         since = self._half_made.setdefault(info.name, time.monotonic())
         if time.monotonic() - since < _LONGEST_SUBMISSION:
             raise ServerAway("the server is still processing jobs that were submitted earlier")
         self._client.abort_batch(info.id)
 
 
-def _is_left_over(info: BatchInfo, states: dict[str, str], server_time: float) -> bool:
-    """Whether nobody will come for a batch any more."""
+def _is_abandoned(info: BatchInfo, states: dict[str, str], server_time: float) -> bool:
+    """Return True if the batch ended more than a week ago, or is still empty after a day."""
     if info.state in (BatchState.COMPLETE, BatchState.ABORTED):
-        return server_time - info.completed > _UNCLAIMED
+        return server_time - info.completed > _UNCLAIMED_RETENTION
     return not states and server_time - info.created > _DAY

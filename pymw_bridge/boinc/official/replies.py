@@ -1,4 +1,6 @@
-"""What an official server answers, read tolerantly: PHP's messages may stand anywhere in it."""
+"""Parsers for an official BOINC server's replies. They tolerate PHP warnings anywhere
+in a reply.
+"""
 
 from __future__ import annotations
 
@@ -31,29 +33,29 @@ __all__ = [
 ]
 
 _LIMITS = Limits(nbytes=64 << 20, marks=4_000_000)
-_MOST_TEXT = 300  # characters of an error's text, which may hold whole SQL statements
-_OF_OPERATOR = (
+_MOST_TEXT = 300  # characters; an error message may contain entire SQL statements
+_ACCESS_ERRORS = (
     "no authenticator",
     "bad authenticator",
     "no submit access",
     "no file access",
     "app not found",
 )
-# Elements that are never closed: `abort_jobs` writes one for each job.
-_OPEN = re.compile(rb"<aborted [^<>]*>")
+# Matches the unclosed element that `abort_jobs` writes for each job.
+_UNCLOSED = re.compile(rb"<aborted [^<>]*>")
 _PHP = re.compile(rb"<b>(Fatal error|Warning|Notice|Deprecated)</b>:")
 
 
 class ServerAway(Exception):
-    """The server cannot answer now; the same request may be sent again later."""
+    """The server cannot answer at the moment. The request can be retried later."""
 
 
 class NoServer(ServerAway):
-    """What answers is no BOINC server that takes jobs."""
+    """The response did not come from a BOINC server that accepts jobs."""
 
 
 class BrokenReply(ServerAway):
-    """The server failed while it answered; `said` is what came before."""
+    """The server failed while replying. `body` is the part of the reply that was received."""
 
     def __init__(self, text: str, said: bytes = b"") -> None:
         super().__init__(text)
@@ -61,15 +63,18 @@ class BrokenReply(ServerAway):
 
 
 class Refused(Exception):
-    """The server understood a request and will not carry it out; the text is its own."""
+    """The server understood the request but rejected it. The message is the server's own."""
 
 
 class NoAccess(Refused):
-    """The account may not do this, or the project lacks something: only its operator can help."""
+    """The account lacks a permission or the project lacks the app.
+
+    Only the project's operator can fix this.
+    """
 
 
 class BatchState(IntEnum):
-    """Where a batch of jobs is on its way."""
+    """The state of a batch of jobs on the server."""
 
     NEW = 0
     IN_PROGRESS = 1
@@ -80,7 +85,7 @@ class BatchState(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class BatchInfo:
-    """A batch as the server lists it; times are the server's."""
+    """A batch as listed by the server. The times use the server's clock."""
 
     id: int
     name: str
@@ -91,7 +96,7 @@ class BatchInfo:
 
 @dataclass(frozen=True, slots=True)
 class Changes:
-    """By name, the states of jobs that changed: UNSENT, IN_PROGRESS, DONE or ERROR."""
+    """The new states of changed jobs, keyed by job name: UNSENT, IN_PROGRESS, DONE or ERROR."""
 
     server_time: float
     states: dict[str, str]
@@ -99,19 +104,19 @@ class Changes:
 
 @dataclass(frozen=True, slots=True)
 class Failure:
-    """Why a job failed: the server's word for it, and the exit status of each copy that failed."""
+    """The server's reason for a job's failure, and the exit status of each failed copy."""
 
     reason: str
     exit_statuses: tuple[int, ...] = ()
 
 
 def read(data: bytes, operation: str) -> Element:
-    """The element that answers an operation.
+    """Parse the reply to an operation and return its root element.
 
-    Raises Refused with the server's reason, ServerAway during maintenance, BrokenReply for half an
-    answer and NoServer for none.
+    Raises RequestRejected with the server's reason, ServerAway during maintenance,
+    BrokenReply for an incomplete reply, and NoServer if the data is not a BOINC reply.
     """
-    data = _OPEN.sub(b"", data)
+    data = _UNCLOSED.sub(b"", data)
     root = operation if f"<{operation}>".encode() in data else "error"
     try:
         element = parse(data, root, limits=_LIMITS, raw=frozenset({"error_msg"}))
@@ -121,25 +126,25 @@ def read(data: bytes, operation: str) -> Element:
         raise BrokenReply(f"the server's reply to {operation} is incomplete", data) from problem
     error = element if root == "error" else element.child("error")
     if error is not None:
-        raise _refusal(error)
+        raise _exception_for(error)
     return element
 
 
 def has_messages_of_php(data: bytes) -> bool:
-    """Whether PHP has written its own messages into a reply."""
+    """Return True if the reply contains PHP errors, warnings or notices."""
     return _PHP.search(data) is not None
 
 
-def _refusal(error: Element) -> Exception:
+def _exception_for(error: Element) -> Exception:
     text = " ".join(error.text_of("error_msg", most=4 * _MOST_TEXT).split())[:_MOST_TEXT]
     if error.integer_of("error_num", least=-(2**31)) == BoincError.PROJECT_DOWN:
         return ServerAway(text or "project down for maintenance")
-    kind = NoAccess if text.startswith(_OF_OPERATOR) else Refused
+    kind = NoAccess if text.startswith(_ACCESS_ERRORS) else Refused
     return kind(text or "the server gave no reason")
 
 
 def read_absent(data: bytes) -> list[int]:
-    """Of the files that `query_files` asked for, the indices of those that are missing."""
+    """Parse a `query_files` reply and return the indices of the files that the server lacks."""
     absent = read(data, "query_files").child("absent_files")
     if absent is None:
         raise BrokenReply("the server's reply to query_files has no file list")
@@ -147,7 +152,7 @@ def read_absent(data: bytes) -> list[int]:
 
 
 def read_batches(data: bytes) -> list[BatchInfo]:
-    """The account's batches that are not retired."""
+    """Parse a `query_batches` reply, which lists the account's batches that are not retired."""
     return [
         BatchInfo(
             id=batch.integer_of("id"),
@@ -161,14 +166,14 @@ def read_batches(data: bytes) -> list[BatchInfo]:
 
 
 def read_changes(data: bytes) -> Changes:
-    """The answer of `query_batch2`."""
+    """Parse a `query_batch2` reply, which lists the jobs whose state has changed."""
     element = read(data, "query_batch2")
     states = {job.text_of("job_name"): job.text_of("status") for job in element.all("job")}
     return Changes(element.number_of("server_time"), states)
 
 
 def read_failures(data: bytes) -> dict[str, Failure]:
-    """By name, the failed jobs in the answer of `query_batch` with details."""
+    """Parse a detailed `query_batch` reply and return the failures, keyed by job name."""
     return {
         job.text_of("name"): Failure(job.text_of("error"), tuple(_exit_statuses(job)))
         for job in read(data, "query_batch").all("job")
@@ -184,11 +189,11 @@ def _exit_statuses(job: Element) -> Iterator[int]:
 
 
 def read_numbers(data: bytes) -> dict[str, int]:
-    """By name, the numbers of the jobs in the answer of `query_batch`."""
+    """Parse a `query_batch` reply and return the job IDs, keyed by job name."""
     jobs = read(data, "query_batch").all("job")
     return {job.text_of("name"): job.integer_of("id") for job in jobs}
 
 
 def read_copies(data: bytes) -> list[str]:
-    """In words of the server, how each copy of a job is; the answer of `query_job`."""
+    """Parse a `query_job` reply and return the server's status text for each copy of the job."""
     return [copy.text_of("state") for copy in read(data, "query_job").all("instance")]

@@ -1,4 +1,4 @@
-"""What a master asks an official server: the XML of each operation."""
+"""Builders for the XML requests that a master sends to an official BOINC server."""
 
 from __future__ import annotations
 
@@ -11,9 +11,10 @@ __all__ = ["MOST_ERRORS", "InputFile", "Job", "Template", "request", "submission
 
 @dataclass(frozen=True, slots=True)
 class InputFile:
-    """A file of a job: its `text`, or the name under which the project has it already.
+    """An input file of a job, given either as inline `text` or as the name of a `staged` (uploaded)
+    file.
 
-    The project keeps a named one for other jobs, `sticky` ones stay on the hosts too.
+    The project keeps a staged file for other jobs. A `sticky` file also stays on the hosts.
     """
 
     open_name: str
@@ -24,10 +25,11 @@ class InputFile:
 
 @dataclass(frozen=True, slots=True)
 class Template:
-    """On which terms hosts compute a job. Seconds, floating point operations, bytes.
+    """The resource limits and replication of a job, in seconds, floating-point operations and
+    bytes.
 
-    `copies` are computed, by different people where the project sees to that; `quorum` of them
-    must agree.
+    Hosts compute `copies` copies, and `quorum` of the copies must agree. The copies go to different
+    users only if the project is configured to enforce that.
     """
 
     delay_bound: float
@@ -42,7 +44,7 @@ class Template:
 
 @dataclass(frozen=True, slots=True)
 class Job:
-    """A job as it is submitted. Its output has the open name `output`."""
+    """A job to submit. `output` is the logical name of its output file."""
 
     name: str
     priority: int
@@ -51,20 +53,20 @@ class Job:
     output: str
 
 
-# More failed copies, copies that disagree, or copies at all, end a job in an error.
+# A job fails if it exceeds the limit on failed copies, on disagreeing copies or on total copies.
 MOST_ERRORS = 3
-_MOST_SUCCESSES = 3
-_MOST_COPIES = 7
+_MAX_SUCCESSES = 3
+_MAX_COPIES = 7
 
 
 def request(operation: str, key: str, fields: Iterable[tuple[str, object]] = ()) -> str:
-    """A request with simple fields; the same name may stand there more than once."""
+    """Return the XML for an operation with flat (name, value) fields. A name may be repeated."""
     lines = [_element(name, value) for name, value in fields]
     return _document(operation, key, lines)
 
 
 def submission(key: str, app: str, batch: int, jobs: Sequence[Job]) -> str:
-    """The request that puts jobs into a batch."""
+    """Return the XML of the `submit_batch` request that adds the jobs to a batch."""
     lines = ["<batch>", _element("app_name", app), _element("batch_id", batch)]
     for job in jobs:
         lines += _job(job, batch)
@@ -90,8 +92,8 @@ def _job(job: Job, batch: int) -> list[str]:
     return [*lines, *_input_template(job), *_output_template(job, batch), "</job>"]
 
 
-# The server reads templates line by line: a job whose <result> shares its line is accepted, and no
-# host ever gets it.
+# The server parses templates line by line. If <result> shares its line with another tag, the job is
+# accepted but never sent to a host.
 
 
 def _input_template(job: Job) -> list[str]:
@@ -110,8 +112,8 @@ def _input_template(job: Job) -> list[str]:
         "min_quorum": template.quorum,
         "target_nresults": template.copies,
         "max_error_results": MOST_ERRORS,
-        "max_total_results": _MOST_COPIES + template.copies,
-        "max_success_results": _MOST_SUCCESSES + template.copies,
+        "max_total_results": _MAX_COPIES + template.copies,
+        "max_success_results": _MAX_SUCCESSES + template.copies,
         "delay_bound": f"{template.delay_bound:.0f}",
         "rsc_fpops_est": f"{template.fpops_estimate:.0f}",
         "rsc_fpops_bound": f"{template.fpops_bound:.0f}",
@@ -123,10 +125,12 @@ def _input_template(job: Job) -> list[str]:
 
 
 def _output_template(job: Job, batch: int) -> list[str]:
-    """A text of its own for each batch, by some bytes more that an output may have.
+    """Return the lines of a job's output template, made unique per batch by adding the batch ID to
+    the size limit.
 
-    The server names a template's file after its text, and writes it again at each submission. A
-    copy of an earlier job that is made just then finds it empty, and hangs until its deadline.
+    The server names a template file after its content and rewrites the file on every submission. If
+    batches shared a file, a copy of an earlier job created at that moment would read an empty
+    template and hang until its deadline.
     """
     return [
         "<output_template>",

@@ -1,4 +1,7 @@
-"""Input files that many jobs share: uploaded once."""
+"""Upload of input files to an official BOINC server.
+
+A file that many jobs share is uploaded only once.
+"""
 
 from __future__ import annotations
 
@@ -11,69 +14,75 @@ from pymw_bridge.boinc.official.replies import BrokenReply, Refused
 
 __all__ = ["Staging", "staged_name"]
 
-_MOST_NAMES = 1000  # in one question
-# What PHP takes in one request unless its operator says otherwise.
+_MAX_NAMES = 1000  # per request
+# PHP's default limits for one request.
 _MOST_FILES = 20
-_MOST_BYTES = 7_000_000
+_MAX_BYTES = 7_000_000
 
 
 def staged_name(md5: str) -> str:
-    """The name of a file at the project, which means this content for ever."""
+    """Return a file's name on the server.
+
+    The name is derived from the content, so it is never reused.
+    """
     return f"jf_{md5}"
 
 
 class Staging:
-    """Knows which files the project has."""
+    """Uploads input files, and remembers which files the project already has."""
 
     def __init__(self, client: Client) -> None:
         self._client = client
         self._there: set[str] = set()
 
     def bring(self, files: Mapping[str, Path]) -> None:
-        """Make sure that files are there, given by their names at the project.
+        """Upload the files that the project lacks. `files` maps names on the server to local paths.
 
-        OSError if one cannot be read, or has another content by now.
+        Raises OSError if a file cannot be read or its content has changed.
         """
-        asked = [name for name in files if name not in self._there]
-        for at in range(0, len(asked), _MOST_NAMES):
-            names = asked[at : at + _MOST_NAMES]
+        unknown = [name for name in files if name not in self._there]
+        for at in range(0, len(unknown), _MAX_NAMES):
+            names = unknown[at : at + _MAX_NAMES]
             absent = self._client.absent(names)
-            for parcel in _parcels({name: files[name] for name in absent}):
-                self._upload(parcel)
+            for group in _upload_groups({name: files[name] for name in absent}):
+                self._upload(group)
             self._there.update(names)
 
     def forget(self, names: Iterable[str]) -> None:
-        """The project says that it does not have these."""
+        """Record that the project does not have these files, so that they are uploaded again."""
         self._there.difference_update(names)
 
-    def _upload(self, parcel: list[tuple[str, bytes]]) -> None:
+    def _upload(self, group: list[tuple[str, bytes]]) -> None:
         try:
-            self._client.upload(parcel)
+            self._client.upload(group)
         except Refused as refusal:
             if "can't parse" not in str(refusal) and "exceeds" not in str(refusal):
                 raise
             raise Refused(
-                f"the server rejected a file of {max(len(content) for _, content in parcel):,}"
+                f"the server rejected a file of {max(len(content) for _, content in group):,}"
                 " bytes; ask the project's operator to raise upload_max_filesize and"
                 " post_max_size in php.ini"
             ) from refusal
-        except BrokenReply:  # so it answers, too, if another master was faster
-            if self._client.absent([name for name, _ in parcel]):
+        except BrokenReply:  # also raised if another master uploaded the files first
+            if self._client.absent([name for name, _ in group]):
                 raise
 
 
-def _parcels(files: Mapping[str, Path]) -> Iterator[list[tuple[str, bytes]]]:
-    """As many files at a time as one request may have; at least one."""
-    parcel: list[tuple[str, bytes]] = []
+def _upload_groups(files: Mapping[str, Path]) -> Iterator[list[tuple[str, bytes]]]:
+    """Yield lists of (name, content) that each fit into one request.
+
+    Every list has at least one file.
+    """
+    group: list[tuple[str, bytes]] = []
     size = 0
     for name, path in files.items():
         content = path.read_bytes()
         if name != staged_name(hashlib.md5(content, usedforsecurity=False).hexdigest()):
             raise OSError(f"{path} has changed since it was submitted")
-        if parcel and (len(parcel) == _MOST_FILES or size + len(content) > _MOST_BYTES):
-            yield parcel
-            parcel, size = [], 0
-        parcel.append((name, content))
+        if group and (len(group) == _MOST_FILES or size + len(content) > _MAX_BYTES):
+            yield group
+            group, size = [], 0
+        group.append((name, content))
         size += len(content)
-    if parcel:
-        yield parcel
+    if group:
+        yield group

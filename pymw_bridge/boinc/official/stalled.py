@@ -1,7 +1,8 @@
-"""Jobs that hosts have failed, and whose next copy nobody takes.
+"""Cancellation of stalled jobs: jobs with failed copies whose replacement copy no host takes.
 
-A project gives a person one copy of a job. Where few take part all may have had theirs before the
-job has failed often enough to end, and it waits for ever. The same people may have a new job.
+A project gives each user at most one copy of a job. In a small project, every user may have had a
+copy before the job reaches its error limit, so the job would wait forever. The same users can still
+take a new job.
 
 A copy also waits when the queue is long or all hosts are busy. Such a job must be left alone:
 cancelling it would discard its finished copies and its position in the queue.
@@ -19,13 +20,16 @@ from pymw_bridge.boinc.official.ledger import Attempt, Ledger
 
 __all__ = ["Stranded"]
 
-_AT_ONCE = 20  # each costs a request
+_AT_ONCE = 20  # each job costs one request
 _NOT_FAILED = ("Unsent", "Inactive", "In progress", "Completed", "Didn't need")
 
 
 class Stranded:
-    """Looks at the copies of a few jobs every `patience` seconds, and cancels those that were found
-    stranded twice in a row. Their attempts say then how many copies have `failed`."""
+    """Checks a few jobs every `interval` seconds, and cancels a job that is stalled in two
+    consecutive checks.
+
+    `Attempt.failed` then holds the number of the job's failed copies.
+    """
 
     def __init__(self, client: Client, ledger: Ledger, patience: float) -> None:
         self._client = client
@@ -34,12 +38,12 @@ class Stranded:
         self._next = 0.0
 
     def cancel(self) -> None:
-        """One look, if it is due."""
+        """Check for stalled jobs and cancel them, if a check is due."""
         now = time.monotonic()
         if now < self._next:
             return
-        begun = self._ledger.awaited("IN_PROGRESS")
-        due = [one for one in begun if one.looked_at + self._patience <= now]
+        started = self._ledger.awaited("IN_PROGRESS")
+        due = [one for one in started if one.looked_at + self._patience <= now]
         waiting = []
         numbers: dict[str, int] = {}
         for attempt in heapq.nsmallest(_AT_ONCE, due, lambda one: one.looked_at):
@@ -51,19 +55,19 @@ class Stranded:
                 _record_copies(attempt, self._client.copies_of(numbers[attempt.name]))
                 if attempt.failed and attempt.failed == before:
                     waiting.append(attempt)
-        for attempt in self._passed_over(waiting, begun):
+        for attempt in self._passed_over(waiting, started):
             self._client.abort_jobs([attempt.name])
             self._ledger.move(attempt.name, "ERROR")
         self._next = time.monotonic() + self._patience
 
-    def _passed_over(self, waiting: Sequence[Attempt], begun: Sequence[Attempt]) -> list[Attempt]:
+    def _passed_over(self, waiting: Sequence[Attempt], started: Sequence[Attempt]) -> list[Attempt]:
         """Return the waiting attempts whose copy the hosts could have taken by now.
 
         A new copy joins the end of the queue. Hosts have reached it once no older job is unsent,
         and either they have taken a newer job or none of them is computing.
         """
         oldest_unsent = min((one.since for one in self._ledger.awaited("UNSENT")), default=math.inf)
-        hosts_idle = not any(one.computing for one in begun)
+        hosts_idle = not any(one.computing for one in started)
         return [
             one
             for one in waiting

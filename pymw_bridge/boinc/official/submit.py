@@ -1,4 +1,7 @@
-"""Tasks on their way to the project: many at a time, each there once, whatever gets lost."""
+"""Submission of tasks to an official BOINC server in batches.
+
+Lost requests or replies never duplicate a job.
+"""
 
 from __future__ import annotations
 
@@ -28,34 +31,37 @@ __all__ = ["Enlister"]
 
 _log = logging.getLogger(__name__)
 
-_AT_ONCE = 1000
-# The server makes the rows of a batch in portions of about 1 MB, each whole or not at all: a batch
-# must fit into one. Its request must fit into what PHP takes.
-_MOST_JOBS = 200
-_MOST_FILES = 2000
+_TASKS_PER_STEP = 1000
+# The server inserts a batch's rows in atomic chunks of about 1 MB, so a batch must fit into one
+# chunk. The request must also stay within PHP's size limit.
+_MAX_JOBS = 200
+_MAX_FILES = 2000
 _MOST_TEXT = 4_000_000
-_MOST_FAILURES = 4
+_MAX_FAILURES = 4
 
 
 @dataclass(slots=True)
 class _Plan:
-    """Jobs that are submitted together. `sent`: so often; `failed`: the server failed so often."""
+    """A pending submission of one batch of jobs.
+
+    `sent` counts the submission requests, and `failed` counts those that caused a server error.
+    """
 
     orders: list[Order]
     app: str
     name: str = field(default_factory=batch_name)
     batch: int = 0
-    asked: bool = False  # for the batch
+    batch_requested: bool = False
     sent: int = 0
     failed: int = 0
     brought: int = 0
 
 
 class Enlister:
-    """Gives jobs to new tasks.
+    """Creates jobs on the server for new tasks.
 
-    A task whose key a job has meets it again, whether that is under way or has ended well. One that
-    failed or was cancelled is followed by another attempt.
+    If a job with the task's key is in progress or has succeeded, the task reattaches to that job.
+    If that job failed or was cancelled, the task gets a new attempt.
     """
 
     def __init__(
@@ -80,17 +86,20 @@ class Enlister:
         self._helpers = helpers
         self._roots: WeakKeyDictionary[Task, str] = WeakKeyDictionary()
         self._plans: deque[_Plan] = deque()
-        self._doubted: set[str] = set()  # roots of which a name was taken
+        self._doubted: set[str] = set()  # job name prefixes that may be in use already
         self._stock = Stock(client, ledger)
-        self._knows = False  # what the project has
+        self._knows = False  # the ledger contains all of the server's jobs
 
     def enlist(self) -> bool:
-        """Submit a batch, or see what is new; whether there was something to do."""
+        """Submit one pending batch, or plan batches for new tasks.
+
+        Return True if there was any work.
+        """
         if self._plans:
             if self._carry_out(self._plans[0]):
                 self._plans.popleft()
             return True
-        tasks = self._tasks.take_new(_AT_ONCE)
+        tasks = self._tasks.take_new(_TASKS_PER_STEP)
         if not tasks:
             return False
         waiting = dict.fromkeys(tasks)
@@ -104,13 +113,13 @@ class Enlister:
         finally:
             self._tasks.put_back(waiting)
         by_app: dict[str, list[Order]] = {}
-        for order in self._orders(attempts):
-            by_app.setdefault(order.app or self._app, []).append(order)
-        for app, orders in by_app.items():
-            self._plans.extend(_Plan(group, app) for group in _groups(orders))
+        for request in self._orders(attempts):
+            by_app.setdefault(request.app or self._app, []).append(request)
+        for app, requests in by_app.items():
+            self._plans.extend(_Plan(group, app) for group in _groups(requests))
         return True
 
-    # Which job a task gets.
+    # Choosing a job for each task.
 
     def _root(self, task: Task) -> str:
         if task not in self._roots:
@@ -118,7 +127,10 @@ class Enlister:
         return self._roots[task]
 
     def _meets(self, task: Task) -> bool:
-        """Whether there is a job already that the task can wait for."""
+        """Attach the task to an existing job with the same key.
+
+        Return False if there is no usable job.
+        """
         latest = self._ledger.latest(self._root(task))
         if latest is None or latest.over:
             return False
@@ -130,17 +142,21 @@ class Enlister:
         self._tasks.bind(task, attempt)
 
     def _attempts(self, tasks: Sequence[Task]) -> dict[Task, Attempt]:
-        """A new attempt at each task; one whose job turns out to have a result is bound to it."""
+        """Return a new attempt for each task.
+
+        If the server already has a result for a task, the task is attached to that job and omitted
+        from the return value.
+        """
         attempts = {task: self._ledger.attempt(self._root(task)) for task in tasks}
-        doubted = [task for task in tasks if self._root(task) in self._doubted]
+        conflicting = [task for task in tasks if self._root(task) in self._doubted]
         found = list(
-            self._helpers.map(partial(_first_free, self._client), map(attempts.get, doubted))
+            self._helpers.map(partial(_first_free, self._client), map(attempts.get, conflicting))
         )
-        for task, (number, fate) in zip(doubted, found, strict=True):
-            root = self._root(task)
-            self._doubted.discard(root)
-            attempt = attempts[task] = self._ledger.attempt(root, number)
-            if fate is Fate.DONE:
+        for task, (number, status) in zip(conflicting, found, strict=True):
+            prefix = self._root(task)
+            self._doubted.discard(prefix)
+            attempt = attempts[task] = self._ledger.attempt(prefix, number)
+            if status is Fate.DONE:
                 attempt.state, attempt.met = "DONE", True
                 self._ledger.enter(attempt)
                 self._bind(task, attempt)
@@ -148,7 +164,9 @@ class Enlister:
         return attempts
 
     def _orders(self, attempts: dict[Task, Attempt]) -> Iterator[Order]:
-        """A task for which there can be no job fails alone."""
+        """Yield a job request for each attempt. If a request cannot be built, only that
+        task fails.
+        """
         terms_of = self._terms(list(attempts)) if attempts else ()
         for (task, attempt), terms in zip(attempts.items(), terms_of, strict=True):
             try:
@@ -163,33 +181,31 @@ class Enlister:
         if self._tasks.settle(task):
             task.task_finished(error)
 
-    # How it gets there.
+    # Sending batches to the server.
 
     def _carry_out(self, plan: _Plan) -> bool:
-        """Submit a batch; whether that is done with."""
+        """Submit a planned batch. Return False if the plan must be tried again."""
         if not plan.sent:
-            plan.orders = [order for order in plan.orders if not order.task.state.terminal]
+            plan.orders = [request for request in plan.orders if not request.task.state.terminal]
             if not plan.orders:
                 return True
         if not plan.batch:
             plan.batch = self._make_batch(plan)
         try:
             self._staging.bring(
-                {n: path for order in plan.orders for n, path in order.files.items()}
+                {n: path for request in plan.orders for n, path in request.files.items()}
             )
-        except (
-            OSError
-        ):  # a data file has gone, or has changed: whose it is turns out when it is read
+        except OSError:  # a data file is missing or changed; the retry identifies its task
             self._put_back(plan.orders)
             return True
         plan.sent += 1
         try:
-            self._client.submit(plan.app, plan.batch, [order.job for order in plan.orders])
+            self._client.submit(plan.app, plan.batch, [request.job for request in plan.orders])
         except Refused as refusal:
             return self._see_to(plan, str(refusal))
         except BrokenReply as problem:
             plan.failed += 1
-            if plan.failed < _MOST_FAILURES or self._client.names(plan.batch):
+            if plan.failed < _MAX_FAILURES or self._client.names(plan.batch):
                 raise
             self._split(plan, f"the request caused a server error: {problem}")
             return True
@@ -197,52 +213,61 @@ class Enlister:
         return True
 
     def _make_batch(self, plan: _Plan) -> int:
-        if plan.asked:  # the reply was lost
+        if plan.batch_requested:  # the reply to `create_batch` was lost
             for batch in self._client.batches():
                 if batch.name == plan.name:
                     return batch.id
             plan.name = batch_name()
-        plan.asked = True
+        plan.batch_requested = True
         return self._client.create_batch(plan.app, plan.name)
 
-    def _accept(self, plan: _Plan, orders: Sequence[Order]) -> None:
-        """The project has these jobs. After a lost reply they may have changed since."""
+    def _accept(self, plan: _Plan, requests: Sequence[Order]) -> None:
+        """Record that the server has accepted these jobs.
+
+        After a lost reply, their states may have changed already.
+        """
         batch = Batch(plan.batch, plan.name, asked=plan.sent == 1)
-        for order in orders:
-            self._ledger.enter(order.attempt, batch)
-            self._bind(order.task, order.attempt)
+        for request in requests:
+            self._ledger.enter(request.attempt, batch)
+            self._bind(request.task, request.attempt)
 
     def _see_to(self, plan: _Plan, refusal: str) -> bool:
-        """The project did not take a batch; whether that is done with."""
-        if "not in init state" in refusal:  # it has taken it before
-            there = set(self._client.names(plan.batch))
-            self._accept(plan, [order for order in plan.orders if order.job.name in there])
-            self._put_back([order for order in plan.orders if order.job.name not in there])
+        """Handle the server's rejection of a batch. Return False if the plan must be
+        tried again.
+        """
+        if "not in init state" in refusal:  # an earlier request was accepted
+            existing = set(self._client.names(plan.batch))
+            self._accept(plan, [request for request in plan.orders if request.job.name in existing])
+            self._put_back([request for request in plan.orders if request.job.name not in existing])
         elif "Duplicate entry" in refusal:
-            # Another request has brought one of the jobs, perhaps this moment.
-            if plan.sent == 1:  # else that may have been this one, whose reply was lost
+            # Another request has created one of these jobs, possibly just now.
+            if plan.sent == 1:  # otherwise that request may be our own, with a lost reply
                 self._client.discard_batch(plan.batch)
             self._knows = False
-            self._doubted.update(order.attempt.root for order in plan.orders)
+            self._doubted.update(request.attempt.root for request in plan.orders)
             self._put_back(plan.orders)
-        elif "can't open" in refusal and plan.brought < _MOST_FAILURES:
+        elif "can't open" in refusal and plan.brought < _MAX_FAILURES:
             plan.brought += 1
-            self._staging.forget(name for order in plan.orders for name in order.files)
+            self._staging.forget(name for request in plan.orders for name in request.files)
             return False
         else:
             self._split(plan, refusal)
         return True
 
     def _split(self, plan: _Plan, reason: str) -> None:
-        """Find out whose fault it is that a batch is refused."""
-        there = set(self._client.names(plan.batch))
-        if there:
+        """Split a rejected batch in half to find the task that caused the rejection.
+
+        If the batch has only one task, that task fails. If the server created some of the jobs, the
+        batch is aborted and all its tasks are queued again.
+        """
+        existing = set(self._client.names(plan.batch))
+        if existing:
             self._client.abort_batch(plan.batch)
         self._client.discard_batch(plan.batch)
-        for order in plan.orders:
-            if order.job.name in there:
-                self._ledger.spend(order.attempt.root, order.attempt.number)
-        if there:
+        for request in plan.orders:
+            if request.job.name in existing:
+                self._ledger.spend(request.attempt.root, request.attempt.number)
+        if existing:
             self._put_back(plan.orders)
         elif len(plan.orders) == 1:
             task = plan.orders[0].task
@@ -254,30 +279,32 @@ class Enlister:
             parts = (plan.orders[:half], plan.orders[half:])
             self._plans.extend(_Plan(part, plan.app) for part in parts)
 
-    def _put_back(self, orders: Iterable[Order]) -> None:
-        self._tasks.put_back(order.task for order in orders)
+    def _put_back(self, requests: Iterable[Order]) -> None:
+        self._tasks.put_back(request.task for request in requests)
 
 
 def _first_free(client: Client, attempt: Attempt) -> tuple[int, Fate]:
-    """The number of the first attempt from this one on that has a result, or is not there yet."""
+    """Return the number and status of the first attempt, from `attempt` on, whose job has a result
+    or does not exist.
+    """
     number = attempt.number
-    while (fate := client.fate(job_name(attempt.root, number))) is Fate.NO_RESULT:
+    while (status := client.fate(job_name(attempt.root, number))) is Fate.NO_RESULT:
         number += 1
-    return number, fate
+    return number, status
 
 
-def _groups(orders: Iterable[Order]) -> Iterator[list[Order]]:
-    """As many at a time as the project can take."""
+def _groups(requests: Iterable[Order]) -> Iterator[list[Order]]:
+    """Split the job requests into groups that each fit into one batch."""
     group: list[Order] = []
     files = text = 0
-    for order in orders:
-        more_files = len(order.job.files)
-        more_text = sum(len(file.text) for file in order.job.files)
-        full = len(group) == _MOST_JOBS or files + more_files > _MOST_FILES
+    for request in requests:
+        more_files = len(request.job.files)
+        more_text = sum(len(file.text) for file in request.job.files)
+        full = len(group) == _MAX_JOBS or files + more_files > _MAX_FILES
         if group and (full or text + more_text > _MOST_TEXT):
             yield group
             group, files, text = [], 0, 0
-        group.append(order)
+        group.append(request)
         files += more_files
         text += more_text
     if group:

@@ -1,4 +1,6 @@
-"""HTTP to a project's pages: connections that are kept, replies that are bounded."""
+"""HTTP transport to an official BOINC server, with persistent connections and a limit on the reply
+size.
+"""
 
 from __future__ import annotations
 
@@ -13,16 +15,16 @@ from pymw_bridge.boinc.official.replies import BrokenReply, NoServer, ServerAway
 
 __all__ = ["Web"]
 
-_PATIENCE = 60.0  # seconds; the server makes the rows of a whole batch before it answers
-_IDLE = 2.0  # seconds after which a server may have closed a connection
-_MOST_BYTES = 64 << 20
+_TIMEOUT = 60.0  # seconds; the server inserts a whole batch before it replies
+_IDLE_TIMEOUT = 2.0  # seconds after which the server may have closed an idle connection
+_MAX_REPLY_BYTES = 64 << 20
 
 
 class Web:
-    """The pages of one project. Thread-safe: each request has a connection of its own.
+    """HTTP client for one BOINC project. Thread-safe: concurrent requests use separate connections.
 
-    Raises ServerAway when there is no answer, BrokenReply for status 500: then the server's program
-    failed, and may have done what it was asked for.
+    Requests raise ServerAway if there is no response. They raise BrokenReply for HTTP status
+    500, in which case the server may still have carried out the request.
     """
 
     def __init__(self, url: str) -> None:
@@ -36,10 +38,11 @@ class Web:
         self._host, self._port = parts.hostname, parts.port
         self._secure = parts.scheme == "https"
         self._lock = threading.Lock()
-        self._idle: list[tuple[http.client.HTTPConnection, float]] = []  # and since when
+        # (connection, time of last use)
+        self._idle: list[tuple[http.client.HTTPConnection, float]] = []
 
     def post(self, page: str, request: str, files: Sequence[tuple[str, bytes]] = ()) -> bytes:
-        """Send a request, with files (name, content) in their order."""
+        """POST an XML request with optional (name, content) files, and return the response body."""
         boundary = secrets.token_hex(16)
         parts = [_part(boundary, 'name="request"', request.encode())]
         for number, (name, content) in enumerate(files):
@@ -49,11 +52,11 @@ class Web:
         return self._ask("POST", page, body, {"Content-Type": kind})
 
     def get(self, page: str, **query: object) -> bytes:
-        """Fetch a page."""
+        """GET a page of the project and return the response body."""
         return self._ask("GET", f"{page}?{urlencode(query)}", None, {})
 
     def close(self) -> None:
-        """Close all connections that wait for a request."""
+        """Close all idle connections."""
         with self._lock:
             idle, self._idle = self._idle, []
         for connection, _ in idle:
@@ -64,13 +67,13 @@ class Web:
         try:
             connection.request(method, self._path + page, body, headers)
             reply = connection.getresponse()
-            data = reply.read(_MOST_BYTES + 1)
+            data = reply.read(_MAX_REPLY_BYTES + 1)
         except (OSError, http.client.HTTPException) as error:
             connection.close()
             raise ServerAway(f"no response: {str(error) or type(error).__name__}") from error
-        if len(data) > _MOST_BYTES:
+        if len(data) > _MAX_REPLY_BYTES:
             connection.close()
-            raise BrokenReply(f"the server's reply is larger than {_MOST_BYTES} bytes")
+            raise BrokenReply(f"the server's reply is larger than {_MAX_REPLY_BYTES} bytes")
         with self._lock:
             self._idle.append((connection, time.monotonic()))
         _check_status(reply, data)
@@ -79,13 +82,13 @@ class Web:
     def _connection(self) -> http.client.HTTPConnection:
         while True:
             with self._lock:
-                kept, used = self._idle.pop() if self._idle else (None, 0.0)
-            if kept is None:
+                idle, used = self._idle.pop() if self._idle else (None, 0.0)
+            if idle is None:
                 kind = http.client.HTTPSConnection if self._secure else http.client.HTTPConnection
-                return kind(self._host, self._port, timeout=_PATIENCE)
-            if time.monotonic() - used < _IDLE:
-                return kept
-            kept.close()
+                return kind(self._host, self._port, timeout=_TIMEOUT)
+            if time.monotonic() - used < _IDLE_TIMEOUT:
+                return idle
+            idle.close()
 
 
 def _part(boundary: str, disposition: str, content: bytes) -> bytes:
@@ -100,7 +103,7 @@ def _check_status(reply: http.client.HTTPResponse, data: bytes) -> None:
         raise BrokenReply("internal server error (HTTP status 500)", data)
     if reply.status == http.client.NOT_FOUND:
         raise NoServer("page not found (HTTP status 404)")
-    place = reply.getheader("Location")
-    if place:
-        raise ServerAway(f"the server redirects to {place[:200]}; use that URL instead")
+    location = reply.getheader("Location")
+    if location:
+        raise ServerAway(f"the server redirects to {location[:200]}; use that URL instead")
     raise ServerAway(f"the server returned HTTP status {reply.status} ({reply.reason[:100]})")

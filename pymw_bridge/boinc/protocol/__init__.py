@@ -1,4 +1,7 @@
-"""What BOINC clients and a project say to each other, as values; nothing here does I/O."""
+"""The messages between BOINC clients and a project, as dataclasses with parsers and serialisers.
+
+This package does no I/O. Start with `request` and `reply`, which define the scheduler RPC.
+"""
 
 from __future__ import annotations
 

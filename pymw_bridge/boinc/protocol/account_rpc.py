@@ -1,6 +1,6 @@
-"""What a client or its user asks for at the project's addresses before the first scheduler RPC.
+"""The master page and account RPCs that a BOINC client uses before its first scheduler RPC.
 
-Source of every rule: BOINC's web RPCs as clients 7.x and 8.x use them.
+The formats follow BOINC's web RPCs as used by clients 7.x and 8.x.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ _PROLOG = b'<?xml version="1.0" encoding="UTF-8" ?>\n'
 
 
 class BoincError(IntEnum):
-    """Numbers of errors that clients and the BOINC Manager have words for."""
+    """Error codes for which BOINC clients and BOINC Manager have their own messages."""
 
     GENERIC = -1
     XML_PARSE = -112
@@ -48,7 +48,7 @@ class BoincError(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class Platform:
-    """A platform for which the project has a program."""
+    """A platform for which the project has an app version."""
 
     name: str
     friendly_name: str
@@ -56,8 +56,11 @@ class Platform:
 
 @dataclass(frozen=True, slots=True)
 class ProjectConfig:
-    """What `get_project_config.php` says. `client_account_creation` is whether the BOINC Manager
-    may offer to make accounts; `min_client_version` is major * 10000 + minor * 100."""
+    """The content of the `get_project_config.php` reply.
+
+    `client_account_creation` allows BOINC Manager to offer account creation. `min_client_version`
+    is major * 10000 + minor * 100.
+    """
 
     name: str
     master_url: str
@@ -70,7 +73,7 @@ class ProjectConfig:
 
 
 def write_project_config(config: ProjectConfig) -> bytes:
-    """The reply of `get_project_config.php`."""
+    """Return the XML reply for `get_project_config.php`."""
     out = Lines()
     with out.inside("project_config"):
         out.prose("name", config.name)
@@ -92,7 +95,9 @@ def write_project_config(config: ProjectConfig) -> bytes:
 
 
 def write_account(authenticator: str) -> bytes:
-    """The reply to a successful `lookup_account.php` or `create_account.php`."""
+    """Return the XML reply for a successful `lookup_account.php` or
+    `create_account.php` request.
+    """
     out = Lines()
     with out.inside("account_out"):
         out.name("authenticator", authenticator)
@@ -100,7 +105,9 @@ def write_account(authenticator: str) -> bytes:
 
 
 def write_account_exists() -> bytes:
-    """The reply to `lookup_account.php` without a password for an address that has an account."""
+    """Return the reply to a `lookup_account.php` request without a password, for a registered email
+    address.
+    """
     out = Lines()
     with out.inside("account_out"):
         out.flag("success")
@@ -108,7 +115,7 @@ def write_account_exists() -> bytes:
 
 
 def write_error(number: BoincError, text: str) -> bytes:
-    """The reply to a web RPC that failed. It is sent with HTTP status 200."""
+    """Return the XML reply for a failed web RPC. Send it with HTTP status 200."""
     out = Lines()
     with out.inside("error"):
         out.integer("error_num", number)
@@ -117,15 +124,16 @@ def write_error(number: BoincError, text: str) -> bytes:
 
 
 def write_master_page_lines(scheduler_url: str) -> str:
-    """The two lines by which clients find the scheduler on the master page.
+    """Return the two HTML lines from which clients read the scheduler URL on the project's master
+    page.
 
-    Each must stand at the beginning of a line of its own. ValueError if the address is too long:
-    clients read 255 bytes a line.
+    Each must be placed at the start of its own line. Raises ValueError if the URL is too long,
+    because clients read only 255 bytes per line.
     """
-    address = escape(scheduler_url)
+    url = escape(scheduler_url)
     lines = (
-        f"<!-- <scheduler>{address}</scheduler> -->",
-        f'<link rel="boinc_scheduler" href="{address}">',
+        f"<!-- <scheduler>{url}</scheduler> -->",
+        f'<link rel="boinc_scheduler" href="{url}">',
     )
     if any(len(line.encode()) >= LONGEST_NAME for line in lines):
         raise ValueError("the scheduler URL is too long for BOINC clients")
@@ -138,9 +146,9 @@ _SCHEDULERS = re.compile(
 
 
 def find_schedulers(page: str) -> list[str]:
-    """The scheduler addresses that a client finds on a master page, each once, in order.
+    """Return the distinct scheduler URLs that a client would find on a master page, in order.
 
-    Like clients, reads line by line and not more than 255 bytes of one at a time.
+    Like a real client, this function reads the page line by line, at most 255 bytes at a time.
     """
     found: dict[str, None] = {}
     for line in page.splitlines():
@@ -152,19 +160,21 @@ def find_schedulers(page: str) -> list[str]:
 
 
 def passwd_hash(password: str, email: str) -> str:
-    """What clients send instead of a password: the MD5 of it and the lower-case e-mail address."""
+    """Return the hash that clients send instead of a password: the MD5 of the password plus the
+    lower-case email address.
+    """
     text = password + email.lower()
     return hashlib.md5(text.encode(), usedforsecurity=False).hexdigest()
 
 
 def check_master_url(url: str) -> None:
-    """ValueError with the reason if BOINC clients would not attach to this address.
+    """Raise ValueError if BOINC clients cannot attach to this URL.
 
-    They need a dot in the host's name (so `localhost` will not do) and a slash at the end.
+    Clients require a dot in the host name, which rules out `localhost`, and a trailing slash.
     """
     parts = urlsplit(url)
     try:
-        parts.port  # noqa: B018 - it is only read now
+        parts.port  # noqa: B018 - reading the property validates the port
     except ValueError as error:
         raise ValueError(f"BOINC clients cannot attach to {url!r}: {error}") from error
     if parts.scheme not in ("http", "https") or "." not in (parts.hostname or "").strip("."):

@@ -1,6 +1,6 @@
-"""The scheduler reply: orders, files, programs and jobs for one client.
+"""Dataclasses for the scheduler reply: the commands, files, app versions and jobs sent to a client.
 
-Source of every rule: BOINC's scheduler protocol as clients 7.x and 8.x read it.
+The fields follow BOINC's scheduler protocol as read by clients 7.x and 8.x.
 """
 
 from __future__ import annotations
@@ -21,13 +21,16 @@ __all__ = [
     "ServerMessage",
 ]
 
-# What clients take for the official server's version, major * 100 + minor.
+# The BOINC server version reported to clients, as major * 100 + minor.
 SCHEDULER_VERSION = 820
 
 
 @dataclass(frozen=True, slots=True)
 class ServerMessage:
-    """A line in the client's log; a `notice` is also shown to the volunteer. Cut to 1023 bytes."""
+    """A message for the client's log, truncated to 1023 bytes.
+
+    A `notice` is also shown to the volunteer.
+    """
 
     text: str
     notice: bool = False
@@ -44,7 +47,7 @@ class GuiUrl:
 
 @dataclass(frozen=True, slots=True)
 class SentApp:
-    """An application; part of every reply that sends work of it."""
+    """A BOINC app. Every reply that sends work for an app must include the app."""
 
     name: str
     user_friendly_name: str = ""
@@ -54,10 +57,10 @@ class SentApp:
 
 @dataclass(frozen=True, slots=True)
 class SentFile:
-    """A file to download. Its name means this content for ever.
+    """A file for the client to download. Its name is never reused for different content.
 
-    Files of an app version need `signature` (and usually `executable`), input files `md5`. Clients
-    fetch from `gzipped_urls` alone if there are any, and check what they unpack.
+    A file of an app version needs `signature`, and usually `executable`. An input file needs `md5`.
+    If `gzipped_urls` is set, clients use only those URLs and verify the decompressed file.
     """
 
     name: str
@@ -73,7 +76,9 @@ class SentFile:
 
 @dataclass(frozen=True, slots=True)
 class ExpectedFile:
-    """An output file that the client is to upload; larger than `max_nbytes` the job fails."""
+    """An output file that the client must upload. The job fails if the file exceeds
+    `max_nbytes`.
+    """
 
     name: str
     max_nbytes: int
@@ -83,7 +88,10 @@ class ExpectedFile:
 
 @dataclass(frozen=True, slots=True)
 class FileRef:
-    """What a file is to an app version, a workunit or a result; `open_name` is its logical name."""
+    """A reference to a file from an app version, workunit or result.
+
+    `open_name` is the file's logical name.
+    """
 
     file_name: str
     open_name: str = ""
@@ -94,7 +102,11 @@ class FileRef:
 
 @dataclass(frozen=True, slots=True)
 class SentAppVersion:
-    """A program for one platform. `flops` is its speed: estimates and limits are divided by it."""
+    """An app version for one platform.
+
+    `flops` is its speed. Clients divide a workunit's operation counts by `flops` to get time
+    estimates and limits.
+    """
 
     app_name: str
     version_num: int
@@ -109,7 +121,10 @@ class SentAppVersion:
 
 @dataclass(frozen=True, slots=True)
 class SentWorkunit:
-    """A task: how much it is in floating point operations, its memory and disk bounds in bytes."""
+    """A workunit as sent to a client.
+
+    Work is measured in floating-point operations, memory and disk in bytes.
+    """
 
     name: str
     app_name: str
@@ -123,7 +138,7 @@ class SentWorkunit:
 
 @dataclass(frozen=True, slots=True)
 class SentResult:
-    """A job of a workunit for this client. `report_deadline` in seconds of the epoch."""
+    """A result (job) assigned to the client. `report_deadline` is in seconds since the epoch."""
 
     name: str
     wu_name: str
@@ -137,18 +152,22 @@ class SentResult:
 
 @dataclass(frozen=True, slots=True)
 class SchedulerReply:
-    """One scheduler reply. What has its default value is not sent.
+    """The reply to one scheduler RPC. Fields that have their default value are not sent.
 
-    `request_delay`: so many seconds the client waits before it asks again by itself;
-    `next_rpc_delay`: after so many it asks in any case. `hostid` only when a number was assigned
-    in this very RPC: a client that gets one starts a new life under it. `master_url` must be the
-    address that people attach with, or "". `code_sign_key` only for a client that has none, or
-    with the signature that its own key gave the new one. `aborts` end a job even while it runs,
-    `aborts_if_not_started` only before; both only for names in the request's `other_results`.
-    `project_preferences` is raw XML, "" an empty element, None no element. `message_ack` says that
-    the trickles have arrived. `delete_files` names sticky files that may go. `no_apps_for` names
-    kinds of processors that the project has no program for: no work is asked for them until a reply
-    leaves them out.
+    - `request_delay` is the minimum number of seconds before the client's next request.
+    - `next_rpc_delay` is the number of seconds after which the client must send a request.
+    - `hostid` must be set only if this RPC assigned the ID, because a client that receives an ID
+      treats itself as a new host.
+    - `master_url` must be the URL that users attach with, or "".
+    - `code_sign_key` is only for a client that has no key. Otherwise it must come with a signature
+      made by the key that the client has.
+    - `aborts` names jobs to abort even if they are running, and `aborts_if_not_started` names jobs
+      to abort unless they have started. Both apply only to names in the request's `other_results`.
+    - `project_preferences` is raw XML. "" sends an empty element, and None omits the element.
+    - `message_ack` acknowledges the client's trickle-up messages.
+    - `delete_files` names sticky files that the client may delete.
+    - `no_apps_for` names processor types for which the project has no app. The client requests no
+      work for them until a reply omits them.
     """
 
     project_name: str = ""

@@ -1,4 +1,4 @@
-"""Reading scheduler replies, for scripted clients and tests: what a client makes of them."""
+"""Parser for scheduler replies, used by scripted clients and tests."""
 
 from __future__ import annotations
 
@@ -21,19 +21,22 @@ from pymw_bridge.boinc.protocol.xml_reader import EXACT, Element, Limits, parse
 __all__ = ["read_reply"]
 
 _LIMITS = Limits(nbytes=16_000_000)
-# What clients copy without looking into it.
+# Elements whose content clients copy without parsing it.
 _RAW = frozenset(
     {"code_sign_key", "code_sign_key_signature", "file_signature", "xml_signature"}
     | {"project_preferences", "global_preferences"}
 )
-_LONG = 65_536
+_MAX_TEXT_BYTES = 65_536
 
 
 def read_reply(body: bytes) -> SchedulerReply:
-    """What the server said; ProtocolError if it is no scheduler reply or was cut off."""
+    """Parse a scheduler reply.
+
+    Raises ProtocolError if the body is not a scheduler reply or is truncated.
+    """
     root = parse(body, "scheduler_reply", limits=_LIMITS, raw=_RAW)
     reply = _control(root)
-    for read_more in (_with_account, _with_orders, _with_work):
+    for read_more in (_with_account, _with_commands, _with_work):
         reply = read_more(reply, root)
     return reply
 
@@ -52,8 +55,8 @@ def _control(root: Element) -> SchedulerReply:
         no_apps_for=tuple(each.text for each in root.all("no_rsc_apps")),
         project_preferences=None if preferences is None else preferences.text,
         gui_urls=tuple(map(_gui_url, links)),
-        code_sign_key=root.text_of("code_sign_key", most=_LONG),
-        code_sign_key_signature=root.text_of("code_sign_key_signature", most=_LONG),
+        code_sign_key=root.text_of("code_sign_key", most=_MAX_TEXT_BYTES),
+        code_sign_key_signature=root.text_of("code_sign_key_signature", most=_MAX_TEXT_BYTES),
     )
 
 
@@ -77,7 +80,7 @@ def _with_account(reply: SchedulerReply, root: Element) -> SchedulerReply:
     )
 
 
-def _with_orders(reply: SchedulerReply, root: Element) -> SchedulerReply:
+def _with_commands(reply: SchedulerReply, root: Element) -> SchedulerReply:
     return replace(
         reply,
         acks=_names(root, "result_ack"),
@@ -129,7 +132,10 @@ def _app(element: Element) -> SentApp:
 
 
 def _is_output(file: Element) -> bool:
-    """An address that has `file_upload_handler` in it is one to upload to, in BOINC."""
+    """Return True if a `file_info` element describes an output file.
+
+    BOINC treats any URL that contains `file_upload_handler` as an upload URL.
+    """
     return file.child("upload_url") is not None or any(
         "file_upload_handler" in url for url in _texts(file, "url")
     )
@@ -142,7 +148,7 @@ def _file(element: Element) -> SentFile:
         nbytes=element.integer_of("nbytes", most=EXACT),
         md5=element.text_of("md5_cksum"),
         executable=element.flag_of("executable"),
-        signature=element.text_of("file_signature", most=_LONG),
+        signature=element.text_of("file_signature", most=_MAX_TEXT_BYTES),
         sticky=element.flag_of("sticky"),
         gzipped_urls=_texts(element, "gzipped_url"),
         gzipped_nbytes=element.integer_of("gzipped_nbytes", most=EXACT),
@@ -194,7 +200,7 @@ def _workunit(element: Element) -> SentWorkunit:
         rsc_memory_bound=element.number_of("rsc_memory_bound"),
         rsc_disk_bound=element.number_of("rsc_disk_bound"),
         file_refs=_file_refs(element),
-        command_line=element.text_of("command_line", most=_LONG),
+        command_line=element.text_of("command_line", most=_MAX_TEXT_BYTES),
     )
 
 

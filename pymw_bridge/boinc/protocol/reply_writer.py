@@ -1,4 +1,4 @@
-"""Writing the scheduler reply, exactly as BOINC clients 7.x and 8.x read it."""
+"""Serialisation of scheduler replies in the exact format that BOINC clients 7.x and 8.x expect."""
 
 from __future__ import annotations
 
@@ -24,7 +24,10 @@ T = TypeVar("T")
 
 
 def write_reply(reply: SchedulerReply) -> bytes:
-    """The reply as clients read it; ValueError if a name or address is too long for them."""
+    """Serialise a scheduler reply.
+
+    Raises ValueError if a name or URL is too long for BOINC clients.
+    """
     out = Lines()
     with out.inside("scheduler_reply"):
         out.integer("scheduler_version", reply.scheduler_version)
@@ -32,8 +35,8 @@ def write_reply(reply: SchedulerReply) -> bytes:
         _control(out, reply)
         _user(out, reply)
         _host(out, reply)
-        _surroundings(out, reply)
-        _orders(out, reply)
+        _preferences_and_keys(out, reply)
+        _commands(out, reply)
         _each(out, "app", reply.apps, _app)
         _each(out, "file_info", reply.files, _file)
         _each(out, "app_version", reply.app_versions, _app_version)
@@ -43,22 +46,22 @@ def write_reply(reply: SchedulerReply) -> bytes:
     return bytes(out)
 
 
-def _each(out: Lines, tag: str, things: Iterable[T], write: Callable[[Lines, T], None]) -> None:
-    for thing in things:
+def _each(out: Lines, tag: str, items: Iterable[T], write: Callable[[Lines, T], None]) -> None:
+    for item in items:
         with out.inside(tag):
-            write(out, thing)
+            write(out, item)
 
 
-def _some(write: Callable[[str, T], None], tag: str, value: T) -> None:
-    """Write the element unless its value is the default: empty or zero."""
+def _optional(write: Callable[[str, T], None], tag: str, value: T) -> None:
+    """Write the element unless its value is empty or zero."""
     if value:
         write(tag, value)
 
 
 def _control(out: Lines, reply: SchedulerReply) -> None:
-    _some(out.name, "master_url", reply.master_url)
-    _some(out.real, "request_delay", reply.request_delay)
-    _some(out.real, "next_rpc_delay", reply.next_rpc_delay)
+    _optional(out.name, "master_url", reply.master_url)
+    _optional(out.real, "request_delay", reply.request_delay)
+    _optional(out.real, "next_rpc_delay", reply.next_rpc_delay)
     for message in reply.messages:
         priority = "notice" if message.notice else "low"
         attributes = f' priority="{priority}"'
@@ -68,7 +71,7 @@ def _control(out: Lines, reply: SchedulerReply) -> None:
     out.flag("message_ack", reply.message_ack)
     for kind in reply.no_apps_for:
         out.name("no_rsc_apps", kind)
-    _some(out.prose, "project_name", reply.project_name)
+    _optional(out.prose, "project_name", reply.project_name)
 
 
 def _user(out: Lines, reply: SchedulerReply) -> None:
@@ -78,24 +81,24 @@ def _user(out: Lines, reply: SchedulerReply) -> None:
     out.prose("user_name", reply.user_name)
     out.real("user_total_credit", reply.user_total_credit)
     out.real("user_expavg_credit", reply.user_expavg_credit)
-    _some(out.integer, "user_create_time", reply.user_create_time)
-    _some(out.name, "email_hash", reply.email_hash)
-    _some(out.name, "cross_project_id", reply.cross_project_id)
-    _some(out.name, "external_cpid", reply.external_cpid)
+    _optional(out.integer, "user_create_time", reply.user_create_time)
+    _optional(out.name, "email_hash", reply.email_hash)
+    _optional(out.name, "cross_project_id", reply.cross_project_id)
+    _optional(out.name, "external_cpid", reply.external_cpid)
     out.prose("team_name", reply.team_name)
 
 
 def _host(out: Lines, reply: SchedulerReply) -> None:
-    _some(out.integer, "hostid", reply.hostid)
+    _optional(out.integer, "hostid", reply.hostid)
     if not reply.userid:
         return
     out.real("host_total_credit", reply.host_total_credit)
     out.real("host_expavg_credit", reply.host_expavg_credit)
     out.name("host_venue", reply.host_venue)
-    _some(out.integer, "host_create_time", reply.host_create_time)
+    _optional(out.integer, "host_create_time", reply.host_create_time)
 
 
-def _surroundings(out: Lines, reply: SchedulerReply) -> None:
+def _preferences_and_keys(out: Lines, reply: SchedulerReply) -> None:
     if reply.project_preferences is not None:
         out.raw("project_preferences", reply.project_preferences, most=65_536)
     if reply.gui_urls:
@@ -113,13 +116,13 @@ def _gui_url(out: Lines, link: GuiUrl) -> None:
     out.name("url", link.url)
 
 
-def _orders(out: Lines, reply: SchedulerReply) -> None:
-    orders = (
+def _commands(out: Lines, reply: SchedulerReply) -> None:
+    commands = (
         ("result_ack", reply.acks),
         ("result_abort", reply.aborts),
         ("result_abort_if_not_started", reply.aborts_if_not_started),
     )
-    for tag, names in orders:
+    for tag, names in commands:
         _each(out, tag, names, lambda out, name: out.name("name", name))
     for name in reply.delete_files:
         out.name("delete_file_info", name)
@@ -138,12 +141,12 @@ def _file(out: Lines, file: SentFile) -> None:
         out.name("download_url", url)
     for url in file.gzipped_urls:
         out.name("gzipped_url", url)
-    _some(out.integer, "gzipped_nbytes", file.gzipped_nbytes)
+    _optional(out.integer, "gzipped_nbytes", file.gzipped_nbytes)
     out.flag("executable", file.executable)
     out.flag("sticky", file.sticky)
     if file.signature:
         out.raw("file_signature", file.signature)
-    _some(out.name, "md5_cksum", file.md5)
+    _optional(out.name, "md5_cksum", file.md5)
     out.integer("nbytes", file.nbytes)
 
 
@@ -159,7 +162,7 @@ def _output(out: Lines, file: ExpectedFile) -> None:
 
 def _file_ref(out: Lines, ref: FileRef) -> None:
     out.name("file_name", ref.file_name)
-    _some(out.name, "open_name", ref.open_name)
+    _optional(out.name, "open_name", ref.open_name)
     out.flag("main_program", ref.main_program)
     out.flag("copy_file", ref.copy_file)
     out.flag("optional", ref.optional)
@@ -171,10 +174,10 @@ def _app_version(out: Lines, version: SentAppVersion) -> None:
     out.name("api_version", version.api_version, most=15)
     _each(out, "file_ref", version.file_refs, _file_ref)
     out.name("platform", version.platform)
-    _some(out.name, "plan_class", version.plan_class)
+    _optional(out.name, "plan_class", version.plan_class)
     out.real("avg_ncpus", version.avg_ncpus)
     out.real("flops", version.flops)
-    _some(out.name, "cmdline", version.cmdline)
+    _optional(out.name, "cmdline", version.cmdline)
 
 
 def _workunit(out: Lines, workunit: SentWorkunit) -> None:

@@ -1,6 +1,7 @@
-"""The scheduler request: everything that a BOINC client says about itself, its host and its jobs.
+"""Dataclasses and parser for the scheduler request, in which a client describes its host and its
+jobs.
 
-Source of every rule: BOINC's scheduler protocol as clients 7.x and 8.x speak it.
+The fields follow BOINC's scheduler protocol as used by clients 7.x and 8.x.
 """
 
 from __future__ import annotations
@@ -23,26 +24,28 @@ __all__ = [
     "read_request",
 ]
 
-# A client reports its results at once when there are 64 of them, each with up to 64 kB of stderr.
+# A client reports as soon as it has 64 finished results, each with up to 64 kB of stderr.
 _LIMITS = Limits(nbytes=8_000_000)
 _RAW = frozenset({"msg_from_host", "code_sign_key"})
-_MOST_STDERR = 32_000  # characters, as of a trickle's text
-# Those of other kinds say their type.
+_MOST_STDERR = 32_000  # characters; also limits the text of a trickle-up message
+# GPU types that have their own tag. All other GPUs have a <type> element.
 _GPUS = {
     "coproc_cuda": "NVIDIA",
     "coproc_ati": "ATI",
     "coproc_intel_gpu": "intel_gpu",
     "coproc_apple_gpu": "apple_gpu",
 }
-_NOTHING = Element("nothing")
+_EMPTY = Element("nothing")
 
 
 @dataclass(frozen=True, slots=True)
 class HostInfo:
-    """The host as its client describes it. Texts are cut to 255 bytes, sizes are bytes.
+    """The host as described by its client.
 
-    `p_ncpus` is the number of CPUs that the client may simulate or limit; `max_ncpus_pct` the
-    share of them, in percent, that the owner lets BOINC use.
+    Strings are truncated to 255 bytes, and sizes are in bytes.
+
+    `p_ncpus` is the number of CPUs, which the client's configuration can override. `max_ncpus_pct`
+    is the percentage of the CPUs that the owner allows BOINC to use.
     """
 
     host_cpid: str = ""
@@ -64,7 +67,10 @@ class HostInfo:
 
     @property
     def usable_ncpus(self) -> int:
-        """How many jobs of one CPU run side by side; at least 1. BOINC takes 0 % for no limit."""
+        """The number of single-CPU jobs that can run in parallel, at least 1.
+
+        BOINC treats 0% as no limit.
+        """
         if not 0 < self.max_ncpus_pct < 100:
             return max(1, self.p_ncpus)
         return max(1, int(self.p_ncpus * self.max_ncpus_pct / 100))
@@ -72,8 +78,10 @@ class HostInfo:
 
 @dataclass(frozen=True, slots=True)
 class GpuWish:
-    """A kind of GPU that the host has, by the name that replies call it, and the seconds of work
-    that its client wants for it."""
+    """The seconds of work that a client requests for one type of GPU.
+
+    `kind` is the type name used in replies.
+    """
 
     kind: str
     req_secs: float = 0.0
@@ -81,7 +89,7 @@ class GpuWish:
 
 @dataclass(frozen=True, slots=True)
 class ReportedFile:
-    """An output file that the client has uploaded. `md5` is lower-case hex or ""."""
+    """An output file that the client has uploaded. `md5` is a lower-case hex digest or ""."""
 
     name: str
     nbytes: int
@@ -90,9 +98,12 @@ class ReportedFile:
 
 @dataclass(frozen=True, slots=True)
 class ReportedResult:
-    """A job that ended on the client. Times in seconds; `stderr` is the end of what it wrote.
+    """A finished job as reported by the client.
 
-    It succeeded only if `success` says so: a missing output arrives with exit status 0.
+    Times are in seconds, and `stderr` is the tail of its error output.
+
+    Use `success` to test the outcome, because a job with a missing output file also has exit status
+    0.
     """
 
     name: str
@@ -107,13 +118,15 @@ class ReportedResult:
 
     @property
     def success(self) -> bool:
-        """Computed, uploaded, and the program ended well."""
+        """True if the app exited with status 0 and the output was uploaded."""
         return self.state is ClientState.FILES_UPLOADED and self.exit_status == 0
 
 
 @dataclass(frozen=True, slots=True)
 class InProgress:
-    """A job under way: how many seconds it still needs, and until when (seconds of the epoch)."""
+    """An unfinished job on the client, with its remaining seconds and its deadline in seconds since
+    the epoch.
+    """
 
     name: str
     time_remaining: float = 0.0
@@ -122,7 +135,7 @@ class InProgress:
 
 @dataclass(frozen=True, slots=True)
 class Trickle:
-    """A message that a running program sent (trickle-up). `text` is raw: nothing is unescaped."""
+    """A trickle-up message sent by a running app. `text` is raw, with no entities unescaped."""
 
     result_name: str
     time: int = 0
@@ -141,16 +154,19 @@ class StickyFile:
 
 @dataclass(frozen=True, slots=True)
 class SchedulerRequest:
-    """One scheduler request.
+    """The request of one scheduler RPC.
 
-    `client_version` is (major, minor, release). `platforms` has the primary one first, then the
-    others in order of preference. `cpu_req_secs` is the work wanted, in instance-seconds,
-    `cpu_req_instances` the number of idle CPUs to fill at once, `estimated_delay` the seconds
-    before a new job would start. `clock` is the time by the client's own clock, in seconds of the
-    epoch; 0 if it does not say. `code_sign_key` is the key text that the client trusts, without
-    white space around it; "" before it has one. `other_results` are the names of all jobs on the
-    client that are not reported now; `in_progress` tells more about them if the server asked for
-    it (`send_full_workload`).
+    - `client_version` is (major, minor, release).
+    - `platforms` lists the primary platform first, then the others in order of preference.
+    - `cpu_req_secs` is the requested amount of work, in CPU-seconds.
+    - `cpu_req_instances` is the number of idle CPUs.
+    - `estimated_delay` is the number of seconds before a new job would start.
+    - `clock` is the client's own time in seconds since the epoch, or 0 if the request omits it.
+    - `code_sign_key` is the public key that the client trusts, without surrounding whitespace, or
+      "" if it has no key yet.
+    - `other_results` names all jobs on the client that this request does not report.
+    - `in_progress` has details of those jobs if the server asked for them with
+      `send_full_workload`.
     """
 
     authenticator: str
@@ -176,14 +192,14 @@ class SchedulerRequest:
 
     @property
     def wants_work(self) -> bool:
-        """Whether the client asks for jobs now."""
+        """True if the client is requesting new jobs."""
         return self.cpu_req_secs > 0 and not self.dont_send_work
 
 
 def read_request(body: bytes) -> SchedulerRequest:
-    """What a client said; ProtocolError if it is no scheduler request, too large, or cut off.
+    """Parse a scheduler request. Missing elements and invalid numbers get their default values.
 
-    Elements that are missing, and numbers that make no sense, have their default values.
+    Raises ProtocolError if the body is not a scheduler request, is too large or is truncated.
     """
     root = parse(body, "scheduler_request", limits=_LIMITS, raw=_RAW)
     return SchedulerRequest(
@@ -197,7 +213,7 @@ def read_request(body: bytes) -> SchedulerRequest:
         cpu_req_instances=root.number_of("cpu_req_instances"),
         estimated_delay=root.number_of("estimated_delay"),
         gpus=tuple(_gpus(root)),
-        clock=(root.child("time_stats") or _NOTHING).number_of("now"),
+        clock=(root.child("time_stats") or _EMPTY).number_of("now"),
         platforms=_platforms(root),
         code_sign_key=root.text_of("code_sign_key", most=4095),
         cross_project_id=root.text_of("cross_project_id"),
@@ -229,7 +245,10 @@ def _platforms(root: Element) -> tuple[str, ...]:
 
 
 def _gpus(root: Element) -> Iterator[GpuWish]:
-    """Each kind once: a client may describe its host's GPUs a second time, without wishes."""
+    """Return one work request per GPU type.
+
+    A client may list its GPUs a second time without requesting work.
+    """
     found: dict[str, float] = {}
     for gpu in (gpu for container in root.all("coprocs") for gpu in container.children):
         kind = _GPUS.get(gpu.name, "") or gpu.text_of("type")
@@ -239,7 +258,7 @@ def _gpus(root: Element) -> Iterator[GpuWish]:
 
 
 def _host(root: Element) -> HostInfo:
-    host = root.child("host_info") or _NOTHING
+    host = root.child("host_info") or _EMPTY
     preferences = next(_in(root, "working_global_preferences", "global_preferences"), host)
     return HostInfo(
         host_cpid=host.text_of("host_cpid"),
@@ -265,7 +284,7 @@ def _result(element: Element) -> ReportedResult:
     stderr = element.child("stderr_out")
     return ReportedResult(
         name=element.name_of(),
-        # What cannot be read must not look like success.
+        # An unreadable state or exit status must not default to success.
         state=ClientState(element.integer_of("state", ClientState.COMPUTE_ERROR, most=7)),
         exit_status=element.integer_of("exit_status", -1, least=-(2**31)),
         cpu_time=element.number_of("final_cpu_time"),
@@ -294,7 +313,10 @@ def _in_progress(element: Element) -> InProgress:
 
 
 def _trickles(root: Element) -> Iterator[Trickle]:
-    """The messages of programs, which may have written anything; unusable ones are left out."""
+    """Yield the request's trickle-up messages, skipping malformed ones.
+
+    Apps can write arbitrary content.
+    """
     for message in root.all("msg_from_host"):
         head, _, rest = message.raw.partition("</time>")
         variety, mark, text = rest.partition("</variety>")

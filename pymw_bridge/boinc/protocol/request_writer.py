@@ -1,4 +1,6 @@
-"""Writing scheduler requests as a client 7.20.5 does, for scripted clients and load generators."""
+"""Serialisation of scheduler requests like BOINC client 7.20.5, for scripted clients and load
+generators.
+"""
 
 from __future__ import annotations
 
@@ -18,11 +20,11 @@ __all__ = ["write_request"]
 
 
 def write_request(request: SchedulerRequest) -> bytes:
-    """The request in the order and with the elements of a client 7.20.5."""
+    """Serialise a request with the elements and the element order of BOINC client 7.20.5."""
     out = Lines()
     with out.inside("scheduler_request"):
         _client(out, request)
-        _wishes(out, request)
+        _work_request(out, request)
         _preferences(out, request.host)
         out.name("cross_project_id", request.cross_project_id)
         with out.inside("time_stats"):
@@ -59,7 +61,7 @@ def _client(out: Lines, request: SchedulerRequest) -> None:
     out.integer("sandbox", 0)
 
 
-def _wishes(out: Lines, request: SchedulerRequest) -> None:
+def _work_request(out: Lines, request: SchedulerRequest) -> None:
     out.integer("dont_send_work", request.dont_send_work)
     out.real("work_req_seconds", request.cpu_req_secs)
     out.real("cpu_req_secs", request.cpu_req_secs)

@@ -1,6 +1,7 @@
-"""The upload handler's protocol: the header before the bytes of a file, and the replies to it.
+"""BOINC's file upload protocol: the XML header that precedes a file's bytes, and the server's
+replies.
 
-Source of every rule: BOINC's file upload protocol as clients 7.x and 8.x speak it.
+The formats follow the protocol as used by clients 7.x and 8.x.
 """
 
 from __future__ import annotations
@@ -30,7 +31,10 @@ MOST_HEADER = 16_384
 
 
 class UploadStatus(IntEnum):
-    """What a client does next: nothing more, try again later, or give its result up."""
+    """The status of an upload.
+
+    The client retries after TRANSIENT and abandons the result after PERMANENT.
+    """
 
     OK = 0
     TRANSIENT = 1
@@ -39,14 +43,17 @@ class UploadStatus(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class SizeQuery:
-    """The client wants to know how many bytes of this file have arrived already."""
+    """A client's query for the number of bytes of a file that the server has already received."""
 
     name: str
 
 
 @dataclass(frozen=True, slots=True)
 class Upload:
-    """`nbytes - offset` bytes of a file follow, from `offset` on. `md5` is of the whole file."""
+    """The header of an upload, which is followed by the file's bytes from `offset` to `nbytes`.
+
+    `md5` is the digest of the whole file.
+    """
 
     name: str
     max_nbytes: int
@@ -56,13 +63,16 @@ class Upload:
 
     @property
     def expected(self) -> int:
-        """How many bytes follow the header."""
+        """The number of bytes that follow the header."""
         return self.nbytes - self.offset
 
 
 @dataclass(frozen=True, slots=True)
 class UploadReply:
-    """The server's answer; `file_size` answers a `SizeQuery`, `message` explains a refusal."""
+    """The upload handler's reply.
+
+    `file_size` answers a `SizeQuery`, and `message` explains a rejection.
+    """
 
     status: UploadStatus
     file_size: int | None = None
@@ -70,10 +80,11 @@ class UploadReply:
 
 
 class HeaderReader:
-    """Reads the header of an upload request piece by piece, as the bytes arrive.
+    """Incremental parser for the header of an upload request.
 
-    `request` is None until the header is complete; from then on `rest` is what was fed after it:
-    the first bytes of the file. Keeps at most `MOST_HEADER` bytes besides one piece.
+    `request` is None until the header is complete. After that, `rest` contains the bytes that
+    followed the header, which are the start of the file. The parser buffers at most
+    `MAX_HEADER_BYTES` plus one chunk.
     """
 
     def __init__(self) -> None:
@@ -82,14 +93,14 @@ class HeaderReader:
         self._header = bytearray()
 
     def feed(self, piece: bytes) -> bool:
-        """Take the next bytes; whether the header is complete.
+        """Add the next chunk of the request, and return True if the header is complete.
 
-        Raises ProtocolError if this is no upload request, or one with a name, size, offset or
-        checksum that cannot be right.
+        Raises ProtocolError if the data is not an upload request, or has an invalid name, size,
+        offset or checksum.
         """
         if self.request is not None:
             raise ValueError("the header is complete; write the bytes to the file")
-        searched = max(0, len(self._header) - _LONGEST_END)
+        searched = max(0, len(self._header) - _MAX_END_LENGTH)
         self._header += piece
         end = _END.search(self._header, searched)
         if end is None or end.end() > MOST_HEADER:
@@ -102,14 +113,17 @@ class HeaderReader:
 
 
 _END = re.compile(rb"<data>\n|</data_server_request>")
-_LONGEST_END = len(b"</data_server_request>")
+_MAX_END_LENGTH = len(b"</data_server_request>")
 _LIMITS = Limits(nbytes=MOST_HEADER, marks=200)
 _MD5 = re.compile(r"[0-9a-f]{32}")
 _FILE_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]{0,254}")
 
 
 def check_file_name(name: str) -> str:
-    """`name`, if it can be a file's name in one folder on any system; else ProtocolError."""
+    """Return `name` if it is a file name without a path that is safe on every system.
+
+    Otherwise raise ProtocolError.
+    """
     if not _FILE_NAME.fullmatch(name) or ".." in name:
         raise ProtocolError("invalid file name")
     return name
@@ -150,7 +164,7 @@ def _checked(upload: Upload) -> Upload:
 
 
 def write_upload_reply(reply: UploadReply) -> bytes:
-    """The reply as clients read it; it is sent as text/plain with HTTP status 200."""
+    """Serialise an upload reply. Send it as text/plain with HTTP status 200."""
     out = Lines()
     with out.inside("data_server_reply"):
         out.integer("status", reply.status)
@@ -162,7 +176,7 @@ def write_upload_reply(reply: UploadReply) -> bytes:
 
 
 def read_upload_reply(body: bytes) -> UploadReply:
-    """What the handler said, for scripted clients; a status that makes no sense is transient."""
+    """Parse an upload reply, for scripted clients. An invalid status is treated as TRANSIENT."""
     root = parse(body, "data_server_reply", limits=_LIMITS)
     size = root.integer_of("file_size", -1, most=EXACT)
     status = root.integer_of("status", UploadStatus.TRANSIENT, least=-1, most=1)
@@ -174,7 +188,7 @@ def read_upload_reply(body: bytes) -> UploadReply:
 
 
 def write_size_query(name: str) -> bytes:
-    """The question of a scripted client how much of a file has arrived."""
+    """Return a request for the uploaded size of a file, for scripted clients."""
     out = Lines()
     with out.inside("data_server_request"):
         _client_version(out)
@@ -183,7 +197,10 @@ def write_size_query(name: str) -> bytes:
 
 
 def write_upload_header(upload: Upload) -> bytes:
-    """What a scripted client sends before the bytes of the file; nothing follows them."""
+    """Return the header that a scripted client sends before a file's bytes.
+
+    No closing tags follow the bytes.
+    """
     out = Lines()
     _client_version(out)
     info = Lines()

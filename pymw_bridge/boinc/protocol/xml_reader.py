@@ -1,8 +1,8 @@
-"""Reading the dialect of XML that BOINC clients and servers write: tolerant, bounded, linear.
+"""A tolerant parser for BOINC's XML dialect, with size limits and linear run time.
 
-It is not XML. Texts of programs stand in CDATA or raw, `&#NNN;` means a byte, elements may be left
-open, nothing is ever expanded. Bytes are kept one to one as characters (`Element.raw`) and decoded
-where somebody asks for a text.
+The dialect is not valid XML. Program output appears in CDATA or unescaped, `&#NNN;` denotes a byte,
+and elements may be left unclosed. Custom entities are never expanded. `Element.raw` stores one
+character per byte, and is decoded as UTF-8 only when the text is requested.
 """
 
 from __future__ import annotations
@@ -14,16 +14,16 @@ from dataclasses import dataclass
 __all__ = ["EXACT", "Element", "Limits", "ProtocolError", "decoded", "parse", "unescape"]
 
 EXACT = 2**53
-"""Up to this all whole numbers that came as floating point numbers are exact."""
+"""The limit up to which a float can represent every integer exactly."""
 
 
 class ProtocolError(ValueError):
-    """What came cannot be understood or is too large; the text says what is wrong with it."""
+    """A message is malformed or too large."""
 
 
 @dataclass(frozen=True, slots=True)
 class Limits:
-    """The most that is read: bytes, elements inside each other, marks (each `<` that counts)."""
+    """Parser limits: the message size in bytes, the nesting depth, and the number of tags."""
 
     nbytes: int
     depth: int = 16
@@ -31,7 +31,9 @@ class Limits:
 
 
 class Element:
-    """One element: its name, the elements in it, and its own text (without theirs)."""
+    """A parsed element with its name, its children and its own text, excluding the
+    children's text.
+    """
 
     __slots__ = ("attributes", "children", "name", "raw")
 
@@ -43,24 +45,29 @@ class Element:
 
     @property
     def text(self) -> str:
-        """Its text as people read it, without white space around it."""
+        """The element's decoded text, without surrounding whitespace."""
         return decoded(self.raw).strip()
 
     def all(self, name: str) -> Iterator[Element]:
-        """The elements of this name directly in it, in order."""
+        """Iterate over the direct children with this name, in document order."""
         return (child for child in self.children if child.name == name)
 
     def child(self, name: str) -> Element | None:
-        """The first element of this name directly in it."""
+        """Return the first direct child with this name, or None."""
         return next(self.all(name), None)
 
     def text_of(self, name: str, default: str = "", *, most: int = 255) -> str:
-        """The text of the first such child, cut to `most` bytes of UTF-8."""
+        """Return the text of the first child with this name, truncated to `max_bytes` bytes of
+        UTF-8.
+        """
         child = self.child(name)
-        return default if child is None else _cut(child.text, most)
+        return default if child is None else _truncate(child.text, most)
 
     def name_of(self, name: str = "name") -> str:
-        """A name, which cannot be cut: ProtocolError if it is missing or longer than 255 bytes."""
+        """Return the text of a child that contains an identifier, which must not be truncated.
+
+        Raises ProtocolError if the text is missing or longer than 255 bytes.
+        """
         child = self.child(name)
         found = "" if child is None else child.text
         if not found or len(found.encode()) > 255:
@@ -70,7 +77,9 @@ class Element:
     def number_of(
         self, name: str, default: float = 0.0, *, least: float = 0.0, most: float = 1e18
     ) -> float:
-        """The number in the first such child; `default` if it is none or out of range."""
+        """Return the number in the first child with this name, or `default` if it is missing,
+        invalid or out of range.
+        """
         child = self.child(name)
         text = "" if child is None else child.raw.strip()
         if len(text) > 64 or not _NUMBER.fullmatch(text):
@@ -81,22 +90,30 @@ class Element:
     def integer_of(
         self, name: str, default: int = 0, *, least: int = 0, most: int = 2**31 - 1
     ) -> int:
-        """Like `number_of`, of whole numbers, which clients also write as `12.000000`."""
+        """Return a child's value as an integer, or `default`.
+
+        Clients may write integers as `12.000000`.
+        """
         return int(self.number_of(name, default, least=least, most=most))
 
     def flag_of(self, name: str) -> bool:
-        """Whether the child is there and is not a zero: `<name/>` and `<name>1</name>`."""
+        """Return True if the child exists and is empty or non-zero, as in `<name/>` or
+        `<name>1</name>`.
+        """
         child = self.child(name)
         return child is not None and (not child.raw.strip() or self.number_of(name) != 0)
 
 
 def decoded(raw: str) -> str:
-    """Bytes (one a character) as the UTF-8 that they most likely are; control characters go."""
+    """Decode a string that has one character per byte as UTF-8, and remove control characters."""
     return _CONTROL.sub("", raw.encode("latin-1", "replace").decode("utf-8", "replace"))
 
 
 def unescape(raw: str) -> str:
-    """The five named entities and bytes by number; anything else that looks like one stays."""
+    """Replace the five named XML entities and numeric byte references.
+
+    Leave other entities unchanged.
+    """
     return _ENTITY.sub(_entity, raw) if "&" in raw else raw
 
 
@@ -108,11 +125,10 @@ def parse(
     raw: frozenset[str] = frozenset(),
     closed: bool = True,
 ) -> Element:
-    """Read the element `root`; what stands before and after it is skipped.
+    """Parse the element named `root` in linear time, ignoring anything before and after it.
 
-    The contents of elements named in `raw` are taken as they are, up to their end tag. Without
-    `closed` the end tag of the root may be missing; otherwise its lack means that the message was
-    cut off. Takes time in proportion to the bytes.
+    The content of the elements named in `raw` is copied verbatim up to the end tag. A missing end
+    tag for `root` raises ProtocolError, unless `closed` is False.
     """
     if len(data) > limits.nbytes:
         raise ProtocolError(f"the message is longer than {limits.nbytes} bytes")
@@ -127,7 +143,7 @@ _NUMBER = re.compile(r"[+-]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][+-]?[0-9]+)?
 _CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
 _ENTITY = re.compile(r"&(?:(lt|gt|quot|apos|amp)|#(xA|xD|[0-9]{1,3}));")
 _NAMED = {"lt": "<", "gt": ">", "quot": '"', "apos": "'", "amp": "&", "xA": "\n", "xD": "\r"}
-# Possessive, so that nothing is looked at twice.
+# Possessive quantifiers prevent backtracking.
 _TAG = re.compile(r"(/?+)([A-Za-z_][A-Za-z0-9_.:-]*+)([^<>]*+)>")
 
 
@@ -138,23 +154,23 @@ def _entity(match: re.Match[str]) -> str:
     return chr(int(word)) if int(word) < 256 else match[0]
 
 
-def _cut(text: str, most: int) -> str:
+def _truncate(text: str, most: int) -> str:
     return text if len(text) * 4 <= most else text.encode()[:most].decode("utf-8", "ignore")
 
 
 class _Reader:
-    """One pass over a message; knows the elements that are open."""
+    """Single-pass parser state, with a stack of the open elements."""
 
     def __init__(self, source: str, limits: Limits, raw: frozenset[str]) -> None:
         self.source = source
         self.limits = limits
         self.raw_names = raw
         self.open: list[Element] = []
-        self.texts: list[list[str]] = []  # of the open elements
+        self.texts: list[list[str]] = []  # text fragments of each open element
         self.marks = 0
 
     def read(self, root: str) -> tuple[Element, bool]:
-        """The root, and whether its end tag was there."""
+        """Return the root element, and True if its end tag was found."""
         start = self.source.find(f"<{root}>")
         if start < 0:
             raise ProtocolError(f"<{root}> is missing")
@@ -171,7 +187,9 @@ class _Reader:
         return top, complete
 
     def _markup(self, mark: int) -> int:
-        """Take what begins with the `<` at `mark`; returns where the rest begins."""
+        """Consume the markup that starts with the `<` at index `mark`, and return the index after
+        it.
+        """
         self.marks += 1
         if self.marks > self.limits.marks:
             raise ProtocolError(f"the message has more than {self.limits.marks} tags")
@@ -183,7 +201,7 @@ class _Reader:
         if source.startswith("<!--", mark):
             return self._until("-->", mark + 4)[1]
         tag = _TAG.match(source, mark + 1)
-        if tag is None:  # a lone "<" in the text of a program
+        if tag is None:  # a lone "<" in a program's output
             self._text("<")
             return mark + 1
         return self._tag(tag)
@@ -204,7 +222,10 @@ class _Reader:
         return tag.end()
 
     def _until(self, end_mark: str, start: int) -> tuple[int, int]:
-        """Where `end_mark` is and what comes after it; without one, all the rest is before it."""
+        """Return the start and end indices of the next `end_mark`.
+
+        If it is missing, both are the end of the input.
+        """
         end = self.source.find(end_mark, start)
         return (end, end + len(end_mark)) if end >= 0 else (len(self.source),) * 2
 
@@ -219,7 +240,10 @@ class _Reader:
         return element
 
     def _close(self, name: str) -> None:
-        """Close the innermost open element of this name and all in it; nothing if there is none."""
+        """Close the innermost open element with this name and all elements inside it.
+
+        Ignore an unmatched name.
+        """
         for depth in range(len(self.open) - 1, -1, -1):
             if self.open[depth].name == name:
                 return self._leave_to(depth)

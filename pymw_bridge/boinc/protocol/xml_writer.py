@@ -1,8 +1,9 @@
-"""Writing the dialect of BOINC clients exactly: one element a line, numbers they read as meant.
+"""Writer for BOINC's XML dialect: one element per line, with numbers in the format that clients
+expect.
 
-Clients copy each text into a buffer of fixed size before they unescape it, and an element that
-does not fit is lost; so what identifies something is refused here when it is too long, and what
-people read is cut.
+Clients copy each text into a fixed-size buffer before unescaping it, and lose an element that does
+not fit. The writer therefore rejects identifiers that are too long, and truncates human-readable
+text.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from contextlib import contextmanager
 
 __all__ = ["LONGEST_KEY", "LONGEST_MESSAGE", "LONGEST_NAME", "Lines", "escape"]
 
-# In bytes, as escaped; a client's buffer has one more for the end.
+# Sizes in bytes after escaping. A client's buffer has one more byte for the terminator.
 LONGEST_NAME = 255
 LONGEST_MESSAGE = 1023
 LONGEST_KEY = 4095
@@ -32,56 +33,62 @@ _CONTROL = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]")
 
 
 def escape(text: str) -> str:
-    """`text` as the contents of an element; control characters become spaces."""
+    """Escape `text` for use as element content. Control characters become spaces."""
     return _SPECIAL.sub(lambda match: _ESCAPES[match[0]], _CONTROL.sub(" ", text))
 
 
 class Lines:
-    """A message in the making."""
+    """Builds an XML message line by line. Call `bytes()` on the writer to get the message."""
 
     def __init__(self) -> None:
         self._lines: list[str] = []
 
     @contextmanager
     def inside(self, name: str) -> Iterator[None]:
-        """What is written meanwhile stands in an element of this name."""
+        """Wrap everything that is written inside the `with` block in an element with this name."""
         self._lines.append(f"<{name}>")
         yield
         self._lines.append(f"</{name}>")
 
     def name(self, tag: str, text: str, *, most: int = LONGEST_NAME) -> None:
-        """A text that identifies something; ValueError if it is longer than `most` bytes."""
+        """Write an identifier. Raises ValueError if the escaped text is longer than `max_bytes`."""
         escaped = escape(text)
         if len(escaped.encode()) > most:
             raise ValueError(f"too long for BOINC clients: <{tag}> is limited to {most} bytes")
         self._lines.append(f"<{tag}>{escaped}</{tag}>")
 
     def prose(self, tag: str, text: str, *, most: int = LONGEST_NAME, attributes: str = "") -> None:
-        """A text for people; cut to `most` bytes."""
-        self._lines.append(f"<{tag}{attributes}>{_fitting(text, most)}</{tag}>")
+        """Write human-readable text, truncated to `max_bytes`."""
+        self._lines.append(f"<{tag}{attributes}>{_escape_truncated(text, most)}</{tag}>")
 
     def integer(self, tag: str, number: int) -> None:
-        """A whole number, without leading zeros: clients read those as octal."""
+        """Write an integer without leading zeros, which clients would parse as octal."""
         self._lines.append(f"<{tag}>{number:d}</{tag}>")
 
     def real(self, tag: str, number: float) -> None:
-        """A number with six decimals, as BOINC writes them."""
+        """Write a number with six decimal places, as BOINC does."""
         self._lines.append(f"<{tag}>{number:.6f}</{tag}>")
 
     def flag(self, tag: str, on: bool = True) -> None:
-        """`<tag/>` if `on`, else nothing."""
+        """Write `<tag/>` if `on` is true."""
         if on:
             self._lines.append(f"<{tag}/>")
 
     def raw(self, tag: str, text: str, *, most: int = LONGEST_KEY) -> None:
-        """An element that clients copy up to its end tag; ValueError if `text` has that in it."""
+        """Write an element without escaping its text.
+
+        Raises ValueError if the text is too long or contains the end tag.
+        """
         if f"</{tag}" in text or len(text.encode()) > most:
             raise ValueError(f"the text for <{tag}> is too long or contains the closing tag")
         text = text.strip("\n")
         self._lines += [f"<{tag}>", *([text] if text else []), f"</{tag}>"]
 
     def cdata(self, text: str) -> None:
-        """Text as it is, but for bytes above 127, which clients write as `&#NNN;` even here."""
+        """Write a CDATA section.
+
+        Bytes above 127 are written as `&#NNN;`, as BOINC clients do even in CDATA.
+        """
         raw = "".join(f"&#{byte};" if byte > 127 else chr(byte) for byte in text.encode())
         self._lines.append("<![CDATA[\n" + raw.replace("]]>", "]]&gt;") + "\n]]>")
 
@@ -89,15 +96,15 @@ class Lines:
         return "".join(f"{line}\n" for line in self._lines).encode()
 
 
-def _fitting(text: str, most: int) -> str:
-    """`text` escaped, without as much of its end as does not fit into `most` bytes."""
+def _escape_truncated(text: str, max_bytes: int) -> str:
+    """Escape `text`, truncating it so that the result fits into `max_bytes`."""
     escaped = escape(text)
-    if len(escaped) * 4 <= most:
+    if len(escaped) * 4 <= max_bytes:
         return escaped
-    room, kept = most, 0
+    remaining, kept = max_bytes, 0
     for character in text:
-        room -= len(escape(character).encode())
-        if room < 0:
+        remaining -= len(escape(character).encode())
+        if remaining < 0:
             break
         kept += 1
     return escape(text[:kept])

@@ -1,4 +1,7 @@
-"""What a project answers when a client calls: who it is, what it reports, what it gets."""
+"""The BOINC scheduler, which identifies a calling client, stores its reports and assigns new work.
+
+Start with `handler.handle`, which processes one scheduler RPC.
+"""
 
 from __future__ import annotations
 

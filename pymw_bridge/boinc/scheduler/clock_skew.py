@@ -1,7 +1,8 @@
-"""Clients whose clocks are wrong: they hold deadlines against them, so they get them in their time.
+"""Compensation for BOINC clients whose clocks are wrong.
 
-By any clock but ours a deadline may have passed before a job arrives; its client then gives up the
-job at once, and all others too.
+A client compares deadlines with its own clock, so the scheduler shifts the deadlines by the
+client's clock skew. Otherwise a job could appear overdue on arrival, and the client would abort
+every job immediately.
 """
 
 from __future__ import annotations
@@ -10,24 +11,27 @@ from pymw_bridge.boinc.protocol.request import SchedulerRequest
 
 __all__ = ["complaint", "seconds_fast"]
 
-_ON_THE_WAY = 60.0  # seconds that a request may take to arrive
-_WORTH_A_WORD = 600.0
+_MAX_TRANSIT_TIME = 60.0  # seconds that a request may spend in transit
+_WARNING_THRESHOLD = 600.0
 _UNITS = ((86_400.0, "days"), (3600.0, "hours"), (60.0, "minutes"))
 
 
 def seconds_fast(request: SchedulerRequest, *, now: float) -> float:
-    """How much later it is by the client's clock than by ours; less than 0 if that is slow.
+    """Return how many seconds the client's clock is ahead of the server's, or a negative number if
+    it is behind.
 
-    0 if they agree as well as can be told, or if the client does not say.
+    Return 0 if the transit time could explain the difference, or if the request contains no time.
     """
     difference = request.clock - now if request.clock else 0.0
-    return difference if abs(difference) > _ON_THE_WAY else 0.0
+    return difference if abs(difference) > _MAX_TRANSIT_TIME else 0.0
 
 
 def complaint(fast: float) -> str:
-    """What to tell the owner of a client whose clock is so many seconds fast; "" if it will do."""
+    """Return a warning for the owner of a client whose clock is `skew` seconds fast, or "" if the
+    skew is small.
+    """
     off = abs(fast)
-    if off < _WORTH_A_WORD:
+    if off < _WARNING_THRESHOLD:
         return ""
     size, unit = next(each for each in _UNITS if off >= 2 * each[0])
     return (

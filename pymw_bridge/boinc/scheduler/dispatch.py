@@ -1,8 +1,8 @@
-"""Which waiting results a host gets: the longest waiting, but nobody can foresee which of them.
+"""Selection of the unsent results that a host receives: roughly oldest first, but unpredictable.
 
-Two accomplices who want both results of one workunit must not be able to arrange it, so lots that
-only the server can draw decide within a window of the queue. The number of windows looked at is
-bounded: a request costs the same however long the queue is.
+Two colluding volunteers must not be able to arrange to get both results of a workunit. Within each
+page of the queue, the order is therefore random and depends on the server's secret. Only a limited
+number of pages is read, so the cost of a request does not depend on the length of the queue.
 """
 
 from __future__ import annotations
@@ -21,16 +21,16 @@ from pymw_bridge.boinc.transfer.tokens import lot
 
 __all__ = ["Chosen", "assign", "choose", "eligible", "versions_for"]
 
-_WINDOW = 64  # results in a page of the queue
-_MOST_PLATFORMS = 16
+_PAGE_SIZE = 64  # results per page of the queue
+_MAX_PLATFORMS = 16
 _PAGES = 4
-_LEAPS = 2  # pages from farther behind when the head of the queue has nothing for this host
-_LONGEST_LEAP = 17  # binary logarithm, of results
+_EXTRA_PAGES = 2  # extra pages from further back, read if the first pages have nothing for the host
+_MAX_SKIP_LOG2 = 17  # base-2 logarithm of the maximum number of results to skip
 
 
 @dataclass(slots=True)
 class Chosen:
-    """What a host gets, and why it does not get more."""
+    """The results chosen for a host, and the reason why the host does not get more."""
 
     assignments: list[Assignment] = field(default_factory=list)
     refusal: Refusal | None = None
@@ -39,12 +39,14 @@ class Chosen:
 def versions_for(
     store: Store, platforms: Sequence[str], programs: Mapping[str, Sequence[str]]
 ) -> dict[str, AppVersion]:
-    """By app of a workunit, the version for a host of these platforms.
+    """Return the app version that a host with these platforms should use, keyed by workunit app
+    name.
 
-    It is the one for the best platform, and of these the newest; `programs` as in the settings.
+    The most preferred platform wins, then the newest version. `programs` is
+    `ProjectSettings.programs`.
     """
     own: dict[str, AppVersion] = {}
-    for version in store.app_versions(platforms[:_MOST_PLATFORMS]) if platforms else ():
+    for version in store.app_versions(platforms[:_MAX_PLATFORMS]) if platforms else ():
         own.setdefault(version.app_name, version)
     found = {app: version for app, version in own.items() if app not in programs}
     for app, choices in programs.items():
@@ -63,7 +65,9 @@ def assign(
     now: float,
     batches: Collection[str] | None = None,
 ) -> Chosen:
-    """Take results out of the queue for a host, write them, and say which they are, with files."""
+    """Assign unsent results to a host, save them as in progress, and return them with their input
+    files.
+    """
     host = allowance.host
     chosen = _gather(store, allowance, versions, settings, now, batches)
     if not chosen.assignments:
@@ -86,17 +90,18 @@ def choose(
     fits: Callable[[Assignment], bool],
     draw: Callable[[str], float],
 ) -> Chosen:
-    """Choose from one page until the allowance is used up. Pure, but for counting it down.
+    """Choose results from one page of the queue until the host's allowance is used up.
 
-    `had` are the workunits that its owner had. `draw` gives a number to a result's name; within a
-    priority the lowest come first.
+    The only side effect is on `allowance`. `had` contains the IDs of the workunits that the host's
+    owner has already tried. `draw` maps a result name to a random number, and within a priority the
+    lowest numbers are chosen first.
     """
     chosen = Chosen()
-    mine = set(had)
+    tried = set(had)
     for each in sorted(page, key=lambda one: (-one.result.priority, draw(one.result.name))):
         if allowance.satisfied:
             break
-        if each.workunit.id in mine or not fits(each):
+        if each.workunit.id in tried or not fits(each):
             chosen.refusal = chosen.refusal or Refusal.NOT_FOR_YOU
             continue
         refusal = allowance.refuses(each.workunit)
@@ -104,7 +109,7 @@ def choose(
             chosen.refusal = refusal
             continue
         allowance.give(each.workunit)
-        mine.add(each.workunit.id)
+        tried.add(each.workunit.id)
         chosen.assignments.append(each)
     return chosen
 
@@ -116,7 +121,9 @@ def eligible(
     settings: ProjectSettings,
     now: float,
 ) -> bool:
-    """Whether a result may go to a host at all, as far as its row and its workunit tell."""
+    """Return True if the result may be sent to the host, judging only by the result and its
+    workunit.
+    """
     result, workunit = each.result, each.workunit
     trusted = host.trusted or settings.believe_all
     reserved = result.for_trusted and now < result.created + settings.trusted_wait
@@ -137,7 +144,10 @@ def _gather(
     now: float,
     batches: Collection[str] | None,
 ) -> Chosen:
-    """Page through the queue; a page that is not full is the last one."""
+    """Page through the queue and choose results for the host.
+
+    A page that is not full ends the search.
+    """
     host = allowance.host
     chosen = Chosen()
     after: tuple[int, float, int] | None = None
@@ -146,39 +156,41 @@ def _gather(
         return lot(settings.secret, f"pairing|{host.id}|{host.rpc_seqno}|{now}|{subject}")
 
     def fits(each: Assignment) -> bool:
-        is_theirs = batches is None or each.workunit.batch in batches
-        return is_theirs and eligible(each, host, versions, settings, now)
+        in_batch = batches is None or each.workunit.batch in batches
+        return in_batch and eligible(each, host, versions, settings, now)
 
-    for number in range(_PAGES + _LEAPS):
+    for number in range(_PAGES + _EXTRA_PAGES):
         trusted = host.trusted or settings.believe_all
-        page = store.unsent(trusted=trusted, limit=_WINDOW, after=after)
-        had = _had(store, page, host, settings, now)
+        page = store.unsent(trusted=trusted, limit=_PAGE_SIZE, after=after)
+        had = _tried_workunits(store, page, host, settings, now)
         found = choose(page, had, allowance, fits, draw)
         chosen.assignments += found.assignments
         chosen.refusal = found.refusal or chosen.refusal or Refusal.NOTHING_WAITS
         full = found.refusal is Refusal.FULL or allowance.limit()
-        if len(page) < _WINDOW or allowance.satisfied or full:
+        if len(page) < _PAGE_SIZE or allowance.satisfied or full:
             break
         if number >= _PAGES - 1 and chosen.assignments:
             break
         last = page[-1].result
-        leap = int(2 ** (draw(f"leap {number}") * _LONGEST_LEAP)) if number >= _PAGES - 1 else 0
-        after = (last.priority, last.created, last.id + leap)
+        skip = int(2 ** (draw(f"leap {number}") * _MAX_SKIP_LOG2)) if number >= _PAGES - 1 else 0
+        after = (last.priority, last.created, last.id + skip)
     return chosen
 
 
-def _had(
+def _tried_workunits(
     store: Store, page: Sequence[Assignment], host: Host, settings: ProjectSettings, now: float
 ) -> set[int]:
-    """The workunits of a page that this host's owner had already."""
-    takers = store.takers([each.workunit.id for each in page]) if page else {}
+    """Return the IDs of the workunits on this page that the host's owner has already tried."""
+    recipients = store.takers([each.workunit.id for each in page]) if page else {}
     return {
-        workunit for workunit, each in takers.items() if had_its_turn(each, host, settings, now=now)
+        workunit
+        for workunit, each in recipients.items()
+        if had_its_turn(each, host, settings, now=now)
     }
 
 
 def _sent(each: Assignment, host: Host, version: AppVersion, now: float) -> Assignment:
-    """The result as it is once this host has it."""
+    """Return a copy of the assignment whose result is marked as sent to the host."""
     result = replace(
         each.result,
         server_state=ServerState.IN_PROGRESS,

@@ -1,4 +1,4 @@
-"""One scheduler RPC: a request's bytes in, a reply's bytes out, whatever came."""
+"""The scheduler RPC handler, which turns any request body into a reply body."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ from pymw_bridge.boinc.store import Store, StoreUnavailable
 
 __all__ = ["Outputs", "answer", "handle", "put_off"]
 
-_SHORT_DELAY = 60.0  # before a client tries again what went wrong on the way, or here
-_SOONEST = 5.0  # seconds; no client looks oftener whether it is to call
+_SHORT_DELAY = 60.0  # seconds before a client retries after a transmission or server error
+_MIN_RPC_INTERVAL = 5.0  # seconds; clients do not check more often whether an RPC is due
 
 _NO_KEY = (
     "Invalid or missing account key. Remove this project, copy your device's account key from the"
@@ -64,13 +64,15 @@ _KEY_CHANGED = (
 
 
 class Outputs(Protocol):
-    """What a scheduler asks of the place where uploads are."""
+    """The operations that the scheduler needs from the storage of uploaded outputs."""
 
     def holds(self, result_name: str, nbytes: int, md5: str) -> bool:
-        """Whether the whole output of a result has arrived, with this size and checksum."""
+        """Return True if the result's output has been uploaded completely, with this size and MD5
+        digest.
+        """
 
     def forget(self, result_name: str) -> None:
-        """Drop whatever has arrived for a result."""
+        """Delete any complete or partial upload for the result."""
 
 
 def handle(
@@ -83,11 +85,13 @@ def handle(
     outputs: Outputs,
     gzipped_nbytes: GzippedNbytes = never_gzipped,
 ) -> bytes:
-    """Answer a scheduler request. Never raises for what came or for a store that is away.
+    """Handle a scheduler RPC and return the reply body.
 
-    `ip` is the caller's address; `outputs` the project's `Uploads`; `gzipped_nbytes` that of its
-    `Downloads`. The reply goes out with HTTP
-    status 200 as text/xml.
+    Invalid input and an unavailable store never raise.
+
+    `ip` is the client's IP address. `outputs` is the project's `Uploads` object, and
+    `gzipped_nbytes` is the method of its `Downloads` object. Send the reply as text/xml with HTTP
+    status 200.
     """
     reply = answer(
         store, settings, body, now=now, ip=ip, outputs=outputs, gzipped_nbytes=gzipped_nbytes
@@ -96,12 +100,12 @@ def handle(
 
 
 def put_off(settings: ProjectSettings) -> bytes:
-    """The reply to a request that nobody has time to read, whatever is in it.
+    """Return a "try again soon" reply, for use when the server is too busy to read the request.
 
-    Clients come back soon and report again what is not acknowledged. An error, or a project that
-    says it is down, would make them wait for hours after a few times.
+    The client retries shortly and repeats any unacknowledged reports. An HTTP error or a "project
+    is down" reply would make the client back off for hours after a few attempts.
     """
-    return write_reply(_later(settings))
+    return write_reply(_busy_reply(settings))
 
 
 def answer(
@@ -114,35 +118,35 @@ def answer(
     outputs: Outputs,
     gzipped_nbytes: GzippedNbytes = never_gzipped,
 ) -> SchedulerReply:
-    """Like `handle`, before it is written."""
+    """Handle a scheduler RPC like `handle`, but return the reply as an object instead of bytes."""
     try:
         request = read_request(body)
     except ProtocolError as error:
         text = f"The project could not read your client's request: {error}."
-        return _brief(settings, _SHORT_DELAY, text)
+        return _message_reply(settings, _SHORT_DELAY, text)
     try:
         device = store.device(request.authenticator) if request.authenticator else None
         if device is None:
-            return _brief(settings, settings.refusal_delay, _NO_KEY, notice=True)
-        # Outputs are read only for somebody with a key, and before anything is locked.
+            return _message_reply(settings, settings.refusal_delay, _NO_KEY, notice=True)
+        # Read outputs only for authenticated clients, and before taking any locks.
         arrived = _arrived(store, device.owner, request, outputs)
         call = _Call(store, settings, request, device, arrived, now, ip, gzipped_nbytes)
         reply = store.atomically(call.answer)
-        for job in reply.results:  # a job that is sent again is computed again
+        for job in reply.results:  # a resent job is computed again, so discard its old upload
             outputs.forget(job.name)
         return reply
     except TooManyHosts:
-        return _brief(settings, settings.refusal_delay, _TOO_MANY_HOSTS, notice=True)
+        return _message_reply(settings, settings.refusal_delay, _TOO_MANY_HOSTS, notice=True)
     except StoreUnavailable:
-        return _later(settings)
+        return _busy_reply(settings)
 
 
 def _arrived(
     store: Store, owner: int, request: SchedulerRequest, outputs: Outputs
 ) -> dict[str, ReportedFile]:
-    """By result, the reported output if it lies here as it is reported.
+    """Return the reported output files that match an upload on the server, keyed by result name.
 
-    Each is read once, and only if it is the owner's and its report can still change something.
+    Each file is read once, and only if the result belongs to `owner` and can still be reported.
     """
     reported = {
         report.name: file
@@ -161,13 +165,15 @@ def _arrived(
     }
 
 
-def _later(settings: ProjectSettings) -> SchedulerReply:
-    """Come back, but not all at once, and even if there has been no work for long."""
-    delay = _SHORT_DELAY * random.uniform(1, 2)  # noqa: S311 - no secret
-    return replace(_brief(settings, delay, _BUSY), next_rpc_delay=delay)
+def _busy_reply(settings: ProjectSettings) -> SchedulerReply:
+    """Return a reply that makes the client retry after a random delay, even if it has long been
+    without work.
+    """
+    delay = _SHORT_DELAY * random.uniform(1, 2)  # noqa: S311 - only jitter
+    return replace(_message_reply(settings, delay, _BUSY), next_rpc_delay=delay)
 
 
-def _brief(
+def _message_reply(
     settings: ProjectSettings, delay: float, text: str = "", *, notice: bool = False
 ) -> SchedulerReply:
     messages = (ServerMessage(text, notice),) if text else ()
@@ -176,7 +182,7 @@ def _brief(
 
 @dataclass(frozen=True, slots=True)
 class _Call:
-    """One RPC; `answer` runs inside a transaction, perhaps more than once."""
+    """The state of one scheduler RPC. `answer` runs inside a transaction and may be retried."""
 
     store: Store
     settings: ProjectSettings
@@ -188,20 +194,21 @@ class _Call:
     gzipped_nbytes: GzippedNbytes
 
     def answer(self) -> SchedulerReply:
-        """The whole conversation."""
+        """Identify the host, process its reports, assign work and return the reply."""
         quota, now = self.settings.daily_quota, self.now
         contact = identify(self.store, self.device, self.request, quota=quota, now=now, ip=self.ip)
-        # Now that its host is locked: who revokes a key, or dismisses somebody, locks hosts too.
+        # Check the key again while the host is locked. Revoking a key or dismissing a volunteer
+        # also locks hosts.
         device = self.store.device(self.request.authenticator)
         if device is None:
-            return _brief(self.settings, self.settings.refusal_delay, _NO_KEY, notice=True)
+            return _message_reply(self.settings, self.settings.refusal_delay, _NO_KEY, notice=True)
         versions = versions_for(self.store, self.request.platforms, self.settings.programs)
         intake = take_in(self.store, contact, self.request, self.arrived, versions, now=self.now)
         reply = self._greeting(device, contact, intake)
         excluded = _why_excluded(device, contact.host, self.request)
         if excluded:
             delay = self.settings.refusal_delay
-            reply = _saying(replace(reply, next_rpc_delay=delay), excluded, notice=True)
+            reply = _with_message(replace(reply, next_rpc_delay=delay), excluded, notice=True)
         elif not self.request.dont_send_work:
             reply = self._work(reply, contact.host, intake, versions, device)
         self.store.save_host(contact.host)
@@ -215,7 +222,9 @@ class _Call:
         versions: Mapping[str, AppVersion],
         device: Device,
     ) -> SchedulerReply:
-        """The reply with what was lost and what is new; counts the new on the host."""
+        """Add lost and newly assigned results to the reply, and count the new ones towards the
+        host's daily quota.
+        """
         allowance = Allowance(
             host,
             self.request,
@@ -223,21 +232,21 @@ class _Call:
             running=[each.workunit for each in intake.running],
             now=self.now,
         )
-        again = intake.missing[: self.settings.most_per_request]
-        for each in again:
+        resent = intake.missing[: self.settings.most_per_request]
+        for each in resent:
             allowance.send(each.workunit)
         chosen = self._new(allowance, versions, device)
         given = host.jobs_today if host.day == day_of(self.now) else 0
         host.day, host.jobs_today = day_of(self.now), given + len(chosen.assignments)
-        assignments: list[Assignment] = [*again, *chosen.assignments]
-        gets_on = bool(assignments or self.request.results)  # else it may be paused
+        assignments: list[Assignment] = [*resent, *chosen.assignments]
+        gets_on = bool(assignments or self.request.results)  # otherwise the client may be paused
         next_call = self._next_call(allowance.lasts, gets_on=gets_on)
         reply = replace(reply, next_rpc_delay=next_call)
         fast = seconds_fast(self.request, now=self.now)
         if not assignments and chosen.refusal:
-            reply = _saying(reply, chosen.refusal.value)
-        if assignments and (wrong := complaint(fast)):
-            reply = _saying(reply, wrong)
+            reply = _with_message(reply, chosen.refusal.value)
+        if assignments and (warning := complaint(fast)):
+            reply = _with_message(reply, warning)
         return pack(
             reply,
             assignments,
@@ -248,13 +257,15 @@ class _Call:
         )
 
     def _next_call(self, lasts: float, *, gets_on: bool) -> float:
-        """After how many seconds a host that has work for `lasts` seconds is to call.
+        """Return the delay in seconds before the next RPC of a host that has `queued_seconds` of
+        work.
 
-        By itself a client neither reports nor asks for work while it uploads, and where jobs are
-        short it always does: it would call when it has run out of work.
+        A client does not report or request work on its own while it is uploading, and with short
+        jobs it is always uploading. Without this delay, the client would call only after running
+        out of work.
         """
         idle = self.settings.next_rpc_delay
-        return min(idle, max(_SOONEST, lasts / 2)) if lasts and gets_on else idle
+        return min(idle, max(_MIN_RPC_INTERVAL, lasts / 2)) if lasts and gets_on else idle
 
     def _new(
         self, allowance: Allowance, versions: Mapping[str, AppVersion], device: Device
@@ -269,7 +280,9 @@ class _Call:
         )
 
     def _greeting(self, device: Device, contact: Contact, intake: Intake) -> SchedulerReply:
-        """All of a reply but work."""
+        """Build the parts of the reply that are not new work: account details, acknowledgements,
+        aborts and the key.
+        """
         host, settings = contact.host, self.settings
         reply = SchedulerReply(
             project_name=settings.name,
@@ -292,25 +305,25 @@ class _Call:
             no_apps_for=tuple(gpu.kind for gpu in self.request.gpus),
         )
         if any(gpu.req_secs for gpu in self.request.gpus):
-            reply = _saying(reply, _NO_GPU)
+            reply = _with_message(reply, _NO_GPU)
         if intake.exceeded_swap_limit:
-            reply = _saying(reply, _SWAP_LIMIT)
+            reply = _with_message(reply, _SWAP_LIMIT)
         return _with_key(reply, self.request.code_sign_key, settings)
 
 
 def _with_key(reply: SchedulerReply, known: str, settings: ProjectSettings) -> SchedulerReply:
-    """The reply with the project's key, if the client has none or the one before it."""
+    """Add the project's code-signing key to the reply if the client has no key or a former key."""
     if known == settings.public_key.strip():
         return reply
     introductions = {key.strip(): text for key, text in settings.key_signatures.items()}
     signature = introductions.get(known, "")
     if known and not signature:
-        return _saying(reply, _KEY_CHANGED, notice=True)
+        return _with_message(reply, _KEY_CHANGED, notice=True)
     return replace(reply, code_sign_key=settings.public_key, code_sign_key_signature=signature)
 
 
 def _why_excluded(device: Device, host: Host, request: SchedulerRequest) -> str:
-    """Why this host gets no work at all; "" if it may."""
+    """Return the reason why the host may not receive any work, or "" if it may."""
     if (0, 0) < request.client_version[:2] < OLDEST_CLIENT:
         return _TOO_OLD
     if host.distrusted:
@@ -320,7 +333,7 @@ def _why_excluded(device: Device, host: Host, request: SchedulerRequest) -> str:
     return "" if device.admitted else _NOT_ADMITTED
 
 
-def _saying(reply: SchedulerReply, text: str, *, notice: bool = False) -> SchedulerReply:
+def _with_message(reply: SchedulerReply, text: str, *, notice: bool = False) -> SchedulerReply:
     return replace(reply, messages=(*reply.messages, ServerMessage(text, notice)))
 
 

@@ -1,6 +1,6 @@
-"""Which host is calling: a known one, one that comes back without its number, or a new one.
+"""Identification of the host behind a scheduler request, following BOINC's rules.
 
-Source of the rules: host identification of BOINC's scheduler protocol.
+The caller is a known host, a known host that has lost its ID, or a new host.
 """
 
 from __future__ import annotations
@@ -24,9 +24,9 @@ __all__ = [
 ]
 
 _DAY = 86_400.0
-_MOST_NEW = 2000  # hosts of one owner in a day: a room full of machines
-_MOST_NEW_OF_STRANGERS = 50  # of one who is not admitted
-_MOST_LINKS = 4  # hosts that were merged into others that were merged again
+_MAX_NEW_HOSTS = 2000  # new hosts per owner and day; enough for a computer lab
+_MAX_NEW_HOSTS_UNADMITTED = 50  # the limit for an owner who is not admitted
+_MAX_MERGE_DEPTH = 4  # longest chain of merged hosts that is followed
 
 
 class TooManyHosts(Exception):
@@ -34,19 +34,20 @@ class TooManyHosts(Exception):
 
 
 class Claim(Enum):
-    """What is to be thought of the host number that a client gives."""
+    """The verdict on the host ID that a client sends."""
 
     GENUINE = auto()
-    NONE = auto()  # it has no number, or one that is unknown or another owner's
-    COPIED = auto()  # its state is older than what was heard last: a copy, or a backup
+    NONE = auto()  # the ID is missing, unknown or belongs to another owner
+    # the client's state is older than its last request: a copy or a restored backup
+    COPIED = auto()
 
 
 @dataclass(frozen=True, slots=True)
 class Contact:
-    """A host on the line, locked, described as its client describes it now.
+    """The locked host of the current request, updated with the details that its client sent.
 
-    `assigned`: its client does not know its number yet. `detached`: its client has forgotten
-    everything it had; results still in its name will never be reported.
+    `assigned` is True if the client does not know its host ID yet. `detached` is True if the client
+    has lost all its jobs, so the results still assigned to the host will never be reported.
     """
 
     host: Host
@@ -57,35 +58,39 @@ class Contact:
 def identify(
     store: Store, device: Device, request: SchedulerRequest, *, quota: int, now: float, ip: str
 ) -> Contact:
-    """Find or make the host of a request; `quota` is what a new one may compute a day and core.
+    """Find or create the host for a request.
 
-    The description is written by `Store.save_host` at the end of the RPC; a new host is stored
-    at once. Raises TooManyHosts, and nothing is changed.
+    `quota` is a new host's limit of jobs per core and day.
+
+    A new host is stored immediately. Changes to an existing host are saved by `Store.save_host` at
+    the end of the RPC. Raises TooManyHosts without changing anything.
     """
-    named, linked = _by_number(store, request.hostid)
+    named, linked = _lock_by_id(store, request.hostid)
     claim = judge_claim(named, device, request, linked=linked)
     if claim is Claim.GENUINE and named is not None:
-        return Contact(_described(named, device, request, now, ip, linked), assigned=linked)
-    fresh = _described(
+        return Contact(_updated_host(named, device, request, now, ip, linked), assigned=linked)
+    fresh = _updated_host(
         Host(0, device.owner, device.id, created=now), device, request, now, ip, True
     )
-    again = None if claim is Claim.COPIED else _found_again(store, fresh, request)
-    if again is None:
+    previous = None if claim is Claim.COPIED else _find_previous_host(store, fresh, request)
+    if previous is None:
         _check_number_of_hosts(store, device, now)
         return Contact(store.add_host(replace(fresh, max_jobs_per_day=quota)), assigned=True)
-    # Nobody has ever called with its number: the reply with that number was lost on the way.
-    unheard = again.last_rpc == again.created
-    host = _described(again, device, request, again.created if unheard else now, ip, True)
-    return Contact(host, assigned=True, detached=not unheard and not request.other_results)
+    # If the host has never called with its ID, the reply that contained the ID was lost.
+    id_unused = previous.last_rpc == previous.created
+    host = _updated_host(
+        previous, device, request, previous.created if id_unused else now, ip, True
+    )
+    return Contact(host, assigned=True, detached=not id_unused and not request.other_results)
 
 
 def judge_claim(
     named: Host | None, device: Device, request: SchedulerRequest, *, linked: bool
 ) -> Claim:
-    """Whether the host that a request names is really the caller.
+    """Decide whether the host named in a request is really the caller.
 
-    `linked`: `named` was found by following a merged host, so its sequence number is not the
-    caller's. An equal sequence number is the same request again: nothing is wrong with it.
+    `linked` is True if `named` was reached through a merged host, so its sequence number is not the
+    caller's. An equal sequence number means a repeated request, which is accepted.
     """
     if named is None or named.owner != device.owner:
         return Claim.NONE
@@ -95,34 +100,41 @@ def judge_claim(
 
 
 def _check_number_of_hosts(store: Store, device: Device, now: float) -> None:
-    """Whoever attaches anew, over and over, must not fill the store."""
-    most = _MOST_NEW if device.admitted else _MOST_NEW_OF_STRANGERS
-    if store.new_hosts(owner=device.owner, since=now - _DAY) >= most:
+    """Raise TooManyHosts if the owner has reached the daily limit, so that repeated attaching
+    cannot fill the store.
+    """
+    limit = _MAX_NEW_HOSTS if device.admitted else _MAX_NEW_HOSTS_UNADMITTED
+    if store.new_hosts(owner=device.owner, since=now - _DAY) >= limit:
         raise TooManyHosts
 
 
 def same_machine(one: Host, other: Host) -> bool:
-    """Whether two hosts with the same cpid may be one machine."""
+    """Return True if two hosts have the same CPU model, operating system and number of CPUs."""
     return (one.cpu_model, one.os_name, one.ncpus) == (other.cpu_model, other.os_name, other.ncpus)
 
 
 def cpid_of(host_cpid: str, email: str) -> str:
-    """How a host's own cpid is kept: bound to its owner, so that it says nothing elsewhere."""
+    """Hash a host's cross-project ID with its owner's email address, so that the stored value is
+    useless elsewhere.
+    """
     return hashlib.md5(f"{host_cpid}{email.lower()}".encode(), usedforsecurity=False).hexdigest()
 
 
-def _by_number(store: Store, host_id: int) -> tuple[Host | None, bool]:
-    """The host, locked, and whether others were merged into it on the way."""
+def _lock_by_id(store: Store, host_id: int) -> tuple[Host | None, bool]:
+    """Lock and return the host with this ID, following merges.
+
+    The second value is True if a merge was followed.
+    """
     host = store.host(host_id, lock=True) if host_id > 0 else None
-    for links in range(_MOST_LINKS):
+    for links in range(_MAX_MERGE_DEPTH):
         if host is None or not host.merged_into:
             return host, links > 0
         host = store.host(host.merged_into, lock=True)
     return None, False
 
 
-def _found_again(store: Store, fresh: Host, request: SchedulerRequest) -> Host | None:
-    """The host that this caller was before it lost its number, locked."""
+def _find_previous_host(store: Store, fresh: Host, request: SchedulerRequest) -> Host | None:
+    """Lock and return the existing host of a client that has lost its host ID, or return None."""
     if request.allow_multiple_clients:
         return None
     known = store.host_by_cpid(owner=fresh.owner, cpid=fresh.cpid) if fresh.cpid else None
@@ -133,10 +145,13 @@ def _found_again(store: Store, fresh: Host, request: SchedulerRequest) -> Host |
     return None if known is None else store.host(known.id, lock=True)
 
 
-def _described(
+def _updated_host(
     host: Host, device: Device, request: SchedulerRequest, now: float, ip: str, assigned: bool
 ) -> Host:
-    """The host with what its client says; a newly assigned number counts requests from 0."""
+    """Return a copy of the host with the details from the request.
+
+    A newly assigned ID resets `rpc_seqno` to 0.
+    """
     info = request.host
     return replace(
         host,

@@ -1,4 +1,6 @@
-"""The first half of an RPC: what a client reports and has is written down, in a few store calls."""
+"""The first half of a scheduler RPC: storing a client's result reports with a small number of store
+calls.
+"""
 
 from __future__ import annotations
 
@@ -26,17 +28,24 @@ from pymw_bridge.boinc.store import Store
 __all__ = ["MOST_NAMES", "Intake", "take_in"]
 
 MOST_NAMES = 2000
-"""So many results a client may report, and have, in one request; it reports the rest again."""
+"""Maximum number of reported results, and of other results, processed per request.
+
+The client reports the rest again.
+"""
 
 
 @dataclass(slots=True)
 class Intake:
-    """What follows from the reports: orders for the client, what it runs, what it never got."""
+    """The outcome of processing a client's reports.
+
+    It contains the acknowledgements and commands for the client, the results that are still
+    running, and the results that the client never received.
+    """
 
     acks: tuple[str, ...] = ()
     orders: dict[Order, tuple[str, ...]] = field(default_factory=dict)
     running: list[Assignment] = field(default_factory=list)
-    missing: list[Assignment] = field(default_factory=list)  # among `running`
+    missing: list[Assignment] = field(default_factory=list)  # a subset of `running`
     exceeded_swap_limit: bool = False  # the host has just returned a job for this reason
 
 
@@ -49,10 +58,13 @@ def take_in(
     *,
     now: float,
 ) -> Intake:
-    """Write down what a host says of results. `outputs`: by result, what has really arrived.
+    """Store the results and progress that a client reports.
 
-    Every reported name is acknowledged, also what is unknown, over or another host's; only what
-    the store did not take is not, so that its client reports it again.
+    `outputs` maps result names to verified uploads.
+
+    Every reported name is acknowledged, even if the result is unknown, already over or assigned to
+    another host. The exception is a report that the store did not save, so that the client sends it
+    again.
     """
     reports: dict[str, ReportedResult] = {}
     for report in request.results[:MOST_NAMES]:
@@ -67,11 +79,11 @@ def take_in(
         after = job.name in known and under_way(known[job.name], job, host=contact.host.id, now=now)
         if after:
             changes.put(known[job.name].result, after, wake=False)
-    missing = _unheard_of(contact, request, assigned, versions, changes, now)
+    missing = _results_to_resend(contact, request, assigned, versions, changes, now)
     written = _write(store, contact, changes, now)
     return Intake(
         acks=_acks(reports, changes, written),
-        orders=_orders(contact, others, known, now),
+        orders=_commands(contact, others, known, now),
         running=[each for each in assigned if not _is_over(each, changes)],
         missing=missing,
         exceeded_swap_limit=any(each.exceeded_swap_limit for each in changes.results.values()),
@@ -97,7 +109,7 @@ def _reported(
     return changes
 
 
-def _unheard_of(
+def _results_to_resend(
     contact: Contact,
     request: SchedulerRequest,
     assigned: Sequence[Assignment],
@@ -105,8 +117,11 @@ def _unheard_of(
     changes: Changes,
     now: float,
 ) -> list[Assignment]:
-    """What its client has never heard of: over, if that does not matter any more, else to be sent
-    again, with the version that there is now."""
+    """Return the assigned results that the client does not have and that must be sent again.
+
+    These results are switched to the current app version. A result is ended instead if the client
+    has detached or the workunit no longer needs it.
+    """
     missing = []
     for each in lost(assigned, request):
         version = versions.get(each.workunit.app_name)
@@ -125,7 +140,9 @@ def _unheard_of(
 
 
 def _write(store: Store, contact: Contact, changes: Changes, now: float) -> set[int]:
-    """Write the changes, in the order of locks that the store asks for; what was written."""
+    """Save the changes in the store's lock order, and return the IDs of the results that were
+    saved.
+    """
     if not changes.results:
         return set()
     if changes.woken:
@@ -144,7 +161,7 @@ def _acks(
     reports: Mapping[str, ReportedResult], changes: Changes, written: set[int]
 ) -> tuple[str, ...]:
     failed = {name for name, number in changes.names.items() if number not in written}
-    # A name that is too long for a reply is none of ours.
+    # A name that is too long for a reply cannot belong to this project.
     return tuple(
         name
         for name in reports
@@ -152,15 +169,18 @@ def _acks(
     )
 
 
-def _orders(
+def _commands(
     contact: Contact, others: Sequence[str], known: Mapping[str, Assignment], now: float
 ) -> dict[Order, tuple[str, ...]]:
-    """What the client is to do with what it has; nothing of a distrusted host is worth its time."""
-    orders: dict[Order, list[str]] = {order: [] for order in Order}
+    """Group the client's unreported results by the command to send.
+
+    A distrusted host must abort all of them.
+    """
+    commands: dict[Order, list[str]] = {command: [] for command in Order}
     for name in others:
-        order = order_for(known.get(name), host=contact.host.id, now=now)
-        orders[Order.ABORT if contact.host.distrusted else order].append(name)
-    return {order: tuple(names) for order, names in orders.items()}
+        command = order_for(known.get(name), host=contact.host.id, now=now)
+        commands[Order.ABORT if contact.host.distrusted else command].append(name)
+    return {command: tuple(names) for command, names in commands.items()}
 
 
 def _is_over(each: Assignment, changes: Changes) -> bool:

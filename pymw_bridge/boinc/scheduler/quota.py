@@ -1,4 +1,4 @@
-"""How much a host may get: by its cores, its speed, its manners, and what its client asks for."""
+"""Limits on the work that a host receives, based on its cores, speed, track record and request."""
 
 from __future__ import annotations
 
@@ -11,17 +11,19 @@ from pymw_bridge.boinc.settings import ProjectSettings
 
 __all__ = ["Allowance", "Refusal", "day_of"]
 
-MOST_CPUS = 256  # nobody is believed to have more
+MAX_CPUS = 256  # higher CPU counts are capped
 _FAILURES_IN_A_ROW = 3
-_UNPROVEN = 16  # results at a time that anybody gets, whatever number of cores it claims
-_EACH_PROVES = 4  # so many more for each valid result
-_MOST_FASTER = 10  # than a workunit's estimate
-_USABLE_MEMORY = 0.9  # of what is installed; the client itself keeps to its owner's limits
+_NEW_HOST_LIMIT = (
+    16  # concurrent results for a host with no track record, whatever core count it claims
+)
+_JOBS_PER_VALID_RESULT = 4  # concurrent results allowed per valid result
+_MAX_SPEEDUP = 10  # relative to the workunit's estimate
+_USABLE_MEMORY = 0.9  # fraction of installed memory; the client enforces its owner's limits
 _DAY = 86_400
 
 
 class Refusal(Enum):
-    """Why a host gets no more, or not this one; the values are for its owner's log."""
+    """The reason why a host gets no more work. The values are messages for the client's log."""
 
     NOTHING_WAITS = "No jobs are available at the moment."
     NOT_FOR_YOU = (
@@ -37,12 +39,17 @@ class Refusal(Enum):
 
 
 class Allowance:
-    """What a host may still get in one RPC; counts down as it is given.
+    """The amount of work that a host may still receive in one RPC.
 
-    `running` are the workunits that it is computing already. The rules: every core gets a job; in
-    advance it gets work for `horizon` seconds a core, so that a fast host never idles and none
-    hoards; a host that keeps failing gets one job at a time, and one that nobody vouches for as
-    many as its valid results have earned.
+    It decreases as work is assigned.
+
+    `running` lists the workunits that the host is already computing. The rules are:
+
+    - Every core gets a job.
+    - The host may queue `horizon` seconds of work per core, so that fast hosts never idle and no
+      host hoards work.
+    - A host that keeps failing gets one job at a time.
+    - An untrusted host's limit grows with its number of valid results.
     """
 
     def __init__(
@@ -55,8 +62,8 @@ class Allowance:
         now: float,
     ) -> None:
         self.host = host
-        self._cores = min(request.host.usable_ncpus, MOST_CPUS)
-        self._most = _most_at_once(host, self._cores, settings)
+        self._cores = min(request.host.usable_ncpus, MAX_CPUS)
+        self._most = _concurrency_limit(host, self._cores, settings)
         self._horizon = settings.horizon
         self._quota = _daily_quota(host, settings) * self._cores - _given_today(host, now)
         self._replies_left = settings.most_per_request
@@ -67,33 +74,35 @@ class Allowance:
         self._busy = sum(self.estimate(workunit) for workunit in running)
 
     def estimate(self, workunit: Workunit) -> float:
-        """How many seconds a workunit takes this host: as others did, if that is known.
+        """Estimate the seconds that this host needs for a workunit, using the host's average if it
+        is known.
 
-        They may have been much smaller ones, so the workunit's own estimate counts a little too.
+        Earlier workunits may have been much smaller, so the estimate is at least a tenth of the
+        workunit's own estimate.
         """
         estimate = workunit.seconds_estimate
-        return max(1.0, self.host.elapsed or estimate, estimate / _MOST_FASTER)
+        return max(1.0, self.host.elapsed or estimate, estimate / _MAX_SPEEDUP)
 
     @property
     def satisfied(self) -> bool:
-        """Whether the client has got what it asked for, or this reply is full."""
+        """True if the client has received as much work as it requested, or the reply is full."""
         seconds, instances = self._wanted
         enough = self._given_seconds >= seconds and self._given >= instances
         return self._replies_left <= 0 or enough
 
     @property
     def lasts(self) -> float:
-        """For how many seconds the host now has work; 0 if it has none."""
+        """The seconds of work per core that the host currently has."""
         return self._busy / self._cores
 
     def limit(self) -> Refusal | None:
-        """The limit that this host has reached, whatever the workunit."""
+        """Return the daily or concurrency limit that the host has reached, or None."""
         if self._quota <= 0:
             return Refusal.QUOTA
         return Refusal.FULL if self._running >= self._most else None
 
     def refuses(self, workunit: Workunit) -> Refusal | None:
-        """Why this host does not get this workunit now; None if it may."""
+        """Return the reason why the host cannot have this workunit now, or None if it can."""
         limit = self.limit()
         if limit is not None:
             return limit
@@ -102,35 +111,43 @@ class Allowance:
         if workunit.disk_bound > self.host.disk_free:
             return Refusal.DISK
         seconds = self.estimate(workunit)
-        # Only another job can tell that an idle host, once too slow, is faster now.
+        # For an idle host, use the workunit's estimate. Only a new job can show that a slow host
+        # has become faster.
         expected = seconds if self._running else workunit.seconds_estimate
         if self._busy / self._cores + expected > workunit.delay_bound:
             return Refusal.TOO_SLOW
         return None if self._in_advance(seconds) else Refusal.FULL
 
     def _in_advance(self, seconds: float) -> bool:
-        """Whether one more job of so many seconds is for an idle core or within the horizon."""
+        """Return True if another job of this duration would use an idle core or fit within the
+        `horizon` setting.
+        """
         if self._running < self._cores:
             return True
         one_ahead = self._running == self._cores and seconds <= self._horizon
         return one_ahead or self._busy + seconds <= self._horizon * self._cores
 
     def give(self, workunit: Workunit) -> None:
-        """Count a workunit that the host gets."""
+        """Deduct a newly assigned workunit from the allowance."""
         self._quota -= 1
         self._running += 1
         self._busy += self.estimate(workunit)
         self.send(workunit)
 
     def send(self, workunit: Workunit) -> None:
-        """Count a workunit as sent; `give` does, this alone is for what is only sent again."""
+        """Count a workunit towards the current reply.
+
+        Call this directly only for a workunit that is being resent.
+        """
         self._replies_left -= 1
         self._given += 1
         self._given_seconds += self.estimate(workunit)
 
 
 def day_of(now: float) -> int:
-    """The day, since the epoch, that quotas are counted by."""
+    """Return the number of whole days since the epoch, which identifies the day for
+    daily quotas.
+    """
     return int(now // _DAY)
 
 
@@ -142,11 +159,11 @@ def _daily_quota(host: Host, settings: ProjectSettings) -> int:
     return min(host.max_jobs_per_day or settings.daily_quota, settings.daily_quota)
 
 
-def _most_at_once(host: Host, cores: int, settings: ProjectSettings) -> int:
+def _concurrency_limit(host: Host, cores: int, settings: ProjectSettings) -> int:
     failures = host.errors + host.missed + host.invalid
     if host.consecutive_valid or failures < _FAILURES_IN_A_ROW:
-        known = host.trusted or settings.believe_all
-        proven = max(_UNPROVEN, _EACH_PROVES * host.valid)
-        most = cores * settings.most_per_cpu
-        return most if known else min(most, proven)
+        trusted = host.trusted or settings.believe_all
+        earned = max(_NEW_HOST_LIMIT, _JOBS_PER_VALID_RESULT * host.valid)
+        limit = cores * settings.most_per_cpu
+        return limit if trusted else min(limit, earned)
     return 1 if failures > host.valid else cores

@@ -1,4 +1,4 @@
-"""What of a reply hands out work: programs, files, workunits and results for one client."""
+"""Builds the work section of a scheduler reply: apps, files, workunits and results."""
 
 from __future__ import annotations
 
@@ -25,19 +25,22 @@ from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
 __all__ = ["FLOPS", "GzippedNbytes", "never_gzipped", "output_name", "pack"]
 
 FLOPS = 1e9
-"""The speed that every app version is said to have, so that a client's limits are our seconds."""
+"""The nominal speed of every app version.
+
+Clients divide by it, so their time limits equal the server's seconds.
+"""
 
 
 GzippedNbytes = Callable[[AppFile | InputFile], int]
 
 
 def never_gzipped(_file: AppFile | InputFile) -> int:
-    """What a project says that keeps no compressed copies."""
+    """Return 0 as the compressed size of any file, for projects that store no compressed copies."""
     return 0
 
 
 def output_name(result_name: str) -> str:
-    """The physical name of a result's only output file."""
+    """Return the physical file name of a result's only output file."""
     return f"{result_name}_0"
 
 
@@ -50,36 +53,35 @@ def pack(
     fast: float = 0.0,
     gzipped_nbytes: GzippedNbytes = never_gzipped,
 ) -> SchedulerReply:
-    """The reply with these assignments and all that they need; `versions` by app.
+    """Return a copy of the reply with the assignments and the apps and files that they need.
 
-    To its client a workunit is one of the app whose program computes it.
-
-    `gzipped_nbytes` tells the size of the compressed copy of a file. `fast`: so many seconds the
-    client's clock, by which it reads deadlines, is ahead of ours.
+    `versions` maps workunit app names to app versions. The client sees each workunit as belonging
+    to the app of that version. `gzipped_nbytes` returns the size of a file's compressed copy.
+    `skew` is the number of seconds that the client's clock is ahead, and is added to the deadlines.
     """
-    packer = _Packer(settings, gzipped_nbytes)
+    describer = _FileDescriber(settings, gzipped_nbytes)
     used = {each.id: each for each in (versions[one.workunit.app_name] for one in assignments)}
     sent = list(used.values())
     return replace(
         reply,
         apps=tuple(SentApp(each.app_name, each.friendly_name) for each in sent),
         app_versions=tuple(_sent_version(each) for each in sent),
-        files=(*packer.app_files(sent), *packer.input_files(assignments)),
-        outputs=tuple(packer.output(each) for each in assignments),
+        files=(*describer.app_files(sent), *describer.input_files(assignments)),
+        outputs=tuple(describer.output(each) for each in assignments),
         workunits=tuple(_sent_workunit(each, versions) for each in assignments),
         results=tuple(_sent_result(each, versions, fast) for each in assignments),
     )
 
 
 @dataclass(frozen=True, slots=True)
-class _Packer:
-    """Knows the project's addresses."""
+class _FileDescriber:
+    """Builds the file descriptions of a reply, including their download and upload URLs."""
 
     settings: ProjectSettings
     gzipped_nbytes: GzippedNbytes
 
     def app_files(self, versions: Iterable[AppVersion]) -> Iterable[SentFile]:
-        """The files of programs, each once."""
+        """Yield each distinct file of the app versions."""
         files = {file.name: file for version in versions for file in version.files}
         for file in files.values():
             yield SentFile(
@@ -92,7 +94,9 @@ class _Packer:
             )
 
     def input_files(self, assignments: Iterable[Assignment]) -> Iterable[SentFile]:
-        """The files of workunits, each once: a private one with an address for each result."""
+        """Yield each distinct input file of the workunits. A private file has one URL
+        per result.
+        """
         files: dict[str, InputFile] = {}
         urls: dict[str, list[str]] = {}
         for each in assignments:
@@ -112,7 +116,7 @@ class _Packer:
             )
 
     def output(self, each: Assignment) -> ExpectedFile:
-        """Where the output of a result goes."""
+        """Return the description of a result's output file, with its upload URL."""
         name = each.result.name
         token = upload_token(self.settings.secret, name)
         url = f"{self.settings.addresses[1]}{name}/{token}"
@@ -158,12 +162,12 @@ def _sent_workunit(each: Assignment, versions: Mapping[str, AppVersion]) -> Sent
     )
 
 
-def _sent_result(each: Assignment, versions: Mapping[str, AppVersion], fast: float) -> SentResult:
+def _sent_result(each: Assignment, versions: Mapping[str, AppVersion], skew: float) -> SentResult:
     version = versions[each.workunit.app_name]
     return SentResult(
         name=each.result.name,
         wu_name=each.workunit.name,
-        report_deadline=each.result.deadline + fast,
+        report_deadline=each.result.deadline + skew,
         platform=version.platform,
         version_num=version.number,
         file_refs=(FileRef(output_name(each.result.name), RESULT_NAME),),

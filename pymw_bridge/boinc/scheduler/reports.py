@@ -1,6 +1,7 @@
-"""What a client says about results: ended, under way, unheard of; and what it is told to drop.
+"""Rules for updating results from a client's reports, and for deciding which results the client
+must abort.
 
-Decisions about rows; nothing here asks the store. Source of the rules: BOINC's scheduler protocol.
+The rules follow BOINC's scheduler protocol. Nothing in this module accesses the store.
 """
 
 from __future__ import annotations
@@ -38,15 +39,15 @@ __all__ = [
     "under_way",
 ]
 
-_MOST_STDERR = 16_000  # characters; its end says why a program died
-_MOST_PROGRESS = 0.99
-_LEAST_STEP = 0.01  # of progress that is worth a write
-_CLEARLY_MORE = 1.01
-_CAME_TOO_LATE = frozenset({Outcome.NO_REPLY, Outcome.CLIENT_DETACHED})
+_MOST_STDERR = 16_000  # characters; the tail is kept because it shows why the app died
+_MAX_PROGRESS = 0.99
+_MIN_PROGRESS_STEP = 0.01  # smaller progress increases are not saved
+_ESTIMATE_MARGIN = 1.01
+_LATE_OUTCOMES = frozenset({Outcome.NO_REPLY, Outcome.CLIENT_DETACHED})
 
 
 class Order(Enum):
-    """What a client is told about a result that it still has."""
+    """The scheduler's command for a result that the client still has."""
 
     GO_ON = auto()
     ABORT = auto()
@@ -55,25 +56,34 @@ class Order(Enum):
 
 @dataclass(slots=True)
 class Changes:
-    """Results to write, what they were before, and the host's runs and failures among them."""
+    """The result updates to save after one request, with their previous states and the host's
+    statistics.
+    """
 
     results: dict[int, Result] = field(default_factory=dict)
     was: dict[int, tuple[int, int]] = field(default_factory=dict)
-    woken: set[int] = field(default_factory=set)  # workunits
-    names: dict[str, int] = field(default_factory=dict)  # of the reported ones among the results
+    # IDs of the workunits that the transitioner must process
+    woken: set[int] = field(default_factory=set)
+    names: dict[str, int] = field(default_factory=dict)  # name -> ID of each reported result
     failures: int = 0
     elapsed: list[float] = field(default_factory=list)
-    expected: list[float] = field(default_factory=list)  # for each elapsed time, what was estimated
+    expected: list[float] = field(default_factory=list)  # the estimate for each entry in `elapsed`
 
     def put(self, before: Result, after: Result, *, wake: bool = True) -> None:
-        """Take up a new version of a result."""
+        """Record an update to a result.
+
+        With `wake`, the transitioner will also process its workunit.
+        """
         self.results[after.id] = after
         self.was[after.id] = (before.server_state, before.outcome)
         if wake:
             self.woken.add(after.workunit)
 
     def report(self, before: Result, after: Result, *, estimate: float) -> None:
-        """Take up a result that its client reported, of a workunit with this estimate."""
+        """Record a result that the client reported as finished.
+
+        `estimate` is its workunit's expected run time.
+        """
         self.put(before, after)
         self.names[after.name] = after.id
         if after.outcome is Outcome.SUCCESS:
@@ -84,8 +94,10 @@ class Changes:
 
 
 def may_be_reported(result: Result) -> bool:
-    """Whether a report can still change a result: it is under way, or was given up too early."""
-    late = result.server_state is ServerState.OVER and result.outcome in _CAME_TOO_LATE
+    """Return True if a report can still change the result: it is in progress, timed out or was
+    marked as detached.
+    """
+    late = result.server_state is ServerState.OVER and result.outcome in _LATE_OUTCOMES
     return late or result.server_state is ServerState.IN_PROGRESS
 
 
@@ -98,10 +110,11 @@ def received(
     ncpus: int,
     now: float,
 ) -> Result | None:
-    """The result as this report leaves it; None if the report changes nothing.
+    """Return a copy of the result updated from the client's report, or None if the report changes
+    nothing.
 
-    `output`: the file that lies here as the client says. What is over stays as it is, except that
-    a success after the deadline (or after a detach) turns into what it is.
+    `output` is the reported file, if a matching upload exists. A result that is already over stays
+    unchanged, except that a late success replaces a timeout or a detach.
     """
     late = result.server_state is ServerState.OVER
     succeeded = report.success and output is not None
@@ -131,31 +144,33 @@ def received(
 
 
 def detach(result: Result, *, now: float) -> Result:
-    """The result after its client has forgotten it."""
+    """Return a copy of the result that is marked as over because its client has detached."""
     return replace(
         result, server_state=ServerState.OVER, outcome=Outcome.CLIENT_DETACHED, received=now
     )
 
 
 def under_way(assignment: Assignment, news: InProgress, *, host: int, now: float) -> Result | None:
-    """The result with its progress, measured by what its client says remains; None if unchanged."""
+    """Return a copy of the result with progress estimated from the client's remaining time, or None
+    if unchanged.
+    """
     result, estimate = assignment.result, assignment.workunit.seconds_estimate
     if result.host != host or result.server_state is not ServerState.IN_PROGRESS:
         return None
-    progress = min(_MOST_PROGRESS, _share_done(news.time_remaining, estimate, now - result.sent))
-    if progress < result.progress + _LEAST_STEP:
+    progress = min(_MAX_PROGRESS, _fraction_done(news.time_remaining, estimate, now - result.sent))
+    if progress < result.progress + _MIN_PROGRESS_STEP:
         return None
     return replace(result, progress=progress, client_state=ClientState.FILES_DOWNLOADED)
 
 
-def _share_done(remaining: float, estimate: float, since_sent: float) -> float:
-    """How much of a job is done, from 0 to 1.
+def _fraction_done(remaining: float, estimate: float, since_sent: float) -> float:
+    """Estimate the completed fraction of a job, from 0 to 1.
 
-    A client takes our estimate for what remains until the job has begun; later it knows better. It
-    says nothing of when the job began: some of the time since it was sent may have been waiting.
+    Until a job starts, the client reports the server's estimate as the remaining time. The client
+    does not report the start time, so the job may have been waiting for part of `since_sent`.
     """
     share = since_sent / max(since_sent + remaining, 1.0)
-    if remaining > estimate * _CLEARLY_MORE:
+    if remaining > estimate * _ESTIMATE_MARGIN:
         return share
     return max(0.0, min(share, 1 - remaining / max(estimate, 1.0)))
 
@@ -179,22 +194,24 @@ def order_for(assignment: Assignment | None, *, host: int, now: float) -> Order:
 
 
 def still_needed(workunit: Workunit) -> bool:
-    """Whether one more result could still make a difference."""
+    """Return True if the workunit has neither a canonical result nor an error."""
     return not workunit.canonical and not workunit.error_mask
 
 
 def lost(assigned: Iterable[Assignment], request: SchedulerRequest) -> list[Assignment]:
-    """What the host should be computing and its client has never heard of."""
+    """Return the assigned results that the client's request does not mention."""
     known = {report.name for report in request.results}
     known.update(request.other_results, (job.name for job in request.in_progress))
     return [each for each in assigned if each.result.name not in known]
 
 
 def pace(changes: Changes, *, known: bool) -> float | None:
-    """How long the reported successes say that a workunit takes their host; None of nothing.
+    """Return the host's mean run time for the reported successes, or None if there are no
+    successes.
 
-    The first one compiles its runtime image, which the next ones find compiled. So while the host
-    is not `known`, what took longer than estimated adds a tenth, as it does to its average later.
+    A host's first job is slow because it compiles the runtime image. If the host's speed is not
+    `known` yet, only a tenth of the time above the estimate counts. The running average gives later
+    results the same weight.
     """
     elapsed, expected = average(changes.elapsed), average(changes.expected)
     if known or elapsed is None or not expected:
@@ -203,5 +220,5 @@ def pace(changes: Changes, *, known: bool) -> float | None:
 
 
 def average(values: Sequence[float]) -> float | None:
-    """Their mean; None of nothing."""
+    """Return the mean of the values, or None if there are none."""
     return sum(values) / len(values) if values else None

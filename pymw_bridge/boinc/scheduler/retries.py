@@ -1,15 +1,17 @@
-"""Whose turn a workunit is: nobody has a say in it twice, but who lost it may try again.
+"""Rules for sending a workunit again to an owner who has already had it.
 
-Were it not for the second half, a project with the hosts of two people would wait for a third
-whenever one of them failed, aborted or missed something.
+An owner never contributes two results to a workunit, but may try again after failing, aborting or
+missing a deadline. Without retries, a project with only two volunteers would wait for a third after
+every such loss.
 
-It gives accomplices who want both results of one workunit nothing that they had not. What gets
-them there is to hold one result and to draw until the other one comes, which they may do anyway:
-who holds it has no reason to abort it, and who aborts it lets an honest host have it meanwhile,
-whose word alone is enough to call the server. Each further draw of the same workunit costs twice
-the wait of the one before, a piece of the day's quota, and one of the few results that the workunit
-may have at all; when these are used up, no host decides it any more. For the same reasons who
-aborts whatever he gets cannot use up a workunit before others have had it.
+Retries do not help colluding volunteers to get both results of a workunit. Their best strategy is
+to hold one result and request work until the other result arrives, which is possible anyway.
+Aborting a result lets an honest host take it, and one dissenting result is enough to make the
+server compute the workunit.
+
+Each retry doubles the wait, uses some of the daily quota, and uses one of the workunit's limited
+number of results. When those results are used up, hosts can no longer decide the workunit. For the
+same reasons, a volunteer who aborts every job cannot exhaust a workunit before others have had it.
 """
 
 from __future__ import annotations
@@ -21,19 +23,21 @@ from pymw_bridge.boinc.settings import ProjectSettings
 
 __all__ = ["had_its_turn"]
 
-_MOST_DOUBLINGS = 10
+_MAX_DOUBLINGS = 10
 
 
 def had_its_turn(
     takers: Iterable[Taker], host: Host, settings: ProjectSettings, *, now: float
 ) -> bool:
-    """Whether a host must not get a workunit, now or ever, because its owner had it.
+    """Return True if the host must not get a workunit because the host or its owner has already had
+    it.
 
-    An output of the owner, or a result under way, is for ever. Who only lost results of it waits
-    for `retake_delay` since the last of them, twice as long after two, and so on.
+    An owner who has returned an output, or has a result in progress, is always excluded. An owner
+    who has only lost results must wait `retake_delay` after the latest loss. The wait doubles with
+    each further loss.
     """
     lost = [each.lost for each in takers if host.owner == each.owner or host.id == each.host]
     if not lost or not all(lost):
         return bool(lost)
-    doublings = min(len(lost) - 1, _MOST_DOUBLINGS)
+    doublings = min(len(lost) - 1, _MAX_DOUBLINGS)
     return now < max(lost) + settings.retake_delay * (1 << doublings)

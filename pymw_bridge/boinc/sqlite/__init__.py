@@ -1,4 +1,7 @@
-"""A project's memory in one SQLite file."""
+"""SQLite storage for standalone BOINC projects and tests.
+
+Start with `SqliteStore`. Most queries are inherited from the `boinc.store` package.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One SQLite file, used by many threads and processes."""
+"""The SQLite implementation of `Database`, which many threads and processes can share."""
 
 from __future__ import annotations
 
@@ -20,11 +20,13 @@ T = TypeVar("T")
 
 _ATTEMPTS = 3
 _LOCK_ERRORS = {sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED}
-_PRIMARY_CODE = 0xFF  # extended error codes hold the plain ones in their lowest byte
+_PRIMARY_CODE = 0xFF  # the lowest byte of an extended error code is the primary code
 
 
-class _EndedByLock(StoreUnavailable):
-    """SQLite ended a transaction, or did not begin it, because somebody else held a lock."""
+class _LockConflict(StoreUnavailable):
+    """SQLite aborted a transaction, or could not start it, because another connection
+    held a lock.
+    """
 
 
 _APP_FILES = ", ".join(
@@ -33,10 +35,10 @@ _APP_FILES = ", ".join(
 
 
 class File(Database):
-    """A database in which every thread has a connection of its own while it needs one.
+    """A SQLite database with a connection pool. Each thread borrows its own connection.
 
-    `wait`: seconds that a statement waits for other writers. Connections are kept for later
-    threads. A process that forks must open its own.
+    `wait` is the number of seconds that a statement waits for other writers. A forked process must
+    open its own instance.
     """
 
     taken = sqlite3.IntegrityError
@@ -54,10 +56,10 @@ class File(Database):
     }
 
     def __init__(self, path: Path, *, wait: float = 30.0) -> None:
-        """Open the file, making it and its tables if need be.
+        """Open the database file, creating the file and its tables if necessary.
 
-        Raises ValueError for a file that is something else, StoreUnavailable if it cannot be
-        opened.
+        Raises ValueError if the file is not a project database, and StoreUnavailable if it cannot
+        be opened.
         """
         super().__init__()
         self._path = path
@@ -72,7 +74,10 @@ class File(Database):
             raise ValueError(f"{path} is not a valid project database: {error}") from error
 
     def close(self) -> None:
-        """Close all connections; those in use close when their thread is done with them."""
+        """Close all idle connections.
+
+        Connections that are in use are closed when their threads release them.
+        """
         with self._lock:
             self._closed = True
             idle, self._idle = self._idle, []
@@ -81,21 +86,23 @@ class File(Database):
 
     @property
     def in_transaction(self) -> bool:
-        """Whether this thread is inside `atomically`."""
+        """True if the current thread is inside `atomically`."""
         return getattr(self._here, "connection", None) is not None
 
     def atomically(self, work: Callable[[], T]) -> T:
-        """See `Store`. Each transaction is the only one that writes."""
+        """Run `work` in a transaction that excludes all other writers, and retry after a lock
+        conflict.
+        """
         if self.in_transaction:
             return self._nested(work)
         for _ in range(_ATTEMPTS - 1):
-            with suppress(_EndedByLock):
+            with suppress(_LockConflict):
                 return self._transaction(work)
         return self._transaction(work)
 
     @contextmanager
     def cursor(self) -> Iterator[sqlite3.Cursor]:
-        """A cursor for one statement."""
+        """Provide a cursor for one statement."""
         with self._connection() as connection:
             yield connection.cursor()
 
@@ -122,7 +129,8 @@ class File(Database):
         try:
             done = work()
         except BaseException:
-            if self._here.connection.in_transaction:  # SQLite has not ended all of it by itself
+            # SQLite may have rolled back everything already
+            if self._here.connection.in_transaction:
                 self.change("ROLLBACK TO part")
                 self.change("RELEASE part")
             raise
@@ -144,7 +152,9 @@ class File(Database):
 
     @contextmanager
     def _connection(self) -> Iterator[sqlite3.Connection]:
-        """This thread's connection: that of its transaction, else one for this statement."""
+        """Provide the connection of this thread's transaction, or borrow a connection for one
+        statement.
+        """
         try:
             if self.in_transaction:
                 yield self._here.connection
@@ -184,4 +194,4 @@ class File(Database):
 
 def _unavailable(error: sqlite3.OperationalError) -> StoreUnavailable:
     code = getattr(error, "sqlite_errorcode", 0) & _PRIMARY_CODE
-    return (_EndedByLock if code in _LOCK_ERRORS else StoreUnavailable)(str(error))
+    return (_LockConflict if code in _LOCK_ERRORS else StoreUnavailable)(str(error))

@@ -1,7 +1,7 @@
-"""The tables of a project in SQLite.
+"""The SQLite schema of a BOINC project.
 
-Columns have the names of the fields in `rows`. A device's key is kept as its SHA-256 only. What is
-asked often while the tables grow has an index that holds just the rows in question.
+Columns are named after the dataclass fields in `rows`. A device's account key is stored only as a
+SHA-256 digest. Frequent queries on growing tables have partial indexes.
 """
 
 from __future__ import annotations
@@ -16,36 +16,42 @@ from pymw_bridge.boinc.store import columns
 __all__ = ["COLUMNS", "SCHEMA", "VERSION"]
 
 VERSION = 1
-"""Kept as `PRAGMA user_version`; a file with another one is refused."""
+"""The schema version, stored as `PRAGMA user_version`.
+
+A database with a different version is rejected.
+"""
 
 
-def _declared(kind: type) -> dict[str, str]:
-    """By name, the columns of a class as they are declared."""
+def _column_declarations(kind: type) -> dict[str, str]:
+    """Return the SQL declarations of a row class's columns, keyed by column name."""
     hints, defaults = get_type_hints(kind), {one.name: one.default for one in fields(kind)}
-    about = {name: _constraints(hints[name], defaults[name]) for name in columns(kind)}
-    return about | ({"id": "INTEGER PRIMARY KEY"} if "id" in about else {})
+    declaration = {name: _constraints(hints[name], defaults[name]) for name in columns(kind)}
+    return declaration | ({"id": "INTEGER PRIMARY KEY"} if "id" in declaration else {})
 
 
 def _constraints(hint: Any, default: Any) -> str:
-    whole = isinstance(hint, type) and issubclass(hint, int)
-    stored = "INTEGER" if whole else "REAL" if hint is float else "TEXT"
+    is_integer = isinstance(hint, type) and issubclass(hint, int)
+    stored = "INTEGER" if is_integer else "REAL" if hint is float else "TEXT"
     if default is MISSING:
         return f"{stored} NOT NULL"
     value = json.dumps(default) if isinstance(default, tuple) else default
-    return f"{stored} NOT NULL DEFAULT '{int(value) if whole else value}'"
+    return f"{stored} NOT NULL DEFAULT '{int(value) if is_integer else value}'"
 
 
 COLUMNS = {
-    "host": _declared(Host),
-    "app_version": _declared(AppVersion),
-    "workunit": _declared(Workunit),
-    "input_file": _declared(InputFile),
-    "result": _declared(Result),
+    "host": _column_declarations(Host),
+    "app_version": _column_declarations(AppVersion),
+    "workunit": _column_declarations(Workunit),
+    "input_file": _column_declarations(InputFile),
+    "result": _column_declarations(Result),
 }
-"""By table; a file that was made before a column was there gets it, so new fields need defaults."""
+"""Column declarations by table.
 
-_OF = {
-    table: ", ".join(f"{name} {about}" for name, about in declared.items())
+Missing columns are added to existing databases, so new fields need defaults.
+"""
+
+_COLUMN_SQL = {
+    table: ", ".join(f"{name} {declaration}" for name, declaration in declared.items())
     for table, declared in COLUMNS.items()
 }
 SCHEMA = f"""
@@ -65,19 +71,19 @@ CREATE TABLE device (
     revoked INTEGER NOT NULL DEFAULT 0
 ) STRICT;
 
-CREATE TABLE host ({_OF["host"]}) STRICT;
+CREATE TABLE host ({_COLUMN_SQL["host"]}) STRICT;
 CREATE INDEX host_cpid ON host (owner, cpid);
 CREATE INDEX host_domain_name ON host (owner, domain_name);
 CREATE UNIQUE INDEX host_of_the_server ON host (owner) WHERE owner = 0;
 
 CREATE TABLE app_version (
-    {_OF["app_version"]},
+    {_COLUMN_SQL["app_version"]},
     files TEXT NOT NULL, -- JSON: a list of objects with the fields of AppFile
     UNIQUE (app_name, number, platform)
 ) STRICT;
 CREATE INDEX app_version_platform ON app_version (platform);
 
-CREATE TABLE workunit ({_OF["workunit"]}, UNIQUE (name)) STRICT;
+CREATE TABLE workunit ({_COLUMN_SQL["workunit"]}, UNIQUE (name)) STRICT;
 CREATE INDEX workunit_key ON workunit (key);
 CREATE UNIQUE INDEX workunit_key_taken ON workunit (key) WHERE error_mask = 0 AND key <> '';
 CREATE INDEX workunit_due ON workunit (transition_time);
@@ -89,13 +95,13 @@ CREATE INDEX workunit_canonical ON workunit (canonical) WHERE canonical <> 0;
 CREATE TABLE input_file (
     workunit INTEGER NOT NULL REFERENCES workunit (id),
     place INTEGER NOT NULL,
-    {_OF["input_file"]},
+    {_COLUMN_SQL["input_file"]},
     PRIMARY KEY (workunit, place)
 ) STRICT, WITHOUT ROWID;
 CREATE INDEX input_file_public ON input_file (name) WHERE private = 0;
 
 CREATE TABLE result (
-    {_OF["result"]},
+    {_COLUMN_SQL["result"]},
     rank INTEGER NOT NULL AS (-priority) VIRTUAL, -- so that the queue has one direction
     UNIQUE (name),
     FOREIGN KEY (workunit) REFERENCES workunit (id)

@@ -1,4 +1,4 @@
-"""The store of a project in a folder, with its people and programs."""
+"""The SQLite store of a standalone BOINC project, including its users, devices and app versions."""
 
 from __future__ import annotations
 
@@ -21,10 +21,12 @@ _DEVICES = """
 
 
 class SqliteStore(Store):
-    """A `Store` in one file, for stand-alone projects and tests; may be used by many threads and
-    processes. ValueError for a file that is something else.
+    """A `Store` in a SQLite file, for standalone projects and tests.
 
-    `wait`: so many seconds other writers are waited for before `StoreUnavailable`.
+    Many threads and processes can share it.
+
+    `wait` is the number of seconds to wait for other writers before raising `StoreUnavailable`.
+    Raises ValueError if the file is not a project database.
     """
 
     def __init__(self, path: str | os.PathLike[str], *, wait: float = 30.0) -> None:
@@ -32,20 +34,20 @@ class SqliteStore(Store):
         super().__init__(Tables(self._file))
 
     def close(self) -> None:
-        """Close the file."""
         self._file.close()
 
     def device(self, key: str) -> Device | None:
-        """The device of an account key; None if there is none or it was revoked."""
+        """Return the device with this account key, or None if the key is unknown or revoked."""
         return next(iter(self._devices("AND d.key_sha256 = ?", _digest(key))), None)
 
     def add_device(
         self, owner_name: str, *, created: float = 0.0, email: str = "", admitted: bool = True
     ) -> tuple[Device, str]:
-        """A new device of a person and its account key, which can never be read again.
+        """Create a device for a person, and return it with its account key.
 
-        A person who is new is stored with `email` and `admitted`; of one who is known these stay
-        as they are.
+        The key cannot be retrieved later.
+
+        `email` and `admitted` are used only if the person does not exist yet.
         """
         key = secrets.token_hex(16)
 
@@ -65,16 +67,16 @@ class SqliteStore(Store):
         return self._db.atomically(add), key
 
     def devices(self) -> list[Device]:
-        """All devices that are not revoked, oldest first."""
+        """Return all devices that are not revoked, oldest first."""
         return self._devices("ORDER BY d.id")
 
     def revoke_device(self, device_id: int) -> bool:
-        """Let a key open nothing any more; False if there is no such device."""
+        """Revoke a device's account key. Return False if there is no active device with this ID."""
         revoke = "UPDATE device SET revoked = 1 WHERE id = ? AND NOT revoked"
         return bool(self._db.change(revoke, [device_id]))
 
     def platforms(self) -> list[str]:
-        """All platforms for which there is a usable version."""
+        """Return the platforms that have an app version that is not deprecated."""
         usable = "SELECT DISTINCT platform FROM app_version WHERE NOT deprecated ORDER BY platform"
         return [platform for (platform,) in self._db.rows(usable)]
 

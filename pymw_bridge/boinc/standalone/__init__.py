@@ -1,1 +1,4 @@
-"""A project in a folder, served without a site."""
+"""A self-contained BOINC project that is stored in a folder and served without the Django site.
+
+Start with `project` for the folder layout and `routes` for the URLs.
+"""

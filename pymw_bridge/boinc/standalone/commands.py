@@ -1,4 +1,6 @@
-"""What the command line of a stand-alone project does; each function is one command."""
+"""The commands of `python -m pymw_bridge.boinc` that manage a standalone project, one function
+each.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +38,7 @@ _APP_NAME = re.compile(r"[a-z][a-z0-9_]{0,31}", re.ASCII)
 
 
 def serve(options: argparse.Namespace) -> None:
-    """Serve a project until Ctrl-C or SIGTERM; make it if there is none."""
+    """Serve the project until Ctrl-C or SIGTERM, creating the project first if necessary."""
     logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
     with _opened(options, make=True) as project, _listening(project, options) as server:
         host, port = server.server_address[:2]
@@ -52,7 +54,7 @@ def serve(options: argparse.Namespace) -> None:
 
 
 def add_device(options: argparse.Namespace) -> None:
-    """Make an account key, and say how to use it."""
+    """Create a device, and print its account key with instructions for attaching."""
     name = options.name.strip()
     if not name or not name.isprintable() or len(name) > 100 or "<" in name:
         raise ProjectError("a device name must be 1 to 100 printable characters, without '<'")
@@ -64,7 +66,7 @@ def add_device(options: argparse.Namespace) -> None:
 
 
 def list_devices(options: argparse.Namespace) -> None:
-    """Say which devices may attach."""
+    """Print the devices that may attach to the project."""
     with _opened(options) as project:
         for device in project.store.devices():
             since = time.strftime("%Y-%m-%d", time.localtime(device.created))
@@ -72,7 +74,7 @@ def list_devices(options: argparse.Namespace) -> None:
 
 
 def revoke_device(options: argparse.Namespace) -> None:
-    """Let a key open nothing any more."""
+    """Revoke a device's account key."""
     with _opened(options) as project:
         if not project.store.revoke_device(options.number):
             raise ProjectError(f"there is no device with the number {options.number}")
@@ -80,7 +82,7 @@ def revoke_device(options: argparse.Namespace) -> None:
 
 
 def release(options: argparse.Namespace) -> None:
-    """Sign a worker and publish it."""
+    """Sign and publish a build of the volunteer app."""
     if not _APP_NAME.fullmatch(options.app):
         raise ProjectError(
             f"{options.app!r} is not a valid app name: use up to 32 characters from a-z, 0-9 and"
@@ -100,7 +102,7 @@ def release(options: argparse.Namespace) -> None:
 
 
 def status(options: argparse.Namespace) -> None:
-    """Say what the project holds."""
+    """Print the project's statistics, its app versions and the time of the last client contact."""
     with _opened(options) as project:
         print(f"{project.settings.name}, {project.settings.master_url}")
         counts = {"devices": len(project.store.devices()), **project.store.counts()}
@@ -108,13 +110,13 @@ def status(options: argparse.Namespace) -> None:
             print(f"{name.replace('_', ' '):22}{count:8}")
         for version in project.store.app_versions(project.store.platforms()):
             print(version)
-        print(f"last contact: {_when(project.store.last_contact())}")
+        print(f"last contact: {_format_time(project.store.last_contact())}")
 
 
 @contextmanager
 def _opened(options: argparse.Namespace, *, make: bool = False) -> Iterator[Project]:
     new = make and not (options.dir / "project.json").exists()
-    project = _created(options) if new else Project.open(options.dir)
+    project = _create_project(options) if new else Project.open(options.dir)
     if make and not new:
         _check_unchanged(project, options)
     try:
@@ -123,7 +125,7 @@ def _opened(options: argparse.Namespace, *, make: bool = False) -> Iterator[Proj
         project.close()
 
 
-def _created(options: argparse.Namespace) -> Project:
+def _create_project(options: argparse.Namespace) -> Project:
     host, port = options.host or "127.0.0.1", options.port or _PORT
     at = f"[{host}]" if ":" in host else host
     url = options.url or f"http://{at}:{port}/"
@@ -131,13 +133,16 @@ def _created(options: argparse.Namespace) -> Project:
 
 
 def _check_unchanged(project: Project, options: argparse.Namespace) -> None:
-    """Clients know a project by its address: an option must not change that by the way."""
+    """Raise ProjectError if `--name` or `--url` differs from the existing project.
+
+    Clients identify a project by its URL, so an option must not change the URL by accident.
+    """
     settings = project.settings
-    for given, kept in ((options.name, settings.name), (options.url, settings.master_url)):
-        if given not in (None, kept):
+    for given, stored in ((options.name, settings.name), (options.url, settings.master_url)):
+        if given not in (None, stored):
             project.close()
             raise ProjectError(
-                f"the project in {project.folder} is already set up as {kept!r}; to change its"
+                f"the project in {project.folder} is already set up as {stored!r}; to change its"
                 " name or URL, edit project.json in that folder (clients will have to attach"
                 " again)"
             )
@@ -167,14 +172,14 @@ def _dir(options: argparse.Namespace) -> str:
     return f"--dir {options.dir}"
 
 
-def _when(moment: float) -> str:
-    if not moment:
+def _format_time(timestamp: float) -> str:
+    if not timestamp:
         return "never"
-    return time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(moment))
+    return time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(timestamp))
 
 
 def folder(text: str) -> Path:
-    """The argument of --dir."""
+    """Parse the `--dir` argument, which must be a folder or a path that does not exist yet."""
     path = Path(text)
     if path.exists() and not path.is_dir():
         raise argparse.ArgumentTypeError(f"{text} is not a folder")
@@ -182,7 +187,7 @@ def folder(text: str) -> Path:
 
 
 def whole_number(least: int, most: int) -> Any:
-    """The type of an argument that is a whole number in a range."""
+    """Return an argparse type that accepts integers from `minimum` to `maximum`."""
 
     def parse(text: str) -> int:
         try:

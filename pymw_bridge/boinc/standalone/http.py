@@ -1,6 +1,7 @@
-"""A small web server for a stand-alone project: a thread a connection, and limits on all of it.
+"""A small HTTP server for a standalone project, with one thread per connection and limits on time
+and connections.
 
-Nothing of an address but which kind it is gets into the log: addresses carry keys and tokens.
+URLs contain keys and tokens, so the log records only the name of the route.
 """
 
 from __future__ import annotations
@@ -23,15 +24,20 @@ __all__ = ["Patience", "ProjectServer"]
 _log = logging.getLogger(__name__)
 
 _CHUNK = 1 << 16
-_LOOK_UP = 0.2  # seconds between two looks at whether the server is to stop
-_FOR_A_BODY = 600.0  # seconds; uploads have a stricter limit of their own
+_POLL_INTERVAL = 0.2  # seconds between checks for a shutdown request
+_BODY_TIMEOUT = 600.0  # seconds; uploads have their own stricter limit
 
 
 @dataclass(frozen=True, slots=True)
 class Patience:
-    """How long a server waits, in seconds: for a further request on a connection, for the head of
-    one, for any single piece to come or go, for requests under way when it stops; and how many
-    connections it serves at a time: further ones wait until there is room."""
+    """The server's timeouts in seconds, and its connection limit.
+
+    - `idle` is the wait for the next request on a connection.
+    - `head` is the time allowed for a request's headers.
+    - `piece` is the time allowed for a single read or write.
+    - `shutdown` is the time that running requests get when the server stops.
+    - `connections` is the number of concurrent connections. Further connections wait.
+    """
 
     idle: float = 15.0
     head: float = 20.0
@@ -41,9 +47,11 @@ class Patience:
 
 
 class ProjectServer(ThreadingMixIn, TCPServer):
-    """Serves a project's addresses until `shutdown`; then `server_close` ends all connections.
+    """HTTP server for a standalone project.
 
-    Listens at once, at `listen` = (host, port). OSError if that cannot be had.
+    Call `shutdown` to stop it, then `server_close` to close its connections.
+
+    The constructor binds to `listen`, a (host, port) pair, and raises OSError if that fails.
     """
 
     allow_reuse_address = True
@@ -64,11 +72,11 @@ class ProjectServer(ThreadingMixIn, TCPServer):
         super().__init__(listen, _Connection)
 
     def process_request(self, request: Any, client_address: Any) -> None:
-        """Begin a thread for a connection as soon as there is room for one more.
+        """Wait until the connection limit allows another connection, then start a thread for it.
 
-        Whoever was turned away instead would come back after a longer time each time.
+        Rejecting the connection instead would make the client back off for longer each time.
         """
-        while not self._free.acquire(timeout=_LOOK_UP):
+        while not self._free.acquire(timeout=_POLL_INTERVAL):
             if self._stopping:
                 self.shutdown_request(request)
                 return
@@ -77,12 +85,12 @@ class ProjectServer(ThreadingMixIn, TCPServer):
         super().process_request(request, client_address)
 
     def shutdown(self) -> None:
-        """End `serve_forever`, whoever waits."""
+        """Stop `serve_forever`, even if it is waiting for a free connection slot."""
         self._stopping = True
         super().shutdown()
 
     def process_request_thread(self, request: Any, client_address: Any) -> None:
-        """Serve one connection to its end."""
+        """Serve one connection, then release its slot."""
         try:
             super().process_request_thread(request, client_address)
         finally:
@@ -91,19 +99,21 @@ class ProjectServer(ThreadingMixIn, TCPServer):
             self._free.release()
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        """A connection broke, which is the client's business."""
+        """Log a broken connection at debug level, because it is not a server error."""
         _log.debug("lost a connection from %s", client_address[0], exc_info=True)
 
     def server_close(self) -> None:
-        """Stop listening, let requests under way end if they do soon, close all connections."""
+        """Stop listening, give running requests a short time to finish, and close all
+        connections.
+        """
         self._shut(socket.SHUT_RD)
-        impatient = threading.Timer(self.patience.farewell, self._shut, (socket.SHUT_RDWR,))
-        impatient.start()
+        timer = threading.Timer(self.patience.farewell, self._shut, (socket.SHUT_RDWR,))
+        timer.start()
         try:
             super().server_close()
         finally:
-            impatient.cancel()
-            impatient.join()
+            timer.cancel()
+            timer.join()
 
     def _shut(self, how: int) -> None:
         with self._lock:
@@ -113,7 +123,7 @@ class ProjectServer(ThreadingMixIn, TCPServer):
 
 
 class _Stream(io.RawIOBase):
-    """What a client sends, read for a limited time: `allow` says how long from now on."""
+    """A readable socket stream with a deadline, which is set by `allow`."""
 
     def __init__(self, connection: socket.socket, piece: float) -> None:
         self._connection = connection
@@ -121,15 +131,14 @@ class _Stream(io.RawIOBase):
         self._until = 0.0
 
     def allow(self, seconds: float) -> None:
-        """Read for so many seconds; TimeoutError afterwards."""
+        """Set the deadline to `seconds` from now. Later reads raise TimeoutError."""
         self._until = time.monotonic() + seconds
 
     def readable(self) -> bool:
-        """Always."""
         return True
 
     def readinto(self, buffer: Any) -> int:
-        """Wait for some bytes, not longer than is allowed."""
+        """Read from the socket into `buffer`. Raises TimeoutError if the deadline passes."""
         left = self._until - time.monotonic()
         if left <= 0:
             raise TimeoutError("the client was too slow")
@@ -140,14 +149,14 @@ class _Stream(io.RawIOBase):
 
 
 class _Connection(BaseHTTPRequestHandler):
-    """One connection and all requests on it."""
+    """Handles all HTTP requests on one connection."""
 
     protocol_version = "HTTP/1.1"
-    disable_nagle_algorithm = True  # head and body go in two writes
+    disable_nagle_algorithm = True  # headers and body are written separately
     server: ProjectServer
 
     def setup(self) -> None:
-        """Put our own patience between the socket and the reader of heads."""
+        """Replace `rfile` with a stream that enforces the server's timeouts."""
         super().setup()
         self.connection.settimeout(self.server.patience.piece)
         self._stream = _Stream(self.connection, self.server.patience.piece)
@@ -155,7 +164,10 @@ class _Connection(BaseHTTPRequestHandler):
         self.rfile = self._reader = io.BufferedReader(self._stream, _CHUNK)
 
     def handle_one_request(self) -> None:
-        """Wait for a request, then give its head so much time; a slow client is just cut off."""
+        """Handle the next request.
+
+        Close the connection if the client is idle or sends its headers too slowly.
+        """
         try:
             self._stream.allow(self.server.patience.idle)
             if not self._reader.peek(1):
@@ -167,21 +179,23 @@ class _Connection(BaseHTTPRequestHandler):
             self.close_connection = True
 
     def do_GET(self) -> None:
-        """Any request; `Addresses` knows which methods an address has."""
-        self._stream.allow(_FOR_A_BODY)
+        """Handle a GET, HEAD or POST request. The router checks whether the URL allows
+        the method.
+        """
+        self._stream.allow(_BODY_TIMEOUT)
         body = _Body(self._reader, self.headers.get_all("Content-Length", []))
         if "Transfer-Encoding" in self.headers or body.length == -1:
             self.close_connection = True
             self._send(Answer(411, b"A Content-Length header is required\n"))
             return
         try:
-            answer = self.server.addresses.answer(self._question(body))
+            response = self.server.addresses.answer(self._question(body))
         except Exception:
             _log.exception("error while handling a request")
-            answer = Answer(500, b"Internal server error\n")
-        if body.left:  # what is not read would be taken for the next request
+            response = Answer(500, b"Internal server error\n")
+        if body.left:  # unread bytes would be parsed as the next request
             self.close_connection = True
-        self._send(answer)
+        self._send(response)
 
     do_HEAD = do_POST = do_GET
 
@@ -195,59 +209,63 @@ class _Connection(BaseHTTPRequestHandler):
             str(self.client_address[0]),
         )
 
-    def _send(self, answer: Answer) -> None:
-        self.send_response(answer.status)
-        self.send_header("Content-Type", answer.kind)
-        self.send_header("Content-Length", str(answer.nbytes))
-        for name, value in answer.headers:
+    def _send(self, response: Answer) -> None:
+        self.send_response(response.status)
+        self.send_header("Content-Type", response.kind)
+        self.send_header("Content-Length", str(response.nbytes))
+        for name, value in response.headers:
             self.send_header(name, value)
         if self.close_connection:
             self.send_header("Connection", "close")
         self.end_headers()
         if self.command != "HEAD":
-            self._send_body(answer)
+            self._send_body(response)
 
-    def _send_body(self, answer: Answer) -> None:
-        if answer.file is None:
-            self.wfile.write(answer.content)
+    def _send_body(self, response: Answer) -> None:
+        if response.file is None:
+            self.wfile.write(response.content)
             return
-        with answer.file.open("rb") as file:
-            file.seek(answer.start)
-            left = answer.nbytes
-            while left and (piece := file.read(min(left, _CHUNK))):
-                self.wfile.write(piece)
-                left -= len(piece)
-        if left:  # the file has become shorter; the client must notice
+        with response.file.open("rb") as file:
+            file.seek(response.start)
+            left = response.nbytes
+            while left and (chunk := file.read(min(left, _CHUNK))):
+                self.wfile.write(chunk)
+                left -= len(chunk)
+        if left:  # the file has shrunk; closing the connection signals this to the client
             self.close_connection = True
 
     def log_request(self, code: Any = "-", size: Any = "-") -> None:
-        """Log who got which status for which kind of address."""
-        place = self.server.addresses.place(getattr(self, "path", "").partition("?")[0])
+        """Log the client's IP address, the method, the route name and the status code."""
+        route = self.server.addresses.place(getattr(self, "path", "").partition("?")[0])
         method = self.command if self.command in ("GET", "HEAD", "POST") else "?"
-        _log.info("%s %s %s %s", self.client_address[0], method, place, int(code))
+        _log.info("%s %s %s %s", self.client_address[0], method, route, int(code))
 
     def log_message(self, format: str, *args: Any) -> None:
-        """The library's own words quote requests: they are not written down."""
+        """Suppress the base class's log messages, which quote request URLs that may contain
+        secrets.
+        """
 
     def version_string(self) -> str:
-        """What this server says it is."""
+        """Return the value of the `Server` header."""
         return "PyMW"
 
 
 class _Body:
-    """The body of one request, and no byte of the next."""
+    """Reads the body of one request, and never reads beyond its Content-Length."""
 
     def __init__(self, stream: io.BufferedReader[Any], lengths: list[str]) -> None:
-        """`length` is None if no header says it, -1 if that makes no sense or they disagree."""
+        """Parse the Content-Length headers into `length`: None if they are missing, -1 if invalid
+        or conflicting.
+        """
         self._stream = stream
         self.length = _size(*set(lengths)) if lengths else None
         self.left = max(0, self.length or 0)
 
     def read(self, most: int) -> bytes:
-        """Some of it, at most so many bytes; b"" at its end."""
-        piece = self._stream.read1(min(most, self.left)) if self.left else b""
-        self.left -= len(piece)
-        return piece
+        """Read at most `size` bytes. Return b"" at the end of the body."""
+        chunk = self._stream.read1(min(most, self.left)) if self.left else b""
+        self.left -= len(chunk)
+        return chunk
 
 
 def _size(text: str, *others: str) -> int:

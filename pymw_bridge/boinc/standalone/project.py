@@ -1,7 +1,13 @@
-"""A stand-alone project: one folder that a server and any number of programs share.
+"""A standalone BOINC project: one folder that is shared by a server and any number of PyMW
+programs.
 
-`project.json` says what it is called and how it behaves, `project.sqlite3` what is going on,
-`keys/` holds what nobody else may read, `files/` what clients download, `uploads/` what they sent.
+The folder contains:
+
+- `project.json`: the name and the settings.
+- `project.sqlite3`: the database.
+- `keys/`: secret keys, readable only by the owner.
+- `files/`: the files that clients download.
+- `uploads/`: the outputs that clients upload.
 """
 
 from __future__ import annotations
@@ -35,17 +41,19 @@ _TUNABLE = {
 
 
 class ProjectError(Exception):
-    """A folder is no usable project; the text says what to do."""
+    """The folder is not a usable project. The message explains how to fix the problem."""
 
 
 def default_folder() -> Path:
-    """Where programs look for a project: PYMW_BOINC_PROJECT, else `var/boinc` here."""
+    """Return the default project folder: `$PYMW_BOINC_PROJECT`, or `var/boinc` in the current
+    directory.
+    """
     return Path(os.environ.get("PYMW_BOINC_PROJECT") or "var/boinc")
 
 
 @dataclass(frozen=True, slots=True)
 class Project:
-    """An open project. Close it when done; several may be open on one folder at a time."""
+    """An open standalone project. Close it after use. Several instances can share one folder."""
 
     folder: Path
     settings: ProjectSettings
@@ -55,70 +63,78 @@ class Project:
     def create(
         cls, folder: str | os.PathLike[str], *, name: str, master_url: str, **settings: Any
     ) -> Project:
-        """Make a project with new keys and open it.
+        """Create a project with new keys and open it.
 
-        `settings` are fields of `ProjectSettings`; unless told otherwise every host is believed
-        (`believe_all`), since keys are given to one's own machines. ProjectError if there is a
-        project already, or a name or address will not do.
+        `settings` are fields of `ProjectSettings`. `believe_all` defaults to True, because the
+        operator gives keys only to their own machines. Raises ProjectError if the folder already
+        contains a project, or the name or URL is invalid.
         """
-        place = Path(folder).absolute()
+        path = Path(folder).absolute()
         _check(name, master_url)
-        if (place / "project.json").exists():
-            raise ProjectError(f"{place} already contains a project")
-        with _complaints(place):
+        if (path / "project.json").exists():
+            raise ProjectError(f"{path} already contains a project")
+        with _as_project_error(path):
             for part in ("files", "uploads", "keys"):
-                (place / part).mkdir(parents=True, exist_ok=True)
-            _make_keys(place / "keys")
-            _write_settings(place, name, master_url, {"believe_all": True, **settings})
-        return cls.open(place)
+                (path / part).mkdir(parents=True, exist_ok=True)
+            _make_keys(path / "keys")
+            _write_settings(path, name, master_url, {"believe_all": True, **settings})
+        return cls.open(path)
 
     @classmethod
     def open(cls, folder: str | os.PathLike[str] | None = None) -> Project:
-        """Open the project in a folder (`default_folder`). ProjectError if there is none."""
-        place = Path(folder or default_folder()).absolute()
-        with _complaints(place):
-            settings = _read_settings(place)
-            return cls(place, settings, SqliteStore(place / "project.sqlite3"))
+        """Open the project in `folder`, or in `default_folder()`.
+
+        Raises ProjectError if there is no usable project.
+        """
+        path = Path(folder or default_folder()).absolute()
+        with _as_project_error(path):
+            settings = _read_settings(path)
+            return cls(path, settings, SqliteStore(path / "project.sqlite3"))
 
     @property
     def uploads(self) -> Path:
-        """The folder of outputs."""
+        """The folder for the outputs that clients upload."""
         return self.folder / "uploads"
 
     @property
     def files(self) -> Path:
-        """The folder of what clients download."""
+        """The folder for the files that clients download."""
         return self.folder / "files"
 
     def locate(self, file: InputFile | AppFile) -> Path:
-        """Where an input file or a file of an app version is."""
+        """Return the path of an input file or of an app version's file."""
         return self.files / file.name
 
     def keep(self, name: str, source: Path | bytes) -> Path:
-        """Put a file where clients find it; a name that exists already means the same content.
+        """Store a file in the download folder and return its path.
 
-        ValueError for a name that is no plain file name.
+        An existing file is assumed to have the same content.
+
+        Raises ValueError if `name` is not a plain file name.
         """
-        place = self.files / check_file_name(name)
-        if not place.exists():
-            with replacing(place) as file:
+        path = self.files / check_file_name(name)
+        if not path.exists():
+            with replacing(path) as file:
                 if isinstance(source, bytes):
                     file.write(source)
                 else:
                     with source.open("rb") as original:
                         shutil.copyfileobj(original, file)
-        return place
+        return path
 
     def signing_key(self) -> SigningKey:
-        """The private key of app versions. ProjectError if it was taken to another machine."""
-        place = self.folder / "keys" / "code_sign"
+        """Load the private code-signing key.
+
+        Raises ProjectError if it is missing, for example because it is kept offline.
+        """
+        path = self.folder / "keys" / "code_sign"
         try:
-            return SigningKey.load(place.read_bytes())
+            return SigningKey.load(path.read_bytes())
         except (OSError, ValueError) as error:
-            raise ProjectError(f"cannot read the signing key {place}: {error}") from error
+            raise ProjectError(f"cannot read the signing key {path}: {error}") from error
 
     def close(self) -> None:
-        """Close the database."""
+        """Close the project's database."""
         self.store.close()
 
 
@@ -144,22 +160,22 @@ def _make_keys(folder: Path) -> None:
 
 def _write_settings(folder: Path, name: str, master_url: str, settings: Mapping[str, Any]) -> None:
     content = {"format": FORMAT, "name": name, "master_url": master_url, "settings": settings}
-    _tuned(settings)
+    _checked_settings(settings)
     text = json.dumps(content, indent=2, ensure_ascii=False) + "\n"
     write_whole(folder / "project.json", text.encode())
 
 
 def _read_settings(folder: Path) -> ProjectSettings:
-    place = folder / "project.json"
-    if not place.exists():
+    path = folder / "project.json"
+    if not path.exists():
         raise ProjectError(
             f"there is no project in {folder}; create one with `python -m pymw_bridge.boinc serve"
             f" --dir {folder}`"
         )
-    content = json.loads(place.read_text("utf-8"))
+    content = json.loads(path.read_text("utf-8"))
     if not isinstance(content, dict) or content.get("format") != FORMAT:
         raise ProjectError(
-            f"{place} is not in the format {FORMAT}; it was written by another program or another"
+            f"{path} is not in the format {FORMAT}; it was written by another program or another"
             " version of PyMW"
         )
     _check(content["name"], content["master_url"])
@@ -169,12 +185,15 @@ def _read_settings(folder: Path) -> ProjectSettings:
         master_url=content["master_url"],
         secret=bytes.fromhex((keys / "secret").read_text("ascii")),
         public_key=(keys / "code_sign_public").read_text("ascii"),
-        **_tuned(content["settings"]),
+        **_checked_settings(content["settings"]),
     )
 
 
-def _tuned(settings: Mapping[str, Any]) -> dict[str, Any]:
-    """The settings, if all of them exist and have the right kind; else ValueError."""
+def _checked_settings(settings: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a copy of the settings.
+
+    Raises ValueError if a setting is unknown or has the wrong type.
+    """
     for name, value in settings.items():
         kind = _TUNABLE.get(name)
         if kind is None:
@@ -185,8 +204,8 @@ def _tuned(settings: Mapping[str, Any]) -> dict[str, Any]:
 
 
 @contextlib.contextmanager
-def _complaints(folder: Path) -> Any:
-    """Turn what goes wrong with a folder into a ProjectError."""
+def _as_project_error(folder: Path) -> Any:
+    """Convert errors from reading or writing the project folder into ProjectError."""
     try:
         yield
     except (OSError, KeyError, TypeError, ValueError, StoreUnavailable) as error:

@@ -1,4 +1,6 @@
-"""Publishing a worker: signing its files and putting them where clients find them."""
+"""Publishing of the volunteer app in a standalone project: signing its files and offering them for
+download.
+"""
 
 from __future__ import annotations
 
@@ -20,10 +22,12 @@ def release(
     app_name: str = "pymw",
     friendly_name: str = "PyMW",
 ) -> list[AppVersion]:
-    """Sign a worker and publish it for all its platforms at once, under one number.
+    """Sign a build of the volunteer app and publish it for all its platforms under one version
+    number.
 
-    Without `number` it is the next one. ValueError if there is this version already, ProjectError
-    if the key is not here or the worker could compute no task, OSError if a file cannot be read.
+    `number` defaults to the next version number. Raises ValueError if the version already exists,
+    and OSError if a file cannot be read. Raises ProjectError if the signing key is missing or the
+    build uses the wrong wasmtime version.
     """
     if worker.wasmtime not in ("", WASMTIME):
         raise ProjectError(

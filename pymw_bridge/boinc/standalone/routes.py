@@ -1,4 +1,4 @@
-"""What the addresses of a stand-alone project answer, whatever carries requests to them."""
+"""URL routing and request handlers of a standalone project, independent of the HTTP server."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ __all__ = ["Addresses", "Answer", "Question"]
 
 _XML = "text/xml; charset=utf-8"
 _TEXT = "text/plain; charset=utf-8"
-_MOST_REQUEST = 8_000_000  # bytes of a scheduler request
+_MAX_REQUEST_BYTES = 8_000_000  # limit for the body of a scheduler request
 _GET = ("GET", "HEAD")
 _ATTACH_BY_KEY = (
     "This project does not use email addresses. Ask its operator for an account key, and attach"
@@ -37,8 +37,12 @@ _ATTACH_BY_KEY = (
 
 @dataclass(frozen=True, slots=True)
 class Question:
-    """A request. `path` is its address without a query, still quoted; `read(n)` gives at most `n`
-    bytes of the body, b"" at its end, and may raise OSError; `length` is None if it says none."""
+    """An HTTP request.
+
+    `path` is still percent-encoded and has no query string. `read(n)` returns at most `n` bytes of
+    the body, returns b"" at the end, and may raise OSError. `length` is the Content-Length, or None
+    if the header is missing.
+    """
 
     method: str
     path: str
@@ -50,7 +54,9 @@ class Question:
 
 @dataclass(frozen=True, slots=True)
 class Answer:
-    """A reply: either `content` or the bytes of `file` from `start` to `end`."""
+    """An HTTP response. Its body is either `content` or the bytes of `file` from
+    `start` to `end`.
+    """
 
     status: int
     content: bytes = b""
@@ -62,12 +68,15 @@ class Answer:
 
     @property
     def nbytes(self) -> int:
-        """The length of the body."""
+        """The length of the response body in bytes."""
         return self.end - self.start if self.file else len(self.content)
 
 
 class Addresses:
-    """Answers for one project. `clock` gives seconds since the epoch."""
+    """Dispatches HTTP requests to the handlers of one project.
+
+    `clock` returns seconds since the epoch.
+    """
 
     def __init__(self, project: Project, *, clock: Callable[[], float] = time.time) -> None:
         self._project = project
@@ -76,7 +85,7 @@ class Addresses:
         self._root = urlsplit(project.settings.master_url).path
         self._uploads = Uploads(project.uploads, project.store, project.settings)
         self._downloads = Downloads(project.store, project.settings, project.locate)
-        # By the first part of an address and the number of further parts.
+        # Keyed by the first path segment and the number of further segments.
         self._routes: dict[tuple[str, int], tuple[tuple[str, ...], Callable[..., Answer]]] = {
             ("", 0): (_GET, self._master_page),
             ("get_project_config.php", 0): (_GET, self._config),
@@ -89,9 +98,9 @@ class Addresses:
         }
 
     def answer(self, question: Question) -> Answer:
-        """The reply to a request; never raises for what came or for a store that is away."""
-        place, parts = self._place(question.path)
-        methods, route = self._routes.get((place, len(parts)), ((), _nothing))
+        """Return the response to a request. Invalid input and an unavailable store never raise."""
+        segment, parts = self._place(question.path)
+        methods, route = self._routes.get((segment, len(parts)), ((), _not_found))
         if methods and question.method not in methods:
             return Answer(405, b"Method not allowed\n", headers=(("Allow", ", ".join(methods)),))
         try:
@@ -102,17 +111,19 @@ class Addresses:
             )
 
     def place(self, path: str) -> str:
-        """What a request was for, for a log: no names, tokens or queries."""
-        place, parts = self._place(path)
-        return f"/{place}" if (place, len(parts)) in self._routes else "?"
+        """Return the name of the path's route, or "?". The name is safe to log, because it omits
+        file names and tokens.
+        """
+        segment, parts = self._place(path)
+        return f"/{segment}" if (segment, len(parts)) in self._routes else "?"
 
     def _place(self, path: str) -> tuple[str, list[str]]:
         if not path.startswith(self._root):
             return "?", []
-        place, *parts = path[len(self._root) :].split("/")
-        return place, [unquote(part) for part in parts]
+        segment, *parts = path[len(self._root) :].split("/")
+        return segment, [unquote(part) for part in parts]
 
-    def _master_page(self, _question: Question) -> Answer:
+    def _master_page(self, _request: Question) -> Answer:
         name, url = (html.escape(text) for text in (self._settings.name, self._settings.master_url))
         links = write_master_page_lines(self._settings.addresses[0])
         page = (
@@ -123,25 +134,25 @@ class Addresses:
         )
         return Answer(200, page.encode(), "text/html; charset=utf-8")
 
-    def _config(self, _question: Question) -> Answer:
+    def _config(self, _request: Question) -> Answer:
         platforms = tuple(Platform(name, name) for name in self._project.store.platforms())
         config = ProjectConfig(self._settings.name, self._settings.master_url, platforms)
         return Answer(200, write_project_config(config), _XML)
 
-    def _lookup_account(self, _question: Question) -> Answer:
+    def _lookup_account(self, _request: Question) -> Answer:
         return Answer(200, write_error(BoincError.DB_NOT_FOUND, _ATTACH_BY_KEY), _XML)
 
-    def _create_account(self, _question: Question) -> Answer:
+    def _create_account(self, _request: Question) -> Answer:
         error = BoincError.ACCT_CREATION_DISABLED
         return Answer(200, write_error(error, _ATTACH_BY_KEY), _XML)
 
-    def _scheduler(self, question: Question) -> Answer:
-        if question.length is None:
+    def _scheduler(self, request: Question) -> Answer:
+        if request.length is None:
             return Answer(411, b"A Content-Length header is required\n")
-        if question.length > _MOST_REQUEST:
+        if request.length > _MAX_REQUEST_BYTES:
             return Answer(413, b"Request too large\n")
         try:
-            body = _whole(question)
+            body = _read_body(request)
         except OSError:
             return Answer(200, put_off(self._settings), _XML)
         reply = handle(
@@ -149,32 +160,33 @@ class Addresses:
             self._settings,
             body,
             now=self._clock(),
-            ip=question.ip,
+            ip=request.ip,
             outputs=self._uploads,
             gzipped_nbytes=self._downloads.gzipped_nbytes,
         )
         return Answer(200, reply, _XML)
 
-    def _upload(self, question: Question, result_name: str, token: str) -> Answer:
-        reply = self._uploads.receive(result_name, token, question.read, question.length)
+    def _upload(self, request: Question, result_name: str, token: str) -> Answer:
+        reply = self._uploads.receive(result_name, token, request.read, request.length)
         return Answer(200, reply)
 
-    def _public_file(self, question: Question, name: str) -> Answer:
-        return _file(self._downloads.public(name), question)
+    def _public_file(self, request: Question, name: str) -> Answer:
+        return _file(self._downloads.public(name), request)
 
-    def _private_file(self, question: Question, result: str, token: str, name: str) -> Answer:
-        return _file(self._downloads.private(result, token, name), question)
+    def _private_file(self, request: Question, result: str, token: str, name: str) -> Answer:
+        return _file(self._downloads.private(result, token, name), request)
 
 
-def _nothing(_question: Question, *_parts: str) -> Answer:
+def _not_found(_request: Question, *_parts: str) -> Answer:
     return Answer(404, b"Not found\n")
 
 
-def _file(found: Download | None, question: Question) -> Answer:
+def _file(found: Download | None, request: Question) -> Answer:
     if found is None:
-        return _nothing(question)
-    part = part_of(found.nbytes, question.range)
-    # A name means one content for ever; a private file is nobody else's.
+        return _not_found(request)
+    part = part_of(found.nbytes, request.range)
+    # A file's content never changes, so public files can be cached indefinitely. Private files must
+    # not be cached.
     cache = "private, no-store" if found.private else "public, max-age=31536000, immutable"
     headers = [("Accept-Ranges", "bytes"), ("Cache-Control", cache)]
     if extent := part.content_range(found.nbytes):
@@ -189,12 +201,14 @@ def _file(found: Download | None, question: Question) -> Answer:
     )
 
 
-def _whole(question: Question) -> bytes:
-    """The whole body; OSError if it ends before its length."""
-    pieces, left = [], question.length or 0
-    while left and (piece := question.read(min(left, 1 << 16))):
-        pieces.append(piece)
-        left -= len(piece)
+def _read_body(request: Question) -> bytes:
+    """Read the whole request body. Raises OSError if the body is shorter than its
+    Content-Length.
+    """
+    chunks, left = [], request.length or 0
+    while left and (chunk := request.read(min(left, 1 << 16))):
+        chunks.append(chunk)
+        left -= len(chunk)
     if left:
         raise OSError("the request body ended early")
-    return b"".join(pieces)
+    return b"".join(chunks)

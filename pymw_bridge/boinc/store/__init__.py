@@ -1,17 +1,19 @@
-"""What a project must remember, in SQL: in a file of SQLite stand-alone, in the site's database.
+"""SQL storage for a BOINC project, in a SQLite file or in the site's database. Start with `Store`.
 
-Web processes and one master share a store. The rules that keep them apart:
+Web processes and one master share a store. These rules keep it consistent:
 
-- Everything that belongs together happens inside `atomically`.
-- Web processes lock the host of a request first, then workunits by ascending id (`wake`), then
-  write results. The master locks workunits (`due`, `to_validate`), then writes results and hosts.
-  Where these orders meet, the database ends one of the two, and `atomically` runs it again.
-- A result is written only if its `server_state` and `outcome` are still what they were when it was
-  read (`save_results` says which were not): nothing is sent twice, nothing over becomes under way.
-- Dispatching touches no workunit. Deadlines are found by `wake_expired`.
+- Related changes are made inside one call to `atomically`.
+- Web processes lock the request's host first, then workunits in ascending ID order (`wake`), and
+  then write results. The master locks workunits (`due`, `to_validate`), and then writes results and
+  hosts. If the two orders deadlock, the database aborts one transaction and `atomically` retries
+  it.
+- `save_results` writes a result only if its `server_state` and `outcome` have not changed since it
+  was read. A result is therefore never sent twice, and a finished result never goes back to being
+  in progress.
+- Dispatching does not modify workunits. `wake_expired` finds missed deadlines.
 
-`Database` is all that differs between databases. One conformance suite holds the store to this on
-each of them.
+`Database` contains everything that differs between database systems. One conformance test suite
+checks these rules on each system.
 """
 
 from __future__ import annotations

@@ -1,4 +1,6 @@
-"""What the store needs of a database, and all that may differ between databases."""
+"""The abstract database interface of the store, which hides the differences between database
+systems.
+"""
 
 from __future__ import annotations
 
@@ -15,72 +17,92 @@ T = TypeVar("T")
 Row = tuple[Any, ...]
 Convert = Callable[[Any], Any]
 
-_HALVES = re.compile("[\ud800-\udfff]")  # of characters, as broken texts have them
-_PORTION = 1000
+_SURROGATES = re.compile("[\ud800-\udfff]")  # lone surrogates, which occur in invalid text
+_MAX_IN_VALUES = 1000
 
 
 class StoreUnavailable(Exception):
-    """The database is away or was busy for too long; nothing was changed. Try again later."""
+    """The database is unreachable or stayed busy for too long.
+
+    Nothing was changed, so the call can be retried.
+    """
 
 
 class Database(ABC):
-    """Transactions and statements.
+    """Abstract base class for running the store's transactions and SQL statements.
 
-    Statements are written as SQLite wants them. Tables have the names of classes in `rows`, columns
-    those of their fields; 0 as a number of another row may be stored as NULL. `IN ()` stands for
-    the values `among` which something is, which are the last parameters.
+    Statements are written in SQLite's dialect. Tables are named after the classes in `rows`, and
+    columns after their fields. A foreign key of 0 may be stored as NULL. `IN ()` is a placeholder
+    for the values in `among`, which become the statement's last parameters.
     """
 
     taken: type[Exception]
-    """What is raised when a row with a value that must be unique exists already."""
+    """The exception that the database driver raises when a unique constraint is violated."""
 
     def __init__(self) -> None:
         self._known: dict[str, str] = {}
 
     @cached_property
     def words(self) -> Mapping[str, str]:
-        """What this database has in place of words and phrases of statements."""
+        """Replacements that translate the store's SQL keywords and names into this database's
+        dialect.
+        """
         return {}
 
     @property
     @abstractmethod
     def in_transaction(self) -> bool:
-        """Whether this thread is inside `atomically`."""
+        """True if the current thread is inside `atomically`."""
 
     @abstractmethod
     def atomically(self, work: Callable[[], T]) -> T:
-        """See `Store`. Inside another `atomically`, `work` is a part of that transaction, and
-        undone for itself if it raises."""
+        """Run `work` in a transaction, as described in `Store.atomically`.
+
+        A nested call joins the outer transaction, and only its own changes are rolled back if
+        `work` raises.
+        """
 
     @abstractmethod
     def cursor(self) -> AbstractContextManager[Any]:
-        """A cursor for one statement; what goes wrong with the database is StoreUnavailable."""
+        """Return a context manager with a cursor for one statement.
+
+        Database failures raise StoreUnavailable.
+        """
 
     def fitting(self, kind: type, name: str) -> Convert | None:
-        """What makes any value of a field storable; None if all of them are."""
+        """Return a function that makes any value of the field storable, or None if no conversion is
+        needed.
+        """
         return None
 
     def place(self, number: int) -> int | None:
-        """What to store as the place of a workunit's file among the others."""
+        """Return the value to store in the `place` column for a workunit's input file at this
+        index.
+        """
         return number
 
     def for_update(self, *, skip: bool = False) -> str:
-        """What makes a query lock the rows that it finds; nothing where a transaction is a lock.
+        """Return the SQL suffix that locks the selected rows, or "" if a transaction locks the
+        whole database.
 
-        RuntimeError outside a transaction: the lock would end before it served anything.
+        Raises RuntimeError outside a transaction, where the lock would be released immediately.
         """
         if not self.in_transaction:
             raise RuntimeError("locks need a transaction: call this inside atomically()")
         return ""
 
     def together(self, work: Callable[[], T]) -> T:
-        """Like `atomically`, without a savepoint: nobody may catch an error of `work` and go on."""
+        """Run `work` in the current transaction, or in a new one if there is none.
+
+        Unlike `atomically`, this method creates no savepoint. Callers must not catch an error from
+        `work` and continue the transaction.
+        """
         return work() if self.in_transaction else self.atomically(work)
 
     def rows(
         self, sql: str, parameters: Sequence[Any] = (), among: Collection[Any] | None = None
     ) -> list[Row]:
-        """All rows of a query."""
+        """Run a query and return all its rows."""
         found: list[Row] = []
         for statement, values in self._statements(sql, parameters, among):
             with self.cursor() as cursor:
@@ -91,7 +113,7 @@ class Database(ABC):
     def change(
         self, sql: str, parameters: Sequence[Any] = (), among: Collection[Any] | None = None
     ) -> int:
-        """Run one statement; returns how many rows it changed."""
+        """Run a statement and return the number of changed rows."""
         changed = 0
         for statement, values in self._statements(sql, parameters, among):
             with self.cursor() as cursor:
@@ -100,13 +122,13 @@ class Database(ABC):
         return changed
 
     def insert(self, sql: str, parameters: Sequence[Any]) -> int:
-        """Insert one row; returns its id."""
+        """Insert one row and return its ID."""
         with self.cursor() as cursor:
             cursor.execute(self._own(sql), parameters)
             return cursor.lastrowid or 0
 
     def change_many(self, sql: str, parameters: Sequence[Sequence[Any]]) -> None:
-        """Run one statement for many rows, all or nothing."""
+        """Run a statement once for each set of parameters, in a single transaction."""
 
         def run() -> None:
             with self.cursor() as cursor:
@@ -118,19 +140,22 @@ class Database(ABC):
     def _statements(
         self, sql: str, parameters: Sequence[Any], among: Collection[Any] | None
     ) -> Iterator[tuple[str, Sequence[Any]]]:
-        """The statement, or as many as it takes for all the values that can be in a table."""
+        """Yield (SQL, parameters) pairs, splitting a long `among` list over several statements.
+
+        Strings with lone surrogates are skipped, because they cannot be in a table.
+        """
         statement = self._own(sql)
         if among is None:
             yield statement, parameters
             return
-        values = sorted(value for value in set(among) if not _is_broken(value))
-        for start in range(0, len(values), _PORTION):
-            portion = values[start : start + _PORTION]
-            marks = ", ".join([self._own("?")] * len(portion))
-            yield statement.replace("IN ()", f"IN ({marks})"), [*parameters, *portion]
+        values = sorted(value for value in set(among) if not _has_surrogates(value))
+        for start in range(0, len(values), _MAX_IN_VALUES):
+            chunk = values[start : start + _MAX_IN_VALUES]
+            placeholders = ", ".join([self._own("?")] * len(chunk))
+            yield statement.replace("IN ()", f"IN ({placeholders})"), [*parameters, *chunk]
 
     def _own(self, sql: str) -> str:
-        """A statement in the words of this database; put together once."""
+        """Translate a statement into this database's dialect. The translation is cached."""
         if sql not in self._known:
             self._known[sql] = self._pattern.sub(lambda found: self.words[found[0]], sql)
         return self._known[sql]
@@ -141,5 +166,5 @@ class Database(ABC):
         return re.compile(rf"(?<!\w)(?:{'|'.join(longest_first) or '(?!)'})(?!\w)")
 
 
-def _is_broken(value: Any) -> bool:
-    return isinstance(value, str) and not value.isascii() and bool(_HALVES.search(value))
+def _has_surrogates(value: Any) -> bool:
+    return isinstance(value, str) and not value.isascii() and bool(_SURROGATES.search(value))

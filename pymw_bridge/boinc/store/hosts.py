@@ -1,4 +1,4 @@
-"""Hosts, and what is known of their behaviour."""
+"""Store queries for hosts and their track records."""
 
 from __future__ import annotations
 
@@ -11,17 +11,17 @@ from pymw_bridge.boinc.store.tables import Part, columns, updating
 
 __all__ = ["Hosts"]
 
-_SAID_BY_CLIENTS = columns(
+_CLIENT_COLUMNS = columns(
     Host,
     *("id", "owner", "created", "trusted", "distrusted", "consecutive_valid", "max_jobs_per_day"),
     *("valid", "invalid", "errors", "missed", "elapsed", "credit"),
 )
-_SAVE = updating(Host, _SAID_BY_CLIENTS)
-_LOOKS = ("owner", "domain_name", "ip", "os_name", "cpu_model", "memory")
-_ALIKE = " AND ".join(f"{name} = ?" for name in _LOOKS)
+_SAVE = updating(Host, _CLIENT_COLUMNS)
+_IDENTIFYING_COLUMNS = ("owner", "domain_name", "ip", "os_name", "cpu_model", "memory")
+_ALIKE = " AND ".join(f"{name} = ?" for name in _IDENTIFYING_COLUMNS)
 _LATEST = "merged_into = 0 ORDER BY id DESC"
-# Columns may be unsigned: nothing passes below 0 on its way.
-_JUDGE = """
+# The columns may be unsigned, so no intermediate value may be negative.
+_RECORD_OUTCOMES = """
     UPDATE Host SET
         valid = valid + ?, invalid = invalid + ?, errors = errors + ?, missed = missed + ?,
         credit = credit + ?,
@@ -51,37 +51,43 @@ _LAST_CONTACT = """
 
 
 class Hosts(Part):
-    """See `Store`."""
+    """The `Store` methods for hosts."""
 
     def host(self, host_id: int, *, lock: bool = False) -> Host | None:
-        """A host by its number; with `lock` (inside `atomically`) nobody else can lock it."""
-        held = self._db.for_update() if lock else ""
-        return self._tables.hosts.first("id = ?", [host_id], held)
+        """Return the host with this ID, or None. `lock` locks its row and requires a
+        transaction.
+        """
+        lock_clause = self._db.for_update() if lock else ""
+        return self._tables.hosts.first("id = ?", [host_id], lock_clause)
 
     def host_by_cpid(self, *, owner: int, cpid: str) -> Host | None:
-        """The latest host of an owner with this cpid that is not merged into another."""
+        """Return the owner's newest unmerged host with this cross-project ID, or None."""
         return self._tables.hosts.first(f"owner = ? AND cpid = ? AND {_LATEST}", [owner, cpid])
 
     def host_like(self, host: Host) -> Host | None:
-        """The latest unmerged host of the same owner with equal domain name, IP address,
-        operating system, CPU model and memory."""
+        """Return the owner's newest unmerged host that looks like the same machine, or None.
+
+        The domain name, IP address, operating system, CPU model and memory must all match.
+        """
         hosts = self._tables.hosts
-        return hosts.first(f"{_ALIKE} AND {_LATEST}", hosts.values(host, _LOOKS))
+        return hosts.first(f"{_ALIKE} AND {_LATEST}", hosts.values(host, _IDENTIFYING_COLUMNS))
 
     def new_hosts(self, *, owner: int, since: float) -> int:
-        """How many hosts of an owner were made since then."""
-        made = "SELECT count(*) FROM Host WHERE owner = ? AND created >= ?"
-        ((number,),) = self._db.rows(made, [owner, since])
+        """Return the number of the owner's hosts that were created at or after `since`."""
+        query = "SELECT count(*) FROM Host WHERE owner = ? AND created >= ?"
+        ((number,),) = self._db.rows(query, [owner, since])
         return int(number)
 
     def add_host(self, host: Host) -> Host:
-        """Store a new host; returns it with its number."""
+        """Store a new host and return a copy that has its ID."""
         hosts = self._tables.hosts
         return replace(host, id=self._db.insert(hosts.insertion(), hosts.values(host)))
 
     def save_host(self, host: Host) -> None:
-        """Write what clients say: every field but trust, counters, the average and credit."""
-        self._db.change(_SAVE, [*self._tables.hosts.values(host, _SAID_BY_CLIENTS), host.id])
+        """Save the host's fields, except for its trust, outcome counters, average run time and
+        credit.
+        """
+        self._db.change(_SAVE, [*self._tables.hosts.values(host, _CLIENT_COLUMNS), host.id])
 
     def judge_host(
         self,
@@ -94,19 +100,21 @@ class Hosts(Part):
         credit: float = 0.0,
         elapsed: float | None = None,
     ) -> None:
-        """Count outcomes of one host, atomically, on top of what others count.
+        """Add result outcomes to a host's record atomically, without overwriting concurrent
+        updates.
 
-        `valid` lengthens `consecutive_valid`, anything else but credit sets it to 0. Errors and
-        misses lower `max_jobs_per_day` by one each (not below 1), valid results raise it by one
-        (the caller's limit is applied where it is read). The average of `elapsed` moves by a tenth.
-        Credit goes to host and owner.
+        Valid results extend `consecutive_valid`, and any invalid result, error or miss resets it to
+        0. Each error or miss lowers `max_jobs_per_day` by one, to a minimum of 1, and each valid
+        result raises it by one. The upper limit is applied when the value is read. `elapsed` enters
+        the running average with a weight of one tenth. Both the host and its owner receive the
+        credit.
         """
-        less = errors + missed
-        streak, allowance = [invalid + less, valid], [valid, less, less, less]
+        penalty = errors + missed
+        streak, allowance = [invalid + penalty, valid], [valid, penalty, penalty, penalty]
         counted = [valid, invalid, errors, missed, credit, *streak, *allowance, elapsed, elapsed]
 
-        def judge() -> None:
-            self._db.change(_JUDGE, [*counted, host_id])
+        def update() -> None:
+            self._db.change(_RECORD_OUTCOMES, [*counted, host_id])
             if credit:
                 self._db.change(
                     "UPDATE Person SET credit = credit + ?"
@@ -114,20 +122,22 @@ class Hosts(Part):
                     [credit, host_id],
                 )
 
-        self._db.together(judge)
+        self._db.together(update)
 
     def distrust_host(self, host_id: int, *, reason: str) -> None:
-        """From now on nothing of this host counts; it loses an instructor's trust.
+        """Stop accepting a host's results, and revoke any trust that an instructor gave to the
+        host.
 
-        Until the end of the transaction no other host can be distrusted: `unconfirmed_without` must
-        see accomplices who are found out at the same moment. ValueError without a reason.
+        No other host can be distrusted until the transaction ends, because `unconfirmed_without`
+        must account for colluding hosts that are caught at the same time. Raises ValueError if
+        `reason` is empty.
         """
         if not reason:
             raise ValueError("a reason is required to distrust a host")
         row = Host(host_id, 0, 0, distrusted=reason)
 
         def distrust() -> None:
-            self.host(self.server_host().id, lock=True)  # one host at a time
+            self.host(self.server_host().id, lock=True)  # serialises calls to `distrust_host`
             changed = ("distrusted", "trusted")
             values = self._tables.hosts.values(row, changed)
             self._db.change(updating(Host, changed), [*values, host_id])
@@ -135,28 +145,38 @@ class Hosts(Part):
         self._db.atomically(distrust)
 
     def server_host(self) -> Host:
-        """The host that stands for this server: trusted, of owner 0; made when it is missing."""
+        """Return the trusted host with owner 0 that represents this server, creating it if
+        necessary.
+        """
         return self._server_host() or self._db.atomically(
             lambda: self._server_host() or self._make_server_host()
         )
 
     def hosts(self, host_ids: Collection[int], *, lock: bool = False) -> dict[int, Host]:
-        """Hosts by their numbers; with `lock` (inside `atomically`) nobody else can lock them."""
-        held = self._db.for_update() if lock else ""
-        found = self._tables.hosts.find(f"id IN () ORDER BY id{held}", among=host_ids)
+        """Return the hosts with these IDs, keyed by ID.
+
+        `lock` locks their rows and requires a transaction.
+        """
+        lock_clause = self._db.for_update() if lock else ""
+        found = self._tables.hosts.find(f"id IN () ORDER BY id{lock_clause}", among=host_ids)
         return {host.id: host for host in found}
 
     def unconfirmed_without(self, host_id: int) -> list[Workunit]:
-        """Workunits with a canonical result that this host's supports, and too few others do.
+        """Return the workunits whose canonical result lacks enough confirmation without this host's
+        valid result.
 
-        Enough are a trusted host of another owner, this server among them, or two other owners;
-        distrusted hosts support nothing. Without files; what was removed is not found.
+        Enough confirmation is either two other owners, or one trusted host of another owner
+        (including this server). Distrusted hosts do not count. Input files are not loaded, and
+        purged workunits cannot be found.
         """
         return self._tables.workunits.find(_UNCONFIRMED_WITHOUT, [host_id, host_id])
 
     def established(self, owners: Collection[int]) -> set[int]:
-        """Those of these owners who have had a valid result confirmed before, and none of whose
-        hosts is distrusted: a new host is attached in a minute, a new owner is not."""
+        """Return the given owners who have a confirmed valid result and no distrusted host.
+
+        Reputation is tracked per owner, because a new host is much easier to create than a new
+        account.
+        """
         known = (
             "SELECT owner FROM Host WHERE owner IN ()"
             " GROUP BY owner HAVING max(valid) > 0 AND max(distrusted) = ''"
@@ -164,8 +184,12 @@ class Hosts(Part):
         return {owner for (owner,) in self._db.rows(known, among=owners)}
 
     def last_contact(self, *, trusted: bool = False) -> float:
-        """When a host (a trusted one) last called that may get work and has a program for its
-        platform, or has computed before; 0 = never."""
+        """Return the time of the latest RPC from a host that could take work, or 0 if there was no
+        such RPC.
+
+        The host must be allowed to get work, and must have an app version for its platform or an
+        earlier valid result. With `trusted`, only trusted hosts count.
+        """
         return next((last for (last,) in self._db.rows(_LAST_CONTACT, [trusted])), 0.0)
 
     def _server_host(self) -> Host | None:

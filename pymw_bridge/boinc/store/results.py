@@ -1,4 +1,6 @@
-"""Results: handing them out, writing down what comes back."""
+"""Store queries for results: the queue of unsent results, assignments to hosts, and
+saving reports.
+"""
 
 from __future__ import annotations
 
@@ -11,28 +13,29 @@ from pymw_bridge.boinc.store.tables import Part, columns, updating
 
 __all__ = ["Results"]
 
-_CHANGING = columns(Result, "id", "name", "workunit", "created", "priority", "reach")
-_JUDGED = {
+_MUTABLE_COLUMNS = columns(Result, "id", "name", "workunit", "created", "priority", "reach")
+_VALIDATOR_DEFAULTS = {
     "validate_state": ValidateState.INIT,
     "digest": "",
     "faults": False,
     "problem": "",
     "credit": 0.0,
 }
-"""What the validator writes, and how it is at first."""
-_REPORTED = tuple(name for name in _CHANGING if name not in _JUDGED)
+"""The fields that the validator writes, with their initial values."""
+_REPORTED = tuple(name for name in _MUTABLE_COLUMNS if name not in _VALIDATOR_DEFAULTS)
 _SAVE, _SAVE_REPORT = (
     f"{updating(Result, names)} AND server_state = ? AND outcome = ?"
-    for names in (_CHANGING, _REPORTED)
+    for names in (_MUTABLE_COLUMNS, _REPORTED)
 )
-_TAKERS = f"""
+_RECIPIENTS = f"""
     SELECT workunit, owner, host, CASE
         WHEN server_state <> {ServerState.OVER:d}
         OR outcome NOT IN ({", ".join(f"{outcome:d}" for outcome in sorted(LOST_OUTCOMES))})
         THEN 0.0 WHEN received > 0 THEN received ELSE deadline END
     FROM Result WHERE host <> 0 AND workunit IN ()"""
-# Partial indexes serve only queries that name their conditions literally. A database that goes by
-# its own statistics may read past all that this host may not have.
+# A partial index is used only if the query repeats its condition literally. The index is named
+# explicitly, because a query planner might otherwise scan all the results that this host may not
+# have.
 _UNSENT = f"server_state = {ServerState.UNSENT:d}"
 _OPEN_TO_ALL = f"{_UNSENT} AND reach = {Reach.VOLUNTEERS:d} AND for_trusted = 0"
 _QUEUES = {True: ("result_queue", _UNSENT), False: ("result_open_queue", _OPEN_TO_ALL)}
@@ -40,69 +43,83 @@ _IN_ORDER = "ORDER BY priority DESC, created, id LIMIT ?"
 
 
 class Results(Part):
-    """See `Store`."""
+    """The `Store` methods for results."""
 
     def assigned_to(self, host_id: int) -> list[Assignment]:
-        """What the host is computing (in progress), with workunits and their files."""
-        mine = f"host = ? AND host <> 0 AND server_state = {ServerState.IN_PROGRESS:d} ORDER BY id"
-        found = self._with_workunits(self._tables.results.find(mine, [host_id]))
+        """Return the results that the host has in progress, with their workunits and
+        input files.
+        """
+        condition = (
+            f"host = ? AND host <> 0 AND server_state = {ServerState.IN_PROGRESS:d} ORDER BY id"
+        )
+        found = self._with_workunits(self._tables.results.find(condition, [host_id]))
         files = self.input_files([each.workunit.id for each in found])
         for each in found:
             each.workunit.files = files.get(each.workunit.id, ())
         return found
 
     def results_named(self, names: Collection[str]) -> dict[str, Assignment]:
-        """Results by name, with workunits (no files); unknown names are left out."""
+        """Return the named results with their workunits, keyed by name.
+
+        Unknown names are omitted, and files are not loaded.
+        """
         found = self._tables.results.find("name IN ()", among=names)
-        # Some databases take names for equal that differ in case.
+        # Some databases compare names case-insensitively.
         wanted = [result for result in found if result.name in names]
         return {each.result.name: each for each in self._with_workunits(wanted)}
 
     def unsent(
         self, *, trusted: bool, limit: int, after: tuple[int, float, int] | None = None
     ) -> list[Assignment]:
-        """Unsent results, the highest priority first, then the longest waiting.
+        """Return a page of unsent results with their workunits, highest priority first and then
+        oldest first.
 
-        Without `trusted` only those with reach VOLUNTEERS and not `for_trusted`. Locked where the
-        database can, skipping locked ones. `after` = (priority, created, id) of the last one seen.
-        With workunits, without files. Takes no longer when the queue is longer.
+        Unless `trusted` is set, results that are restricted to trusted hosts are omitted. `after`
+        is the (priority, created, id) of the last result on the previous page. Inside a
+        transaction, the rows are locked and already locked rows are skipped, if the database
+        supports that. Input files are not loaded. The cost does not depend on the length of the
+        queue.
         """
         index, waiting = _QUEUES[trusted]
         lock = self._db.for_update(skip=True) if self._db.in_transaction else ""
         found: list[Result] = []
-        for begin, parameters in _stretches(after):
+        for begin, parameters in _index_ranges(after):
             if left := limit - len(found):
                 condition = f"{waiting}{begin} {_IN_ORDER}{lock}"
                 found += self._tables.results.find(condition, [*parameters, left], index=index)
         return self._with_workunits(found)
 
     def unsent_for_trusted(self, *, limit: int) -> list[Assignment]:
-        """Unsent results that are `for_trusted`, the highest priority first, then the longest
-        waiting. With workunits, without files; not locked. Takes no longer when others wait."""
+        """Return unsent `for_trusted` results with their workunits, highest priority first and then
+        oldest first.
+
+        The rows are not locked, and input files are not loaded. The cost does not depend on the
+        number of other unsent results.
+        """
         waiting = f"{_UNSENT} AND for_trusted = 1 {_IN_ORDER}"
         found = self._tables.results.find(waiting, [limit], index="result_trusted_queue")
         return self._with_workunits(found)
 
     def takers(self, workunits: Collection[int]) -> dict[int, list[Taker]]:
-        """By workunit, who has or had a result of it: one for each that was ever sent."""
+        """Return one `Recipient` for every result that was ever sent, grouped by workunit ID."""
         found: defaultdict[int, list[Taker]] = defaultdict(list)
-        for workunit, owner, host, lost in self._db.rows(_TAKERS, among=workunits):
+        for workunit, owner, host, lost in self._db.rows(_RECIPIENTS, among=workunits):
             found[workunit].append(Taker(owner or 0, host, lost))
         return dict(found)
 
     def input_files(self, workunits: Collection[int]) -> dict[int, tuple[InputFile, ...]]:
-        """By workunit, its files in order."""
+        """Return the input files of the workunits in order, keyed by workunit ID."""
         found = self._tables.input_files.grouped("workunit", workunits)
         return {workunit: tuple(files) for workunit, files in found.items()}
 
     def save_results(
         self, results: Sequence[Result], *, was: Mapping[int, tuple[int, int]]
     ) -> set[int]:
-        """Write results whose (server_state, outcome) in the store still are `was[id]`.
+        """Save each result whose stored (server_state, outcome) still equals `was[id]`, and return
+        the saved IDs.
 
-        Returns the ids of those that were written. Results that were already over keep what the
-        validator wrote (validate_state, digest, faults, problem, credit) unless it is the caller
-        who changes that.
+        A result that was already over keeps the validator's fields (`validate_state`, `digest`,
+        `faults`, `problem` and `credit`), unless the caller has changed them.
         """
         ordered = sorted(results, key=lambda result: result.id)
 
@@ -112,31 +129,37 @@ class Results(Part):
         return self._db.together(save) if ordered else set()
 
     def add_results(self, results: Sequence[Result]) -> None:
-        """Store new results, in bulk; a name that exists already is left as it is."""
+        """Insert new results in bulk, skipping any whose name already exists."""
         table = self._tables.results
         insertion = table.insertion().replace("INSERT", "INSERT OR IGNORE")
         self._db.change_many(insertion, [table.values(result) for result in results])
 
     def results_of(self, workunits: Collection[int]) -> dict[int, list[Result]]:
-        """By workunit, its results by ascending id."""
+        """Return the results of the workunits in ID order, keyed by workunit ID."""
         return self._tables.results.grouped("workunit", workunits)
 
     def _save(self, result: Result, was: tuple[int, int]) -> bool:
         late = _is_late_report(result, was)
-        values = self._tables.results.values(result, _REPORTED if late else _CHANGING)
+        values = self._tables.results.values(result, _REPORTED if late else _MUTABLE_COLUMNS)
         statement = _SAVE_REPORT if late else _SAVE
         return bool(self._db.change(statement, [*values, result.id, *map(int, was)]))
 
     def _with_workunits(self, results: list[Result]) -> list[Assignment]:
-        """Read apart from the results, so that nothing but these is locked."""
+        """Pair each result with its workunit.
+
+        A separate query is used so that the workunits are not locked.
+        """
         numbers = {result.workunit for result in results}
         found = self._tables.workunits.find("id IN ()", among=numbers)
         workunits = {workunit.id: workunit for workunit in found}
         return [Assignment(result, workunits[result.workunit]) for result in results]
 
 
-def _stretches(after: tuple[int, float, int] | None) -> Iterator[tuple[str, list[float]]]:
-    """The rest of the queue, in parts that each are one stretch of an index."""
+def _index_ranges(after: tuple[int, float, int] | None) -> Iterator[tuple[str, list[float]]]:
+    """Yield (SQL condition, parameters) pairs that cover the queue after `after`.
+
+    Each pair is one index range.
+    """
     if after is None:
         yield "", []
     else:
@@ -147,10 +170,12 @@ def _stretches(after: tuple[int, float, int] | None) -> Iterator[tuple[str, list
 
 
 def _is_late_report(result: Result, was: tuple[int, int]) -> bool:
-    """Whether this is a report of what was over already, so that it must leave `_JUDGED` alone.
+    """Return True if saving the result is a late report, which must not overwrite the validator's
+    fields.
 
-    That is a change of a state that was over, with the validator's fields as they are at first.
+    A late report changes the state of a result that was already over, and has the initial values in
+    the validator's fields.
     """
     if was[0] != ServerState.OVER or was == (result.server_state, result.outcome):
         return False
-    return all(getattr(result, name) == first for name, first in _JUDGED.items())
+    return all(getattr(result, name) == first for name, first in _VALIDATOR_DEFAULTS.items())

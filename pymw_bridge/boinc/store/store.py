@@ -1,4 +1,4 @@
-"""The store as a whole."""
+"""The `Store` class, which combines the queries for hosts, app versions, workunits and results."""
 
 from __future__ import annotations
 
@@ -18,22 +18,27 @@ T = TypeVar("T")
 
 
 class Store(Hosts, AppVersions, Workunits):
-    """See the package. Methods may raise `StoreUnavailable`."""
+    """Access to all persistent data of a BOINC project. Any method may raise `StoreUnavailable`.
+
+    The package docstring describes the locking rules.
+    """
 
     def atomically(self, work: Callable[[], T]) -> T:
-        """Run `work` in one transaction; all or nothing.
+        """Run `work` in one transaction and return its result.
 
-        Runs it again, a few times, when the database ended it because of a lock; `work` must
-        therefore read afresh whatever it decides on.
+        If the database aborts the transaction because of a lock conflict, `work` is retried a few
+        times. `work` must therefore re-read any data that its decisions depend on.
         """
         return self._db.atomically(work)
 
     @abstractmethod
     def device(self, key: str) -> Device | None:
-        """The device of an account key; None if there is none or it was revoked."""
+        """Return the device with this account key, or None if the key is unknown or revoked."""
 
     def counts(self) -> dict[str, int]:
-        """By name: hosts, unsent, in_progress, over, waiting_validation, waiting_assimilation."""
+        """Count the hosts, the results in each server state, and the workunits awaiting validation
+        or assimilation.
+        """
         by_state = "SELECT server_state, count(*) FROM Result GROUP BY server_state"
         states: dict[int, int] = dict(self._db.rows(by_state))
         return {

@@ -1,4 +1,4 @@
-"""How rows of tables become objects of `rows`, and back."""
+"""A minimal object mapper between database tables and the dataclasses in `rows`."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ _REFERENCES = {"owner", "device", "host", "app_version"}
 
 
 class Table(Generic[T]):
-    """The table of a class, whose columns are the fields of it, all but `files`."""
+    """The table for a dataclass. Every field except `files` is a column."""
 
     def __init__(self, database: Database, kind: type[T], *, order: str = "id") -> None:
         hints = get_type_hints(kind)
@@ -32,8 +32,8 @@ class Table(Generic[T]):
         self._columns = columns(kind)
         self._new = columns(kind, "id")
         self._selected = f"{', '.join(self._columns)} FROM {kind.__name__}"
-        readers = [(place, _reader(name, hints[name])) for place, name in enumerate(self._columns)]
-        self._readers = [(place, reader) for place, reader in readers if reader]
+        readers = [(index, _reader(name, hints[name])) for index, name in enumerate(self._columns)]
+        self._readers = [(index, reader) for index, reader in readers if reader]
         self._writers = {
             name: json.dumps if hints[name] == tuple[int, ...] else database.fitting(kind, name)
             for name in self._columns
@@ -47,17 +47,22 @@ class Table(Generic[T]):
         among: Collection[Any] | None = None,
         index: str = "",
     ) -> list[T]:
-        """The rows that meet a condition; `index` is the one to read them by, if not any."""
+        """Return the objects that match an SQL condition.
+
+        `index` optionally names the index that the query must use.
+        """
         by = f" INDEXED BY {index}" if index else ""
         query = f"SELECT {self._selected}{by} WHERE {condition}"
         return [self._read(row) for row in self._database.rows(query, parameters, among)]
 
     def first(self, condition: str, parameters: Sequence[Any], lock: str = "") -> T | None:
-        """The first row that meets a condition."""
+        """Return the first object that matches an SQL condition, or None."""
         return next(iter(self.find(f"{condition} LIMIT 1{lock}", parameters)), None)
 
     def grouped(self, by: str, keys: Collection[int]) -> dict[int, list[T]]:
-        """The rows whose column `by` is one of `keys`, by it, in their order."""
+        """Return the objects whose column `by` is in `keys`, grouped by that column and in the
+        table's order.
+        """
         found: dict[int, list[T]] = {}
         query = f"SELECT {by}, {self._selected} WHERE {by} IN () ORDER BY {self._order}"
         for key, *row in self._database.rows(query, among=keys):
@@ -65,13 +70,18 @@ class Table(Generic[T]):
         return found
 
     def insertion(self, *more: str) -> str:
-        """The statement that inserts `more` columns and what `values` gives."""
+        """Return an INSERT statement for the extra columns in `more`, followed by the columns that
+        `values` returns.
+        """
         names = [*more, *self._new]
-        marks = ", ".join("?" * len(names))
-        return f"INSERT INTO {self._kind.__name__} ({', '.join(names)}) VALUES ({marks})"
+        placeholders = ", ".join("?" * len(names))
+        return f"INSERT INTO {self._kind.__name__} ({', '.join(names)}) VALUES ({placeholders})"
 
     def values(self, item: T, names: Iterable[str] = ()) -> list[Any]:
-        """What to store of an object in these columns, or in all of a new row."""
+        """Return the object's database values for the named columns.
+
+        The default is all columns except `id`.
+        """
         writers = self._writers
         return [
             writer(getattr(item, name)) if (writer := writers[name]) else getattr(item, name)
@@ -80,15 +90,15 @@ class Table(Generic[T]):
 
     def _read(self, row: Row | list[Any]) -> T:
         values = list(row)
-        for place, reader in self._readers:
-            values[place] = reader(values[place])
+        for index, reader in self._readers:
+            values[index] = reader(values[index])
         if self._files is not None:
             values.insert(self._files, ())
         return self._kind(*values)
 
 
 class Tables:
-    """All tables of a project; made once for a database."""
+    """The `Table` objects of a project. Create one instance per database."""
 
     def __init__(self, database: Database) -> None:
         self.database = database
@@ -101,7 +111,7 @@ class Tables:
 
 
 class Part:
-    """Some methods of the store."""
+    """Base class for the mixins that make up `Store`."""
 
     def __init__(self, tables: Tables) -> None:
         self._tables = tables
@@ -109,12 +119,12 @@ class Part:
 
 
 def columns(kind: type, *but: str) -> tuple[str, ...]:
-    """The columns of the table of a class, but these."""
+    """Return the column names of a row class, without those in `exclude`."""
     return tuple(field.name for field in fields(kind) if field.name not in {"files", *but})
 
 
 def updating(kind: type, names: Iterable[str]) -> str:
-    """The statement that writes these columns of the row with an id."""
+    """Return an UPDATE statement that sets the named columns of one row, selected by ID."""
     return f"UPDATE {kind.__name__} SET {', '.join(f'{name} = ?' for name in names)} WHERE id = ?"
 
 
@@ -124,6 +134,6 @@ def _reader(name: str, hint: Any) -> Convert | None:
     if hint == tuple[int, ...]:
         return lambda text: tuple(json.loads(text))
     if isinstance(hint, type) and issubclass(hint, IntEnum):
-        # Found in a dictionary, a member takes a tenth of the time of a call of its class.
+        # A dictionary look-up is ten times faster than calling the enum class.
         return {member.value: member for member in hint}.__getitem__
     return hint if hint is bool or hint is ErrorMask else None

@@ -1,4 +1,4 @@
-"""Workunits: what the master gives, watches and takes away."""
+"""Store queries for creating, locking, updating and deleting workunits."""
 
 from __future__ import annotations
 
@@ -13,13 +13,13 @@ from pymw_bridge.boinc.store.tables import updating
 
 __all__ = ["Workunits"]
 
-_MAY_CHANGE = (
+_MUTABLE_COLUMNS = (
     *("needs_trusted", "min_quorum", "target_nresults", "delay_bound", "transition_time"),
     *("max_error_results", "max_total_results", "max_success_results"),
     *("need_validate", "canonical", "error_mask", "assimilate_state", "file_delete_state"),
 )
-_SAVE = updating(Workunit, _MAY_CHANGE)
-_DONE = f"""
+_SAVE = updating(Workunit, _MUTABLE_COLUMNS)
+_PURGE_CANDIDATES = f"""
     SELECT id FROM Workunit WHERE assimilate_state = {AssimilateState.DONE:d}
     AND file_delete_state = {FileDeleteState.DONE:d} AND created < ? AND id > ?
     ORDER BY id LIMIT ?"""
@@ -29,7 +29,7 @@ _EXPIRED = f"""
 
 
 class Workunits(Results):
-    """See `Store`."""
+    """The `Store` methods for workunits."""
 
     _REMOVAL: tuple[str, ...] = (
         "DELETE FROM InputFile WHERE workunit IN ()",
@@ -38,7 +38,10 @@ class Workunits(Results):
     )
 
     def add_workunits(self, workunits: Sequence[Workunit]) -> list[Workunit]:
-        """Store new workunits with their files, in bulk; ValueError if a name or key is taken."""
+        """Insert new workunits and their input files in bulk.
+
+        Raises ValueError if a name or key is already in use.
+        """
         table, files = self._tables.workunits, self._tables.input_files
 
         def add() -> list[Workunit]:
@@ -49,9 +52,9 @@ class Workunits(Results):
                 self._db.rows(named, among=[one.name for one in workunits])
             )
             rows = [
-                [numbers[one.name], self._db.place(place), *files.values(file)]
+                [numbers[one.name], self._db.place(index), *files.values(file)]
                 for one in workunits
-                for place, file in enumerate(one.files)
+                for index, file in enumerate(one.files)
             ]
             self._db.change_many(files.insertion("workunit", "place"), rows)
             return [replace(one, id=numbers[one.name]) for one in workunits]
@@ -62,83 +65,111 @@ class Workunits(Results):
             raise ValueError(f"a workunit with this name already exists: {error}") from error
 
     def workunits_by_key(self, keys: Collection[str]) -> dict[str, Workunit]:
-        """By key, the latest workunit that has it. Without files."""
+        """Return a dict from each key to the newest workunit with that key.
+
+        Input files are not loaded.
+        """
         wanted = {key for key in keys if key}
         found = self._tables.workunits.find("key IN () ORDER BY id", among=wanted)
         return {workunit.key: workunit for workunit in found if workunit.key in wanted}
 
     def workunit(self, workunit_id: int) -> Workunit | None:
-        """One workunit with its files."""
+        """Return the workunit with this ID, including its input files, or None."""
         return next(iter(self._with_files("id = ?", workunit_id)), None)
 
     def lock_workunit(self, workunit_id: int) -> Workunit | None:
-        """One workunit, locked until the end of the transaction. Without files."""
+        """Lock a workunit until the end of the transaction and return it, or None.
+
+        Input files are not loaded.
+        """
         return self._tables.workunits.first("id = ?", [workunit_id], self._db.for_update())
 
     def wake(self, workunits: Iterable[int], *, now: float) -> None:
-        """Let the transitioner look at these workunits at once.
+        """Make these workunits due for the transitioner immediately.
 
-        Waits for a master that holds one, whatever is due already: what is reported after this
-        must not be overlooked by what the master has read before.
+        This method waits for the master's lock on each workunit, even if the workunit is already
+        due. Otherwise the master could act on data that it read earlier and miss the new report.
         """
-        # The condition is no part of WHERE: rows that it does not change must be locked too.
+        # The condition is not in the WHERE clause, because unchanged rows must be locked too.
         at_once = "CASE WHEN transition_time > ? THEN ? ELSE transition_time END"
         update = f"UPDATE Workunit SET transition_time = {at_once} WHERE id IN ()"
         self._db.change(update, [now, now], among=list(workunits))
 
     def wake_expired(self, *, now: float) -> int:
-        """Wake the workunits of results in progress whose deadline has passed; how many."""
+        """Make the workunits with overdue results due for the transitioner.
+
+        Return the number of workunits changed.
+        """
         numbers = [number for (number,) in self._db.rows(_EXPIRED, [now])]
         wake = "UPDATE Workunit SET transition_time = ? WHERE transition_time > ? AND id IN ()"
         return self._db.change(wake, [now, now], among=numbers)
 
     def due(self, *, now: float, limit: int) -> list[Workunit]:
-        """Workunits whose transition time has come, locked, longest due first. Without files."""
+        """Lock and return the workunits whose transition time has passed, oldest first.
+
+        Input files are not loaded.
+        """
         due = "transition_time <= ? ORDER BY transition_time, id LIMIT ?"
         lock = self._db.for_update(skip=True)
         return self._tables.workunits.find(f"{due}{lock}", [now, limit])
 
     def to_validate(self, *, limit: int) -> list[Workunit]:
-        """Workunits with `need_validate`, with files. Not locked."""
+        """Return the workunits that need validation, with their input files and without locking
+        them.
+        """
         return self._with_files("need_validate = 1 ORDER BY id LIMIT ?", limit)
 
     def to_assimilate(self, *, limit: int) -> list[Workunit]:
-        """Workunits whose assimilate state is READY. Without files."""
+        """Return the workunits that are ready for assimilation. Input files are not loaded."""
         ready = f"assimilate_state = {AssimilateState.READY:d} ORDER BY id LIMIT ?"
         return self._tables.workunits.find(ready, [limit])
 
     def to_delete(self, *, limit: int) -> list[Workunit]:
-        """Workunits whose file delete state is READY, with files."""
+        """Return the workunits whose files are ready for deletion, with their input files."""
         ready = f"file_delete_state = {FileDeleteState.READY:d} ORDER BY id LIMIT ?"
         return self._with_files(ready, limit)
 
     def done_with(self, *, created_before: float, after: int, limit: int) -> list[int]:
-        """Numbers above `after` of workunits that are assimilated, whose files are deleted, and
-        that were made before then; ascending. Not locked."""
-        return [number for (number,) in self._db.rows(_DONE, [created_before, after, limit])]
+        """Return the IDs of assimilated workunits whose files have been deleted, in ascending
+        order.
+
+        Only workunits with an ID above `after` that were created before `created_before` are
+        included. The rows are not locked.
+        """
+        return [
+            number for (number,) in self._db.rows(_PURGE_CANDIDATES, [created_before, after, limit])
+        ]
 
     def remove_workunits(self, numbers: Collection[int]) -> None:
-        """Forget workunits with all of their results and files; unknown numbers are left out.
+        """Delete the rows of workunits, their results and their input files.
 
-        Hosts, owners and what they earned stay. Numbers may be given again, names never are.
+        Unknown IDs are ignored.
+
+        Hosts, owners and their credit are kept. IDs may be reused later, but names are never
+        reused.
         """
 
         def remove() -> None:
             locked = f"SELECT id FROM Workunit WHERE id IN () ORDER BY id{self._db.for_update()}"
-            self._db.rows(locked, among=numbers)  # before what is theirs
+            self._db.rows(locked, among=numbers)  # lock the workunits before their dependent rows
             for statement in self._REMOVAL:
                 self._db.change(statement, among=numbers)
 
         self._db.atomically(remove)
 
     def save_workunits(self, workunits: Sequence[Workunit]) -> None:
-        """Write all that may change: needs_trusted, quorum, limits, delay bound, states, times."""
+        """Save the mutable fields of the workunits: `needs_trusted`, the quorum, limits, states and
+        times.
+        """
         values = self._tables.workunits.values
         ordered = sorted(workunits, key=lambda workunit: workunit.id)
-        self._db.change_many(_SAVE, [[*values(one, _MAY_CHANGE), one.id] for one in ordered])
+        self._db.change_many(_SAVE, [[*values(one, _MUTABLE_COLUMNS), one.id] for one in ordered])
 
     def _refuse_taken_keys(self, workunits: Iterable[Workunit]) -> None:
-        """A key is free again when its workunit ended in an error."""
+        """Raise ValueError if a key is duplicated or in use.
+
+        A key becomes free again when its workunit ends in an error.
+        """
         wanted = Counter(one.key for one in workunits if one.key)
         alive = self._db.rows(
             "SELECT key FROM Workunit WHERE error_mask = 0 AND key IN ()", among=wanted

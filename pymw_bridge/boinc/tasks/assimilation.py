@@ -1,4 +1,4 @@
-"""The assimilator: hands the outcomes of workunits to their tasks, each once."""
+"""The assimilator, which delivers each finished workunit's outcome to its task exactly once."""
 
 from __future__ import annotations
 
@@ -18,15 +18,18 @@ __all__ = ["Assimilator"]
 
 _log = logging.getLogger(__name__)
 
-_AT_ONCE = 200
+_WORKUNITS_PER_STEP = 200
 
 
 class Assimilator:
-    """Settles tasks whose workunits have ended, and ends workunits whose tasks were dropped.
+    """Completes the tasks whose workunits have ended, and cancels the workunits of dropped tasks.
 
-    A workunit counts as assimilated only when its task's result is known for good (in the journal,
-    if there is one); until then the next master meets it again. Outcomes that no task here waits
-    for may be another program's, or a later master's: they are kept for `patience` seconds.
+    A workunit is marked as assimilated only after its task's result is final, which includes being
+    written to the journal if there is one. Until then, a restarted master can reattach to the
+    workunit.
+
+    An outcome that no local task is waiting for may belong to another program or to a later master,
+    so it is kept for `retention` seconds.
     """
 
     def __init__(
@@ -40,26 +43,32 @@ class Assimilator:
         self._unclaimed: dict[int, float] = {}
 
     def end_dropped(self, now: float) -> bool:
-        """Cancel the workunits of some of the tasks that were dropped; whether there were any."""
-        dropped = self._tasks.dropped(_AT_ONCE)
+        """Cancel the workunits of a limited number of dropped tasks. Return True if
+        there were any.
+        """
+        dropped = self._tasks.dropped(_WORKUNITS_PER_STEP)
         self._rewrite(dropped, now, lambda each: cancelled(each, now=now))
         self._tasks.ended(dropped)
         return bool(dropped)
 
     def settle(self, now: float) -> bool:
-        """Settle a bounded number of tasks; whether there was anything to do."""
+        """Deliver the outcomes of a limited number of finished workunits.
+
+        Return True if there was any work.
+        """
         settled = self._settle_ended(now)
-        while self._mark_delivered(now):  # all: a retry must not meet the workunit that failed
+        # Mark all of them, so that a retried task does not reattach to the workunit that failed.
+        while self._mark_delivered(now):
             settled += 1
         return bool(settled)
 
     def write_down(self, now: float) -> None:
-        """Before the end: all that was dropped, and all that was delivered."""
+        """Save all pending cancellations and deliveries. Call this before shutting down."""
         while self.end_dropped(now) or self._mark_delivered(now):
             pass
 
     def _settle_ended(self, now: float) -> int:
-        ready = self._store.to_assimilate(limit=_AT_ONCE + len(self._unclaimed))
+        ready = self._store.to_assimilate(limit=_WORKUNITS_PER_STEP + len(self._unclaimed))
         ours = self._tasks.known([workunit.id for workunit in ready])
         results = self._store.results_of(list(ours)) if ours else {}
         for workunit in ready:
@@ -69,9 +78,9 @@ class Assimilator:
         return len(ours)
 
     def _hand_over(self, task: Task, workunit: Workunit, results: Sequence[Result]) -> None:
-        told = ending(workunit, results, self._output)
+        outcome = ending(workunit, results, self._output)
         if self._tasks.settle(task):
-            told.tell(task, self._tasks.fail)
+            outcome.tell(task, self._tasks.fail)
             when_known(task, partial(self._deliver, workunit.id))
 
     def _deliver(self, workunit: int) -> None:
@@ -89,7 +98,7 @@ class Assimilator:
                 self._delivered.append(workunit.id)
 
     def _mark_delivered(self, now: float) -> int:
-        delivered = self._delivered[:_AT_ONCE]
+        delivered = self._delivered[:_WORKUNITS_PER_STEP]
         self._rewrite(delivered, now, lambda each: each)
         del self._delivered[: len(delivered)]
         return len(delivered)
@@ -97,7 +106,7 @@ class Assimilator:
     def _rewrite(
         self, workunits: Sequence[int], now: float, change: Callable[[Workunit], Workunit]
     ) -> None:
-        """Change these workunits, in one transaction, and let nobody wait for them any more."""
+        """Apply `change` to the workunits and mark them as assimilated, in one transaction."""
         if not workunits:
             return
 

@@ -1,4 +1,7 @@
-"""Tasks on their way into the project: in bulk, each once however often it is submitted."""
+"""Bulk creation of workunits for new tasks.
+
+A task that is submitted repeatedly gets only one workunit.
+"""
 
 from __future__ import annotations
 
@@ -23,22 +26,25 @@ __all__ = ["Enlister", "TermsOf", "default_terms"]
 _log = logging.getLogger(__name__)
 
 TermsOf = Callable[[Sequence[Task]], Sequence[Terms | None]]
-"""The terms of tasks, in their order; None: no host may compute it."""
+"""A function that returns the `Terms` of each task, in order.
 
-_AT_ONCE = 1000
+None means that no host may compute the task.
+"""
+
+_TASKS_PER_STEP = 1000
 
 
 def default_terms(tasks: Sequence[Task]) -> Sequence[Terms]:
-    """Any host may compute them."""
+    """Return the default `Terms` for every task, which allow any host to compute it."""
     return [Terms()] * len(tasks)
 
 
 class Enlister:
-    """Gives workunits to new tasks.
+    """Creates workunits for new tasks.
 
-    A task whose key a workunit has meets it again, whether that is under way or has ended well. One
-    that failed, was cancelled, or whose output is gone, is replaced by a new one; so is the one of
-    a former attempt.
+    If a workunit with the task's key is in progress or has succeeded, the task reattaches to that
+    workunit. The workunit is replaced instead if it failed, was cancelled, has lost its output, or
+    belongs to an earlier attempt at the task.
     """
 
     def __init__(
@@ -56,16 +62,19 @@ class Enlister:
         self._output = output
 
     def enlist(self, now: float) -> bool:
-        """Enlist what is new, a bounded number; whether there was something."""
-        tasks = self._tasks.take_new(_AT_ONCE)
+        """Create or reattach workunits for a limited number of new tasks.
+
+        Return True if there were any.
+        """
+        tasks = self._tasks.take_new(_TASKS_PER_STEP)
         if not tasks:
             return False
         waiting = dict.fromkeys(tasks)
         try:
             former = self._former(tasks)
-            met = {task: workunit for task, workunit in former.items() if _goes_on(workunit)}
-            self._bind(list(met), list(met.values()), now)
-            waiting = dict.fromkeys(task for task in tasks if task not in met)
+            reattached = {task: workunit for task, workunit in former.items() if _is_open(workunit)}
+            self._bind(list(reattached), list(reattached.values()), now)
+            waiting = dict.fromkeys(task for task in tasks if task not in reattached)
             fresh = [task for task in waiting if not self._is_told(task, former.get(task))]
             waiting = dict.fromkeys(fresh)
             self._enlist_new(fresh, former, now)
@@ -75,20 +84,23 @@ class Enlister:
         return True
 
     def _former(self, tasks: Sequence[Task]) -> dict[Task, Workunit]:
-        """By task, the workunit that has its key."""
+        """Return a dict from each task to the existing workunit with the same key."""
         keys = {task.key for task in tasks if task.key}
         found = self._store.workunits_by_key(keys) if keys else {}
         return {task: found[task.key] for task in tasks if task.key and task.key in found}
 
     def _is_told(self, task: Task, workunit: Workunit | None) -> bool:
-        """Whether the workunit that has the task's key has ended well, and tells the task so."""
+        """Complete the task from an earlier successful workunit with the same key.
+
+        Return False if that is not possible.
+        """
         if workunit is None or workunit.error_mask or task.attempts > 1:
             return False
-        told = self._told_again(workunit)
-        if told.kind is not None:
+        outcome = self._told_again(workunit)
+        if outcome.kind is not None:
             return False
         if self._tasks.settle(task):
-            told.tell(task)
+            outcome.tell(task)
         return True
 
     def _told_again(self, workunit: Workunit) -> Ending:
@@ -108,16 +120,19 @@ class Enlister:
         self._bind([task for task, _ in made], stored, now)
 
     def _bind(self, tasks: Sequence[Task], workunits: Sequence[Workunit], now: float) -> None:
-        """Let workunits stand for their tasks.
+        """Associate each task with its workunit.
 
-        Who may compute a task is looked at again: somebody may have become a party while its files
-        were brought, or while no master ran. Then its workunit is replaced at the next turn.
+        The excluded owners are checked again, because an owner may have gained a conflict of
+        interest while the files were staged or while no master was running. In that case the
+        workunit is replaced in the next step.
         """
         outdated: dict[Task, int] = {}
         terms = self._terms(tasks) if tasks else ()
         for task, workunit, latest in zip(tasks, workunits, terms, strict=True):
-            kept_out = latest is not None and set(latest.excluded) <= set(workunit.excluded)
-            if kept_out or workunit.canonical:
+            exclusions_current = latest is not None and set(latest.excluded) <= set(
+                workunit.excluded
+            )
+            if exclusions_current or workunit.canonical:
                 self._tasks.bind(task, workunit)
             else:
                 outdated[task] = workunit.id
@@ -126,7 +141,9 @@ class Enlister:
             self._tasks.put_back(outdated)
 
     def _made(self, tasks: Sequence[Task], now: float) -> list[tuple[Task, Workunit]]:
-        """New workunits; a task for which there can be none fails alone."""
+        """Build a new workunit for each task. If a workunit cannot be built, only that
+        task fails.
+        """
         made = []
         for task, terms in zip(tasks, self._terms(tasks) if tasks else (), strict=True):
             try:
@@ -134,7 +151,7 @@ class Enlister:
                     raise task.failure("no host is allowed to compute this task", WorkunitFailed)
                 made.append((task, self._submitter.workunit(task, terms, now)))
             except Exception as error:
-                if _is_ours(error):
+                if _is_transient(error):
                     raise
                 _log.debug("could not create a workunit for %s", task.name, exc_info=True)
                 if self._tasks.settle(task):
@@ -142,7 +159,10 @@ class Enlister:
         return made
 
     def _retire(self, workunits: Sequence[int], now: float) -> None:
-        """Take keys from workunits that are to be replaced. Inside a transaction."""
+        """Cancel workunits that are being replaced, which frees their keys.
+
+        Call this inside a transaction.
+        """
         locked = [self._store.lock_workunit(number) for number in sorted(workunits)]
         self._store.save_workunits(
             [
@@ -155,12 +175,17 @@ class Enlister:
         )
 
 
-def _goes_on(workunit: Workunit) -> bool:
-    """Whether a task with its key can wait for the outcome of a workunit."""
+def _is_open(workunit: Workunit) -> bool:
+    """Return True if the workunit has neither failed nor been assimilated, so that a task can still
+    wait for it.
+    """
     return not workunit.error_mask and workunit.assimilate_state is not AssimilateState.DONE
 
 
-def _is_ours(error: Exception) -> bool:
-    """Whether it is no fault of a task, which waits until there is a store, or room, again."""
+def _is_transient(error: Exception) -> bool:
+    """Return True if the disk is full or the store is unavailable.
+
+    The task should then wait instead of failing.
+    """
     full = isinstance(error, OSError) and error.errno in (errno.ENOSPC, errno.EDQUOT)
     return full or isinstance(error, StoreUnavailable)

@@ -1,4 +1,6 @@
-"""How workunits of open tasks get on: progress, missed deadlines, and whether hosts take them."""
+"""Monitoring of unfinished tasks' workunits: their progress, missed deadlines, and whether hosts
+take them.
+"""
 
 from __future__ import annotations
 
@@ -17,16 +19,20 @@ __all__ = ["Watch"]
 
 _log = logging.getLogger(__name__)
 
-_AT_ONCE = 500
-_HEAD = 50  # results that come next; whoever stays among them is passed over by every host
-_HEAD_EVERY = 10.0
-_MOST_MISSED = 2
+_WORKUNITS_PER_STEP = 500
+# results at the head of the queue; a result that stays there is being skipped by every host
+_HEAD_SIZE = 50
+_HEAD_CHECK_INTERVAL = 10.0
+_MAX_MISSED = 2
 
 
 @dataclass(frozen=True, slots=True)
-class _Seen:
-    """A workunit as of the look `at` a moment. `waiting`: an unsent result while none is under
-    way."""
+class _Snapshot:
+    """A snapshot of a workunit, taken at the time `at`.
+
+    `waiting` is an unsent result of the workunit. It is None if there is no such result or another
+    result is in progress.
+    """
 
     at: float
     missed: int
@@ -34,51 +40,58 @@ class _Seen:
 
 
 class Watch:
-    """Looks at a bounded number of workunits at a time; one thread looks, any thread asks.
+    """Tracks the progress of workunits, a limited number per call, and detects stalled tasks.
 
-    With `patience`, what is `stalled` for so long becomes a result for trusted hosts too.
+    Only one thread may update the monitor, but any thread may call `stalled`. If `patience` is set,
+    a workunit that has stalled for that many seconds gets an extra result for the server or a
+    trusted host.
     """
 
     def __init__(self, store: Store, tasks: OpenTasks, patience: float | None = None) -> None:
         self._store = store
         self._tasks = tasks
         self._patience = patience
-        self._seen: dict[int, _Seen] = {}
+        self._seen: dict[int, _Snapshot] = {}
         self._next = 0
         self._contact = {Reach.TRUSTED: 0.0, Reach.VOLUNTEERS: 0.0}
-        self._heads: dict[int, float] = {}  # result -> since when it has been among the next ones
+        # result ID -> time at which the result reached the head of the queue
+        self._heads: dict[int, float] = {}
         self._next_heads = 0.0
-        self._began = 0.0  # before that hosts may have had nobody to ask
+        self._began = 0.0  # time of the first check; before that, the project may have been down
 
     def look(self, now: float) -> None:
-        """Tell some of the tasks how far they are, and note what else there is to know."""
+        """Update the progress of the next group of tasks, and record whether their workunits are
+        stalled.
+        """
         self._began = self._began or now
         numbers = self._tasks.workunits()
         if not numbers:
             self._seen, self._heads = {}, {}
             return
         self._next %= len(numbers)
-        some = numbers[self._next : self._next + _AT_ONCE]
-        self._next += _AT_ONCE
-        # First of all: whoever asks meanwhile must not measure this look by a contact of the last.
+        group = numbers[self._next : self._next + _WORKUNITS_PER_STEP]
+        self._next += _WORKUNITS_PER_STEP
+        # Update the contact times first, so that a concurrent `stalled` call does not compare new
+        # snapshots with old contact times.
         self._contact[Reach.VOLUNTEERS] = self._store.last_contact()
         self._contact[Reach.TRUSTED] = self._store.last_contact(trusted=True)
-        results = self._store.results_of(some)
-        known = self._tasks.known(some)
+        results = self._store.results_of(group)
+        known = self._tasks.known(group)
         for number, task in known.items():
             self._look_at(number, task, results.get(number, []), now)
         self._renew({n: task for n, task in known.items() if _is_over(results.get(n, []))})
         if self._patience is not None:
             self._call_the_server(known, self._patience, now)
         if now >= self._next_heads:
-            self._next_heads = now + _HEAD_EVERY
+            self._next_heads = now + _HEAD_CHECK_INTERVAL
             self._look_at_heads(now)
-            open_ones = set(numbers)
-            self._seen = {n: seen for n, seen in self._seen.items() if n in open_ones}
+            open_ids = set(numbers)
+            self._seen = {n: seen for n, seen in self._seen.items() if n in open_ids}
 
     def _renew(self, over: Mapping[int, Task]) -> None:
-        """Enlist tasks again whose outcome another program with their key has taken already, or
-        whose workunit it has replaced."""
+        """Queue tasks again if another program with the same key has consumed their outcome or
+        replaced their workunit.
+        """
         keyed = {task.key: number for number, task in over.items() if task.key}
         latest = self._store.workunits_by_key(keyed) if keyed else {}
         for key, number in keyed.items():
@@ -107,11 +120,16 @@ class Watch:
             _log.info("the server will also compute %s: %s", result.name, stalled[result.workunit])
 
     def stalled(self, task: Task, patience: float) -> str:
-        """See `interfaces.base`; as of the last look at the task."""
+        """Return the reason why the task has made no progress for `patience` seconds, or "" if it
+        is not stalled.
+
+        The answer is based on the latest snapshot of the task's workunit. See also
+        `interfaces.base`.
+        """
         seen = self._seen.get(self._tasks.workunit_of(task))
         if seen is None:
             return ""
-        if seen.missed >= _MOST_MISSED:
+        if seen.missed >= _MAX_MISSED:
             return f"hosts missed the deadline {seen.missed} times"
         waiting = seen.waiting
         if waiting is None:
@@ -123,18 +141,18 @@ class Watch:
         return ""
 
     def _look_at(self, number: int, task: Task, results: Sequence[Result], now: float) -> None:
-        under_way = [r for r in results if r.server_state == ServerState.IN_PROGRESS]
+        in_progress = [r for r in results if r.server_state == ServerState.IN_PROGRESS]
         unsent = [r for r in results if r.server_state == ServerState.UNSENT and not r.for_trusted]
-        if under_way:
+        if in_progress:
             task.task_started()
-            task.set_progress(max(result.progress for result in under_way))
+            task.set_progress(max(result.progress for result in in_progress))
         if is_called(results):
             self._seen.pop(number, None)
             return
-        self._seen[number] = _Seen(
+        self._seen[number] = _Snapshot(
             at=now,
             missed=sum(result.outcome == Outcome.NO_REPLY for result in results),
-            waiting=unsent[0] if unsent and not under_way else None,
+            waiting=unsent[0] if unsent and not in_progress else None,
         )
 
     def _look_at_heads(self, now: float) -> None:
@@ -148,7 +166,7 @@ class Watch:
         return {
             assignment.result.id
             for trusted in (False, True)
-            for assignment in self._store.unsent(trusted=trusted, limit=_HEAD)
+            for assignment in self._store.unsent(trusted=trusted, limit=_HEAD_SIZE)
         }
 
 

@@ -1,4 +1,4 @@
-"""Which tasks of a master are out, and which workunits stand for them."""
+"""Registry of a master's unfinished tasks and the workunits that compute them."""
 
 from __future__ import annotations
 
@@ -13,18 +13,19 @@ from pymw_bridge.task import Task
 __all__ = ["OpenTasks"]
 
 
-class _Numbered(Protocol):
-    """A workunit, or what else stands for a task."""
+class _HasId(Protocol):
+    """Any object with an `id` that represents a task remotely, such as a workunit."""
 
     @property
     def id(self) -> int: ...
 
 
 class OpenTasks:
-    """Tasks from their arrival until they are settled or dropped. Thread-safe.
+    """Thread-safe registry of tasks, from submission until they are completed or dropped.
 
-    `news` is set whenever there is something for the reclaiming thread to do. `rescue` gets the
-    tasks that hosts may not compute, or failed; None: they fail.
+    The `news` event is set whenever the interface's background thread has work to do. `rescue` is
+    called for tasks that hosts may not compute or have failed to compute. Without `rescue`, those
+    tasks fail.
     """
 
     def __init__(self, rescue: Callable[[Task], None] | None = None) -> None:
@@ -32,7 +33,7 @@ class OpenTasks:
         self._rescue = rescue
         self._lock = threading.Lock()
         self._new: list[Task] = []
-        self._workunit_of: dict[Task, int] = {}  # 0 = none yet
+        self._workunit_of: dict[Task, int] = {}  # 0 if the task has no workunit yet
         self._task_of: dict[int, Task] = {}
         self._dropped: dict[int, None] = {}
 
@@ -40,8 +41,11 @@ class OpenTasks:
         return len(self._workunit_of)
 
     def add(self, tasks: Sequence[Task]) -> None:
-        """Tasks that want workunits; one that was cancelled before it stood here is given back,
-        for nobody will drop it."""
+        """Register tasks that need workunits.
+
+        A task that was already cancelled is released immediately, because `drop` will never be
+        called for it.
+        """
         late = []
         with self._lock:
             for task in tasks:
@@ -56,19 +60,24 @@ class OpenTasks:
             task.give_back()
 
     def put_back(self, tasks: Iterable[Task]) -> None:
-        """Tasks that could not get workunits now."""
+        """Return tasks that could not get a workunit to the front of the queue."""
         with self._lock:
             self._new = [task for task in tasks if task in self._workunit_of] + self._new
 
     def take_new(self, limit: int) -> list[Task]:
-        """Tasks without workunits, in their order, each once."""
+        """Remove up to `limit` tasks that need a workunit from the queue, and return
+        them in order.
+        """
         with self._lock:
             taken, self._new = self._new[:limit], self._new[limit:]
             return [task for task in taken if task in self._workunit_of]
 
-    def bind(self, task: Task, workunit: _Numbered) -> None:
-        """A workunit stands for the task, also one that was dropped by another task with its key;
-        if this one was dropped meanwhile, so is the workunit."""
+    def bind(self, task: Task, workunit: _HasId) -> None:
+        """Associate the task with a workunit, even if another task with the same key has dropped
+        that workunit.
+
+        If this task has been dropped in the meantime, the workunit is marked as dropped too.
+        """
         with self._lock:
             if task in self._workunit_of:
                 self._workunit_of[task] = workunit.id
@@ -78,7 +87,9 @@ class OpenTasks:
                 self._dropped[workunit.id] = None
 
     def renew(self, task: Task) -> None:
-        """The workunit of a task will have no outcome for it here: it wants one again."""
+        """Detach the task from a workunit that will not give it an outcome, and queue the task
+        again.
+        """
         with self._lock:
             number = self._workunit_of.get(task)
             if not number:
@@ -90,10 +101,13 @@ class OpenTasks:
         self.news.set()
 
     def drop(self, task: Task) -> bool:
-        """Nobody wants the task any more; False if it is not here."""
+        """Remove a task that is no longer wanted, and mark its workunit as dropped.
+
+        Return False if the task is unknown.
+        """
         with self._lock:
             number = self._workunit_of.pop(task, None)
-            # Another task with its key may have come meanwhile, and have met the workunit.
+            # Another task with the same key may have reattached to the workunit in the meantime.
             if number and self._task_of.get(number) is task:
                 del self._task_of[number]
                 self._dropped[number] = None
@@ -101,18 +115,24 @@ class OpenTasks:
         return number is not None
 
     def dropped(self, limit: int) -> list[int]:
-        """Workunits that nobody wants any more, as long as they are not `ended`."""
+        """Return up to `limit` IDs of dropped workunits.
+
+        An ID is returned until it is passed to `ended`.
+        """
         with self._lock:
             return list(itertools.islice(self._dropped, limit))
 
     def ended(self, workunits: Iterable[int]) -> None:
-        """Dropped workunits that have been cancelled."""
+        """Record that these dropped workunits have been cancelled."""
         with self._lock:
             for number in workunits:
                 self._dropped.pop(number, None)
 
     def settle(self, task: Task) -> bool:
-        """The task is about to be settled; False if it was dropped before."""
+        """Remove a task that is about to be completed.
+
+        Return False if the task was already dropped.
+        """
         with self._lock:
             number = self._workunit_of.pop(task, None)
             if number and self._task_of.get(number) is task:
@@ -120,22 +140,29 @@ class OpenTasks:
             return number is not None
 
     def fail(self, task: Task, error: BaseException) -> None:
-        """A task that was settled has no result of hosts."""
+        """Fail a task that has no result from hosts, or pass it to `rescue` if the error is
+        WorkunitFailed.
+        """
         if isinstance(error, WorkunitFailed) and self._rescue is not None:
             self._rescue(task)
         else:
             task.task_finished(error)
 
     def workunit_of(self, task: Task) -> int:
-        """The workunit that stands for a task, 0 if there is none."""
+        """Return the ID of the task's workunit, or 0 if the task has no workunit."""
         return self._workunit_of.get(task, 0)
 
     def known(self, workunits: Collection[int]) -> dict[int, Task]:
-        """By workunit, the tasks of those of these that stand for one."""
+        """Return the tasks of the given workunits, keyed by workunit ID.
+
+        Workunits without a task are omitted.
+        """
         with self._lock:
             return {n: task for n in workunits if (task := self._task_of.get(n)) is not None}
 
     def workunits(self) -> list[int]:
-        """All workunits that stand for a task, in the order in which they were bound."""
+        """Return the IDs of all workunits that have a task, in the order in which they
+        were bound.
+        """
         with self._lock:
             return list(self._task_of)

@@ -1,4 +1,6 @@
-"""What an ended workunit means for its task: a value, an error of its program, or no result."""
+"""Conversion of a finished workunit into its task's outcome: a return value, an exception, or a
+failure to compute.
+"""
 
 from __future__ import annotations
 
@@ -17,9 +19,9 @@ from pymw_bridge.task import Task, TaskState
 __all__ = ["TIME_LIMIT_EXCEEDED", "Ending", "ending", "told", "when_known"]
 
 TIME_LIMIT_EXCEEDED = 197
-"""Exit status that a client writes when it stops a task for its time."""
-_MOST_BYTES = 64 << 20
-_MEANINGS = {
+"""The exit status that a BOINC client reports when it stops a job for exceeding its time limit."""
+_MAX_OUTPUT_BYTES = 64 << 20
+_FAILURE_MESSAGES = {
     ErrorMask.COULDNT_SEND: "the task could not be sent to any host",
     ErrorMask.TOO_MANY_ERRORS: "too many hosts failed",
     ErrorMask.TOO_MANY_SUCCESSES: "too many results were returned without reaching agreement",
@@ -27,8 +29,8 @@ _MEANINGS = {
     ErrorMask.CANCELLED: "the workunit was cancelled",
     ErrorMask.NO_CANONICAL: "the hosts' results do not agree",
 }
-# Errors that the interpreter itself reports of a function, and what they are to a master.
-_KINDS: dict[str, type[TaskError]] = {
+# Maps the error types that the sandbox itself reports to PyMW exceptions.
+_ERROR_TYPES: dict[str, type[TaskError]] = {
     "OutOfFuel": TaskTimeout,
     "OutOfMemory": WorkerDied,
     "StackExhausted": WorkerDied,
@@ -38,7 +40,7 @@ _KINDS: dict[str, type[TaskError]] = {
 
 @dataclass(frozen=True, slots=True)
 class Ending:
-    """How an attempt ended: with a value, or, if `kind` is given, with that error."""
+    """The outcome of an attempt at a task: a value, or an error of type `kind` if that is set."""
 
     stdout: str = ""
     stderr: str = ""
@@ -52,7 +54,10 @@ class Ending:
     def tell(
         self, task: Task, fail: Callable[[Task, TaskError], None] = Task.task_finished
     ) -> None:
-        """Settle the task; `fail` does so where it has failed."""
+        """Complete the task with this outcome.
+
+        If the outcome is an error, call `fail` with the task and the error.
+        """
         task.task_started()
         if self.began:
             task.times.started = self.began
@@ -67,8 +72,11 @@ class Ending:
 
 
 def when_known(task: Task, then: Callable[[], None]) -> None:
-    """Call this once a settled task's outcome is known for good, in the journal if there is one;
-    never if that was left to a later master."""
+    """Call `callback` once a completed task's outcome is final, which includes being written to the
+    journal.
+
+    The callback is never called if the task was left to a later master.
+    """
     if task.state is TaskState.STORING:
         task.add_done_callback(lambda _: then())
     elif task.state is not TaskState.LEFT:
@@ -76,7 +84,10 @@ def when_known(task: Task, then: Callable[[], None]) -> None:
 
 
 def ending(workunit: Workunit, results: Sequence[Result], output: Callable[[str], Path]) -> Ending:
-    """How a workunit ended; `output` tells where the output of a result lies."""
+    """Return the outcome of a finished workunit.
+
+    `output` maps a result name to the path of its output file.
+    """
     if workunit.error_mask:
         return _failed(workunit, results)
     canonical = next((result for result in results if result.id == workunit.canonical), None)
@@ -85,21 +96,24 @@ def ending(workunit: Workunit, results: Sequence[Result], output: Callable[[str]
             kind=WorkunitFailed, message="the workunit's canonical result no longer exists"
         )
     try:
-        document = read_output(output(canonical.name), _MOST_BYTES)
+        document = read_output(output(canonical.name), _MAX_OUTPUT_BYTES)
     except CodecError as error:
         return Ending(kind=WorkunitFailed, message=f"the result cannot be read: {error}")
     return told(document, canonical.sent)
 
 
 def told(document: ResultDocument, began: float = 0.0) -> Ending:
-    """What a result says of its task, which `began` at this moment (0: nobody knows)."""
+    """Convert a result document into a task outcome.
+
+    `began` is the task's start time, or 0 if unknown.
+    """
     if document.error is None:
         return Ending(document.stdout, document.stderr, document.value, began=began)
     kind = document.error["type"]
     return Ending(
         document.stdout,
         document.stderr,
-        kind=_KINDS.get(kind, TaskError),
+        kind=_ERROR_TYPES.get(kind, TaskError),
         message=document.error["message"],
         exc_type=kind,
         traceback=document.error["traceback"],
@@ -110,18 +124,18 @@ def told(document: ResultDocument, began: float = 0.0) -> Ending:
 def _failed(workunit: Workunit, results: Sequence[Result]) -> Ending:
     failures = [result for result in results if result.outcome == Outcome.CLIENT_ERROR]
     last = max(results, key=lambda result: (result.received, result.id), default=None)
-    said = max(failures, key=lambda result: (result.received, result.id), default=None)
-    reasons = [text for mask, text in _MEANINGS.items() if mask & workunit.error_mask]
-    if said is not None:
-        reasons.append(f"the last attempt exited with status {said.exit_status}")
-    if said is not None and said.exceeded_swap_limit:
+    last_failure = max(failures, key=lambda result: (result.received, result.id), default=None)
+    reasons = [text for mask, text in _FAILURE_MESSAGES.items() if mask & workunit.error_mask]
+    if last_failure is not None:
+        reasons.append(f"the last attempt exited with status {last_failure.exit_status}")
+    if last_failure is not None and last_failure.exceeded_swap_limit:
         reasons.append("the task needs more swap space than that host's BOINC client allows")
     if last is not None and last.problem:
         reasons.append(last.problem)
     in_time = any(result.exit_status != TIME_LIMIT_EXCEEDED for result in failures)
-    stopped = bool(failures) and not in_time
+    timed_out = bool(failures) and not in_time
     return Ending(
-        stderr=said.stderr if said is not None else "",
-        kind=TaskTimeout if stopped else WorkunitFailed,
+        stderr=last_failure.stderr if last_failure is not None else "",
+        kind=TaskTimeout if timed_out else WorkunitFailed,
         message=f"no host returned a valid result: {'; '.join(reasons)}",
     )

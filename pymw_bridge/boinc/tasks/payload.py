@@ -1,6 +1,7 @@
-"""What travels of a task: its document, the image it runs in, its data files.
+"""The payload that is sent to a remote worker for a task: its document, runtime image and data
+files.
 
-Functions on their way to a machine that has nothing of the program.
+The remote machine does not have the submitting program, so functions are sent as source code.
 """
 
 from __future__ import annotations
@@ -32,10 +33,11 @@ __all__ = ["Hashes", "Packer", "shipped"]
 
 
 def shipped(call: Call, entries: Collection[str]) -> tuple[str, str]:
-    """(function, source) of a call for a `WorkunitDocument`.
+    """Return the `function` and `source` fields of the `WorkunitDocument` for a call.
 
-    `entries` are the "module:name" that the worker's own program holds; all other functions travel
-    as source. Raises BadExecutable for scripts, methods, objects and whatever has no source.
+    `entries` lists the "module:name" functions that are built into the worker. All other functions
+    are sent as source code. Raises BadExecutable for scripts, methods, callable objects and
+    anything without source code.
     """
     kind, target = call.content
     if kind == "ref" and target in entries:
@@ -49,7 +51,7 @@ def shipped(call: Call, entries: Collection[str]) -> tuple[str, str]:
     function = _function(call)
     goods = Goods("", function.__name__, (*call.dep_funcs, function), call.modules)
     bundle = goods.packed(Bundle(there_for_volunteers))
-    # As if each task had imported the module.
+    # Seed the generators as if each task had imported the module itself.
     unseeded = [key for key, one in bundle.generators.items() if not just_seeded(one)]
     return goods.name, bundle.text() + seeding(dict.fromkeys(unseeded))
 
@@ -79,28 +81,32 @@ def _function(call: Call) -> types.FunctionType:
 
 _CHUNK = 1 << 20
 _REMEMBERED = 10_000
-_MOST_BESIDE = 1_000_000  # bytes in an output besides a function's result
+_OUTPUT_OVERHEAD = 1_000_000  # bytes allowed in an output in addition to the function's result
 
 
 class Packer:
-    """Finds out what has to travel.
+    """Determines the document, runtime image and files to send for a task.
 
-    `entries`: the "module:name" that the worker's program holds. `function_image` gives the image
-    that functions run in; asked when a function is submitted, it may take long the first time.
-    None: it is kept for this user.
+    `entries` lists the "module:name" functions that are built into the worker. `function_image`
+    returns the runtime image for all other functions. It is called when such a function is
+    submitted, and the first call may be slow. By default, the image is cached in the current user's
+    image folder.
     """
 
     def __init__(
         self, entries: Collection[str], function_image: Callable[[], Image] | None = None
     ) -> None:
         self._entries = frozenset(entries)
-        self._function_image = function_image or _kept_image
+        self._function_image = function_image or _cached_image
         self._hashes: dict[tuple[str, int, int, int], Hashes] = {}
         self._sources: dict[Any, tuple[str, str]] = {}
 
     def check(self, task: Task) -> None:
-        """Refuse what cannot travel: TypeError for arguments that are not plain JSON, BadExecutable
-        for functions that have no source, TaskException if there is no image to run them in."""
+        """Raise an exception if the task cannot be sent to a remote worker.
+
+        Raises TypeError for arguments that are not plain JSON, BadExecutable for functions without
+        source code, and TaskException if no runtime image is available.
+        """
         check_plain(list(task.call.args))
         check_plain(task.call.kwargs)
         _, source = self._shipped(task.call)
@@ -114,13 +120,18 @@ class Packer:
             ) from error
 
     def image(self, task: Task, terms: Terms) -> Image | None:
-        """What the task runs in."""
+        """Return the runtime image that the task runs in, or None if the task needs no image."""
         _, source = self._shipped(task.call)
         return self._function_image() if source else terms.image
 
     def document(self, task: Task, terms: Terms, lots: str) -> WorkunitDocument:
-        """The task for a worker; a function draws its lots from `lots`, an entry from its
-        arguments. Data files have the open names `in_1`, `in_2`, …"""
+        """Build the task's `WorkunitDocument`.
+
+        Data files get the logical names `in_1`, `in_2` and so on.
+
+        A function that is sent as source code derives its random seed from `seed_text`. A built-in
+        entry point takes its seed from its arguments.
+        """
         function, source = self._shipped(task.call)
         image = self.image(task, terms)
         return WorkunitDocument(
@@ -132,28 +143,36 @@ class Packer:
             image=image.sha256 if image else "",
             wasmtime=terms.wasmtime if image else "",
             fuel=terms.fuel,
-            # A function submitted twice is two experiments; an entry knows what it draws from.
+            # Two submissions of a function are independent experiments. An entry point handles its
+            # own seed.
             seed=hashlib.sha256(lots.encode()).hexdigest() if source else "",
         )
 
     def longest_output(self, task: Task, terms: Terms) -> int:
-        """At least what the interpreter lets a function return: clients fail what is longer."""
+        """Return the size limit for the task's output file.
+
+        The limit covers the largest result that the sandbox allows, because clients fail a job
+        whose output is too large.
+        """
         _, source = self._shipped(task.call)
-        return max(terms.max_output, MOST_REPLY + _MOST_BESIDE if source else 0)
+        return max(terms.max_output, MOST_REPLY + _OUTPUT_OVERHEAD if source else 0)
 
     def hashed(self, path: Path) -> Hashes:
-        """The hashes of a file, which is read again only when it has changed."""
+        """Return the hashes of a file. They are cached until the file changes."""
         stat = path.stat()
-        mark = (str(path), stat.st_ino, stat.st_mtime_ns, stat.st_size)
-        if mark not in self._hashes:
+        cache_key = (str(path), stat.st_ino, stat.st_mtime_ns, stat.st_size)
+        if cache_key not in self._hashes:
             if len(self._hashes) >= _REMEMBERED:
                 self._hashes.clear()
             with path.open("rb") as file:
-                self._hashes[mark] = Hashes.of(iter(lambda: file.read(_CHUNK), b""))
-        return self._hashes[mark]
+                self._hashes[cache_key] = Hashes.of(iter(lambda: file.read(_CHUNK), b""))
+        return self._hashes[cache_key]
 
     def _shipped(self, call: Call) -> tuple[str, str]:
-        """See `shipped`; looking into a function takes longer than a thousand calls of it."""
+        """Return the cached result of `function_and_source`.
+
+        Inspecting a function can cost more than a thousand calls to it.
+        """
         if call.shipment is not None or not isinstance(call.executable, FunctionType):
             return shipped(call, self._entries)
         key = (call.executable, call.modules, call.dep_funcs)
@@ -166,7 +185,7 @@ class Packer:
 
 @dataclass(frozen=True, slots=True)
 class Hashes:
-    """What a client checks a download by."""
+    """The digests and size with which a client verifies a download."""
 
     sha256: str
     md5: str
@@ -182,5 +201,5 @@ class Hashes:
         return cls(sha256.hexdigest(), md5.hexdigest(), nbytes)
 
 
-def _kept_image() -> Image:
+def _cached_image() -> Image:
     return function_image(ImageStore(users_folder()))

@@ -1,4 +1,4 @@
-"""Where a project is at home: what a master needs of it besides its rows."""
+"""The store, folders and callbacks through which a master uses a BOINC project."""
 
 from __future__ import annotations
 
@@ -26,12 +26,16 @@ __all__ = ["Resources", "stand_alone"]
 
 @dataclass(frozen=True, slots=True)
 class Resources:
-    """A project with its folders and its ways.
+    """Everything that a master needs to run tasks on a BOINC project.
 
-    `uploads` is the folder of outputs; `locate` tells where an input file lies and `stage` puts it
-    there; `judge` reads outputs. `function_image` gives the image that functions run in. `entries`
-    are the "module:name" that the worker of `app_name` holds. `close` is called when the master is
-    done with it. See `Daemon` for the rest.
+    - `uploads` is the folder of output files.
+    - `locate` returns the path of an input file, and `stage` stores an input file at that path.
+    - `judge` checks output files.
+    - `function_image` returns the runtime image for functions that are sent as source code.
+    - `entries` lists the "module:name" functions that are built into the app `app_name`.
+    - `close` is called when the master has finished with the project.
+
+    `Daemon` documents the remaining fields.
     """
 
     store: Store
@@ -40,7 +44,7 @@ class Resources:
     locate: Callable[[InputFile], Path]
     stage: Stage
     function_image: Callable[[], Image]
-    judge: Judge = DocumentJudge()  # noqa: RUF009 - it has no state
+    judge: Judge = DocumentJudge()  # noqa: RUF009 - stateless
     app_name: str = "pymw"
     entries: Collection[str] = ()
     on_distrust: OnDistrust | None = None
@@ -49,11 +53,11 @@ class Resources:
     close: Callable[[], None] = lambda: None
 
     def output(self, result_name: str) -> Path:
-        """Where the output of a result lies."""
+        """Return the path of a result's output file."""
         return output_path(self.uploads, result_name)
 
     def daemon(self) -> Daemon:
-        """Who decides what becomes of workunits."""
+        """Create the `Daemon` that runs the project's transitioner, validator and file deleter."""
         return Daemon(
             self.store,
             self.judge,
@@ -65,7 +69,7 @@ class Resources:
         )
 
     def submitter(self) -> Submitter:
-        """Who makes workunits of tasks."""
+        """Create the `Submitter` that converts tasks into this project's workunits."""
         return Submitter(
             self.settings,
             app_name=self.app_name,
@@ -76,17 +80,19 @@ class Resources:
 
 
 def stand_alone(folder: str | os.PathLike[str] | None = None) -> Resources:
-    """A project in a folder, by default the one that `Project.open` takes; InterfaceException if
-    there is none."""
+    """Open the standalone project in `folder`, or in the default folder, and return its resources.
+
+    Raises InterfaceException if there is no usable project.
+    """
     try:
         project = Project.open(folder)
     except ProjectError as error:
         raise InterfaceException("the 'boinc' interface needs a project", str(error)) from error
 
     def stage(file: InputFile, content: bytes | Path) -> None:
-        place = project.keep(file.name, content)
+        path = project.keep(file.name, content)
         if file.sticky:
-            compress(place)
+            compress(path)
 
     return Resources(
         store=project.store,

@@ -1,4 +1,8 @@
-"""The server as one of its own hosts: it computes what is for trusted hosts, and for no host."""
+"""Lets the server act as one of its own BOINC hosts.
+
+The server computes the results that need a trusted host, and the tasks that no other host may
+compute.
+"""
 
 from __future__ import annotations
 
@@ -27,20 +31,21 @@ __all__ = ["ServerHost"]
 _log = logging.getLogger(__name__)
 
 _COMPUTE = "pymw_bridge.boinc.tasks.server_task:compute"
-_FAILED = 1  # exit status
-_UNDER_WAY = int(ServerState.IN_PROGRESS), int(Outcome.INIT)
-_LEAST_STEP = 0.01  # of progress that is worth a write
+_FAILED = 1  # exit status of a failed computation
+_IN_PROGRESS = int(ServerState.IN_PROGRESS), int(Outcome.INIT)
+_MIN_PROGRESS_STEP = 0.01  # smaller progress increases are not saved
 
 
 class ServerHost:
-    """Takes results that are `for_trusted`, and no others, like any host; bounded at a time.
-    After them it runs the tasks that it is given, whatever their number.
+    """Computes `for_trusted` results on the server, at most `at_once` at a time.
 
-    `interface` makes the PyMW interface that computes, when there is something to compute for the
-    first time; `at_once` is how many. `locate` tells where input files lie, `output` where the
-    output of a result goes. `news` is called, from any thread, when `step` has something to do.
+    It also runs any number of tasks passed to `run`, at a lower priority. Results that an earlier
+    server process left in progress are computed again.
 
-    Results that a former server left under way are computed anew.
+    - `interface` creates the PyMW interface that does the computing. It is called on first use.
+    - `locate` returns the path of an input file, and `output` returns the path for a result's
+      output.
+    - `news` is called, from any thread, when `step` has work to do.
     """
 
     def __init__(
@@ -64,59 +69,73 @@ class ServerHost:
         self._host = 0
         self._running: dict[int, tuple[Result, Task]] = {}
         self._ended: queue.SimpleQueue[tuple[Assignment, Task]] = queue.SimpleQueue()
-        self._ours: deque[Assignment] = deque()  # under way by name of this host, not begun here
+        self._ours: deque[Assignment] = deque()  # assigned to this host but not started yet
 
     def step(self, now: float) -> bool:
-        """Report what has ended, begin what waits; never waits for a computation. Whether there
-        was anything. One thread calls it."""
+        """Report finished results and start waiting results. Return True if there was any work.
+
+        This method never waits for a computation. Call it from only one thread.
+        """
         if not self._host:
             host = self._store.server_host().id
             self._ours.extend(self._store.assigned_to(host))
             self._host = host
         reported = self._report_ended(now)
         self._show_progress()
-        room = self._at_once - len(self._running)
-        if room > len(self._ours):
-            self._ours.extend(self._take(room - len(self._ours), now))
-        begun = min(room, len(self._ours))
-        for _ in range(begun):
+        capacity = self._at_once - len(self._running)
+        if capacity > len(self._ours):
+            self._ours.extend(self._take(capacity - len(self._ours), now))
+        started = min(capacity, len(self._ours))
+        for _ in range(started):
             self._begin(self._ours[0])
             self._ours.popleft()
-        return reported or begun > 0
+        return reported or started > 0
 
     def run(self, task: Task) -> None:
-        """Run a task here that is for no host. The thread that steps calls it."""
+        """Run a task on the server because no host may compute it.
+
+        Call this from the thread that calls `step`.
+        """
         task.set_progress(0.0)
         self._tasks.begin(task, self._open_master())
 
     def kill(self, task: Task) -> bool:
-        """Stop a task that was to `run`; False if there is none. From any thread."""
+        """Stop a task that was passed to `run`. Return False if the task is unknown.
+        Thread-safe.
+        """
         return self._tasks.kill(task)
 
     def get_status(self) -> dict[str, int]:
-        """How many results it is computing, and how many at most."""
+        """Return the current and the maximum number of results being computed."""
         return {"computing": len(self._running), "at_once": self._at_once}
 
     def close(self) -> None:
-        """Stop computing; what is under way goes back to the queue, for another program of this
-        project may be the server already."""
+        """Stop computing and return unfinished results to the queue.
+
+        Another program that uses the same project may already be acting as the server, and can take
+        them over.
+        """
         if self._master is not None:
             self._master.leave()
         left = [each.result for each in self._ours]
         while not self._ended.empty():
             left.append(self._ended.get()[0].result)
-        was = dict.fromkeys((each.id for each in left), _UNDER_WAY)
+        was = dict.fromkeys((each.id for each in left), _IN_PROGRESS)
         unsent = ServerState.UNSENT
         back = [replace(r, server_state=unsent, host=0, sent=0.0, deadline=0.0) for r in left]
-        with contextlib.suppress(StoreUnavailable):  # a later server finds them as its own
+        # on failure, the next server process resumes these results
+        with contextlib.suppress(StoreUnavailable):
             self._store.atomically(lambda: self._store.save_results(back, was=was))
 
-    def _take(self, room: int, now: float) -> list[Assignment]:
-        """Make unsent results ours, as the scheduler does for other hosts."""
-        waiting = self._store.unsent_for_trusted(limit=room)
+    def _take(self, capacity: int, now: float) -> list[Assignment]:
+        """Assign up to `capacity` unsent `for_trusted` results to the server, as the scheduler does
+        for other hosts.
+        """
+        waiting = self._store.unsent_for_trusted(limit=capacity)
         if not waiting:
             return []
-        # Before they are ours: what is ours and was not begun would wait for its deadline.
+        # Load the files first. A failure after the assignment would leave the results idle until
+        # their deadline.
         files = self._store.input_files([each.workunit.id for each in waiting])
         for each in waiting:
             each.workunit.files = files.get(each.workunit.id, ())
@@ -138,14 +157,18 @@ class ServerHost:
         was = {result.id: (int(before), int(Outcome.INIT)) for result in results}
 
         def write() -> set[int]:
-            if before is ServerState.IN_PROGRESS:  # over now: the transitioner is to look at it
+            # the results are finished, so wake the transitioner
+            if before is ServerState.IN_PROGRESS:
                 self._store.wake([result.workunit for result in results], now=results[0].received)
             return self._store.save_results(results, was=was)
 
         return self._store.atomically(write)
 
     def _begin(self, assignment: Assignment) -> None:
-        """Send the computation off; inputs that are not there are this host's failure."""
+        """Start computing a result.
+
+        If it cannot be started, for example because an input is missing, record a failure.
+        """
         result = assignment.result
         try:
             task = self._submit(assignment)
@@ -174,15 +197,17 @@ class ServerHost:
         return self._master
 
     def _show_progress(self) -> None:
-        """What other hosts say when they call."""
-        further = []
+        """Save the progress of the running results, which other hosts report in their scheduler
+        requests.
+        """
+        advanced = []
         for result, task in self._running.values():
-            if task.progress >= result.progress + _LEAST_STEP:
+            if task.progress >= result.progress + _MIN_PROGRESS_STEP:
                 result.progress = task.progress
-                further.append(result)
-        if further:
-            was = dict.fromkeys((result.id for result in further), _UNDER_WAY)
-            self._store.atomically(lambda: self._store.save_results(further, was=was))
+                advanced.append(result)
+        if advanced:
+            was = dict.fromkeys((result.id for result in advanced), _IN_PROGRESS)
+            self._store.atomically(lambda: self._store.save_results(advanced, was=was))
 
     def _on_end(self, assignment: Assignment, task: Task, _done: Any) -> None:
         self._ended.put((assignment, task))
@@ -203,7 +228,7 @@ class ServerHost:
             over = self._over(assignment, task, now)
             self._save([over], ServerState.IN_PROGRESS)
         except Exception:
-            # The store is away or the disk is full: once more at the next step.
+            # The store is unavailable or the disk is full. Retry in the next step.
             self._ended.put((assignment, task))
             raise
 

@@ -1,4 +1,4 @@
-"""A workunit's document carried out on the server, in a worker process of its own."""
+"""The function that computes a workunit on the server, in a separate worker process."""
 
 from __future__ import annotations
 
@@ -18,11 +18,12 @@ __all__ = ["compute"]
 
 
 def compute(document: bytes, image: str, *, progress: Callable[[float], None]) -> ResultDocument:
-    """The result of a document whose data files lie in the current directory.
+    """Run a serialised `WorkunitDocument` whose data files are in the current directory.
 
-    `image` is the path of its runtime image. Functions from source run in the interpreter; entries
-    are called as they are: what one of them raises is this machine's failure, and no result; so is
-    a value that is not plain JSON (TypeError).
+    `image` is the path of the runtime image. A function that was sent as source code runs in the
+    sandbox. A built-in entry point is called directly, and its exceptions propagate as a failure of
+    this machine instead of becoming a result. A return value that is not plain JSON raises
+    TypeError.
     """
     task = WorkunitDocument.load(document)
     if not task.source:

@@ -1,4 +1,6 @@
-"""Tasks become workunits: whom they are for, the document and the files that travel."""
+"""Conversion of a task into a workunit, with its eligible hosts, its document and its
+input files.
+"""
 
 from __future__ import annotations
 
@@ -20,15 +22,19 @@ from pymw_bridge.task import Task
 __all__ = ["Stage", "Submitter", "Terms"]
 
 Stage = Callable[[InputFile, "bytes | Path"], None]
-"""Makes sure that an input file can be downloaded; may be called again for the same file."""
+"""A function that makes an input file available for download.
 
-_MOST_PRIORITY = 1 << 30
+It may be called repeatedly for the same file.
+"""
+
+_MAX_PRIORITY = 1 << 30
 
 
 class Submitter(Packer):
-    """Makes workunits, of one app unless their terms name another, and stages their files.
+    """Builds workunits from tasks and stages their input files.
 
-    See `Packer` for `entries` and `function_image`.
+    Workunits belong to the app `app_name` unless their `Terms` name another app. `Packer` documents
+    `entries` and `function_image`.
     """
 
     def __init__(
@@ -46,11 +52,14 @@ class Submitter(Packer):
         self._stage = stage
 
     def workunit(self, task: Task, terms: Terms, now: float) -> Workunit:
-        """A new workunit, its files staged. OSError if a data file cannot be read."""
+        """Build a new workunit for the task and stage its files.
+
+        Raises OSError if a data file cannot be read.
+        """
         app_name = terms.app_name or self._app_name
         name = f"{app_name}_{secrets.token_hex(8)}"
-        wants_all = terms.reach is Reach.VOLUNTEERS and not self._settings.believe_all
-        owners = self._settings.quorum if wants_all else 1
+        needs_quorum = terms.reach is Reach.VOLUNTEERS and not self._settings.believe_all
+        owners = self._settings.quorum if needs_quorum else 1
         return Workunit(
             id=0,
             name=name,
@@ -78,12 +87,15 @@ class Submitter(Packer):
     def _is_replayed(self, name: str) -> bool:
         return not self._settings.believe_all and needs_replay(name, self._settings)
 
-    def _files(self, task: Task, terms: Terms, lots: str) -> Iterator[InputFile]:
-        """The largest first: clients fetch files in this order, two at a time."""
+    def _files(self, task: Task, terms: Terms, seed_text: str) -> Iterator[InputFile]:
+        """Stage and yield the task's input files, largest first.
+
+        Clients download them in this order, two at a time.
+        """
         image = self.image(task, terms)
         if image:
             yield self._staged("image", IMAGE_NAME, image.path, sticky=True)
-        document = self.document(task, terms, lots)
+        document = self.document(task, terms, seed_text)
         yield self._staged("task", TASK_NAME, document.dump(), private=terms.private)
         for number, (path, _) in enumerate(task.call.files, start=1):
             yield self._staged("in", f"in_{number}", Path(path), private=terms.private)
@@ -107,4 +119,4 @@ class Submitter(Packer):
 
 
 def _priority(wanted: float) -> int:
-    return int(min(_MOST_PRIORITY, max(-_MOST_PRIORITY, wanted)))
+    return int(min(_MAX_PRIORITY, max(-_MAX_PRIORITY, wanted)))

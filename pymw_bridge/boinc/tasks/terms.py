@@ -1,4 +1,4 @@
-"""On which terms hosts compute a task."""
+"""The `Terms` dataclass, which holds the scheduling options and resource limits of a task."""
 
 from __future__ import annotations
 
@@ -13,13 +13,20 @@ __all__ = ["Terms"]
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """On which terms hosts compute a task. Durations in seconds.
+    """The scheduling options and resource limits under which hosts compute a task.
 
-    `priority`: None = the task's own. `seconds_bound` is replaced by the task's timeout where it
-    has one. `private`: its files are nobody's business but its hosts'. `image` is the runtime image
-    for entries of the worker, run by `wasmtime` of this version; functions have their own. `fuel`:
-    0 = the default limit of a function. `app_name`: "" = the submitter's. See `Workunit` for the
-    rest.
+    Durations are in seconds.
+
+    - `priority` overrides the task's own priority unless it is None.
+    - `seconds_bound` applies only if the task has no timeout.
+    - `private` restricts the task's files to the hosts that compute it.
+    - `image` is the runtime image for the worker's built-in entry points. Functions that are sent
+      as source code have their own image.
+    - `wasmtime` is the wasmtime version that runs the image.
+    - `fuel` is a function's instruction budget. 0 selects the default.
+    - `app_name` overrides the submitter's app unless it is "".
+
+    `Workunit` documents the remaining fields.
     """
 
     reach: Reach = Reach.VOLUNTEERS

@@ -1,1 +1,4 @@
-"""Files on their way: names and tokens, outputs coming in, inputs going out."""
+"""File transfer between a BOINC project and its clients: downloads, uploads and access tokens.
+
+Start with `downloads.Downloads` and `uploads.Uploads`.
+"""

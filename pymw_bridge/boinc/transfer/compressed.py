@@ -1,4 +1,4 @@
-"""Files that many hosts fetch travel compressed: once made, the copy lies beside the original."""
+"""Gzipped copies of files that many hosts download. Each copy is stored next to its original."""
 
 from __future__ import annotations
 
@@ -15,19 +15,19 @@ __all__ = ["SUFFIX", "compress", "compressed"]
 _log = logging.getLogger(__name__)
 
 SUFFIX = ".gz"
-_LEAST = 65_536  # bytes of a file that is worth it
-_LEVEL = 6  # the highest takes four times as long for one part in a hundred
+_MIN_BYTES = 65_536  # smaller files are not compressed
+_LEVEL = 6  # the highest level takes four times as long and saves only 1%
 
 
 @lru_cache(maxsize=1000)
 def compress(path: Path) -> None:
-    """Make the compressed copy of a file that never changes, unless it is there.
+    """Create the gzipped copy of an immutable file, unless the copy exists or the file is small.
 
-    Tried once by a process: where it cannot be kept, the original travels.
+    Each process tries only once. If the copy cannot be written, the original file is served.
     """
-    copy = _beside(path)
+    copy = _gzip_path(path)
     try:
-        if copy.exists() or path.stat().st_size < _LEAST:
+        if copy.exists() or path.stat().st_size < _MIN_BYTES:
             return
         with (
             path.open("rb") as original,
@@ -42,10 +42,10 @@ def compress(path: Path) -> None:
 
 
 def compressed(path: Path) -> Path | None:
-    """The compressed copy of a file, if there is one."""
-    copy = _beside(path)
+    """Return the path of the file's gzipped copy, or None if there is no copy."""
+    copy = _gzip_path(path)
     return copy if copy.is_file() else None
 
 
-def _beside(path: Path) -> Path:
+def _gzip_path(path: Path) -> Path:
     return path.with_name(path.name + SUFFIX)

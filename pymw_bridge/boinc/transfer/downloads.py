@@ -1,7 +1,7 @@
-"""What a download address leads to, and which part of a file a client asks for.
+"""Look-up of the files behind download URLs, and parsing of HTTP Range headers.
 
-Public files are found by their names. Private ones need a token, which lives and dies with the
-result that they are for.
+Public files are found by name. Private files also need a token, which is valid only while the
+corresponding result is in progress.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ __all__ = ["Download", "Downloads", "Part", "part_of"]
 
 @dataclass(frozen=True, slots=True)
 class Download:
-    """A file that a client may have. `private` ones must not be kept by caches on the way."""
+    """A file that a client may download. HTTP caches must not store a `private` file."""
 
     path: Path
     nbytes: int
@@ -33,7 +33,10 @@ class Download:
 
 
 class Downloads:
-    """The files of a project. `locate` says where a file lies; FileNotFoundError if nowhere."""
+    """Finds a project's downloadable files.
+
+    `locate` returns a file's path or raises FileNotFoundError.
+    """
 
     def __init__(
         self, store: Store, settings: ProjectSettings, locate: Callable[[InputFile | AppFile], Path]
@@ -43,11 +46,11 @@ class Downloads:
         self._locate = locate
 
     def public(self, name: str) -> Download | None:
-        """A program or public input file, or the compressed copy of one; None if there is none.
+        """Return the app file, public input file or gzipped copy with this name, or None.
 
         May raise StoreUnavailable.
         """
-        if not _is_name(name):
+        if not _is_valid_name(name):
             return None
         found = self._download(self._store.public_file(name))
         if found is None and name.endswith(SUFFIX):
@@ -57,7 +60,9 @@ class Downloads:
         return found
 
     def gzipped_nbytes(self, file: InputFile | AppFile) -> int:
-        """The size of the compressed copy of a public file; 0 if there is none that is smaller."""
+        """Return the size of a public file's gzipped copy, or 0 if there is no copy that is smaller
+        than the original.
+        """
         try:
             copy = compressed(self._locate(file))
             nbytes = copy.stat().st_size if copy else 0
@@ -66,7 +71,8 @@ class Downloads:
         return nbytes if nbytes < file.nbytes else 0
 
     def private(self, result_name: str, token: str, name: str) -> Download | None:
-        """An input file of a result that its host is computing; None for anything else.
+        """Return a result's input file if the token is valid and the result is in progress, and
+        otherwise None.
 
         May raise StoreUnavailable.
         """
@@ -91,14 +97,14 @@ class Downloads:
 
 @dataclass(frozen=True, slots=True)
 class Part:
-    """An answer to a GET: its HTTP status, and which bytes of the file, from `start` to `end`."""
+    """The byte range of a file to send in response to a GET request, with the HTTP status code."""
 
     status: int
     start: int
     end: int  # exclusive
 
     def content_range(self, nbytes: int) -> str:
-        """The header Content-Range; "" for a whole file."""
+        """Return the value of the Content-Range header, or "" if the whole file is sent."""
         if self.status == 206:
             return f"bytes {self.start}-{self.end - 1}/{nbytes}"
         return f"bytes */{nbytes}" if self.status == 416 else ""
@@ -108,10 +114,10 @@ _RANGE = re.compile(r"bytes=(?:([0-9]{1,18})-([0-9]{1,18})?|-([0-9]{1,18}))", re
 
 
 def part_of(nbytes: int, wanted: str) -> Part:
-    """What a header `Range: wanted` asks of a file of `nbytes` bytes.
+    """Parse an HTTP Range header for a file of `nbytes` bytes.
 
-    The whole file (200) if there is no such header, or one that is not understood: several ranges,
-    other units. 416, no bytes, if the range lies outside.
+    A missing or unsupported header, such as one with several ranges or other units, selects the
+    whole file with status 200. A range outside the file selects no bytes, with status 416.
     """
     match = _RANGE.fullmatch(wanted.strip())
     if match is None:
@@ -120,11 +126,11 @@ def part_of(nbytes: int, wanted: str) -> Part:
     start = max(0, nbytes - int(suffix)) if suffix else int(first)
     end = min(nbytes, int(last) + 1) if last else nbytes
     if last and int(last) < int(first):
-        return Part(200, 0, nbytes)  # not a range: the header does not count
+        return Part(200, 0, nbytes)  # invalid range, so ignore the header
     return Part(206, start, end) if start < end else Part(416, 0, 0)
 
 
-def _is_name(name: str) -> bool:
+def _is_valid_name(name: str) -> bool:
     try:
         return bool(check_file_name(name))
     except ProtocolError:

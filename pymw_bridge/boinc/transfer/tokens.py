@@ -1,7 +1,7 @@
-"""Names and tokens that only this project can make: HMACs under its secret.
+"""File names, access tokens and random numbers derived from the project's secret with HMAC.
 
-A token belongs to one result and one purpose and is worth nothing for another. Whether the result
-still lives is asked of its row, so a token needs no date.
+A token is valid for only one result and one purpose. Tokens need no expiry date, because the
+handlers check the result's state in the database.
 """
 
 from __future__ import annotations
@@ -22,32 +22,37 @@ _DIGITS = 32
 
 
 def public_name(kind: str, content: str) -> str:
-    """The physical name of a file that anybody may have; `content` is its SHA-256 in hex."""
+    """Return the physical name of a public file. `content` is the file's SHA-256 hex digest."""
     return f"{kind}_{content[:_DIGITS]}"
 
 
 def private_name(secret: bytes, content: str) -> str:
-    """The physical name of a private file: tells nobody who knows the content that it is here."""
+    """Return the physical name of a private file.
+
+    The name cannot be derived from the content without the secret.
+    """
     return f"p_{_mac(secret, content)[:_DIGITS]}"
 
 
 def upload_token(secret: bytes, result_name: str) -> str:
-    """What opens the upload of a result's output."""
+    """Return the token that authorises uploading a result's output."""
     return _mac(secret, f"upload|{result_name}")[:_DIGITS]
 
 
 def download_token(secret: bytes, result_name: str) -> str:
-    """What opens the private files of a result's workunit."""
+    """Return the token that authorises downloading the private input files for a result."""
     return _mac(secret, f"download|{result_name}")[:_DIGITS]
 
 
 def same(given: str, expected: str) -> bool:
-    """Whether two tokens are equal, in a time that tells nothing about where they differ."""
+    """Compare two strings in constant time, to prevent timing attacks on tokens."""
     return hmac.compare_digest(given.encode("utf-8", "replace"), expected.encode())
 
 
 def lot(secret: bytes, subject: str) -> float:
-    """A number in [0, 1) that nobody outside can foresee; the same for the same subject."""
+    """Return a number in [0, 1) that is determined by `subject` but unpredictable without the
+    secret.
+    """
     return int(_mac(secret, f"lot|{subject}")[:13], 16) / 16**13
 
 

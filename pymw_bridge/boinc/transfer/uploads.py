@@ -1,8 +1,8 @@
-"""The upload handler: outputs arrive piece by piece and are whole and unchangeable afterwards.
+"""The file upload handler. Uploads can be resumed, and a completed output never changes.
 
-One temporary file a result, locked while somebody writes it; the complete file has the result's
-name. Source of the rules: BOINC's file upload protocol; unlike the official handler this one
-checks the MD5.
+Each result has one temporary file, which is locked during a write and renamed to the result's name
+when it is complete. The handler follows BOINC's file upload protocol. Unlike the official handler,
+it also verifies the MD5 digest.
 """
 
 from __future__ import annotations
@@ -35,30 +35,35 @@ from pymw_bridge.boinc.transfer.tokens import same, upload_token
 
 __all__ = ["Uploads", "discard", "output_path"]
 
-_PIECE = 8_192  # small, for a read may last until all of it has come
-_GRACE = 30.0  # seconds that any upload may take
-_SLOWEST = 1_000  # bytes a second after that
-_MOST_DRAINED = 1 << 20  # of a refused body, so that its client reads the answer
-_STILL_WANTED = frozenset({Outcome.NO_REPLY, Outcome.CLIENT_DETACHED})
+_CHUNK_SIZE = 8_192  # small, because a read may block until the whole chunk has arrived
+_GRACE = 30.0  # seconds allowed for any upload
+_MIN_SPEED = 1_000  # minimum bytes per second after the grace period
+_MAX_DRAINED_BYTES = (
+    1 << 20
+)  # bytes read from a rejected request, so that the client receives the reply
+_LATE_OUTCOMES = frozenset({Outcome.NO_REPLY, Outcome.CLIENT_DETACHED})
 
 Read = Callable[[int], bytes]
 
 
 def output_path(folder: Path, result_name: str) -> Path:
-    """Where the complete output of a result lies; ValueError for a name that is no file's."""
+    """Return the path of a result's complete output.
+
+    Raises ValueError if the name is not a valid file name.
+    """
     check_file_name(result_name)
-    fan = hashlib.sha256(result_name.encode()).hexdigest()[:2]
-    return folder / fan / result_name
+    subfolder = hashlib.sha256(result_name.encode()).hexdigest()[:2]
+    return folder / subfolder / result_name
 
 
 def discard(output: Path) -> None:
-    """Delete an output (`output_path`), or whatever has arrived of it."""
+    """Delete an output file and any partial upload of it. `output` is a path from `output_path`."""
     output.unlink(missing_ok=True)
     _temporary(output).unlink(missing_ok=True)
 
 
 class _Refusal(Exception):
-    """Why an upload does not go on, and whether its client may try again."""
+    """An upload was rejected. `status` indicates whether the client may retry."""
 
     def __init__(self, text: str, status: UploadStatus = UploadStatus.TRANSIENT) -> None:
         super().__init__(text)
@@ -66,9 +71,9 @@ class _Refusal(Exception):
 
 
 class Uploads:
-    """The outputs of a project's results, in a folder of their own.
+    """Receives and stores the output files of a project's results in a dedicated folder.
 
-    `clock` measures how long an upload takes, in seconds.
+    `clock` returns a time in seconds and is used to detect slow uploads.
     """
 
     def __init__(
@@ -85,11 +90,13 @@ class Uploads:
         self._clock = clock
 
     def path(self, result_name: str) -> Path:
-        """Where the complete output of a result lies, once it does."""
+        """Return the path of a result's complete output. The file may not exist yet."""
         return output_path(self._folder, result_name)
 
     def holds(self, result_name: str, nbytes: int, md5: str) -> bool:
-        """Whether the whole output of a result has arrived, with this size and checksum."""
+        """Return True if the result's output has been uploaded completely, with this size and MD5
+        digest.
+        """
         try:
             with self.path(result_name).open("rb") as file:
                 if os.fstat(file.fileno()).st_size != nbytes:
@@ -99,16 +106,20 @@ class Uploads:
             return False
 
     def forget(self, result_name: str) -> None:
-        """Drop what has arrived for a result, so that another output of it can come."""
+        """Delete any complete or partial upload for the result, so that a new output can be
+        uploaded.
+        """
         with suppress(OSError):
             discard(self.path(result_name))
 
     def receive(self, result_name: str, token: str, read: Read, length: int | None) -> bytes:
-        """Answer an upload request; never raises for what came, a full disk or a dead connection.
+        """Handle an upload request and return the reply body.
 
-        `result_name` and `token` stand in the address. `read(n)` gives at most `n` bytes of the
-        body, b"" at its end, and may raise OSError; `length` is the body's Content-Length, None
-        if it has none. The reply goes out with HTTP status 200 as text/plain.
+        Invalid input, a full disk and a lost connection never raise.
+
+        `result_name` and `token` come from the URL. `read(n)` returns at most `n` bytes of the
+        body, returns b"" at the end, and may raise OSError. `length` is the Content-Length, or None
+        if the header is missing. Send the reply as text/plain with HTTP status 200.
         """
         body = _Body(read, length, self._clock)
         try:
@@ -135,8 +146,8 @@ class Uploads:
             raise _Refusal("this upload URL belongs to a different file", UploadStatus.PERMANENT)
         path = self.path(result_name)
         if isinstance(request, SizeQuery):
-            return UploadReply(UploadStatus.OK, file_size=_arrived(path))
-        if path.exists():  # its client did not hear that it is complete
+            return UploadReply(UploadStatus.OK, file_size=_received_bytes(path))
+        if path.exists():  # the client missed the reply to its completed upload
             return UploadReply(UploadStatus.OK)
         _check_wanted(self._store.results_named([result_name]).get(result_name), request)
         if body.length is not None and body.left != request.expected:
@@ -148,7 +159,7 @@ class Uploads:
 
 
 class _Body:
-    """The body of a request: limits how much is read, and how slowly."""
+    """Reads a request body while enforcing its length and a minimum transfer speed."""
 
     def __init__(self, read: Read, length: int | None, clock: Callable[[], float]) -> None:
         self.length = length
@@ -161,54 +172,62 @@ class _Body:
 
     @property
     def left(self) -> int:
-        """How many bytes are still to come, by the Content-Length."""
+        """The number of bytes that remain according to the Content-Length."""
         return (self.length or 0) - self._taken + len(self._rest)
 
     def header(self) -> SizeQuery | Upload:
-        """Read up to the end of the header."""
+        """Read and parse the XML header of the upload request."""
         self._begun = True
         reader = HeaderReader()
         while reader.request is None:
-            piece = self._next(_PIECE)
-            if not piece:
+            chunk = self._next(_CHUNK_SIZE)
+            if not chunk:
                 raise _Refusal("the request ended before its header was complete")
-            reader.feed(piece)
+            reader.feed(chunk)
         self._rest = reader.rest
         return reader.request
 
     def pieces(self, nbytes: int) -> Iterator[bytes]:
-        """Up to `nbytes` bytes of what follows the header, as they come; fewer if it ends."""
+        """Yield up to `nbytes` bytes after the header in chunks, stopping early if the
+        body ends.
+        """
         while nbytes > 0:
-            piece, self._rest = self._rest[:nbytes] or self._next(min(nbytes, _PIECE)), b""
-            if not piece:
+            chunk, self._rest = self._rest[:nbytes] or self._next(min(nbytes, _CHUNK_SIZE)), b""
+            if not chunk:
                 return
-            nbytes -= len(piece)
-            yield piece
+            nbytes -= len(chunk)
+            yield chunk
 
     def drain(self) -> None:
-        """Read a little more, so that a client that is still sending gets to read the reply.
+        """Discard a limited amount of the remaining body, so that a client that is still sending
+        can read the reply.
 
-        Nothing is read of a request that had no business here.
+        Nothing is read from a request that was rejected before its header, such as one with an
+        invalid token.
         """
-        most = self._taken + _MOST_DRAINED
+        limit = self._taken + _MAX_DRAINED_BYTES
         with suppress(_Refusal):
-            while self._begun and self._taken < min(self.length or 0, most) and self._next(_PIECE):
+            while (
+                self._begun
+                and self._taken < min(self.length or 0, limit)
+                and self._next(_CHUNK_SIZE)
+            ):
                 pass
 
-    def _next(self, most: int) -> bytes:
+    def _next(self, limit: int) -> bytes:
         if self.length is not None:
-            most = min(most, self.length - self._taken)
-        allowed = _GRACE + self._taken / _SLOWEST
+            limit = min(limit, self.length - self._taken)
+        allowed = _GRACE + self._taken / _MIN_SPEED
         if self._clock() - self._started > allowed:
             raise _Refusal("the upload was too slow; it will resume where it stopped")
         try:
-            piece = self._read(most) if most > 0 else b""
+            chunk = self._read(limit) if limit > 0 else b""
         except OSError as error:
             raise _Refusal(
                 "the connection was lost; the upload will resume where it stopped"
             ) from error
-        self._taken += len(piece)
-        return piece
+        self._taken += len(chunk)
+        return chunk
 
 
 def _check_wanted(assignment: Assignment | None, upload: Upload) -> None:
@@ -217,7 +236,7 @@ def _check_wanted(assignment: Assignment | None, upload: Upload) -> None:
     result, workunit = assignment.result, assignment.workunit
     late = (
         result.server_state is ServerState.OVER
-        and result.outcome in _STILL_WANTED
+        and result.outcome in _LATE_OUTCOMES
         and result.file_delete_state is FileDeleteState.INIT
     )
     if not late and result.server_state is not ServerState.IN_PROGRESS:
@@ -231,8 +250,8 @@ def _temporary(path: Path) -> Path:
     return path.with_name(f"{path.name}.part")
 
 
-def _arrived(path: Path) -> int:
-    """How many bytes of an output have arrived."""
+def _received_bytes(path: Path) -> int:
+    """Return the number of bytes of an output that have been received."""
     for candidate in (path, _temporary(path)):
         with suppress(FileNotFoundError):
             return candidate.stat().st_size
@@ -241,7 +260,10 @@ def _arrived(path: Path) -> int:
 
 @contextmanager
 def _locked(path: Path) -> Iterator[BufferedRandom | None]:
-    """The temporary file of an output, locked; None if somebody has just completed it."""
+    """Open and lock the temporary file of an output.
+
+    Yield None if another request has just completed the output.
+    """
     path.parent.mkdir(parents=True, exist_ok=True)
     temporary = _temporary(path)
     flags = os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW | os.O_CLOEXEC
@@ -250,8 +272,8 @@ def _locked(path: Path) -> Iterator[BufferedRandom | None]:
             fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise _Refusal("this file is already being uploaded by another request") from None
-        # It may have become the complete file between being opened and being locked, or this is
-        # a new one because it had become that just before.
+        # Another request may have completed the output between our open and our lock. It may also
+        # have done so just before our open, which then created a new temporary file.
         if path.exists():
             temporary.unlink(missing_ok=True)
             yield None
@@ -260,13 +282,16 @@ def _locked(path: Path) -> Iterator[BufferedRandom | None]:
 
 
 def _write(file: BufferedRandom, path: Path, upload: Upload, body: _Body) -> None:
-    """Take the bytes of an upload into the temporary file; the last byte makes it the output."""
+    """Write an upload to the temporary file.
+
+    When the file is complete and verified, rename it to `path`.
+    """
     size = file.seek(0, os.SEEK_END)
     if upload.offset > size:
         raise _Refusal(f"cannot resume at this offset: the server has received only {size} bytes")
     file.seek(file.truncate(upload.offset))
-    for piece in body.pieces(upload.expected):
-        file.write(piece)
+    for chunk in body.pieces(upload.expected):
+        file.write(chunk)
     if file.tell() < upload.nbytes:
         raise _Refusal("the upload ended early; it will resume where it stopped")
     if not same(_md5_of(file), upload.md5):
@@ -277,7 +302,7 @@ def _write(file: BufferedRandom, path: Path, upload: Upload, body: _Body) -> Non
     if not os.path.samestat(os.fstat(file.fileno()), _temporary(path).stat()):
         raise _Refusal(
             "the partial upload was discarded; the file must be uploaded again"
-        )  # and another one came
+        )  # and a new one was started
     _temporary(path).rename(path)
 
 

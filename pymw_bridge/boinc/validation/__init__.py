@@ -1,1 +1,4 @@
-"""How results are judged: the transitioner, agreement, trust, and the loop that runs them."""
+"""Result validation: the transitioner, the quorum rules, host reputation and purging.
+
+Start with `daemon.Daemon`, which applies the pure functions in the other modules to the store.
+"""

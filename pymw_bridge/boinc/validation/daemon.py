@@ -1,7 +1,7 @@
-"""The master's loop over a store: BOINC's transitioner, validator and file deleter in one.
+"""BOINC's transitioner, validator and file deleter, combined into one loop that the master runs.
 
-Every step does a bounded amount of work, whatever waits. Whatever belongs together is written in
-one transaction, so the daemon may be killed anywhere and goes on where it was.
+Each step does a limited amount of work, however large the backlog is. Related changes are written
+in one transaction, so the daemon can be killed at any point and resume afterwards.
 """
 
 from __future__ import annotations
@@ -27,15 +27,19 @@ __all__ = ["Daemon", "Progress", "Workload"]
 
 _log = logging.getLogger(__name__)
 
-_LATER = 60.0  # seconds until a workunit that made trouble is looked at again
+_RETRY_DELAY = 60.0  # seconds before a workunit is retried after an error
 
 OnDistrust = Callable[[int, str, list[Workunit]], None]
 
 
 @dataclass(frozen=True, slots=True)
 class Workload:
-    """How much one step does at most: workunits in a transaction, such transactions, results
-    examined, workunits whose files are deleted."""
+    """Limits for one step of the daemon.
+
+    `batch` is the number of workunits per transitioner transaction, and `batches` is the number of
+    those transactions. `validations` and `deletions` are the numbers of workunits to validate and
+    to delete files for.
+    """
 
     batch: int = 100
     batches: int = 10
@@ -45,7 +49,10 @@ class Workload:
 
 @dataclass(frozen=True, slots=True)
 class Progress:
-    """What a step did, in workunits; `more`: it left something that can be done at once."""
+    """The number of workunits that each phase of a step processed.
+
+    `more` is True if further work is ready.
+    """
 
     expired: int = 0
     transitioned: int = 0
@@ -55,21 +62,23 @@ class Progress:
 
 
 class _ChangedMeanwhile(Exception):
-    """A result is no longer what a decision rests on."""
+    """A result changed after the daemon read it, so the daemon's decision is out of date."""
 
 
 class Daemon:
-    """See the module. One per project, used by one thread; web processes use the store meanwhile.
+    """Runs the transitioner, the validator and the file deleter for one project.
 
-    `outputs` says where a result's output lies. `admitted` says which of some owners' hosts may
-    take part (default: all). `delete` gets the output of every result and every input file of a
-    workunit that is done with, some of them more than once; it must bear files that are gone, and
-    keep input files that others need (default: outputs are deleted, input files are not).
+    Use one instance per project, from one thread. Web processes may use the store concurrently.
 
-    `on_distrust(host, reason, workunits)` is called when a host is caught lying, with the
-    workunits that too few others confirm, or had another canonical result by it; inside the
-    transaction that says so, which may be run again: what it writes to the same database is
-    written exactly once.
+    - `outputs` returns the path of a result's output.
+    - `admitted` returns those of the given owners whose hosts may take part. By default, all may.
+    - `delete` is called with every output and input file of a finished workunit, possibly more than
+      once. It must tolerate missing files and keep input files that other workunits need. By
+      default, only outputs are deleted.
+    - `on_distrust(host, reason, workunits)` is called when a host is caught returning a false
+      result. The workunits are those that lack confirmation without the host, or whose canonical
+      result was overturned. The callback runs inside the transaction that distrusts the host. That
+      transaction may be retried, but writes to the same database take effect exactly once.
     """
 
     def __init__(
@@ -94,7 +103,10 @@ class Daemon:
         self._workload = workload
 
     def step(self, now: float) -> Progress:
-        """Do what can be done now. StoreUnavailable: try again later, nothing is lost."""
+        """Run each phase once.
+
+        If StoreUnavailable is raised, nothing is lost and the step can be retried.
+        """
         load = self._workload
         expired = self._store.wake_expired(now=now)
         transitioned = self._transition_due(now)
@@ -119,7 +131,10 @@ class Daemon:
         return done
 
     def _transition_batch(self, now: float) -> int:
-        """All of a batch in one transaction; if that fails, each in its own."""
+        """Transition a batch of due workunits in one transaction.
+
+        If that fails, use one transaction per workunit.
+        """
         try:
             return self._store.atomically(lambda: self._transition(self._due(now), now))
         except StoreUnavailable:
@@ -143,33 +158,40 @@ class Daemon:
 
     def _transition(self, due: Sequence[Workunit], now: float) -> int:
         results = self._store.results_of([workunit.id for workunit in due])
-        moves = [
+        transitions = [
             transition(workunit, results.get(workunit.id, []), now=now, settings=self._settings)
             for workunit in due
         ]
-        self._write(moves)
+        self._write(transitions)
         return len(due)
 
-    def _write(self, moves: Sequence[Transition]) -> None:
-        """Write transitions, inside a transaction that ends if a result was sent meanwhile."""
-        changed = [result for move in moves for result in move.changed]
-        was = {number: state for move in moves for number, state in move.was.items()}
+    def _write(self, transitions: Sequence[Transition]) -> None:
+        """Save transitions.
+
+        Raises `_ChangedMeanwhile` to abort the transaction if a result has changed since it was
+        read.
+        """
+        changed = [result for change in transitions for result in change.changed]
+        was = {number: state for change in transitions for number, state in change.was.items()}
         if changed and len(self._store.save_results(changed, was=was)) < len(changed):
             raise _ChangedMeanwhile
-        self._store.save_workunits([move.workunit for move in moves])
-        new = [result for move in moves for result in move.new]
+        self._store.save_workunits([change.workunit for change in transitions])
+        new = [result for change in transitions for result in change.new]
         if new:
             self._store.add_results(new)
-        self._mark(mark for move in moves for mark in move.marks)
+        self._mark(update for change in transitions for update in change.marks)
 
-    def _mark(self, marks: Iterable[Mark]) -> None:
-        """By ascending host, so that nobody waits for a lock in a circle."""
-        for mark in sorted(marks, key=lambda mark: mark.host):
-            fields = asdict(mark)
+    def _mark(self, updates: Iterable[Mark]) -> None:
+        """Update the hosts' records in ascending ID order, to avoid deadlocks."""
+        for update in sorted(updates, key=lambda update: update.host):
+            fields = asdict(update)
             self._store.judge_host(fields.pop("host"), **fields)
 
     def _carefully(self, number: int, now: float, work: Callable[[], None]) -> None:
-        """Run a transaction on one workunit; if it fails, this workunit waits, and no other."""
+        """Run `work` for one workunit in its own transaction.
+
+        An error postpones only that workunit.
+        """
         try:
             self._store.atomically(work)
         except StoreUnavailable:
@@ -183,12 +205,15 @@ class Daemon:
     def _put_off(self, number: int, now: float) -> None:
         workunit = self._store.lock_workunit(number)
         if workunit is not None:
-            self._store.save_workunits([_later(workunit, now)])
+            self._store.save_workunits([_postponed(workunit, now)])
 
     # Validation.
 
     def _validate_waiting(self, now: float) -> int:
-        """Look at new results and decide. Outputs are read outside any transaction."""
+        """Validate the workunits that have new results.
+
+        Output files are read outside any transaction.
+        """
         waiting = self._store.to_validate(limit=self._workload.validations)
         results = self._store.results_of([workunit.id for workunit in waiting])
         findings = self._examiner.examine(waiting, results)
@@ -197,26 +222,30 @@ class Daemon:
         return len(waiting)
 
     def _conclude(self, number: int, now: float, findings: Mapping[int, Finding | None]) -> None:
-        """Write what the findings mean for a workunit. Its lock keeps reports away."""
+        """Apply the findings to a workunit and save the changes.
+
+        Locking the workunit blocks concurrent reports.
+        """
         workunit = self._store.lock_workunit(number)
         if workunit is None:
             return
         results = self._store.results_of([number]).get(number, [])
         found = {key: finding for key, finding in findings.items() if finding is not None}
-        voters = self._electorate(results)
-        move = conclude(workunit, results, found, voters, now=now, settings=self._settings)
+        context = self._electorate(results)
+        change = conclude(workunit, results, found, context, now=now, settings=self._settings)
         if any(result.id in findings and result.id not in found for result in results):
-            move = replace(move, workunit=_later(move.workunit, now))
-        self._write([move])
-        overturned = [workunit] if workunit.canonical not in (0, move.workunit.canonical) else []
-        for host, reason in move.distrusted:
+            change = replace(change, workunit=_postponed(change.workunit, now))
+        self._write([change])
+        overturned = [workunit] if workunit.canonical not in (0, change.workunit.canonical) else []
+        for host, reason in change.distrusted:
             self._distrust(host, reason, overturned)
 
     def _electorate(self, results: Sequence[Result]) -> Electorate:
         viable = [result for result in results if is_viable(result)]
         owners = {result.owner for result in viable}
         return Electorate(
-            # Locked, so that nobody distrusts one of them before this decision can be found.
+            # Lock the hosts, so that none can be distrusted before this decision is visible to
+            # other transactions.
             hosts=self._store.hosts({result.host for result in viable}, lock=True),
             established=self._store.established(owners),
             admitted=self._admitted(owners) if self._admitted else None,
@@ -273,9 +302,11 @@ class Daemon:
         self._store.save_workunits([replace(workunit, file_delete_state=state)])
 
 
-def _later(workunit: Workunit, now: float) -> Workunit:
-    """The workunit as one that made trouble: nothing looks at it for a minute."""
-    return replace(workunit, need_validate=False, transition_time=now + _LATER)
+def _postponed(workunit: Workunit, now: float) -> Workunit:
+    """Return a copy of the workunit that is not processed again for a minute, for use after an
+    error.
+    """
+    return replace(workunit, need_validate=False, transition_time=now + _RETRY_DELAY)
 
 
 def _delete_output(file: InputFile | Path) -> None:

@@ -1,6 +1,6 @@
-"""Reading an output file as evidence: what the validator knows of a result by itself.
+"""The validator's check of individual output files, before results are compared with each other.
 
-Has a judge look at outputs, and bears a judge that fails.
+A `Judge` reads the files. The `Examiner` calls the judge and handles its crashes.
 """
 
 from __future__ import annotations
@@ -22,16 +22,17 @@ from pymw_bridge.errors import CodecError
 __all__ = ["DocumentJudge", "Examiner", "Finding", "Judge", "result_digest"]
 
 
-_MOST_BYTES = 64 << 20
+_MAX_OUTPUT_BYTES = 64 << 20
 
 
 @dataclass(frozen=True, slots=True)
 class Finding:
-    """What is in an output file.
+    """The result of checking one output file.
 
-    `digest` is equal exactly for equal evidence. `faults`: it charges somebody's program with a
-    fault. `problem` says why the result is refused, "" if it is not; `forged` that no honest
-    computing can have made it.
+    - `digest` is equal for two outputs if and only if they agree.
+    - `faults` is True if the output blames a submitted program for a fault.
+    - `problem` is the reason for rejecting the output, or "" if it is accepted.
+    - `forged` is True if no honest computation could have produced the output.
     """
 
     digest: str = ""
@@ -47,23 +48,27 @@ class Finding:
 
 
 class Judge(Protocol):
-    """Reads output files. May use processes; must not use the store."""
+    """Interface for checking output files.
+
+    An implementation may use subprocesses but must not use the store.
+    """
 
     def examine(self, jobs: Sequence[tuple[Workunit, Result, Path]]) -> list[Finding]:
-        """One finding for each job, in their order.
+        """Return one `Finding` for each (workunit, result, output path), in the same order.
 
-        A file is hostile: whatever is wrong with it is a finding. An exception means that the
-        judge could not work; the results are examined again later.
+        The files are untrusted, and any defect in a file must be reported as a finding. An
+        exception means that the judge itself failed, and the results are checked again later.
         """
 
 
 class DocumentJudge:
-    """Believes what an output file says, if it can be read: agreement has to do the rest.
+    """A `Judge` that accepts any readable result document, and relies on the quorum to detect false
+    results.
 
-    `most_bytes` limits a file, and what it is decompressed to.
+    `max_bytes` limits both the compressed and the decompressed size of a file.
     """
 
-    def __init__(self, *, most_bytes: int = _MOST_BYTES) -> None:
+    def __init__(self, *, most_bytes: int = _MAX_OUTPUT_BYTES) -> None:
         self._most_bytes = most_bytes
 
     def examine(self, jobs: Sequence[tuple[Workunit, Result, Path]]) -> list[Finding]:
@@ -77,9 +82,9 @@ class DocumentJudge:
 
 
 def result_digest(document: ResultDocument) -> str:
-    """SHA-256 (hex) of what a task came to: its value, or the type of its error.
+    """Return the SHA-256 hex digest of a task's return value or error type.
 
-    What it printed, its traceback and its time may differ from host to host.
+    Printed output, tracebacks and timings are excluded, because they can differ between hosts.
     """
     error = document.error["type"] if document.error is not None else None
     content = {"ok": document.ok, "value": document.value, "error": error}
@@ -88,29 +93,36 @@ def result_digest(document: ResultDocument) -> str:
 
 _log = logging.getLogger(__name__)
 
-_MOST_TRIES = 5  # while the judge manages others; the daemon tries once a minute
-_MOST_TRIES_ALONE = 60
+_MAX_TRIES = 5  # applies if the judge succeeds on other results; the daemon retries once a minute
+_MAX_TRIES_WITHOUT_SUCCESS = 60
 _UNREADABLE = Finding(problem="the validator crashed on this result")
 
 Job = tuple[Workunit, Result, Path]
 
 
 class Examiner:
-    """Finds out what is in outputs; `outputs` says where they lie."""
+    """Runs a `Judge` on unchecked outputs and handles its crashes.
+
+    `outputs` returns the path of a result's output.
+    """
 
     def __init__(self, judge: Judge, outputs: Callable[[Result], Path]) -> None:
         self._judge = judge
         self._outputs = outputs
-        self._managed = 0  # results so far
-        self._failures: Counter[int] = Counter()  # by id of result
-        self._managed_before: dict[int, int] = {}  # its first failure
+        self._managed = 0  # number of results checked successfully
+        self._failures: Counter[int] = Counter()  # keyed by result ID
+        # value of `_checked` at each result's first failure
+        self._managed_before: dict[int, int] = {}
 
     def examine(
         self, workunits: Sequence[Workunit], results: Mapping[int, Sequence[Result]]
     ) -> dict[int, Finding | None]:
-        """Findings by id of result, for all that nobody looked at; None: to be tried again later.
+        """Check all unchecked results and return their findings by result ID.
 
-        An output on which the judge fails again and again is refused, sooner if it manages others.
+        None means that the check must be retried.
+
+        An output that repeatedly crashes the judge is rejected. This happens sooner if the judge
+        succeeds on other outputs.
         """
         jobs = [
             (workunit, result, self._outputs(result))
@@ -125,7 +137,10 @@ class Examiner:
         return {number: one or self._failed(number) for number, one in found.items()}
 
     def _together(self, jobs: Sequence[Job]) -> dict[int, Finding | None] | None:
-        """Findings on all, or None."""
+        """Check all jobs in one call to the judge.
+
+        Return the findings by result ID, or None if the judge crashed.
+        """
         if not jobs:
             return {}
         try:
@@ -142,10 +157,13 @@ class Examiner:
         return self._together([job]) or {job[1].id: None}
 
     def _failed(self, number: int) -> Finding | None:
-        """Count a failure on this result; a refusal when it is no more the judge's fault."""
+        """Count a crash of the judge on this result.
+
+        Return a rejection after too many crashes, and otherwise None.
+        """
         self._failures[number] += 1
-        alone = self._managed_before.setdefault(number, self._managed) == self._managed
-        if self._failures[number] < (_MOST_TRIES_ALONE if alone else _MOST_TRIES):
+        no_successes = self._managed_before.setdefault(number, self._managed) == self._managed
+        if self._failures[number] < (_MAX_TRIES_WITHOUT_SUCCESS if no_successes else _MAX_TRIES):
             return None
         del self._failures[number], self._managed_before[number]
         return _UNREADABLE

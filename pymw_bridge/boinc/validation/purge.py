@@ -1,7 +1,7 @@
-"""Forgetting what is done with: rows of workunits that ended long ago.
+"""Deletion of the database rows of workunits that ended long ago.
 
-What hosts and their owners have earned stands in their own rows and stays. What goes is who
-computed which workunit, and how: a liar's old results can then no longer be found.
+Credit and reputation are stored with the hosts and owners, and are kept. The record of which host
+computed which workunit is lost, so a dishonest host's purged results can no longer be traced.
 """
 
 from __future__ import annotations
@@ -19,15 +19,15 @@ __all__ = ["Purger", "may_go"]
 
 _log = logging.getLogger(__name__)
 
-_BATCH = 100  # workunits in a transaction
-_EVERY = 3600.0
+_BATCH_SIZE = 100  # workunits per transaction
+_INTERVAL = 3600.0
 
 
 def may_go(workunit: Workunit, results: Sequence[Result], *, before: float) -> bool:
-    """Whether nothing will ever be asked of a workunit again.
+    """Return True if a workunit will never be needed again.
 
-    Its outcome was handed over, its files are deleted, and all that its hosts could do about it
-    was over `before` then. `results` are all that it has.
+    The workunit must be assimilated, its files must be deleted, and all its results and their
+    deadlines must be older than `before`. `results` must contain all of the workunit's results.
     """
     over = (
         has_ended(workunit)
@@ -36,10 +36,10 @@ def may_go(workunit: Workunit, results: Sequence[Result], *, before: float) -> b
         and workunit.file_delete_state == FileDeleteState.DONE
         and workunit.created < before
     )
-    return over and all(_is_forgotten(result, before) for result in results)
+    return over and all(_is_expired(result, before) for result in results)
 
 
-def _is_forgotten(result: Result, before: float) -> bool:
+def _is_expired(result: Result, before: float) -> bool:
     return (
         result.server_state == ServerState.OVER
         and result.file_delete_state == FileDeleteState.DONE
@@ -48,19 +48,22 @@ def _is_forgotten(result: Result, before: float) -> bool:
 
 
 class Purger:
-    """Removes, about once an hour, what may go since `purge_delay`; a small batch at a time.
+    """Deletes workunits that are older than `purge_delay`, about once an hour and in small batches.
 
-    A batch is one transaction: killed anywhere, it leaves workunits whole or gone.
+    Each batch is one transaction, so a crash never leaves a workunit partly deleted.
     """
 
     def __init__(self, store: Store, settings: ProjectSettings) -> None:
         self._store = store
         self._delay = settings.purge_delay
         self._next = 0.0
-        self._seen = 0  # the last workunit that this round has looked at
+        self._seen = 0  # ID of the last workunit checked in this round
 
     def step(self, now: float) -> bool:
-        """Look at the next batch; whether this round has more. StoreUnavailable: try again."""
+        """Purge the next batch, and return True if this round has more batches.
+
+        Retry after StoreUnavailable.
+        """
         if not self._delay or now < self._next:
             return False
         try:
@@ -71,18 +74,21 @@ class Purger:
             _log.exception("could not delete old workunits; retrying in an hour")
             more = False
         if not more:
-            self._next, self._seen = now + _EVERY, 0
+            self._next, self._seen = now + _INTERVAL, 0
         return more
 
     def _look(self, before: float) -> bool:
-        done = self._store.done_with(created_before=before, after=self._seen, limit=_BATCH)
+        done = self._store.done_with(created_before=before, after=self._seen, limit=_BATCH_SIZE)
         if done:
             self._store.atomically(lambda: self._remove(done, before))
             self._seen = done[-1]
-        return len(done) == _BATCH
+        return len(done) == _BATCH_SIZE
 
     def _remove(self, numbers: Sequence[int], before: float) -> None:
-        """Remove those of these that may go; their locks keep late reports away meanwhile."""
+        """Delete those of the workunits that can be purged.
+
+        Locking them blocks late reports in the meantime.
+        """
         locked = [self._store.lock_workunit(number) for number in numbers]
         results = self._store.results_of(numbers)
         gone = [

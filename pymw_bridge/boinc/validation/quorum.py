@@ -1,8 +1,8 @@
-"""Whom to believe: which of the results of a workunit is canonical, as a pure function.
+"""The quorum rules that choose a workunit's canonical result, as a pure function.
 
-Accounts are free, so the number of hosts says nothing. What counts are owners, what they have
-done before, and hosts that an instructor trusts. A workunit's evidence is the same on every
-machine: of two digests at least one is false.
+Accounts are free, so the number of agreeing hosts proves nothing. The rules count distinct owners,
+the owners' track records, and hosts that an instructor trusts. Workunits are deterministic, so if
+two digests differ, at least one of them is false.
 """
 
 from __future__ import annotations
@@ -21,19 +21,21 @@ __all__ = ["Decision", "Electorate", "Verdict", "decide"]
 
 
 class Verdict(Enum):
-    """What the results of a workunit come to."""
+    """The outcome of comparing a workunit's results."""
 
-    CANONICAL = auto()  # one of them is right
-    MORE = auto()  # one more result, of anybody
-    TRUSTED_NEEDED = auto()  # one more result, of the server or a trusted host
-    NONE = auto()  # nothing to decide on
+    CANONICAL = auto()  # a canonical result was found
+    MORE = auto()  # another result is needed, from any host
+    TRUSTED_NEEDED = auto()  # another result is needed, from the server or a trusted host
+    NONE = auto()  # there are no results to compare
 
 
 @dataclass(frozen=True, slots=True)
 class Electorate:
-    """Who computed: `hosts` by number, and which owners are `established`.
+    """The information about hosts and owners that a quorum decision needs.
 
-    `admitted` are the owners whose hosts may take part, None if all of them may.
+    `hosts` is keyed by host ID. `established` contains the owners with a confirmed valid result and
+    no distrusted host. `admitted` contains the owners whose hosts may take part, or is None if all
+    may.
     """
 
     hosts: Mapping[int, Host]
@@ -41,24 +43,27 @@ class Electorate:
     admitted: Collection[int] | None = None
 
     def counts(self, result: Result) -> bool:
-        """Whether anything that this result's host says counts."""
+        """Return True if the result counts towards the quorum: its host is not distrusted and its
+        owner is admitted.
+        """
         host = self.hosts.get(result.host)
         if host is None or host.distrusted:
             return False
         return self.admitted is None or result.owner in {SERVER_OWNER, *self.admitted}
 
     def trusts(self, result: Result) -> bool:
-        """Whether the word of this result's host is more than one voice."""
+        """Return True if the result counts towards the quorum and comes from a trusted host."""
         return self.counts(result) and self.hosts[result.host].trusted
 
 
 @dataclass(frozen=True, slots=True)
 class Decision:
-    """Ids of results by what they are found to be; `canonical` is one of `valid`, or 0.
+    """The verdict on a workunit, with the IDs of its valid, invalid and discounted results.
 
-    `discounted`: their hosts count for nothing, here or at all. `confirmed`: results of two owners
-    agree on what is valid, or the server said so. `refuted`: a trusted host says that the invalid
-    ones are wrong.
+    - `canonical` is one of the IDs in `valid`, or 0.
+    - `discounted` results come from hosts that do not count, for this workunit or in general.
+    - `confirmed` is True if the valid results come from at least two owners or from the server.
+    - `refuted` is True if the server or a trusted host contradicts the invalid results.
     """
 
     verdict: Verdict
@@ -72,7 +77,7 @@ class Decision:
 
 @dataclass(frozen=True, slots=True)
 class _Group:
-    """Results with one digest."""
+    """A group of results that have the same digest."""
 
     results: tuple[Result, ...]
     owners: frozenset[int]
@@ -83,12 +88,12 @@ class _Group:
         return SERVER_OWNER in self.owners
 
     def says(self, result: Result) -> bool:
-        """Whether this is what a result says."""
+        """Return True if the result has the same digest as this group."""
         return self.results[0].digest == result.digest
 
     @property
     def best(self) -> Result:
-        """The server's result, else a trusted host's, else the oldest."""
+        """The preferred canonical result: the server's, then a trusted host's, then the oldest."""
         server = [result for result in self.results if result.owner == SERVER_OWNER]
         return min(server or self.trusted or self.results, key=lambda result: result.id)
 
@@ -99,42 +104,44 @@ def decide(
     electorate: Electorate,
     settings: ProjectSettings,
 ) -> Decision:
-    """Decide on the examined results of a workunit (those with a digest).
+    """Compare the results of a workunit that have a digest, and decide which are valid.
 
-    With a canonical result, later ones are compared with it: where nobody vouches for the hosts
-    that made it, a different one calls the server, whose word may make another one canonical.
-    Depends on nothing but the arguments, and not on the order of the results.
+    If a canonical result exists, later results are compared with it. A mismatch requests a result
+    from the server, unless a trusted host backs the canonical result. The server's result can
+    replace the canonical result. The decision depends only on the arguments, and not on the order
+    of the results.
     """
     examined = [result for result in results if is_viable(result) and result.digest]
-    # An owner may have become a party after the host got its result.
-    parties = set(workunit.excluded)
-    counting = [r for r in examined if electorate.counts(r) and r.owner not in parties]
+    # An owner may have gained a conflict of interest after the result was sent.
+    excluded = set(workunit.excluded)
+    counting = [r for r in examined if electorate.counts(r) and r.owner not in excluded]
     discounted = frozenset(result.id for result in examined) - {result.id for result in counting}
     groups = _groups(counting, electorate)
     winner = _winner(workunit, groups, electorate, settings)
     canonical = next((r for r in results if r.id == workunit.canonical), None)
     if canonical is not None and not (winner and winner.by_server):
         winner = next((group for group in groups if group.says(canonical)), None)
-        # Nobody may be left who counts and says the same as the canonical result.
+        # The results that support the canonical result may all have been discounted.
         if groups and (winner is None or _is_contested(workunit, winner, groups, settings)):
             return Decision(Verdict.TRUSTED_NEEDED, discounted=discounted)
     if winner is None:
-        return Decision(_missing(workunit, groups, settings), discounted=discounted)
+        return Decision(_missing_result_verdict(workunit, groups, settings), discounted=discounted)
     stays = canonical is not None and winner.says(canonical)
-    judged = examined if winner.by_server else counting  # it refutes those who do not count too
-    return _won(winner, judged, discounted, workunit.canonical if stays else 0)
+    # the server also refutes discounted results
+    judged = examined if winner.by_server else counting
+    return _decision_for(winner, judged, discounted, workunit.canonical if stays else 0)
 
 
-def _groups(results: Sequence[Result], electorate: Electorate) -> list[_Group]:
+def _groups(results: Sequence[Result], context: Electorate) -> list[_Group]:
     groups = []
     for digest in sorted({result.digest for result in results}):
         members = tuple(result for result in results if result.digest == digest)
-        trusted = tuple(result for result in members if electorate.trusts(result))
+        trusted = tuple(result for result in members if context.trusts(result))
         groups.append(_Group(members, frozenset(r.owner for r in members), trusted))
     return groups
 
 
-def _won(
+def _decision_for(
     winner: _Group, judged: Sequence[Result], discounted: frozenset[int], canonical: int
 ) -> Decision:
     valid = frozenset(result.id for result in winner.results)
@@ -152,19 +159,23 @@ def _won(
 def _is_contested(
     workunit: Workunit, winner: _Group, groups: list[_Group], settings: ProjectSettings
 ) -> bool:
-    """Whether a result says something else than a canonical one that nobody vouches for."""
+    """Return True if a result disagrees with a canonical result that is not backed by the server or
+    a trusted quorum.
+    """
     quorum = max(2, settings.quorum, workunit.min_quorum)
-    vouched = settings.believe_all or (winner.trusted and len(winner.owners) >= quorum)
-    return len(groups) > 1 and not vouched and not winner.by_server
+    backed = settings.believe_all or (winner.trusted and len(winner.owners) >= quorum)
+    return len(groups) > 1 and not backed and not winner.by_server
 
 
 def _winner(
     workunit: Workunit,
     groups: list[_Group],
-    electorate: Electorate,
+    context: Electorate,
     settings: ProjectSettings,
 ) -> _Group | None:
-    """The group that is right; None if there is none yet, or two that contradict each other."""
+    """Return the group whose digest is accepted, or None if no group or more than one group
+    qualifies.
+    """
     by_server = [group for group in groups if group.by_server]
     if by_server:
         return _only(by_server)
@@ -175,35 +186,42 @@ def _winner(
     if trusted or len(groups) != 1:
         return _only(trusted)
     (group,) = groups
-    if _is_alone_enough(group, electorate, settings):
+    if _needs_no_confirmation(group, context, settings):
         return group
-    return group if _is_enough_without_trust(workunit, group, electorate, quorum) else None
+    return group if _is_enough_without_trust(workunit, group, context, quorum) else None
 
 
 def _only(groups: list[_Group]) -> _Group | None:
     return groups[0] if len(groups) == 1 else None
 
 
-def _is_alone_enough(group: _Group, electorate: Electorate, settings: ProjectSettings) -> bool:
+def _needs_no_confirmation(group: _Group, context: Electorate, settings: ProjectSettings) -> bool:
     return any(
-        goes_alone(electorate.hosts[result.host], result.name, settings) for result in group.trusted
+        goes_alone(context.hosts[result.host], result.name, settings) for result in group.trusted
     )
 
 
 def _is_enough_without_trust(
-    workunit: Workunit, group: _Group, electorate: Electorate, quorum: int
+    workunit: Workunit, group: _Group, context: Electorate, quorum: int
 ) -> bool:
-    """Whether volunteers alone may settle it: several owners, not all of them new, no faults."""
+    """Return True if a group of untrusted results is enough to decide the workunit.
+
+    The group needs a quorum of at least two owners, including an established owner, and must not
+    report any faults.
+    """
     faults = any(result.faults for result in group.results)
-    known = any(owner in electorate.established for owner in group.owners)
+    established = any(owner in context.established for owner in group.owners)
     several = len(group.owners) >= max(2, quorum)
-    return several and known and not faults and not workunit.needs_trusted
+    return several and established and not faults and not workunit.needs_trusted
 
 
-def _missing(workunit: Workunit, groups: list[_Group], settings: ProjectSettings) -> Verdict:
-    """What kind of result must be added so that there can be a winner.
+def _missing_result_verdict(
+    workunit: Workunit, groups: list[_Group], settings: ProjectSettings
+) -> Verdict:
+    """Return the verdict that requests the kind of result needed to reach a quorum.
 
-    A workunit for trusted hosts only is confirmed by the server where they are few.
+    A workunit that is restricted to trusted hosts always requests a trusted result, so that the
+    server can confirm it if there are few such hosts.
     """
     if not groups:
         return Verdict.NONE

@@ -1,12 +1,15 @@
-"""The life of a workunit: what BOINC's transitioner decides, as a pure function.
+"""BOINC's transitioner, which advances the state of a workunit, as a pure function.
 
-Rules are those of BOINC's transitioner. Ours besides: a result is looked at as soon as it comes
-(one may be enough); what only a trusted host can settle is asked of trusted hosts, and of the
-server where a late result contests the canonical one; a missed deadline doubles the next one; the
-last results that are allowed may end before there are too many.
+The rules are BOINC's, with these additions:
 
-No workunit waits for nothing: it has ended, or the validator is to look at it, or results of it are
-unsent or under way.
+- A result is validated as soon as it arrives, because one result may be enough.
+- A decision that needs a trusted host creates a result for trusted hosts only.
+- If a late result contradicts the canonical result, the server computes the workunit.
+- A missed deadline doubles the time allowed for the next result.
+- A workunit that has reached its result limit fails only after its last results have ended.
+
+A workunit never gets stuck. It has always either ended, or needs validation, or has results that
+are unsent or in progress.
 """
 
 from __future__ import annotations
@@ -42,19 +45,23 @@ __all__ = [
 ]
 
 NEVER = float(2**53)
-"""The transition time of a workunit that only a message can move."""
+"""The transition time of a workunit that has no timed event pending and must be woken
+explicitly.
+"""
 LONGEST_DELAY = 7 * 86_400.0
-"""Missed deadlines double the delay bound up to this."""
+"""Missed deadlines double a workunit's `delay_bound` up to this number of seconds."""
 
-_SHORTEST_LOOK = 60.0
+_MIN_CHECK_INTERVAL = 60.0
 
 
 @dataclass(frozen=True, slots=True)
 class Transition:
-    """What is to be written, all at once.
+    """The changes to one workunit, its results and their hosts, which must be saved atomically.
 
-    `changed` are results as they shall be, to be written only where the store still has
-    `was[id]`; `new` results have no id yet. `distrusted` are hosts and why.
+    - `changed` contains updated results. Each may be saved only if its stored state still equals
+      `was[id]`.
+    - `new` contains results that have no ID yet.
+    - `distrusted` contains (host ID, reason) pairs.
     """
 
     workunit: Workunit
@@ -66,12 +73,12 @@ class Transition:
 
 
 def has_ended(workunit: Workunit) -> bool:
-    """Whether a workunit has a canonical result, or will never have one."""
+    """Return True if the workunit has a canonical result or has failed."""
     return bool(workunit.canonical or workunit.error_mask)
 
 
 def is_viable(result: Result) -> bool:
-    """Whether a result succeeded and was not found wrong."""
+    """Return True if the result succeeded and has not been found invalid."""
     return (
         result.server_state == ServerState.OVER
         and result.outcome == Outcome.SUCCESS
@@ -80,30 +87,39 @@ def is_viable(result: Result) -> bool:
 
 
 def is_unchecked(result: Result) -> bool:
-    """Whether a result succeeded and the validator has not looked at it."""
+    """Return True if the result succeeded and has not been validated yet."""
     return is_viable(result) and result.validate_state == ValidateState.INIT
 
 
 def cancelled(workunit: Workunit, *, now: float) -> Workunit:
-    """The workunit as somebody who wants it no more writes it; one that has ended stays."""
+    """Return a copy of the workunit that is marked as cancelled.
+
+    A workunit that has ended is returned unchanged.
+    """
     if has_ended(workunit):
         return workunit
     return replace(workunit, error_mask=ErrorMask.CANCELLED, transition_time=now)
 
 
 def assimilated(workunit: Workunit, *, now: float) -> Workunit:
-    """The workunit as its assimilator writes it when it has taken the outcome."""
+    """Return a copy of the workunit that is marked as assimilated and is due for the
+    transitioner.
+    """
     return replace(workunit, assimilate_state=AssimilateState.DONE, transition_time=now)
 
 
 def is_called(results: Sequence[Result]) -> bool:
-    """Whether the server, or a trusted host, has a result to compute."""
+    """Return True if a result for the server or a trusted host is unsent or in progress."""
     return any(result.for_trusted and _is_pending(result) for result in results)
 
 
 def called_for(workunit: Workunit, results: Sequence[Result], *, now: float) -> tuple[Result, ...]:
-    """The new result for the server, or a trusted host, when others do not get a workunit done;
-    none if one is on its way."""
+    """Return a tuple with a new result for the server or a trusted host, to complete a stalled
+    workunit.
+
+    The tuple is empty if the workunit has ended, already has such a result pending, or has a result
+    that awaits validation.
+    """
     if has_ended(workunit) or is_called(results) or any(map(is_unchecked, results)):
         return ()
     return _new_results(workunit, results, 1, True, now)
@@ -112,20 +128,23 @@ def called_for(workunit: Workunit, results: Sequence[Result], *, now: float) -> 
 def transition(
     workunit: Workunit, results: Sequence[Result], *, now: float, settings: ProjectSettings
 ) -> Transition:
-    """What follows for a workunit from the states of all its results. Changes no argument."""
+    """Compute a workunit's next state from the states of all its results.
+
+    The arguments are not modified.
+    """
     before, workunit = results, replace(workunit)
     results = [replace(result) for result in results]
-    marks = _expire(workunit, results, now)
+    host_updates = _expire(workunit, results, now)
     new: tuple[Result, ...] = ()
     if not has_ended(workunit):
-        new = _go_on(workunit, results, now)
+        new = _advance(workunit, results, now)
     elif _is_contested(workunit, results):
         new = _call_the_server(workunit, results, now)
     if has_ended(workunit):
-        _wind_up(workunit, results, now, settings)
+        _finalise(workunit, results, now, settings)
     workunit.need_validate = any(map(is_unchecked, results))
-    workunit.transition_time = _next_look(workunit, results, now, settings)
-    return difference(workunit, before, results, new=new, marks=marks)
+    workunit.transition_time = _next_transition_time(workunit, results, now, settings)
+    return difference(workunit, before, results, new=new, marks=host_updates)
 
 
 def difference(
@@ -137,7 +156,10 @@ def difference(
     marks: tuple[Mark, ...] = (),
     distrusted: tuple[tuple[int, str], ...] = (),
 ) -> Transition:
-    """The transition that leads from these results (in order) to those."""
+    """Build the `Transition` that turns the results in `before` into those in `after`.
+
+    Both must be in the same order.
+    """
     pairs = [(old, result) for old, result in zip(before, after, strict=True) if old != result]
     was = {old.id: (int(old.server_state), int(old.outcome)) for old, _ in pairs}
     changed = tuple(result for _, result in pairs)
@@ -145,7 +167,10 @@ def difference(
 
 
 def _expire(workunit: Workunit, results: list[Result], now: float) -> tuple[Mark, ...]:
-    """End what missed its deadline; hosts are not blamed once nobody needs it any more."""
+    """End the results that missed their deadline.
+
+    Their hosts are penalised only if the workunit is still unfinished.
+    """
     missed = [r for r in results if _is_in_progress(r) and r.deadline <= now]
     for result in missed:
         result.server_state, result.outcome = ServerState.OVER, Outcome.NO_REPLY
@@ -156,12 +181,14 @@ def _expire(workunit: Workunit, results: list[Result], now: float) -> tuple[Mark
     return tuple(Mark(result.host, missed=1) for result in missed)
 
 
-def _go_on(workunit: Workunit, results: list[Result], now: float) -> tuple[Result, ...]:
-    """The results that are missing, or the reason why there is no point in any."""
+def _advance(workunit: Workunit, results: list[Result], now: float) -> tuple[Result, ...]:
+    """Return the new results that an unfinished workunit needs, or set its error mask if it cannot
+    succeed.
+    """
     trusted = _waits_for_trusted(workunit, results)
     needed = _needed(workunit, results, trusted)
     allowed = workunit.max_total_results - len(results)
-    if not any(map(is_unchecked, results)):  # one that is to be looked at may be the end
+    if not any(map(is_unchecked, results)):  # an unchecked result may still complete the workunit
         workunit.error_mask = _errors(workunit, results)
         if needed > 0 >= allowed and not any(map(_is_pending, results)):
             workunit.error_mask |= ErrorMask.TOO_MANY_TOTAL
@@ -171,7 +198,9 @@ def _go_on(workunit: Workunit, results: list[Result], now: float) -> tuple[Resul
 
 
 def _is_contested(workunit: Workunit, results: Sequence[Result]) -> bool:
-    """Whether the server must have the last word on a canonical result."""
+    """Return True if the workunit's canonical result is disputed, so that the server must compute
+    the workunit.
+    """
     undecided = any(_is_inconclusive(result) for result in results)
     return bool(workunit.canonical and workunit.needs_trusted and undecided)
 
@@ -195,7 +224,7 @@ def _errors(workunit: Workunit, results: list[Result]) -> ErrorMask:
 def _needed(workunit: Workunit, results: list[Result], trusted: bool) -> int:
     pending = list(filter(_is_pending, results))
     if trusted and is_called(pending):
-        return 0  # its word will decide
+        return 0  # the pending trusted result will decide
     needed = workunit.target_nresults - len(pending) - sum(map(is_viable, results))
     if not pending and not any(map(is_unchecked, results)):
         needed = max(needed, 1)
@@ -203,7 +232,9 @@ def _needed(workunit: Workunit, results: list[Result], trusted: bool) -> int:
 
 
 def _waits_for_trusted(workunit: Workunit, results: list[Result]) -> bool:
-    """Whether the validator has looked and must have a trusted host's word."""
+    """Return True if validation was inconclusive and the workunit needs a result from a trusted
+    host.
+    """
     return workunit.needs_trusted and any(map(_is_inconclusive, results))
 
 
@@ -226,14 +257,16 @@ def _new_results(
     )
 
 
-def _wind_up(
+def _finalise(
     workunit: Workunit, results: list[Result], now: float, settings: ProjectSettings
 ) -> None:
-    """What an end means for everything that is left over."""
+    """Clean up a finished workunit: end unneeded results, and schedule assimilation and file
+    deletion.
+    """
     contested = _is_contested(workunit, results)
     for result in results:
-        called = contested and result.for_trusted
-        if result.server_state in (ServerState.INACTIVE, ServerState.UNSENT) and not called:
+        for_server = contested and result.for_trusted
+        if result.server_state in (ServerState.INACTIVE, ServerState.UNSENT) and not for_server:
             result.server_state, result.outcome = ServerState.OVER, Outcome.DIDNT_NEED
     if workunit.assimilate_state == AssimilateState.INIT:
         workunit.assimilate_state = AssimilateState.READY
@@ -242,7 +275,7 @@ def _wind_up(
     elif workunit.file_delete_state != FileDeleteState.INIT:
         _leave_unchecked(results, ValidateState.TOO_LATE)
     if _deletion_time(workunit, results, settings) <= now:
-        _let_files_go(workunit, results)
+        _schedule_deletion(workunit, results)
 
 
 def _leave_unchecked(results: list[Result], verdict: ValidateState) -> None:
@@ -250,11 +283,14 @@ def _leave_unchecked(results: list[Result], verdict: ValidateState) -> None:
     for result in results:
         if is_viable(result) and result.validate_state in undecided:
             result.validate_state = verdict
-            result.file_delete_state = FileDeleteState.INIT  # it may have come after a deletion
+            # the output may have arrived after the files were deleted
+            result.file_delete_state = FileDeleteState.INIT
 
 
 def _deletion_time(workunit: Workunit, results: list[Result], settings: ProjectSettings) -> float:
-    """When the files of an ended workunit may go; `NEVER` while something still needs them."""
+    """Return the time at which a finished workunit's files may be deleted, or `NEVER` while they
+    are still needed.
+    """
     needed = any(_is_pending(result) or is_unchecked(result) for result in results)
     if needed or workunit.assimilate_state != AssimilateState.DONE:
         return NEVER
@@ -266,22 +302,25 @@ def _deletion_time(workunit: Workunit, results: list[Result], settings: ProjectS
     return max(latest, workunit.created) + settings.delete_delay
 
 
-def _let_files_go(workunit: Workunit, results: list[Result]) -> None:
+def _schedule_deletion(workunit: Workunit, results: list[Result]) -> None:
     workunit.file_delete_state = FileDeleteState.READY
     for result in results:
         if result.file_delete_state == FileDeleteState.INIT:
             result.file_delete_state = FileDeleteState.READY
 
 
-def _next_look(
+def _next_transition_time(
     workunit: Workunit, results: list[Result], now: float, settings: ProjectSettings
 ) -> float:
-    """When time alone changes something; for what is under way at the latest by a safety net."""
+    """Return the time of the workunit's next deadline or file deletion.
+
+    As a safety net, an unfinished workunit is always checked again after a limited time.
+    """
     times = [result.deadline for result in results if _is_in_progress(result)]
     if has_ended(workunit):
         times.append(_deletion_time(workunit, results, settings))
     else:
-        times.append(now + max(1.5 * workunit.delay_bound, _SHORTEST_LOOK))
+        times.append(now + max(1.5 * workunit.delay_bound, _MIN_CHECK_INTERVAL))
     return min(times)
 
 

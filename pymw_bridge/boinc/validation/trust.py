@@ -1,6 +1,7 @@
-"""What hosts earn and lose by their results: reliability, spot checks, credit. Pure arithmetic.
+"""Pure functions for host reputation: reliability, spot checks and credit.
 
-Names and rules are BOINC's: `consecutive_valid`, adaptive replication, cobblestones.
+The names and rules are BOINC's: `consecutive_valid`, adaptive replication, and cobblestones as the
+unit of credit.
 """
 
 from __future__ import annotations
@@ -22,15 +23,18 @@ __all__ = [
 ]
 
 SERVER_OWNER = 0
-"""The owner of the host that stands for the server itself."""
+"""The owner ID of the host that represents the server itself."""
 
 _DAY = 86_400
-_COBBLESTONES_A_DAY = 200  # of a machine of 1 GFLOPS, the speed that estimates are made for
+_CREDIT_PER_DAY = 200  # for a 1 GFLOPS machine, which is the speed that estimates assume
 
 
 @dataclass(frozen=True, slots=True)
 class Mark:
-    """What one outcome does to a host's record; fields as in `Store.judge_host`."""
+    """The change to a host's record after one result.
+
+    The fields are the arguments of `Store.record_outcomes`.
+    """
 
     host: int
     valid: int = 0
@@ -41,39 +45,44 @@ class Mark:
 
 
 def needs_replay(workunit_name: str, settings: ProjectSettings) -> bool:
-    """Whether the lot decides that a trusted host must compute this workunit too."""
+    """Return True if the workunit is in the random sample that the server or a trusted host must
+    also compute.
+    """
     return lot(settings.secret, workunit_name) < settings.replay_share
 
 
 def is_reliable(host: Host, settings: ProjectSettings) -> bool:
-    """Whether a host is trusted and has been right often enough in a row."""
+    """Return True if the host is trusted and has enough consecutive valid results."""
     trusted = host.trusted and not host.distrusted
     return trusted and host.consecutive_valid >= settings.reliable_after
 
 
 def goes_alone(host: Host, result_name: str, settings: ProjectSettings) -> bool:
-    """Whether this result of a host is believed without a second one.
+    """Return True if the host's result is accepted without confirmation by a second result.
 
-    A reliable host with n valid results in a row is spot-checked once in n (adaptive replication).
+    A reliable host with n consecutive valid results is spot-checked once in n results (adaptive
+    replication).
     """
     checked_share = 1.0 / max(host.consecutive_valid, 1)
     return is_reliable(host, settings) and lot(settings.secret, result_name) >= checked_share
 
 
 def credit(workunit: Workunit, result: Result) -> float:
-    """The cobblestones for a valid result: the same for everybody who computed this workunit.
+    """Return the BOINC credit for a valid result, which is the same for every host that computed
+    the workunit.
 
-    A workunit without an estimate gives what the result's CPU time is worth, up to its bound.
+    If the workunit has no estimate, the credit is based on the result's CPU time, up to the
+    workunit's time limit.
     """
     claimed = min(max(result.cpu_time, 0.0), workunit.seconds_bound)
-    return (workunit.seconds_estimate or claimed) * _COBBLESTONES_A_DAY / _DAY
+    return (workunit.seconds_estimate or claimed) * _CREDIT_PER_DAY / _DAY
 
 
 def valid_mark(workunit: Workunit, result: Result, *, confirmed: bool) -> Mark:
-    """What a valid result does for its host.
+    """Return the update to a host's record for a valid result.
 
-    Only a result that somebody else `confirmed` lengthens the row of valid ones: else a host that
-    is believed alone would be checked ever more seldom without having been checked.
+    Only a result that another owner has `confirmed` extends the host's streak. Otherwise
+    unconfirmed results would make spot checks rarer and rarer.
     """
     earned = 0.0 if result.owner == SERVER_OWNER else credit(workunit, result)
     return Mark(result.host, valid=int(confirmed), credit=earned)

@@ -1,4 +1,6 @@
-"""What the validator writes down: findings and the decision on them, as a pure function."""
+"""BOINC's validator as a pure function: applies output checks and the quorum decision to a
+workunit.
+"""
 
 from __future__ import annotations
 
@@ -22,14 +24,14 @@ from pymw_bridge.boinc.validation.trust import Mark, valid_mark
 __all__ = ["conclude"]
 
 _REFUTED = "did not match the result from the server or a trusted host"
-_OTHER_EVIDENCE = "the result does not match the accepted (canonical) result"
-_COUNTS_FOR_NOTHING = "results from this host are no longer accepted"
+_MISMATCH = "the result does not match the accepted (canonical) result"
+_DISCOUNTED = "results from this host are no longer accepted"
 _OPEN = frozenset({ValidateState.INIT, ValidateState.INCONCLUSIVE})
 
 
 @dataclass(slots=True)
-class _Notes:
-    """What hosts get for their results."""
+class _HostChanges:
+    """The host record updates and the distrusted hosts collected during one validation."""
 
     marks: list[Mark]
     distrusted: dict[int, str]
@@ -44,70 +46,78 @@ def conclude(
     now: float,
     settings: ProjectSettings,
 ) -> Transition:
-    """What follows from findings (by id of result) on results that nobody looked at before.
+    """Return the `Transition` that follows from the findings for a workunit's unchecked results.
 
-    The same results are never judged, credited or charged twice. Changes no argument.
+    `findings` is keyed by result ID. A result is never validated, credited or penalised twice. The
+    arguments are not modified.
     """
     before, workunit = results, replace(workunit)
     after = [replace(result) for result in results]
-    notes = _Notes([], {})
+    changes = _HostChanges([], {})
     for result in after:
         if result.id in findings and is_unchecked(result):
-            _examined(result, findings[result.id], notes)
+            _record_finding(result, findings[result.id], changes)
     if not workunit.error_mask:
         decision = decide(workunit, after, electorate, settings)
         for result in after:
             if is_viable(result) and result.digest:
-                _decided(workunit, result, decision, notes)
-        _settle(workunit, after, decision)
-    then = transition(workunit, after, now=now, settings=settings)
-    changed = {result.id: result for result in then.changed}
+                _apply_decision(workunit, result, decision, changes)
+        _update_workunit(workunit, after, decision)
+    step = transition(workunit, after, now=now, settings=settings)
+    changed = {result.id: result for result in step.changed}
     return difference(
-        then.workunit,
+        step.workunit,
         before,
         [changed.get(result.id, result) for result in after],
-        new=then.new,
-        marks=(*notes.marks, *then.marks),
-        distrusted=tuple(notes.distrusted.items()),
+        new=step.new,
+        marks=(*changes.marks, *step.marks),
+        distrusted=tuple(changes.distrusted.items()),
     )
 
 
-def _examined(result: Result, finding: Finding, notes: _Notes) -> None:
-    """Write what is in the output; what cannot be read is an error of the host (BOINC's too)."""
+def _record_finding(result: Result, finding: Finding, changes: _HostChanges) -> None:
+    """Copy a finding into its result.
+
+    As in BOINC, an unreadable output counts as an error of the host.
+    """
     result.digest, result.faults, result.problem = finding.digest, finding.faults, finding.problem
     if not finding.problem:
         return
     result.validate_state = ValidateState.INVALID
     if finding.forged:
-        notes.marks.append(Mark(result.host, invalid=1))
-        notes.distrusted[result.host] = f"result {result.name} was forged: {finding.problem}"
+        changes.marks.append(Mark(result.host, invalid=1))
+        changes.distrusted[result.host] = f"result {result.name} was forged: {finding.problem}"
     else:
         result.outcome = Outcome.VALIDATE_ERROR
-        notes.marks.append(Mark(result.host, errors=1))
+        changes.marks.append(Mark(result.host, errors=1))
 
 
-def _decided(workunit: Workunit, result: Result, decision: Decision, notes: _Notes) -> None:
+def _apply_decision(
+    workunit: Workunit, result: Result, decision: Decision, changes: _HostChanges
+) -> None:
     overturned = result.id in decision.invalid and result.validate_state is ValidateState.VALID
     if result.validate_state not in _OPEN and not overturned:
         return
     if result.id in decision.valid:
         result.validate_state = ValidateState.VALID
-        mark = valid_mark(workunit, result, confirmed=decision.confirmed)
-        result.credit = mark.credit
-        notes.marks.append(mark)
+        update = valid_mark(workunit, result, confirmed=decision.confirmed)
+        result.credit = update.credit
+        changes.marks.append(update)
     elif result.id in decision.invalid:
-        result.validate_state, result.problem = ValidateState.INVALID, _OTHER_EVIDENCE
-        notes.marks.append(Mark(result.host, invalid=1))
+        result.validate_state, result.problem = ValidateState.INVALID, _MISMATCH
+        changes.marks.append(Mark(result.host, invalid=1))
         if decision.refuted:
-            notes.distrusted[result.host] = f"result {result.name} {_REFUTED}"
+            changes.distrusted[result.host] = f"result {result.name} {_REFUTED}"
     elif result.id in decision.discounted:
-        result.validate_state, result.problem = ValidateState.INVALID, _COUNTS_FOR_NOTHING
+        result.validate_state, result.problem = ValidateState.INVALID, _DISCOUNTED
     else:
         result.validate_state = ValidateState.INCONCLUSIVE
 
 
-def _settle(workunit: Workunit, results: Sequence[Result], decision: Decision) -> None:
-    """What the decision makes of the workunit."""
+def _update_workunit(workunit: Workunit, results: Sequence[Result], decision: Decision) -> None:
+    """Update the workunit from the quorum decision: set its canonical result or request more
+    results.
+    """
     if decision.verdict is Verdict.CANONICAL:
         if not workunit.canonical:
             workunit.assimilate_state = AssimilateState.READY
@@ -115,17 +125,17 @@ def _settle(workunit: Workunit, results: Sequence[Result], decision: Decision) -
     elif workunit.canonical:
         workunit.needs_trusted |= decision.verdict is Verdict.TRUSTED_NEEDED
     elif decision.verdict is not Verdict.NONE:
-        _ask_for_more(workunit, results, trusted=decision.verdict is Verdict.TRUSTED_NEEDED)
+        _request_result(workunit, results, trusted=decision.verdict is Verdict.TRUSTED_NEEDED)
 
 
-def _ask_for_more(workunit: Workunit, results: Sequence[Result], *, trusted: bool) -> None:
-    """One more than there are; BOINC's validator raises `target_nresults` for that."""
+def _request_result(workunit: Workunit, results: Sequence[Result], *, trusted: bool) -> None:
+    """Request one more result by raising `target_nresults`, as BOINC's validator does."""
     viable = sum(map(is_viable, results))
     if viable > workunit.max_success_results:
         workunit.error_mask |= ErrorMask.TOO_MANY_SUCCESSES
         return
     pending = [result for result in results if result.server_state != ServerState.OVER]
     if trusted and not any(result.for_trusted for result in pending):
-        viable += len(pending)  # those that are on their way will not do
+        viable += len(pending)  # pending untrusted results cannot decide the workunit
     workunit.needs_trusted |= trusted
     workunit.target_nresults = max(workunit.target_nresults, viable + 1)
