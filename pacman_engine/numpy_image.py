@@ -16,7 +16,8 @@ from platformdirs import user_cache_path
 from pacman_engine.runtime import current_image, images_folder, recipe, store
 from pymw_bridge.interpreter import wasm
 from pymw_bridge.interpreter.build import Progress, ensure
-from pymw_bridge.interpreter.build_status import Announced, Phase, Standing
+from pymw_bridge.interpreter.build_status import Announced, Phase
+from pymw_bridge.interpreter.build_status import Standing as Standing
 from pymw_bridge.interpreter.images import Image
 from pymw_bridge.interpreter.package_cache import PackageCache
 from pymw_bridge.interpreter.packages import numpy

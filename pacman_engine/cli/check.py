@@ -10,8 +10,9 @@ from pacman_engine.cli.files import check_writable, write_json
 from pacman_engine.cli.image_option import chosen_image
 from pacman_engine.cli.play import find_layout
 from pacman_engine.cli.progress import Progress
-from pacman_engine.cli.report import print_fault, print_output, shown
+from pacman_engine.cli.report import print_fault, print_output
 from pacman_engine.cli.trial import play_trial
+from pacman_engine.playback.escape import shown
 from pacman_engine.teams.upload.archive import find_team
 
 _TITLES = {
@@ -37,7 +38,7 @@ def run(options: argparse.Namespace) -> int:
     archive = find_team(options.team, options.main)
     layouts = [find_layout(text) for text in options.layout]
     image = chosen_image(options.sandbox, options.image)
-    progress = Progress("Checking", patience=0.0)
+    progress = Progress("Checking", delay=0.0)
     progress(0.0, _TITLES["load"])
 
     def show(report: dict[str, Any]) -> None:

@@ -21,10 +21,10 @@ from pacman_engine.cli.play import check_seed, find_layout
 from pacman_engine.cli.pool import Order, results_of
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import STARTING, Progress
-from pacman_engine.cli.report import shown
 from pacman_engine.comparison import OPPONENTS, USUAL_MATCHES, Comparison, Plan
 from pacman_engine.fuel import METERED_BACKEND
 from pacman_engine.layout import Layout, layout_names
+from pacman_engine.playback.escape import shown
 from pacman_engine.practice import LENGTH
 from pacman_engine.teams.upload.archive import TeamArchive, find_team
 
@@ -114,7 +114,7 @@ def _play(
             for version in range(_VERSIONS):
                 yield Order({**match, **rules}, version, _VERSIONS + setup.opponent)
 
-    progress = Progress("Playing", patience=0.0, bar=True)
+    progress = Progress("Playing", delay=0.0, bar=True)
     progress(0.0, STARTING)
     try:
         with closing(results_of(requests(), teams, image, options.cores)) as results:

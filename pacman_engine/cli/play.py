@@ -154,7 +154,7 @@ def _play(
     match = {"board": layout.name, "layout": layout.text, "seed": options.seed}
     match |= {"rules": options.rules, "length": options.length}
     screen = Screen(layout, names, options.length, options.fps) if options.watch else None
-    progress = Progress("Playing", patience=0.0)
+    progress = Progress("Playing", delay=0.0)
     if screen is None:
         progress(0.0, STARTING)
     try:

@@ -7,6 +7,7 @@ from typing import Any
 
 from pacman_engine.faults import FaultKind
 from pacman_engine.fuel import seconds_of
+from pacman_engine.playback.escape import shown
 from pacman_engine.replay import Replay, Winner
 from pacman_engine.teams.diagnosis.fault_messages import readable_message, readable_stderr
 from pacman_engine.trial_text import counted, traceback_entries
@@ -28,13 +29,6 @@ _BEFORE_PLAY = {
     FaultKind.LOAD: "its code could not be loaded",
     FaultKind.CREATE_TEAM: "createTeam failed",
 }
-
-
-def shown(text: str) -> str:
-    """Escape the control characters in untrusted text, except newlines and tabs, so that it is safe
-    to print.
-    """
-    return "".join(c if c.isprintable() or c in "\n\t" else ascii(c)[1:-1] for c in text)
 
 
 def print_fault(team: str, fault: Mapping[str, Any]) -> None:

@@ -10,8 +10,9 @@ from typing import TYPE_CHECKING, Any
 
 from pacman_engine.cli.program_name import command
 from pacman_engine.cli.progress import Progress
-from pacman_engine.cli.report import print_fault, shown
+from pacman_engine.cli.report import print_fault
 from pacman_engine.layout import Layout
+from pacman_engine.playback.escape import shown
 from pacman_engine.teams.backends import DEFAULT
 from pacman_engine.teams.upload.archive import TeamArchive
 from pacman_engine.trial import faults, new_trial, play
@@ -34,7 +35,7 @@ def play_trial(
     matches = trial["matches"]
     if told:
         print(f"\nPlaying {len(matches)} trial matches (use --quick to skip them):", flush=True)
-    progress = Progress("Playing", patience=0.0)
+    progress = Progress("Playing", delay=0.0)
     for index, match in enumerate(matches):
 
         def watch(share: float, match: Any = match, index: int = index) -> None:

@@ -145,7 +145,7 @@ def _image(options: argparse.Namespace, replay: Replay) -> Image | None:
 
 
 def _played_again(replay: Replay, teams: list[TeamArchive], image: Image | None) -> list[str]:
-    progress = Progress("Re-running the agents", patience=0.0)
+    progress = Progress("Re-running the agents", delay=0.0)
     progress(0.0, STARTING)
     try:
         played = play_again(replay, teams, image, progress=progress)
