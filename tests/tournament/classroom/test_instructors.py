@@ -1,3 +1,5 @@
+"""Tests for appointing instructors and for the instructor pages."""
+
 from __future__ import annotations
 
 from io import StringIO
@@ -12,7 +14,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.parametrize("name", ["bob", "BOB", "bob@uni.example"])
-def test_the_command_makes_an_instructor(bob: User, name: str) -> None:
+def test_make_instructor_finds_a_user_by_name_or_email(bob: User, name: str) -> None:
     out = StringIO()
     call_command("make_instructor", name, stdout=out)
     bob.refresh_from_db()
@@ -20,13 +22,13 @@ def test_the_command_makes_an_instructor(bob: User, name: str) -> None:
     assert out.getvalue() == "bob is now an instructor.\n"
 
 
-def test_the_command_refuses_an_unknown_name_with_exit_code_2() -> None:
+def test_make_instructor_exits_with_code_2_for_an_unknown_name() -> None:
     with pytest.raises(CommandError, match="must sign up first") as caught:
         call_command("make_instructor", "nobody")
     assert caught.value.returncode == 2
 
 
-def test_an_instructor_makes_another_one(client_of: Any, ada: User, bob: User) -> None:
+def test_an_instructor_can_promote_another_user(client_of: Any, ada: User, bob: User) -> None:
     client_of(ada).post("/instructor/people/promote/", {"name": "bob"})
     bob.refresh_from_db()
     assert bob.is_instructor
@@ -38,20 +40,20 @@ def test_a_student_cannot_make_instructors(client_of: Any, eve: User) -> None:
     assert not eve.is_instructor
 
 
-def test_an_unknown_name_is_answered_with_a_sentence(client_of: Any, ada: User) -> None:
-    answer = client_of(ada).post("/instructor/people/promote/", {"name": "zz"}, follow=True)
-    assert "No account matches zz." in answer.content.decode()
+def test_promoting_an_unknown_user_shows_an_error(client_of: Any, ada: User) -> None:
+    response = client_of(ada).post("/instructor/people/promote/", {"name": "zz"}, follow=True)
+    assert "No account matches zz." in response.content.decode()
 
 
 @pytest.mark.parametrize("sandbox", ["process", "wasm"])
-def test_instructors_are_told_when_agents_are_only_lightly_isolated(
+def test_instructors_are_warned_when_agents_are_only_lightly_isolated(
     client_of: Any, ada: User, bob: User, settings: Any, sandbox: str
 ) -> None:
     settings.SANDBOX = sandbox
-    words = "Agents are only lightly isolated."
+    warning = "Agents are only lightly isolated."
     for path in ("/instructor/", "/instructor/teams/", "/tournaments/", "/"):
-        assert (words in client_of(ada).get(path).content.decode()) is (sandbox == "process")
-    assert words not in client_of(bob).get("/").content.decode()
+        assert (warning in client_of(ada).get(path).content.decode()) is (sandbox == "process")
+    assert warning not in client_of(bob).get("/").content.decode()
 
 
 def test_people_and_teams_can_be_searched(
@@ -67,7 +69,7 @@ def test_people_and_teams_can_be_searched(
 
 
 @pytest.mark.parametrize("path", ["/instructor/", "/instructor/teams/", "/instructor/people/"])
-def test_instructor_pages_cost_the_same_number_of_queries_for_many_teams(
+def test_instructor_pages_use_a_bounded_number_of_queries(
     client_of: Any,
     ada: User,
     make_user: Any,

@@ -1,4 +1,6 @@
-"""What a page advises can be done by who reads it: nobody sets variables in a browser."""
+"""Tests that pages mention no server commands or settings, which readers cannot use
+from a browser.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +14,7 @@ COMMENT = re.compile(r"{#.*?#}|{% comment %}.*?{% endcomment %}", re.DOTALL)
 OF_THE_SERVER = re.compile(r"manage\.py|\b[A-Z]+(_[A-Z]+)+\b|\b[A-Z_]+=[a-z0-9]")
 
 
-def test_no_page_names_a_command_or_a_setting_of_the_server():
+def test_no_template_mentions_a_server_command_or_setting():
     templates = sorted((ROOT / "templates").rglob("*.html"))
     assert len(templates) > 50
     found = {
@@ -23,6 +25,6 @@ def test_no_page_names_a_command_or_a_setting_of_the_server():
     assert found == {}
 
 
-def test_no_choice_of_instructors_names_one():
-    words = [*forms.BACKENDS.values(), *labels.CHOICES.values()]
-    assert [text for text in words if OF_THE_SERVER.search(text)] == []
+def test_no_backend_choice_label_mentions_a_server_command_or_setting():
+    texts = [*forms.BACKENDS.values(), *labels.CHOICES.values()]
+    assert [text for text in texts if OF_THE_SERVER.search(text)] == []

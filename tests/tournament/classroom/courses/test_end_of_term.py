@@ -1,4 +1,4 @@
-"""Archiving a course and creating the next one."""
+"""Tests for archiving a course and creating the next course."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""From a line of the roster to somebody who is there."""
+"""Tests for inviting the people on a roster and linking roster entries to accounts."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from tournament.domain.accounts.models import User
 from tournament.domain.agents.models import Team
 
 pytestmark = pytest.mark.database
-WORDS = "ada invited you to join the course Pacman. Your team is Foxes."
-NEW = {"username": "zoe", "email": "zoe@home.example", "password": PASSWORD}
+INVITATION_TEXT = "ada invited you to join the course Pacman. Your team is Foxes."
+SIGN_UP_FORM = {"username": "zoe", "email": "zoe@home.example", "password": PASSWORD}
 
 
 @pytest.fixture(autouse=True)
@@ -27,35 +27,42 @@ def staff(client_of, ada):
     return client
 
 
-def test_an_invitation_says_who_invites_into_what_and_works_once(
+def test_an_invitation_names_sender_course_and_team_and_works_once(
     client, anonymous, finish_work, mailoutbox, settings
 ):
-    settings.REGISTRATION = "invite"  # the link is invitation enough
+    settings.REGISTRATION = "invite"  # The link counts as an invitation.
     finish_work()
     link = place("zoe").link
     (mail,) = (one for one in mailoutbox if link in one.body)
-    assert (mail.to, WORDS in mail.body) == (["zoe@uni.example"], True)
-    assert WORDS in text_of(client.get(link))
-    assert WORDS in text_of(client.get(f"/accounts/sign-in/?next=/join/{place('zoe').token}/"))
-    page = text_of(client.post(link, NEW, follow=True))
-    assert WORDS in page
+    assert (mail.to, INVITATION_TEXT in mail.body) == (["zoe@uni.example"], True)
+    assert INVITATION_TEXT in text_of(client.get(link))
+    assert INVITATION_TEXT in text_of(
+        client.get(f"/accounts/sign-in/?next=/join/{place('zoe').token}/")
+    )
+    page = text_of(client.post(link, SIGN_UP_FORM, follow=True))
+    assert INVITATION_TEXT in page
     assert "Yan Li" in page
     assert place("zoe").user.memberships.get().is_lead
     assert User.objects.filter(is_placeholder=True).count() == 2
-    assert anonymous.post(link, NEW | {"username": "x", "email": "x@x.example"}).status_code == 404
+    assert (
+        anonymous.post(link, SIGN_UP_FORM | {"username": "x", "email": "x@x.example"}).status_code
+        == 404
+    )
     assert "Yan" not in text_of(anonymous.get("/teams/foxes/"))
 
 
-def test_an_account_takes_one_place_and_keeps_its_team(client_of, bob, bobs_team):
+def test_an_account_claims_only_one_roster_entry_and_keeps_its_team(client_of, bob, bobs_team):
     client = client_of(bob)
-    assert WORDS in text_of(client.get(place("zoe").link))
+    assert INVITATION_TEXT in text_of(client.get(place("zoe").link))
     client.post(place("zoe").link)
     assert "already on the roster" in text_of(client.post(place("yan").link, follow=True))
     assert teams() == {"Night Owls": {"Zoë"}, "Foxes": {"Yan"}, "Hares": {"Uma"}}
 
 
-def test_typing_an_address_of_the_roster_takes_nobodys_place(client, staff):
-    page = client.post("/accounts/sign-up/", NEW | {"email": "zoe@uni.example"}, follow=True)
+def test_signing_up_with_a_roster_email_does_not_claim_the_entry(client, staff):
+    page = client.post(
+        "/accounts/sign-up/", SIGN_UP_FORM | {"email": "zoe@uni.example"}, follow=True
+    )
     assert 'action="/join/"' in text_of(page)
     imported(staff)
     assert place("zoe").user.is_placeholder
@@ -63,9 +70,11 @@ def test_typing_an_address_of_the_roster_takes_nobodys_place(client, staff):
     assert User.objects.get(username="zoe").teams.get().name == "Foxes"
 
 
-def test_one_click_reminds_those_who_have_not_come_once(staff, client, finish_work, mailoutbox):
+def test_reminders_go_once_to_people_who_have_not_registered(
+    staff, client, finish_work, mailoutbox
+):
     finish_work()
-    client.post(place("zoe").link, NEW)
+    client.post(place("zoe").link, SIGN_UP_FORM)
     assert "Zoë" not in text_of(staff.get("/instructor/people/?show=absent"))
     with time_machine.travel(timezone.now() + timedelta(days=1)):
         for _ in range(2):
@@ -74,43 +83,45 @@ def test_one_click_reminds_those_who_have_not_come_once(staff, client, finish_wo
     assert [mail.subject for mail in mailoutbox[3:]] == ["Reminder: your invitation to Pacman"] * 2
 
 
-def test_mails_wait_for_a_server_that_is_away(staff, settings, finish_work):
+def test_instructors_are_warned_while_the_mail_server_is_unreachable(staff, settings, finish_work):
     settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
     settings.EMAIL_HOST, settings.EMAIL_PORT = "127.0.0.1", free_port()
     finish_work()
-    (need,) = staff.get("/instructor/").context["needs"]
-    assert re.search(r"\b3\b.*mail server", need.sentence)
-    assert "course invitation emails" in need.sentence.lower()
-    assert need.sentence in text_of(staff.get("/instructor/"))
+    (todo,) = staff.get("/instructor/").context["needs"]
+    assert re.search(r"\b3\b.*mail server", todo.sentence)
+    assert "course invitation emails" in todo.sentence.lower()
+    assert todo.sentence in text_of(staff.get("/instructor/"))
 
 
-def test_grades_name_whoever_was_in_the_team_however_late_they_come_or_early_they_go(staff, client):
-    cup = make_tournament(state="finished")
-    enter(cup, [give_agent(team).team for team in Team.objects.all()])
-    keep(cup)
-    client.post(place("zoe").link, NEW)
+def test_the_people_export_includes_members_who_joined_late_or_left(staff, client):
+    tournament = make_tournament(state="finished")
+    enter(tournament, [give_agent(team).team for team in Team.objects.all()])
+    keep(tournament)
+    client.post(place("zoe").link, SIGN_UP_FORM)
     client.post("/my-team/leave/")
     staff.post(f"/people/{place('yan').pk}/remove/")
     grades = b"".join(staff.get("/tournaments/spring-cup/people.csv")).decode()
     assert "zoe,Zoë Größe,zoe@uni.example,student,Foxes" in grades
     assert ",,Yan Li,yan@uni.example,student,Foxes" in grades
     assert "yl2,0012346" in grades
-    assert "Yan Li" in text_of(staff.get(f"{cup.get_absolute_url()}settings/"))
-    assert "<bdi>zoe</bdi>" in text_of(staff.get(cup.get_absolute_url()))
+    assert "Yan Li" in text_of(staff.get(f"{tournament.get_absolute_url()}settings/"))
+    assert "<bdi>zoe</bdi>" in text_of(staff.get(tournament.get_absolute_url()))
     assert client.get(place("yan").link).status_code == 404
 
 
-def test_the_lot_can_keep_to_the_roster(staff, vic):
+def test_random_teams_can_be_limited_to_the_roster(staff, vic):
     imported(staff, "First name,Email\nAl,al@uni.example")
     assert staff.get("/instructor/teams/").context["lot"]["roster_only"].value()
     staff.post("/instructor/teams/draw/", {"size": 2, "roster_only": "on"})
     assert teams()["Team 1"] == {"Al"}
 
 
-def test_whoever_signed_up_by_themselves_has_the_link_sent(staff, client, finish_work, mailoutbox):
+def test_a_user_who_signed_up_directly_can_request_the_invitation_link(
+    staff, client, finish_work, mailoutbox
+):
     imported(staff, "al@uni.example", invite="")
     finish_work()
-    client.post("/accounts/sign-up/", NEW | {"email": "al@uni.example"})
+    client.post("/accounts/sign-up/", SIGN_UP_FORM | {"email": "al@uni.example"})
     client.post("/join/")
     assert finish_work() == 1
     assert place("al").link in mailoutbox[-1].body

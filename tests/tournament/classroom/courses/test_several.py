@@ -1,4 +1,4 @@
-"""Courses side by side, and one after the other."""
+"""Tests for sites with several courses, both concurrent and consecutive."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ from tournament.volunteers.services.people import admit, unadmit
 from tournament.volunteers.states import ServerState
 
 pytestmark = pytest.mark.database
-THERE = "/courses/robotics/"
-OF_THE_SITE = re.compile(r"/(static|accounts|guide|runtime|get-started|new-course)/|/courses/$")
+ROBOTICS_URL = "/courses/robotics/"
+SITE_URLS = re.compile(r"/(static|accounts|guide|runtime|get-started|new-course)/|/courses/$")
 
 
 @pytest.fixture
@@ -36,80 +36,80 @@ def owner(course, ada, client_of):
     return client_of(ada)
 
 
-def test_a_site_with_one_course_names_none(owner):
+def test_a_site_with_one_course_has_no_course_prefix_in_its_urls(owner):
     assert "/courses/" not in text_of(owner.get("/"))
 
 
 @pytest.mark.slow
-def test_no_page_of_a_course_shows_or_leads_into_another(bob, bobs_team, robotics, ida, client_of):
+def test_no_page_of_a_course_shows_or_links_to_another_course(
+    bob, bobs_team, robotics, ida, client_of
+):
     add_gifs(season())
     make_workunit(batch=make_tournament("Spring race", state="running").slug, label="Spring job")
     added(), make_volunteer(bob), make_host(bob), ready_agent(bobs_team, bob)
     Agent.objects.update(published=True)
-    client, paths = client_of(ida), [THERE]
+    client, paths = client_of(ida), [ROBOTICS_URL]
     for path in paths:
-        answer = client.get(path)
-        page = answer.getvalue().decode(errors="replace") if not path.endswith("xlsx") else ""
-        list(answer)
-        assert answer.status_code == 200, path
+        response = client.get(path)
+        page = response.getvalue().decode(errors="replace") if not path.endswith("xlsx") else ""
+        list(response)
+        assert response.status_code == 200, path
         assert not re.findall(r"Spring |Team 00|Night Owls|\bbob\b|Old yard", page), path
-        links = {one for one in re.findall(r'href="(/[^"#?]*)', page) if not OF_THE_SITE.match(one)}
-        assert all(link.startswith(THERE) for link in links), (path, links)
+        links = {one for one in re.findall(r'href="(/[^"#?]*)', page) if not SITE_URLS.match(one)}
+        assert all(link.startswith(ROBOTICS_URL) for link in links), (path, links)
         paths += links - set(paths)
     assert len(paths) > 20
     assert (statistics(course=robotics).total.matches, statistics().total.matches) == (0, 18)
 
 
-def test_somebody_has_a_team_in_each_course_and_hands_in_where_the_page_is(
-    bob, bobs_team, robotics, client_of
-):
+def test_an_upload_goes_to_the_team_in_the_course_of_the_url(bob, bobs_team, robotics, client_of):
     ready_agent(bobs_team, bob)
     client = client_of(bob)
-    client.post(f"{THERE}my-team/found/", {"name": "Night Owls"})
+    client.post(f"{ROBOTICS_URL}my-team/found/", {"name": "Night Owls"})
     client.get("/courses/first/", headers={"Accept": "text/html"})  # in another tab
-    client.post(f"{THERE}my-team/upload/", form())
+    client.post(f"{ROBOTICS_URL}my-team/upload/", form())
     agent = checked(Agent.objects.get(team__course=robotics), READY)
     assert field_of(make_tournament(course=robotics)) == [agent]
-    client.post(f"{THERE}my-team/leave/")
+    client.post(f"{ROBOTICS_URL}my-team/leave/")
     assert bob.teams.get() == bobs_team
 
 
-def test_an_address_without_a_course_means_the_visitors_own(
-    course, robotics, ida, client_of, client
-):
-    def shown(browser):
+def test_a_url_without_a_course_uses_the_visitors_course(course, robotics, ida, client_of, client):
+    def course_shown_to(browser):
         return browser.get("/leaderboard/").context["here"].course
 
-    assert (shown(client), shown(client_of(ida))) == (course, robotics)
-    client.get(THERE, headers={"Accept": "text/html"})
-    assert shown(client) == robotics
+    assert (course_shown_to(client), course_shown_to(client_of(ida))) == (course, robotics)
+    client.get(ROBOTICS_URL, headers={"Accept": "text/html"})
+    assert course_shown_to(client) == robotics
     archive(course=robotics)
-    assert (shown(client), shown(client_of(ida))) == (course, robotics)
+    assert (course_shown_to(client), course_shown_to(client_of(ida))) == (course, robotics)
     assert client.get("/courses/none/").status_code == 404
-    assert client.get("/courses/robotics").url == THERE
-    assert client.get(f"{THERE}leaderboard").url == f"{THERE}leaderboard/"
+    assert client.get("/courses/robotics").url == ROBOTICS_URL
+    assert client.get(f"{ROBOTICS_URL}leaderboard").url == f"{ROBOTICS_URL}leaderboard/"
 
 
-def test_an_archived_course_is_read_and_not_changed(owner, bob, bobs_team, client_of):
+def test_an_archived_course_is_read_only(owner, bob, bobs_team, client_of):
     agent, running = ready_agent(bobs_team, bob), make_tournament("Late", state="running")
     season()
-    ends = ("/instructor/course/archive/", {"archived": "1"})
-    assert "Late is still in progress" in text_of(owner.post(*ends, follow=True))
+    archive_request = ("/instructor/course/archive/", {"archived": "1"})
+    assert "Late is still in progress" in text_of(owner.post(*archive_request, follow=True))
     owner.post(f"{running.get_absolute_url()}cancel/")
-    owner.post(*ends)
+    owner.post(*archive_request)
     student = client_of(bob)
     for client, path in ((student, "/my-team/upload/"), (owner, "/tournaments/new/")):
         assert ARCHIVED.format("Pacman") in text_of(client.post(path, form(), follow=True))
     assert student.get(f"/agents/{agent.pk}/source/").status_code == 200
     assert owner.get("/tournaments/spring-cup/audit/").status_code == 200
-    owner.post(ends[0])
+    owner.post(archive_request[0])
     student.post("/my-team/upload/", form())
     assert bobs_team.agents.count() == 2
 
 
 @pytest.fixture
 def cup(owner, bob, eve, bobs_team, eves_team):
-    """The baseline Boss beats Early Birds, and both beat Night Owls."""
+    """A finished tournament in which the baseline Boss beats Early Birds, and both beat
+    Night Owls.
+    """
     owner.post("/instructor/baselines/", {"name": "Boss", "shipped": "greedy"})
     checked(Agent.objects.get(), READY)
     ready_agent(bobs_team, bob), ready_agent(eves_team, eve)
@@ -120,7 +120,7 @@ def cup(owner, bob, eve, bobs_team, eves_team):
     return cup
 
 
-def test_a_baseline_plays_is_marked_and_takes_no_place(cup, owner, bob, client_of):
+def test_a_baseline_plays_is_labelled_and_has_no_rank(cup, owner, bob, client_of):
     assert [(line.rank, line.tally.points) for line in standings(cup)] == [(0, 6), (1, 3), (2, 0)]
     assert [line.rank for line in leaderboard()] == [0, 1, 2]
     student, boss = client_of(bob), Agent.objects.get(team__is_baseline=True)
@@ -155,9 +155,7 @@ def test_publishing_a_tournament_keeps_its_baselines_private(cup, owner):
     assert Agent.objects.get(published=False).team.name == "Boss"
 
 
-def test_the_baseline_that_was_a_deleted_persons_agent_loses_name_and_publication(
-    cup, owner, course
-):
+def test_a_baseline_from_a_deleted_user_is_renamed_and_unpublished(cup, owner, course):
     Agent.objects.filter(team__slug="night-owls").update(published=True)
     owner.post("/new-course/", {"name": "Next", "follows": course.pk, "best": 1})
     call_command("delete_person", "bob")
@@ -165,10 +163,10 @@ def test_the_baseline_that_was_a_deleted_persons_agent_loses_name_and_publicatio
     assert not Team.objects.filter(slug__contains="owls").exists()
 
 
-def test_people_get_into_a_course_without_a_team(course, robotics, make_user, client_of):
+def test_users_can_enrol_in_a_course_without_a_team(course, robotics, make_user, client_of):
     client = client_of(sam := make_user("sam"))
-    assert "Join Robotics" in text_of(client.get(f"{THERE}my-team/"))
-    client.post(f"{THERE}my-team/enrol/")
+    assert "Join Robotics" in text_of(client.get(f"{ROBOTICS_URL}my-team/"))
+    client.post(f"{ROBOTICS_URL}my-team/enrol/")
     archive(course=course)
     assert sam.enrolments.get().course == make_user("next").enrolments.get().course == robotics
 
@@ -179,9 +177,11 @@ def test_the_operator_gives_an_archived_course_an_owner(course, bob):
     assert bob.enrolments.get().role == "owner"
 
 
-def test_nobody_takes_over_from_a_course_that_they_do_not_teach(course, robotics, ida, client_of):
-    answer = client_of(ida).post("/new-course/", {"name": "Mine", "follows": course.pk, "best": 3})
-    assert (answer.status_code, Course.objects.count()) == (422, 2)
+def test_only_an_instructor_of_a_course_can_create_its_successor(course, robotics, ida, client_of):
+    response = client_of(ida).post(
+        "/new-course/", {"name": "Mine", "follows": course.pk, "best": 3}
+    )
+    assert (response.status_code, Course.objects.count()) == (422, 2)
 
 
 def test_hosts_compute_only_for_courses_that_admitted_their_owner(ada, vic, course, robotics, ida):
@@ -204,7 +204,7 @@ def test_hosts_compute_only_for_courses_that_admitted_their_owner(ada, vic, cour
     assert computing(vic) == {"first"}
 
 
-def test_the_list_of_hosts_says_whom_this_course_admitted(vic, robotics, ida, owner):
+def test_the_host_list_ignores_admissions_by_other_courses(vic, robotics, ida, owner):
     make_host(vic)
     admit(user=vic, actor=ida, course=robotics)
     (line,) = owner.get("/instructor/volunteers/hosts/").context["lines"]

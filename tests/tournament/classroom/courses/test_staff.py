@@ -1,4 +1,4 @@
-"""What staff does to teams and roles."""
+"""Tests for managing teams and roles as course staff."""
 
 from __future__ import annotations
 
@@ -12,7 +12,9 @@ from tournament.domain.courses.enrolment import appoint
 
 @pytest.fixture
 def do(client_of, ada):
-    """do(path, as_whom, field=...) -> the text of the page after it."""
+    """A function `do(path, user=ada, **fields)` that posts a form and returns the resulting page's
+    text.
+    """
     return lambda path, user=ada, **fields: text_of(client_of(user).post(path, fields, follow=True))
 
 
@@ -24,7 +26,7 @@ def page_of(user):
 @pytest.mark.parametrize(
     ("number", "size", "sizes"), [(5, 2, [2, 3]), (7, 3, [2, 2, 3]), (6, 5, [3, 3]), (1, 2, [1])]
 )
-def test_the_lot_makes_even_teams_of_those_without_one(
+def test_random_assignment_makes_even_teams_from_users_without_a_team(
     do, make_user, make_team, bob, number, size, sizes
 ):
     make_team("Team 1", bob)
@@ -38,7 +40,7 @@ def test_the_lot_makes_even_teams_of_those_without_one(
 
 
 @pytest.mark.database
-def test_teams_are_merged_led_renamed_and_given_back(do, bobs_team, eves_team, eve, vic):
+def test_staff_can_merge_teams_move_members_and_choose_leads(do, bobs_team, eves_team, eve, vic):
     do("/teams/early-birds/merge/", into=bobs_team.pk)
     do(f"/memberships/{eve.memberships.get().pk}/lead/")
     assert bobs_team.memberships.get(is_lead=True).user == eve
@@ -56,14 +58,14 @@ def test_a_merge_that_is_too_large_changes_nothing(do, make_team, make_user, bob
     assert teams()["Night Owls"] == {"bob"}
 
 
-def test_a_course_can_keep_teams_to_its_staff(do, bob, bobs_team, vic):
+def test_a_course_can_let_only_staff_manage_teams(do, bob, bobs_team, vic):
     do("/instructor/course/", name="AI", anyone_joins="on")
     for path, user in (("found", vic), ("leave", bob)):
         assert BY_STAFF in do(f"/my-team/{path}/", user, name="Mine")
     assert teams() == {"Night Owls": {"bob"}}
 
 
-def test_strangers_and_those_who_were_taken_out_found_no_team(do, make_user, vic):
+def test_unenrolled_and_removed_users_cannot_create_a_team(do, make_user, vic):
     do("/instructor/course/", name="AI", students_choose_teams="on")
     assert "Only people on the roster" in do("/my-team/found/", make_user("sam"), name="A")
     do(f"{page_of(vic)}remove/")
@@ -73,7 +75,7 @@ def test_strangers_and_those_who_were_taken_out_found_no_team(do, make_user, vic
     assert teams() == {"C": {"vic"}}
 
 
-def test_a_course_keeps_an_owner_and_only_owners_make_them(do, course, ada, bob):
+def test_a_course_always_has_an_owner_and_only_owners_appoint_owners(do, course, ada, bob):
     appoint(course=course, user=ada, role="owner")
     assert "only owner" in do(f"{page_of(ada)}role/", role="student")
     do(f"{page_of(bob)}role/", role="instructor")
@@ -86,7 +88,7 @@ def test_a_course_keeps_an_owner_and_only_owners_make_them(do, course, ada, bob)
         assert (ada.enrolments.get().role, ada.role) == (role, "student")
 
 
-def test_the_operator_names_the_course(bob, robotics):
+def test_make_instructor_accepts_a_course(bob, robotics):
     call_command("make_instructor", "bob", course="robotics", owner=True)
     assert dict(bob.enrolments.values_list("course__slug", "role")) == {
         "first": "student",

@@ -1,4 +1,7 @@
-"""Contesting and ruling. The whole term has a match that the real master plays again."""
+"""Tests for disputing a match and for instructors' rulings.
+
+The end-to-end test of a whole term covers a disputed match that the real master re-runs.
+"""
 
 import json
 import re
@@ -26,7 +29,10 @@ REPLAY["evidence"] = {"fuel": None, "evidence_digest": "e"}
 
 @pytest.fixture
 def matches(clock, rivals):
-    """Night Owls won all three: as blue, red and blue, by 3, 1 and 2."""
+    """The three matches of a pairing.
+
+    Night Owls won them as blue, red and blue, by 3, 1 and 2 points.
+    """
     Agent.objects.update(sha256=store.put(b"agent"))
     started(rivals)
     play_out()
@@ -34,8 +40,8 @@ def matches(clock, rivals):
     return list(Match.objects.all())
 
 
-class Machine:
-    """PyMW, whose tasks end as the test says."""
+class FakeMaster:
+    """A fake PyMW master whose tasks the test completes by hand."""
 
     def submit_task(self, _, input_data, **__):
         self.task = Future()
@@ -50,10 +56,10 @@ def decide(match, ruling):
 
 
 @pytest.mark.database
-def test_a_contest_outlives_its_master_and_names_the_first_difference(
+def test_a_dispute_survives_a_master_restart_and_reports_the_first_difference(
     matches, clock, client_of, eve, ada, vic
 ):
-    page, machine, student = matches[0].get_absolute_url(), Machine(), client_of(eve)
+    page, machine, student = matches[0].get_absolute_url(), FakeMaster(), client_of(eve)
     student.post(f"{page}contest/", {"reason": "<b>Odd</b>"})
     assert "already been requested" in student.post(f"{page}contest/", follow=True).text
     Replayer(machine).step()
@@ -73,8 +79,8 @@ def test_a_contest_outlives_its_master_and_names_the_first_difference(
     assert "has disputed" not in client_of(ada).get("/").text
 
 
-def test_a_contest_that_no_machine_can_play_says_so_and_can_be_tried_again(matches, client_of, ada):
-    page, machine = matches[0].get_absolute_url(), Machine()
+def test_a_failed_rerun_is_reported_and_can_be_requested_again(matches, client_of, ada):
+    page, machine = matches[0].get_absolute_url(), FakeMaster()
     client_of(ada).post(f"{page}contest/")
     master = Replayer(machine)
     while master.step():
@@ -84,27 +90,27 @@ def test_a_contest_that_no_machine_can_play_says_so_and_can_be_tried_again(match
     assert "waiting to be re-run" in client_of(ada).post(f"{page}contest/", follow=True).text
 
 
-def test_a_team_has_three_open_contests_at_most(matches, rivals, client_of, eve):
+def test_a_team_can_have_at_most_three_open_disputes(matches, rivals, client_of, eve):
     started(rivals, name="Second")
     play_out()
     for match in Match.objects.all()[:4]:
-        answer = client_of(eve).post(f"/matches/{match.pk}/contest/", follow=True)
-    assert "3 open disputes" in answer.text
+        response = client_of(eve).post(f"/matches/{match.pk}/contest/", follow=True)
+    assert "3 open disputes" in response.text
     rule(match=matches[0], ruling="", reason="It was fair", actor=None)
     assert Contest.objects.filter(is_open=True).count() == 2
 
 
 @pytest.mark.database
-def test_a_ruling_is_shown_first_and_then_read_by_both_teams(matches, client_of, ada, bob, eve):
+def test_a_ruling_is_previewed_and_then_sent_to_both_teams(matches, client_of, ada, bob, eve):
     decide(matches[0], "red")
-    staff, address = client_of(ada), f"/matches/{matches[2].pk}/ruling/"
+    staff, url = client_of(ada), f"/matches/{matches[2].pk}/ruling/"
     given = {"ruling": "red", "reason": "The same {board}"}
-    preview = staff.post(address, given).text
+    preview = staff.post(url, given).text
     assert "Early Birds beat Night Owls 2\N{EN DASH}1" in preview
     assert "2 → <strong>1</strong>" in preview
-    staff.post(address, given | {"publish": "", "reason": " "})
+    staff.post(url, given | {"publish": "", "reason": " "})
     assert leaderboard()[0].team.name == "Night Owls"
-    staff.post(address, given | {"publish": ""})
+    staff.post(url, given | {"publish": ""})
     assert leaderboard()[0].team.name == "Early Birds"
     for user in (bob, eve):
         assert told(user)[-1].endswith("awarded to Early Birds. Reason: The same {board}")
@@ -112,7 +118,7 @@ def test_a_ruling_is_shown_first_and_then_read_by_both_teams(matches, client_of,
     assert b"red,The same {board}" in staff.get("/tournaments/tiny-cup/matches.csv").getvalue()
 
 
-def test_a_job_is_what_its_matches_count_as_and_rulings_can_be_taken_back(matches, anonymous):
+def test_rulings_determine_the_job_outcome_and_can_be_undone(matches, anonymous):
     assert decide(matches[0], "annulled") == ("second", 0, 2, -3)
     anonymous.get(matches[0].job.get_absolute_url())
     assert Gif.objects.get().match == matches[2]
@@ -126,7 +132,7 @@ def test_a_job_is_what_its_matches_count_as_and_rulings_can_be_taken_back(matche
     assert leaderboard()[0].tally.points == 3
 
 
-def test_a_match_that_is_played_again_the_same_keeps_its_ruling(matches):
+def test_a_match_keeps_its_ruling_if_a_requeue_gives_the_same_result(matches):
     decide(matches[0], "annulled")
     controls.requeue(job=matches[0].job, actor=None)
     play_out()

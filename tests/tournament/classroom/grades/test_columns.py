@@ -1,4 +1,4 @@
-"""Recognising the columns of an export, their maximum, and the people in its rows."""
+"""Tests for recognising a gradebook export's grade columns, their maximums and its students."""
 
 from decimal import Decimal
 
@@ -133,7 +133,7 @@ def test_a_column_that_the_platform_would_not_import_is_rejected(text, title):
         ("Username,Cup Points Grade <MaxPoints:25.000>,End-of-Line Indicator\n#007,,#", 25),
     ],
 )
-def test_the_maximum_is_read_with_the_decimal_sign_of_its_file_or_not_at_all(text, maximum):
+def test_the_maximum_uses_the_files_decimal_separator_or_is_unknown(text, maximum):
     sheet = read(text)
     assert sheet.most(sheet.items[0]) == maximum
 
@@ -175,7 +175,7 @@ def test_a_rewritten_number_is_not_guessed_between_two_students():
     assert row_of(read(f"{CANVAS}Cup (1)\nA,1,00123,,S,"), [ANA, other]).person == ANA
 
 
-def test_a_damaged_number_does_not_matter_where_the_platform_goes_by_email():
+def test_a_damaged_number_is_ignored_if_the_platform_matches_by_email():
     assert row_of(read("ID number,Email address,Cup (Real)\n2.6E+06,a@uni.example,-")).value == 9
 
 

@@ -1,4 +1,4 @@
-"""The questions and warnings of the export page, and the file that results."""
+"""Tests for the grade export page: its questions, its warnings and the downloaded file."""
 
 import csv
 import io
@@ -27,13 +27,15 @@ WORKSHEET = (
 
 @pytest.fixture
 def grading(rivals):
-    """A scheme worth 18 points, all of which bob gets."""
+    """A grading scheme worth 18 points, all of which bob earns."""
     cup = started([*rivals, *baselines(1)])
     play_out()
     return Grading.objects.create(tournament=cup, name="Cup", for_playing=18)
 
 
 class Page:
+    """The grade export page after a gradebook upload. Indexing reads the template context."""
+
     def __init__(self, client, grading, export):
         self.client, self.url = client, f"/gradings/{grading.pk}/fill/"
         data = export if isinstance(export, bytes) else export.encode()
@@ -80,7 +82,7 @@ def test_a_missing_maximum_is_asked_for(upload):
     assert page.answer(most="", column=NEW)["seal"] is None
 
 
-def test_sakai_is_asked_for_points_or_percent_where_they_differ(upload):
+def test_a_sakai_export_needs_a_unit_if_points_and_percent_differ(upload):
     page = upload(SAKAI.format(20, ""))
     assert (page["seal"], list(page["form"].errors)) == (None, ["unit"])
     assert page.answer(unit="points").download()[1][2] == "20.00"
@@ -95,7 +97,7 @@ def test_an_ordinary_export_needs_no_answers(upload):
     assert (page.download()[2][4], page["export"].warnings) == ("50.00", [])
 
 
-def test_grades_that_will_be_overwritten_are_named_above_the_button(upload):
+def test_grades_that_will_be_overwritten_are_listed_above_the_button(upload):
     page = upload(CANVAS.format("Homework", "20.00", "11.25"))
     assert page["seal"] is None
     assert "11.25" in page.answer(column=4).above_the_button
@@ -138,7 +140,7 @@ def test_comments_that_cannot_be_read_are_not_overwritten(upload):
     assert upload(data.getvalue()).answer().download()[0] == ["Email address", "Cup (Real)"]
 
 
-def test_the_explanation_of_an_earlier_export_is_not_taken_for_a_comment(grading):
+def test_an_earlier_explanation_is_not_mistaken_for_a_comment(grading):
     grading.for_place = grading.for_points = grading.for_baselines = Decimal("12.5")
     grading.baselines = [grading.tournament.entries.get(team__is_baseline=True).team_id]
     for grade in grades_of(grading):
@@ -159,7 +161,7 @@ def test_the_explanation_of_an_earlier_export_is_not_taken_for_a_comment(grading
         " stage, counting removed opponents as wins.",
         "The team was disqualified.",
         ABSENT,
-        # Earlier releases wrote these, and they are still in instructors' gradebooks.
+        # Earlier releases wrote the following wordings, which are still in instructors' gradebooks.
         "Played with v1: 10 of 10. 2nd of 3: 15 of 30. 6 of 9 points: 13.33 of 20.",
         "1 of 1 baselines beaten with 90 % confidence (Boss 98 %): 40 of 40.",
         "1 of 1 baselines beaten with 90 % confidence on the layouts played (Boss 98 %): 40 of 40.",

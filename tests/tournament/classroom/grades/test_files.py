@@ -1,4 +1,4 @@
-"""Exports of learning platforms, and the files that these take back."""
+"""Tests for turning a learning platform's gradebook export into a file that it can import."""
 
 import csv
 import io
@@ -18,14 +18,14 @@ from tournament.domain.accounts.models import User
 from tournament.domain.courses.models import Enrolment
 from tournament.web.grades.forms import FillForm
 
-TAKEN = SAMPLES.parent / "grade_files"
+IMPORTABLE_FILES = SAMPLES.parent / "grade_files"
 HUNDRED = Decimal("100.00")
 PEOPLE = [
     Enrolment(pk=n, user=User(username=f"u{n}"), email=f"student{n:02}@example.edu",
               login=f"st01{n:02}", number=f"26000{n:02}")
     for n in range(1, 30)
 ]  # fmt: skip
-FIRST = [
+FIRST_GRADES = [
     ("88.50", "Place 2 of 5. 3 baselines beaten."),
     ("71.00", 'Place 4 of 5; lost by one error, "late.py", line 35.'),
     ("0.00", "No version uploaded."),
@@ -34,12 +34,13 @@ FIRST = [
 ]
 GRADES = [
     Grade(person=person, value=Decimal(value), most=HUNDRED, reason=reason)
-    for person, (value, reason) in zip(PEOPLE, FIRST + [("50", "Why")] * 20, strict=False)
+    for person, (value, reason) in zip(PEOPLE, FIRST_GRADES + [("50", "Why")] * 20, strict=False)
 ]
 CANVAS = "Student,ID,SIS User ID,SIS Login ID,Section,Cup (1)\n    Points Possible,,,,,90\n"
 
 
-def back(data, column=None):
+def fill_export(data, column=None):
+    """Fill in `GRADES`, and return the resulting file's bytes and the matched rows."""
     sheet = Sheet.read(data)
     column = column or int(FillForm.of(sheet, "Agent cup").data["column"] or sheet.items[0])
     rows = fill(sheet, column, HUNDRED, GRADES, PEOPLE)
@@ -47,13 +48,13 @@ def back(data, column=None):
     return sheet.write(column, "Agent cup", HUNDRED, filled), rows
 
 
-@pytest.mark.parametrize("path", sorted(TAKEN.iterdir()), ids=lambda path: path.name)
-def test_each_platform_gets_the_very_bytes_that_it_takes(path):
-    wanted, encoding = path.read_bytes(), "utf-16-le" if path.suffix == ".txt" else "utf-8"
-    text = wanted.decode(encoding)
+@pytest.mark.parametrize("path", sorted(IMPORTABLE_FILES.iterdir()), ids=lambda path: path.name)
+def test_the_output_matches_each_platforms_import_format_byte_for_byte(path):
+    expected, encoding = path.read_bytes(), "utf-16-le" if path.suffix == ".txt" else "utf-8"
+    text = expected.decode(encoding)
     for filled in ("88.50", "71.00", "64.25", "Place 3 of 5."):
         text = text.replace(filled, "")
-    assert back(text.encode(encoding))[0] == wanted
+    assert fill_export(text.encode(encoding))[0] == expected
 
 
 @pytest.mark.parametrize(
@@ -71,8 +72,8 @@ def test_each_platform_gets_the_very_bytes_that_it_takes(path):
         ("17", 2, ["Agent cup Points Grade <Numeric MaxPoints:100>", "End-of-Line Indicator"]),
     ],
 )
-def test_a_whole_export_comes_back_without_its_other_grades(name, people, end_of_header):
-    sheet = Sheet.read(back(next(SAMPLES.glob(f"{name}-*")).read_bytes())[0])
+def test_other_grade_columns_are_removed_from_a_full_export(name, people, end_of_header):
+    sheet = Sheet.read(fill_export(next(SAMPLES.glob(f"{name}-*")).read_bytes())[0])
     assert sheet.header[-len(end_of_header) :] == end_of_header
     assert [len(cells) for _, cells in sheet.people] == [len(sheet.header)] * people
     assert sheet.people[-1][1][sheet.items[0]] == "50.00"
@@ -103,27 +104,29 @@ def test_a_whole_export_comes_back_without_its_other_grades(name, people, end_of
         ),
     ],
 )
-def test_a_row_that_would_be_misread_or_refused_is_named_and_left_out(text, words):
-    for row in back(text.encode())[1] or [None]:
+def test_a_row_that_would_be_misread_or_rejected_is_reported_and_skipped(text, words):
+    for row in fill_export(text.encode())[1] or [None]:
         assert (row.value, words in row.note) == (None, True), row.note
 
 
-def test_what_a_spreadsheet_saved_goes_back_as_the_platform_writes_it():
-    wanted = (TAKEN / "canvas.csv").read_bytes()
+def test_a_file_saved_by_a_spreadsheet_is_restored_to_the_platform_format():
+    expected = (IMPORTABLE_FILES / "canvas.csv").read_bytes()
     text = io.StringIO()
-    csv.writer(text, delimiter=";").writerows(csv.reader(io.StringIO(wanted.decode())))
-    assert back(text.getvalue().replace(".", ",").encode("cp1252"))[0] == wanted
+    csv.writer(text, delimiter=";").writerows(csv.reader(io.StringIO(expected.decode())))
+    assert fill_export(text.getvalue().replace(".", ",").encode("cp1252"))[0] == expected
 
 
-def test_sakai_gets_the_decimal_sign_of_its_language_and_names_stay_text():
-    content, (row,) = back(b'"Student ID";"Student Name";"Cup [100]"\n"st0101";"=1+1";"3,5"')
+def test_sakai_output_keeps_the_decimal_comma_and_escapes_formulas():
+    content, (row,) = fill_export(b'"Student ID";"Student Name";"Cup [100]"\n"st0101";"=1+1";"3,5"')
     assert b'"st0101";"\'=1+1";"88,50"' in content
     assert row.overwrites == "3,5"
 
 
 def test_a_new_column_is_made_unless_its_title_would_be_misread():
     export = b"Student,ID,SIS Login ID,Section,Current Score\nA,1,st0101,S,0"
-    assert b"Agent cup\r\n    Points Possible,,,,100\r\nA,1,st0101,S,88.50" in back(export)[0]
+    assert (
+        b"Agent cup\r\n    Points Possible,,,,100\r\nA,1,st0101,S,88.50" in fill_export(export)[0]
+    )
     assert "would misread" in FillForm.of(Sheet.read(export), "Final Grade").errors["column"][0]
 
 
@@ -136,14 +139,14 @@ def test_a_new_column_is_made_unless_its_title_would_be_misread():
         (b"Username,Last Access,Availability\na,,Yes", "no grade column.* Blackboard"),
     ],
 )
-def test_another_file_is_refused_with_the_cause(data, words):
+def test_an_unrecognised_file_is_rejected_with_the_reason(data, words):
     with pytest.raises(Unreadable, match=words):
         Sheet.read(data)
 
 
 @settings(max_examples=60)
-@given(st.sampled_from(sorted(TAKEN.iterdir())), st.integers(0, 200), st.integers(1, 90))
-def test_a_damaged_file_is_filled_or_refused(path, at, length):
+@given(st.sampled_from(sorted(IMPORTABLE_FILES.iterdir())), st.integers(0, 200), st.integers(1, 90))
+def test_a_damaged_file_is_filled_or_rejected(path, at, length):
     data = path.read_bytes()
     with suppress(Unreadable):
-        assert back(data[:at] + data[at + length :])[0]
+        assert fill_export(data[:at] + data[at + length :])[0]

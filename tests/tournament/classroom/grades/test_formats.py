@@ -1,4 +1,4 @@
-"""Grades and tie-breaks where teams do not meet the same opponents."""
+"""Tests for grades and tie-breaks in formats where teams play different opponents."""
 
 from importlib import import_module
 
@@ -19,10 +19,10 @@ from tournament.results.totals import keep_missing
 
 
 def finished(teams, play=play_quickly, **options):
-    cup = started(teams, **options)
+    tournament = started(teams, **options)
     play_out(play)
-    cup.refresh_from_db()
-    return cup
+    tournament.refresh_from_db()
+    return tournament
 
 
 @pytest.fixture
@@ -37,8 +37,8 @@ def with_students(make_user):
 
 
 def test_reaching_the_final_never_lowers_the_grade_for_points(with_students):
-    cup = finished(with_students(12), system="groups", group_size=4, finalists=1)
-    grades = grades_of(Grading(tournament=cup, for_points=100))
+    tournament = finished(with_students(12), system="groups", group_size=4, finalists=1)
+    grades = grades_of(Grading(tournament=tournament, for_points=100))
     assert [one.value for one in grades if one.entry.in_final_since] == [100] * 3
     assert max(one.value for one in grades if not one.entry.in_final_since) < 100
 
@@ -46,9 +46,11 @@ def test_reaching_the_final_never_lowers_the_grade_for_points(with_students):
 @pytest.mark.slow
 def test_losing_the_final_does_not_take_away_a_beaten_baseline(with_students):
     teams, (baseline,) = with_students(9), baselines(1)
-    cup = finished([*teams, baseline], play_jobs, system="groups", group_size=3, finalists=2)
+    tournament = finished([*teams, baseline], play_jobs, system="groups", group_size=3, finalists=2)
     schemes = [
-        Grading(tournament=cup, for_baselines=1, baselines=[baseline.pk], confidence=confidence)
+        Grading(
+            tournament=tournament, for_baselines=1, baselines=[baseline.pk], confidence=confidence
+        )
         for confidence in range(90, 100)
     ]
 
@@ -56,32 +58,32 @@ def test_losing_the_final_does_not_take_away_a_beaten_baseline(with_students):
         return [one.value for s in schemes for one in grades_of(s) if one.entry.in_final_since]
 
     with_final = of_finalists()
-    for job in cup.jobs.filter(round__gt=cup.rounds):
+    for job in tournament.jobs.filter(round__gt=tournament.rounds):
         controls.drop(job=job, actor=None, reason="")
     assert all(a >= b for a, b in zip(with_final, of_finalists(), strict=True))
 
 
 def test_a_bye_counts_as_an_opponent_with_the_teams_own_points(db):
-    cup = finished(make_teams(3), system="swiss", rounds=3)
-    lines = standings(cup)
-    assert [line.tally.points for line in lines] == [9, 6, 3]
-    assert [line.opponents for line in lines] == [18] * 3
+    tournament = finished(make_teams(3), system="swiss", rounds=3)
+    rows = standings(tournament)
+    assert [line.tally.points for line in rows] == [9, 6, 3]
+    assert [line.opponents for line in rows] == [18] * 3
 
 
 def test_a_withdrawn_opponent_or_an_annulled_job_does_not_count_as_zero(db):
-    cup = finished(make_teams(4), system="swiss", rounds=3)
-    first, _, third, last = (line.entry for line in standings(cup))
+    tournament = finished(make_teams(4), system="swiss", rounds=3)
+    first, _, third, last = (line.entry for line in standings(tournament))
     controls.take_out(entry=last, state="withdrawn", reason="", actor=None)
-    assert [line.opponents for line in standings(cup)[:3]] == [18] * 3
-    job = cup.jobs.get(first__in=[first, third], second__in=[first, third])
+    assert [line.opponents for line in standings(tournament)[:3]] == [18] * 3
+    job = tournament.jobs.get(first__in=[first, third], second__in=[first, third])
     controls.drop(job=job, actor=None, reason="")
-    lines = {line.entry: line for line in standings(cup)}
-    assert (lines[first].tally.points, lines[first].opponents) == (6, 18)
+    rows = {line.entry: line for line in standings(tournament)}
+    assert (rows[first].tally.points, rows[first].opponents) == (6, 18)
 
 
 @pytest.mark.database
-def test_the_upgrade_stores_swiss_ranks_again(db):
-    cup = finished(make_teams(3), system="swiss", rounds=3)
+def test_swiss_ranks_are_recomputed_after_the_migration(db):
+    tournament = finished(make_teams(3), system="swiss", rounds=3)
     statistics = SiteTotals.row().statistics
     migration = import_module("tournament.results.standings.migrations.0005_swiss_tie_break")
     with transaction.atomic():
@@ -89,19 +91,19 @@ def test_the_upgrade_stores_swiss_ranks_again(db):
         EntryTotals.objects.update(rank=9)
         migration.delete_totals(apps, None)
     keep_missing()
-    assert [line.entry.totals.rank for line in standings(cup)] == [1, 2, 3]
+    assert [line.entry.totals.rank for line in standings(tournament)] == [1, 2, 3]
     assert SiteTotals.row().statistics == statistics
 
 
 def test_a_withdrawal_does_not_lower_the_grades_of_its_group(with_students):
-    cup = finished(with_students(8), system="groups", group_size=4, finalists=1)
+    tournament = finished(with_students(8), system="groups", group_size=4, finalists=1)
 
     def by_entry():
-        scheme = Grading(tournament=cup, for_points=100)
+        scheme = Grading(tournament=tournament, for_points=100)
         return {one.entry: one.value for one in grades_of(scheme)}
 
     def ranks():
-        return {line.entry: line.rank for line in standings(cup) if line.rank}
+        return {line.entry: line.rank for line in standings(tournament) if line.rank}
 
     grades_before, ranks_before = by_entry(), ranks()
     last = max(ranks_before, key=ranks_before.get)

@@ -1,3 +1,5 @@
+"""Tests for calculating, publishing and exporting grades."""
+
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
@@ -12,8 +14,8 @@ from tournament.domain.agents.models import Membership
 from tournament.domain.tournaments.models import HIDDEN, Tournament
 from tournament.pipeline import controls
 
-RULE = {"name": "Agent cup", "for_baselines": 40, "for_place": 30, "for_points": 20}
-RULE |= {"for_playing": 10, "confidence": 90}
+SCHEME_FORM = {"name": "Agent cup", "for_baselines": 40, "for_place": 30, "for_points": 20}
+SCHEME_FORM |= {"for_playing": 10, "confidence": 90}
 
 
 @pytest.fixture
@@ -26,7 +28,7 @@ def grading(rivals, staff, vic):
     others, (baseline,) = make_teams(1), baselines(1)
     started([*rivals, *others, baseline])
     play_out()
-    staff.post("/tournaments/tiny-cup/grades/", RULE | {"baselines": [baseline.pk]})
+    staff.post("/tournaments/tiny-cup/grades/", SCHEME_FORM | {"baselines": [baseline.pk]})
     return Grading.objects.get()
 
 
@@ -39,7 +41,7 @@ def publish(staff, grading, seen=None):
     return staff.post(f"/gradings/{grading.pk}/publish/", {"seen": seen}, follow=True).text
 
 
-def test_each_grade_has_its_reason_and_goes_to_the_team_as_it_was(grading, eve, vic, rivals):
+def test_grades_have_explanations_and_go_to_the_members_at_the_time(grading, eve, vic, rivals):
     Membership.objects.filter(user=eve).update(user=vic)
     assert values(grading) == {"bob": 100, "eve": 78.33}
     assert grades_of(grading)[1].reason.splitlines() == [
@@ -51,7 +53,7 @@ def test_each_grade_has_its_reason_and_goes_to_the_team_as_it_was(grading, eve, 
     ]
 
 
-def test_who_did_not_take_part_has_no_grade_unless_the_rule_says_zero(grading, rivals, staff):
+def test_absent_students_get_no_grade_unless_the_scheme_gives_zero(grading, rivals, staff):
     for team, state in zip(rivals, ("withdrawn", "disqualified"), strict=True):
         controls.take_out(entry=team.entries.get(), state=state, reason="", actor=None)
     assert values(grading) == {"eve": 0}
@@ -61,7 +63,7 @@ def test_who_did_not_take_part_has_no_grade_unless_the_rule_says_zero(grading, r
 
 
 @pytest.mark.slow
-def test_more_nights_make_it_surer_that_a_baseline_is_beaten(clock, rivals, staff):
+def test_more_scheduled_tournaments_raise_the_confidence_against_a_baseline(clock, rivals, staff):
     keys = [baselines(1)[0].pk]
     staff.post("/series/new/", FORM | {"last_day": "2026-10-28"})
     clock.shift(7 * DAY)
@@ -74,7 +76,7 @@ def test_more_nights_make_it_surer_that_a_baseline_is_beaten(clock, rivals, staf
 
 
 @pytest.mark.database
-def test_what_an_annulled_job_changes_is_shown_before_students_see_it(
+def test_grade_changes_from_an_annulled_job_are_previewed_before_publication(
     grading, staff, client_of, eve
 ):
     student = client_of(eve)
@@ -97,7 +99,7 @@ def test_what_an_annulled_job_changes_is_shown_before_students_see_it(
     assert link not in staff.get("/").text
 
 
-def test_grades_of_what_is_hidden_or_still_played_are_not_published(grading, staff):
+def test_grades_of_a_hidden_or_unfinished_tournament_cannot_be_published(grading, staff):
     controls.show(tournament=grading.tournament, actor=None, shown_until=HIDDEN)
     assert "not public" in publish(staff, grading)
     assert values(Grading.objects.get())["bob"] == 100
@@ -106,7 +108,7 @@ def test_grades_of_what_is_hidden_or_still_played_are_not_published(grading, sta
     assert not grading.grades.exists()
 
 
-def test_a_grade_follows_its_person_onto_the_roster(grading, staff, bob, client_of):
+def test_a_grade_moves_to_the_roster_entry_that_its_student_claims(grading, staff, bob, client_of):
     imported(staff)
     Grading.objects.update(absent_get_zero=True)
     publish(staff, grading)
@@ -114,25 +116,25 @@ def test_a_grade_follows_its_person_onto_the_roster(grading, staff, bob, client_
     assert place("zoe").grades.get().value == 100
 
 
-def test_an_export_comes_back_as_it_was_shown(grading, staff):
-    address = f"/gradings/{grading.pk}/fill/"
+def test_the_downloaded_gradebook_matches_the_preview(grading, staff):
+    url = f"/gradings/{grading.pk}/fill/"
     export = b"Email address,Quiz (Real),Cup (Real)\nEVE@uni.example,3,-\nx@uni.example,4,-\n"
-    page = staff.post(address, {"file": SimpleUploadedFile("a", export)})
+    page = staff.post(url, {"file": SimpleUploadedFile("a", export)})
     assert "column" in page.context["form"].errors
     form = page.context["form"].data.dict() | {"column": 2, "most": 10}
-    page = staff.post(address, form | {"download": "unseen"})
-    for words in (
+    page = staff.post(url, form | {"download": "unseen"})
+    for expected in (
         "1 of 2 rows",
         "Nobody in this course",
         "not in your file: <bdi>bob",
         "not been published",
     ):
-        assert words in page.text
-    file = staff.post(address, form | {"download": page.context["seal"]}).getvalue()
+        assert expected in page.text
+    file = staff.post(url, form | {"download": page.context["seal"]}).getvalue()
     assert file.startswith(b"Email address,Cup (Real),Cup feedback\r\nEVE@uni.example,7.83,")
 
 
 def test_a_blank_part_of_a_scheme_counts_as_zero(grading, staff):
     blank = {"for_baselines": "", "for_place": " ", "for_points": "12,5", "for_playing": ""}
-    staff.post(f"/gradings/{grading.pk}/edit/", RULE | blank)
+    staff.post(f"/gradings/{grading.pk}/edit/", SCHEME_FORM | blank)
     assert Grading.objects.get().most == 12.5

@@ -1,4 +1,4 @@
-"""Practice and comparisons on the server, from the form to the viewer."""
+"""Tests for practice matches and version comparisons on the server, from the form to the viewer."""
 
 import itertools
 import threading
@@ -26,8 +26,8 @@ from tournament.pipeline.dispatch.dispatcher import Dispatcher
 PAGE = "/my-team/practice/"
 
 
-class Machine:
-    """PyMW, whose matches end as the test says."""
+class FakeMaster:
+    """A fake PyMW master whose matches the test completes by hand."""
 
     def __init__(self):
         self.tasks, self.left, self.moves = [], 0, itertools.count()
@@ -56,7 +56,7 @@ class Machine:
 @pytest.fixture
 def machine(rivals):
     Agent.objects.update(sha256=store.put(b"agent"))
-    return Machine()
+    return FakeMaster()
 
 
 @pytest.fixture
@@ -70,7 +70,7 @@ def ask(client_of, rivals):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_team_practises_against_one_that_allows_it_and_each_reads_only_its_own_notes(
+def test_practice_needs_consent_and_each_team_sees_only_its_own_debug_log(
     rivals, ask, client_of, bob, eve, vic
 ):
     for team, name in zip(rivals, ("crasher", "greedy"), strict=True):
@@ -99,7 +99,7 @@ def test_a_team_practises_against_one_that_allows_it_and_each_reads_only_its_own
 
 
 @pytest.mark.database
-def test_a_tournament_gets_the_server_at_once_and_practice_goes_on_after_it(
+def test_a_tournament_preempts_practice_which_resumes_afterwards(
     machine, rivals, ask, client_of, bob, eve
 ):
     master_lease.take(interface="multicore", workers=1)
@@ -119,9 +119,7 @@ def test_a_tournament_gets_the_server_at_once_and_practice_goes_on_after_it(
     assert [one.outcome[:5] for one in Practice.objects.all()] == ["2 won", "4 won"]
 
 
-def test_a_master_that_exits_when_idle_plays_the_practice_behind_a_tournament(
-    machine, rivals, ask, bob
-):
+def test_a_master_finishes_queued_practice_before_it_exits_when_idle(machine, rivals, ask, bob):
     ask(bob)
     for job in started(rivals).jobs.all():
         finish(job)
@@ -132,11 +130,9 @@ def test_a_master_that_exits_when_idle_plays_the_practice_behind_a_tournament(
     assert Practice.objects.get().state == "done"
 
 
-def test_results_are_written_in_their_order_and_once_whichever_master_brings_them(
-    machine, ask, bob
-):
+def test_results_are_stored_in_order_and_once_even_with_two_masters(machine, ask, bob):
     ask(bob)
-    other = Machine()
+    other = FakeMaster()
     for one in (machine, other):
         one.master.step()
     machine.end(1, score=-5)
@@ -145,12 +141,14 @@ def test_results_are_written_in_their_order_and_once_whichever_master_brings_the
     for one in (other, machine):
         one.end(0, score=7)
         one.master.step()
-    machine.end(score=-4)  # it has begun again where the other one stands
+    machine.end(score=-4)  # This master has resumed from the other master's progress.
     machine.master.step()
     assert [match.score for match in Practice.objects.get().matches.all()] == [7, -4]
 
 
-def test_a_team_has_one_at_a_time_and_its_share_of_a_day(machine, ask, clock, client_of, bob, eve):
+def test_a_team_is_limited_to_one_practice_at_a_time_and_a_daily_quota(
+    machine, ask, clock, client_of, bob, eve
+):
     Course.objects.update(practice_matches=4)
     ask(bob, boards=["glowworm", "citadel"])
     assert "already playing practice matches" in ask(bob)
@@ -163,7 +161,7 @@ def test_a_team_has_one_at_a_time_and_its_share_of_a_day(machine, ask, clock, cl
     assert "in the queue" in ask(bob, boards=["glowworm", "citadel"])
 
 
-def test_what_the_server_cannot_play_ends_with_a_sentence_and_costs_nothing(machine, ask, bob):
+def test_a_server_error_ends_the_practice_with_a_message(machine, ask, bob):
     ask(bob)
     while machine.master.step():
         machine.tasks[-2][0].set_exception(OSError())
@@ -174,7 +172,7 @@ def test_what_the_server_cannot_play_ends_with_a_sentence_and_costs_nothing(mach
     assert "is missing" in Practice.objects.first().outcome
 
 
-def test_failures_with_played_matches_between_them_end_nothing(machine, ask, bob):
+def test_non_consecutive_failures_do_not_end_the_practice(machine, ask, bob):
     ask(bob, boards=["glowworm", "citadel"])
     for _ in range(3):
         machine.master.step()
@@ -186,12 +184,12 @@ def test_failures_with_played_matches_between_them_end_nothing(machine, ask, bob
     assert Practice.objects.get().outcome == "4 won, 0 drawn, 0 lost."
 
 
-def test_the_next_course_lends_what_this_one_does(course, ada):
+def test_the_next_course_inherits_the_practice_limits(course, ada):
     course.comparisons = 3
     assert create_course(name="Next", owner=ada, follows=course).comparisons == 3
 
 
-def test_a_team_that_takes_its_word_back_ends_what_waits(machine, rivals, ask, bob):
+def test_withdrawing_consent_cancels_pending_practice(machine, rivals, ask, bob):
     services.allow(team=rivals[1], allowed=True)
     ask(bob, rivals[1].agents.get().pk)
     machine.master.step()
@@ -201,7 +199,7 @@ def test_a_team_that_takes_its_word_back_ends_what_waits(machine, rivals, ask, b
     assert (Practice.objects.get().state, Practice.objects.get().played) == ("cancelled", 0)
 
 
-def test_baselines_and_last_years_published_agents_are_on_offer(rivals, robotics, clock):
+def test_baselines_and_published_agents_of_archived_courses_are_offered(rivals, robotics, clock):
     baselines(1)
     former, private = make_teams(2, "Old")
     robotics.teams.add(former, private)
@@ -213,7 +211,7 @@ def test_baselines_and_last_years_published_agents_are_on_offer(rivals, robotics
 
 
 @pytest.mark.database
-def test_a_course_lends_time_for_a_comparison_which_lets_practice_pass_and_stops_when_decided(
+def test_a_comparison_obeys_limits_yields_to_practice_and_stops_when_decided(
     machine, rivals, ask, client_of, ada, bob, eve
 ):
     old, student = rivals[0].agents.get(), client_of(bob)
@@ -223,8 +221,8 @@ def test_a_course_lends_time_for_a_comparison_which_lets_practice_pass_and_stops
     assert student.post(PAGE, form | {"browser": ""}).url == f"/agents/{new.pk}/play/?old={old.pk}"
     assert "two different submissions" in student.post(PAGE, form | {"old": new.pk}).text
     assert "comparisons are turned off" in student.post(PAGE, form).text
-    lent = {"practice_matches": 48, "comparisons": 1, "comparison_matches": 301}
-    client_of(ada).post("/instructor/course/practice/", lent)
+    limits = {"practice_matches": 48, "comparisons": 1, "comparison_matches": 301}
+    client_of(ada).post("/instructor/course/practice/", limits)
     page = student.post(PAGE, form).url
     assert "1st in the queue" in ask(eve)
     machine.play_all(lambda match: 1 if match["name"].endswith("v2") else -1)
@@ -233,20 +231,23 @@ def test_a_course_lends_time_for_a_comparison_which_lets_practice_pass_and_stops
     assert "limit of server comparisons" in student.post(PAGE, form).text
 
 
-HERE = "/practice/{practice}/"
+PRACTICE_URL = "/practice/{practice}/"
 WALK = [
     Stop(PAGE, to(S, M, I)),
     Stop(f"{PAGE}allow/", to(S, M, I), "post"),
     Stop("/instructor/course/practice/", to(I), "post"),
     Stop("/teams/night-owls/practice/", to(A, S, M, I)),
-    *(Stop(HERE + end, to(M, T, I)) for end in ("", "live/", "1/", "1/film.json", "1/proof.json")),
-    Stop(f"{HERE}1/notes-red.json", to(M, T, I)),
-    Stop(f"{HERE}stop/", to(M, I), "post"),
-    Stop(f"{HERE}publish/", to(M), "post"),
+    *(
+        Stop(PRACTICE_URL + end, to(M, T, I))
+        for end in ("", "live/", "1/", "1/film.json", "1/proof.json")
+    ),
+    Stop(f"{PRACTICE_URL}1/notes-red.json", to(M, T, I)),
+    Stop(f"{PRACTICE_URL}stop/", to(M, I), "post"),
+    Stop(f"{PRACTICE_URL}publish/", to(M), "post"),
 ]
 
 
-def test_the_walk(machine, ask, bob, people, robotics, ida, client_of):
+def test_permission_matrix(machine, ask, bob, people, robotics, ida, client_of):
     ask(bob)
     machine.play_all()
     names = {"practice": Practice.objects.get().pk}

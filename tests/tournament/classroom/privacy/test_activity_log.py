@@ -1,4 +1,7 @@
-"""Deleting an account removes personal details from entries that the real services logged."""
+"""Tests that deleting an account removes personal details from the activity log.
+
+The log entries are written by the real services, not by factories.
+"""
 
 from __future__ import annotations
 
@@ -23,16 +26,16 @@ pytestmark = pytest.mark.database
 
 @pytest.fixture
 def job(bob, eve, bobs_team, eves_team) -> Job:
-    """A finished pairing between two teams of one."""
+    """A finished pairing between two teams with one member each."""
     ready_agent(bobs_team, bob), ready_agent(eves_team, eve)
-    cup = make_tournament(state="finished", started_at=timezone.now())
-    played = finish(*enter(cup, [bobs_team, eves_team]))
-    keep(cup)
+    tournament = make_tournament(state="finished", started_at=timezone.now())
+    played = finish(*enter(tournament, [bobs_team, eves_team]))
+    keep(tournament)
     return played
 
 
 def logged(action: str) -> list[str]:
-    """Return the entries for this action, oldest first."""
+    """Return the text of the activity log entries for `action`, oldest first."""
     events = AuditEvent.objects.filter(action=action).order_by("pk")
     return list(events.values_list("sentence", flat=True))
 

@@ -1,4 +1,4 @@
-"""People choose their name, have their data, and can go."""
+"""Tests for display names, the personal data export and account deletion."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ pytestmark = pytest.mark.database
 
 @pytest.fixture
 def cup(ada, bob, eve, bobs_team, eves_team, client_of):
-    """Bob has left traces everywhere."""
+    """A finished tournament, with personal data about Bob in many different tables."""
     imported(client_of(ada), "Name,Email,Student ID\nRobert Quill,bob@uni.example,X-260077")
     Identity.objects.create(user=bob, provider="uni", uid="bob-1")
     admit(user=bob, actor=ada)
@@ -44,12 +44,13 @@ def cup(ada, bob, eve, bobs_team, eves_team, client_of):
 
 
 def traces():
+    """Return the personal details of Bob and his team that are found anywhere in the database."""
     ours = [model for model in apps.get_models() if model.__module__.startswith("tournament.")]
     rows = repr([list(model._default_manager.values_list()) for model in ours])
     return set(re.findall(r"[' ]bob\b|Robert Quill|X-260077|192\.0\.2\.7|[Nn]ight.[Oo]wls", rows))
 
 
-def test_people_choose_a_name_that_nobody_else_has(client_of, bob, eve, bobs_team, anonymous):
+def test_display_names_must_be_unique(client_of, bob, eve, bobs_team, anonymous):
     def choose(user, name):
         return client_of(user).post("/accounts/name/", {"shown_name": name}).status_code
 
@@ -60,7 +61,7 @@ def test_people_choose_a_name_that_nobody_else_has(client_of, bob, eve, bobs_tea
     assert [choose(eve, name) for name in names] == [422, 422, 302, 302, 302]
 
 
-def test_a_person_gets_their_data_and_nobody_elses(cup, client_of, bob):
+def test_the_export_contains_only_the_users_own_data(cup, client_of, bob):
     archive = zipfile.ZipFile(io.BytesIO(client_of(bob).get("/accounts/data.zip").getvalue()))
     assert archive.namelist() == ["data.json", "uploads/night-owls-v1.zip"]
     text = archive.read("data.json").decode()
@@ -90,7 +91,7 @@ def test_both_deletion_dialogs_mention_that_replays_keep_names(course, ada, bob,
         assert re.search(r"replay[^<]*name", page.text, re.IGNORECASE)
 
 
-def test_of_a_deleted_person_no_row_knows_and_their_matches_stay(cup, client_of, bob, ada):
+def test_deleting_a_user_erases_their_details_but_keeps_their_matches(cup, client_of, bob, ada):
     before = [(line.entry.pk, line.tally) for line in standings(cup)]
     client, elsewhere = client_of(bob), client_of(bob)
     assert client.post("/accounts/delete/", {"proof": "bob"}).status_code == 422
@@ -104,17 +105,19 @@ def test_of_a_deleted_person_no_row_knows_and_their_matches_stay(cup, client_of,
     assert elsewhere.get("/my-team/").status_code == 302
 
 
-def test_a_team_with_others_in_it_goes_on(make_team, bob, eve):
+def test_a_team_with_other_members_survives_the_deletion_of_its_lead(make_team, bob, eve):
     make_team("Owls", bob, eve)
     call_command("delete_person", "bob")
     assert (eve.teams.get().name, eve.memberships.get().is_lead) == ("Owls", True)
 
 
-def test_an_owner_deletes_only_students_of_no_other_course(course, ada, bob, robotics, client_of):
+def test_an_owner_cannot_delete_a_student_who_is_in_another_course(
+    course, ada, bob, robotics, client_of
+):
     appoint(course=course, user=ada, role="owner")
     appoint(course=robotics, user=bob, role="student")
     imported(owner := client_of(ada), "bob@uni.example zoe@uni.example")
-    for name, words in (("bob", "also in another course"), ("zoe", "has been deleted")):
-        assert words in text_of(owner.post(f"/people/{place(name).pk}/delete/", follow=True))
+    for name, expected in (("bob", "also in another course"), ("zoe", "has been deleted")):
+        assert expected in text_of(owner.post(f"/people/{place(name).pk}/delete/", follow=True))
     with pytest.raises(CommandError, match="only owner of Pacman"):
         call_command("delete_person", "ada")

@@ -1,4 +1,4 @@
-"""Importing a list through its page, as an instructor does."""
+"""Test helpers that import a roster through the instructor's import page."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def text_of(answer):
 
 
 def review(client, given):
-    """The page that shows what was understood of a text or a file's bytes."""
+    """Submit a roster as text or as a file's bytes, and return the response with the preview."""
     is_text = isinstance(given, str)
     return client.post(
         PAGE, {"text": given} if is_text else {"file": SimpleUploadedFile("a", given)}
@@ -44,11 +44,14 @@ def imported(client, given=CLASS, **fields):
 
 
 def place(name):
+    """Return the enrolment with the email address `name`@uni.example."""
     return Enrolment.objects.get(email=f"{name}@uni.example")
 
 
 def teams():
-    """The given names, else user names, of each team's members."""
+    """Return each team's name mapped to its members' first names, or usernames where those are
+    blank.
+    """
     found = {}
     for one in Membership.objects.all():
         name = one.user.enrolments.get(course=one.course).first_name or one.user.username

@@ -1,4 +1,4 @@
-"""An import is shown first, happens whole or not at all, and changes only what changed."""
+"""Tests that a roster import is previewed, is atomic and applies only the differences."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from tournament.domain.agents.models import Team
 from tournament.domain.courses.models import Enrolment
 
 pytestmark = pytest.mark.database
-AT_FIRST = {"Foxes": {"Zoë", "Yan"}, "Hares": {"Uma"}}
+INITIAL_TEAMS = {"Foxes": {"Zoë", "Yan"}, "Hares": {"Uma"}}
 
 
 @pytest.fixture
@@ -37,7 +37,7 @@ def test_nothing_changes_until_the_plan_is_confirmed(staff, finish_work, mailout
     assert "Import 3 people" in text_of(page)
     assert (User.objects.count(), Team.objects.count()) == (1, 0)
     assert "3 new, 0 changed" in text_of(confirm(staff, page))
-    assert teams() == AT_FIRST
+    assert teams() == INITIAL_TEAMS
     assert place("zoe").number == "0012345"
     finish_work()
     assert sorted(mail.to[0][:3] for mail in mailoutbox) == ["uma", "yan", "zoe"]
@@ -54,7 +54,7 @@ def test_the_meaning_of_columns_can_be_corrected(staff):
     assert place("zg1").full_name == "Zoë Größe"
 
 
-def test_the_same_list_again_undoes_nothing_and_writes_to_nobody(staff, finish_work):
+def test_reimporting_a_roster_keeps_manual_changes_and_sends_no_email(staff, finish_work):
     imported(staff)
     finish_work()
     staff.post("/teams/foxes/rename/", {"name": "Wolves"})
@@ -65,7 +65,7 @@ def test_the_same_list_again_undoes_nothing_and_writes_to_nobody(staff, finish_w
     assert teams() == {"Wolves": {"Zoë", "Al"}, "Solo": {"Yan"}, "Hares": {"Uma"}}
 
 
-def test_a_later_list_moves_people_mends_addresses_and_shows_who_left(staff, client):
+def test_a_later_roster_moves_people_updates_emails_and_shows_who_left(staff, client):
     imported(staff)
     old = place("zoe")
     later = "Email,Student ID,Team\nzg@uni.example,0012345,Hares\numa@uni.example,,"
@@ -80,7 +80,7 @@ def test_a_later_list_moves_people_mends_addresses_and_shows_who_left(staff, cli
     assert (User.objects.count(), Enrolment.objects.count()) == (3, 3)
 
 
-def test_whoever_is_in_the_course_keeps_their_account_and_role(staff, bob):
+def test_existing_members_keep_their_account_and_role(staff, bob):
     listed = "Email,Role\nBOB@uni.example,Teacher\ntom@uni.example,Teacher"
     imported(staff, listed, assistants=["2", "3"])
     assert (place("bob").user, place("bob").role) == (bob, "student")
@@ -97,14 +97,14 @@ def test_questions_must_be_answered(staff):
     assert Enrolment.objects.get(last_name="Nine").email == ""
 
 
-def test_a_team_that_would_be_too_large_leaves_nothing_half_done(staff, make_team, make_user):
+def test_an_oversized_team_rolls_back_the_whole_import(staff, make_team, make_user):
     make_team("foxes", *map(make_user, "abcd"))
     assert "foxes already exists" in text_of(review(staff, CLASS))
     assert "foxes would have 6 members" in text_of(imported(staff))
     assert (User.objects.count(), Team.objects.count()) == (5, 1)
 
 
-def test_names_that_differ_stay_different_and_text_stays_text(staff):
+def test_similar_names_stay_distinct_and_markup_is_escaped(staff):
     names = ["Zoe", "Zoë", "👩\u200d🔬", "👨\u200d🔬", "می\u200cروم", "=1+1", "<b>x</b>"]
     lines = [f"{name},{name},s{n}@uni.example" for n, name in enumerate(names)]
     page = review(staff, "\n".join(["First name,Team,Email", *lines]))
@@ -122,16 +122,17 @@ def test_a_whole_class_takes_few_queries(staff, django_assert_max_num_queries):
     assert [team.name for team in listed] == [f"Team {n}" for n in range(60)]
 
 
-def test_of_two_instructors_at_once_one_imports_and_one_is_told(database_file, client_of, ada):
+def test_only_one_of_two_concurrent_imports_succeeds(database_file, client_of, ada):
     one, other = client_of(ada), client_of(ada)
     page = review(one, CLASS)
     sent = page.context["form"].data.dict() | {"import": page.context["plan"].digest}
-    answers = []
+    responses = []
     at_once(
-        lambda: answers.append(one.post(PAGE, sent)), lambda: answers.append(other.post(PAGE, sent))
+        lambda: responses.append(one.post(PAGE, sent)),
+        lambda: responses.append(other.post(PAGE, sent)),
     )
-    assert sorted(PLAN_CHANGED in text_of(answer) for answer in answers) == [
+    assert sorted(PLAN_CHANGED in text_of(answer) for answer in responses) == [
         False,
         True,
     ]
-    assert (teams(), User.objects.count()) == (AT_FIRST, 4)
+    assert (teams(), User.objects.count()) == (INITIAL_TEAMS, 4)

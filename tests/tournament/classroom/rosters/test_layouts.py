@@ -1,4 +1,4 @@
-"""Hand-made rosters, whose sections, teams and statuses are not in the usual columns."""
+"""Tests for hand-made rosters whose sections, teams and statuses are not in the usual columns."""
 
 from __future__ import annotations
 
@@ -75,11 +75,11 @@ def test_only_enrolled_students_are_imported_by_default(text):
         "Name,Email,Notes|Al,a@,|Bo,b@,partner dropped",
     ],
 )
-def test_an_unclear_status_must_be_answered(text):
+def test_an_unclear_status_needs_a_decision(text):
     assert read(text).unanswered
 
 
-def test_ordinary_values_raise_no_doubts():
+def test_ordinary_values_are_not_flagged_as_doubtful():
     for text in [
         "Email,Role|a@,Team lead|b@,Data analyst",
         "Name,Email,Comments|Al,a@,yes|Bo,b@,waiting for a laptop",
@@ -93,7 +93,7 @@ def test_enrolment_dates_need_no_answer():
     assert not read("Email,Registered|a@,2027-01-04|b@,2027-01-05").unanswered
 
 
-def test_a_name_and_an_address_may_share_a_cell():
+def test_a_name_and_an_email_address_may_share_a_cell():
     found = read("Team,Member 1,Member 2,Member 3|Owls,Al Ng (a@),Bo Li - b@,Cy Wu c@")
     assert (found.teams, found.names) == (["abc"], ["Al Ng", "Bo Li", "Cy Wu"])
     assert not read("Name,Email|Al Ng,al ng@").students
@@ -104,7 +104,7 @@ def sheet(*people):
     return {f"A{number}": row for number, row in enumerate(rows, 1)}
 
 
-def test_further_sheets_with_other_people_must_be_answered():
+def test_extra_sheets_with_other_people_need_a_decision():
     data = workbook(sheet(*"ab"), sheet(*"cd"))
     (name,) = read(data).unanswered
     assert read(data, {name: "import"}).teams == ["ab", "cd"]
@@ -113,7 +113,7 @@ def test_further_sheets_with_other_people_must_be_answered():
     assert not read(workbook(sheet(*"ab"), sheet("a"))).asked
 
 
-def test_a_cell_with_too_many_addresses_is_not_cut_short():
+def test_a_cell_with_too_many_addresses_is_rejected_not_truncated():
     cell = "; ".join(f"student{number}@x.edu" for number in range(99))
     with pytest.raises(Unreadable, match="1,000"):
         read_file(workbook({"A1": ["Section", "Emails"], "A2": ["A", cell]}))

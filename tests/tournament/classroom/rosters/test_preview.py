@@ -1,4 +1,4 @@
-"""The preview's confirmations and limits, and lists that are imported into a running course."""
+"""Tests for the roster preview's questions and limits, and for imports into a running course."""
 
 from __future__ import annotations
 
@@ -28,7 +28,10 @@ def staff(client_of, ada):
 
 
 def roster(*rows, header="First name,Team"):
-    """Each row starts with a given name, from which the address is built."""
+    """Return a roster as CSV text.
+
+    Each row starts with a first name, from which the email address is built.
+    """
     lines = [f"{row.split(',')[0].lower()}@uni.example,{row}" for row in rows]
     return "\n".join([f"Email,{header}", *lines])
 
@@ -37,7 +40,7 @@ def above_the_button(page):
     return text_of(page).partition('name="import"')[0]
 
 
-def test_only_those_who_are_ticked_become_assistants(staff):
+def test_only_ticked_people_become_assistants(staff):
     page = review(staff, roster("Al,Student", "Bo,TA", "Cy,TA", header="First name,Role"))
     boxes = re.findall(r'<input[^>]*name="assistants"[^>]*>', above_the_button(page))
     assert [" checked" in box for box in boxes] == [False, False]
@@ -65,7 +68,7 @@ def test_numbers_that_lost_their_zeros_are_the_same_team_and_student(staff):
 
 
 @pytest.mark.parametrize("name", ["01. Feb", "Owls"])
-def test_a_team_under_another_name_stays_with_its_submissions(staff, name):
+def test_a_renamed_team_keeps_its_submissions(staff, name):
     imported(staff, roster("Al,1-2", "Bo,1-2"))
     give_agent(team := Team.objects.get())
     page = review(staff, roster(f"Al,{name}", f"Bo,{name}"))
@@ -108,16 +111,16 @@ def test_a_reused_number_does_not_replace_a_person_without_an_answer(staff):
 
 
 @pytest.mark.parametrize("size", [4_500_000, 7_000_000])
-def test_a_paste_that_is_too_large_names_the_limit(staff, size):
+def test_an_oversized_paste_is_rejected_with_the_limit(staff, size):
     assert "4 MB" in text_of(review(staff, "x" * size))
 
 
-def test_a_file_over_the_upload_limit_names_that_limit(staff, settings):
+def test_an_oversized_file_is_rejected_with_the_upload_limit(staff, settings):
     settings.UPLOAD_MAX_BYTES = 100_000
     assert "0.1 MB" in text_of(review(staff, b"x" * 200_000))
 
 
-def test_any_form_that_is_too_large_names_its_limit(settings):
+def test_an_oversized_form_is_rejected_with_its_own_limit(settings):
     settings.DATA_UPLOAD_MAX_MEMORY_SIZE = 100_000
     browser = Client(enforce_csrf_checks=True)
     browser.cookies[settings.CSRF_COOKIE_NAME] = "a" * 32
@@ -144,7 +147,7 @@ def test_sections_and_decimals_that_lost_their_zeros_move_nobody(staff, before, 
     assert review(staff, text(after)).context["plan"].changed == []
 
 
-def test_people_who_cannot_be_imported_are_named_above_the_button(staff):
+def test_people_who_cannot_be_imported_are_listed_above_the_button(staff):
     page = review(staff, "Name,Email\nAl Ng & Bo Li,al@uni.example\nCy Wu,")
     warnings = text_of(page).partition('id="roster-plan"')[2].partition('id="import"')[0]
     assert "Bo Li" in warnings

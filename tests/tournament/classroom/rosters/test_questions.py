@@ -1,4 +1,4 @@
-"""A guess that grants rights, drops a person or joins teams is put to the instructor."""
+"""Tests that the instructor must confirm guesses that grant rights, drop people or merge teams."""
 
 from __future__ import annotations
 
@@ -15,8 +15,11 @@ from tournament.classroom.rosters.table import read_file
 
 
 @dataclass
-class Reading:
-    """People are named by the first letter of their first identifier."""
+class ParsedRoster:
+    """The result of parsing a roster.
+
+    Each person appears as the first letter of their first identifier.
+    """
 
     students: str
     staff: str
@@ -34,7 +37,10 @@ def letters(lines):
 
 
 def read(text, answers=None):
-    """`text` has | for line breaks, and a@ for a@x.edu."""
+    """Parse a roster given as bytes or as shorthand text, and return a `ParsedRoster`.
+
+    In the shorthand, `|` is a line break and `a@` is short for `a@x.edu`.
+    """
     if isinstance(text, str):
         text = text.replace("|", "\n").replace("@", "@x.edu").encode()
     table, questions = read_file(text), Questions(answers)
@@ -45,7 +51,7 @@ def read(text, answers=None):
     for line, name in teams_of(lines, meanings, questions).items():
         teams.setdefault(name, []).append(line)
     assert len({one.name for one in questions.asked}) == len(questions.asked)
-    return Reading(
+    return ParsedRoster(
         letters(line for line in lines if not line.is_staff),
         letters(line for line in lines if line.is_staff),
         [line.name for line in lines],
@@ -54,7 +60,7 @@ def read(text, answers=None):
     )
 
 
-def test_the_exports_of_platforms_raise_no_questions():
+def test_platform_exports_raise_no_doubtful_questions():
     for file in sorted(SAMPLES.glob("[0-9]*")):
         if "duplicates" not in file.name:
             assert not [one for one in read(file.read_bytes()).asked if one.is_doubtful], file.name
@@ -133,7 +139,7 @@ def test_addresses_without_names_are_teammates_unless_declined(text):
 
 
 @pytest.mark.parametrize("heading", ["Advisor Email", "Email (supervisor)", "Personal email"])
-def test_another_address_is_not_taken_for_the_students(heading):
+def test_an_advisor_or_personal_email_is_not_used_as_the_students(heading):
     text = f"Name,{heading},Campus Email|Al,p@,a@"
     found = read(text)
     assert (found.students, len(found.asked), found.unanswered) == ("a", 1, [])
@@ -145,7 +151,7 @@ def test_members_without_an_address_are_not_dropped_silently():
     assert read_lines(table, guess(table))[0].has_several_names
 
 
-def test_an_advisors_address_is_not_used_for_lack_of_another():
+def test_an_advisors_email_is_never_used_as_a_fallback():
     assert read("Name,Login,Advisor|Al,al1,p@").students == "a"
 
 

@@ -1,4 +1,4 @@
-"""Lists are read as they are written; no database is needed for that."""
+"""Tests for parsing roster files. These tests need no database."""
 
 from __future__ import annotations
 
@@ -48,14 +48,14 @@ def workbook(*sheets):
 
 
 @pytest.mark.parametrize("name", [row["file"] for row in rows("files.tsv")])
-def test_the_list_of_a_platform_is_read_as_expected(name):
+def test_sample_platform_exports_are_parsed_as_expected(name):
     found = [
         [name, str(one.line), one.do, *cells(one), "staff" if one.is_staff else "student"]
         for one in read((SAMPLES / name).read_bytes())
     ]
-    wanted = [row for row in rows("expected.tsv") if row["file"] == name and row["do"] != "skip"]
-    assert wanted
-    assert found == [list(row.values())[:-1] for row in wanted]
+    expected = [row for row in rows("expected.tsv") if row["file"] == name and row["do"] != "skip"]
+    assert expected
+    assert found == [list(row.values())[:-1] for row in expected]
 
 
 @pytest.mark.parametrize(
@@ -99,7 +99,7 @@ def test_the_list_of_a_platform_is_read_as_expected(name):
         ("sep=;\r\nNimi;Sähköposti\r\nنیک\u200cبخت;a@x.fi", ["|نیک\u200cبخت|a@x.fi"]),
     ],
 )
-def test_other_shapes_are_read(text, found):
+def test_other_roster_formats_are_parsed(text, found):
     assert people(text) == found
 
 
@@ -117,7 +117,7 @@ def test_the_encoding_is_found(header, name, encodings):
         assert people(data) == [f"{name.replace(';', '|')}|a@x.edu"], encoding
 
 
-def test_of_a_workbook_the_sheet_with_people_is_read():
+def test_the_workbook_sheet_that_lists_people_is_chosen():
     sheet = {
         "A5": ["startHISsheet"],
         "A6": ["Examplan.id", "Titel", "Nachname", "Vorname", "Matrikelnummer", "Status"],
@@ -142,7 +142,7 @@ def test_a_merged_cell_counts_for_each_of_its_rows():
     assert [one.team for one in read(file.getvalue())] == ["Owls", "Owls", ""]
 
 
-def test_roles_are_read_in_the_words_of_ilias():
+def test_ilias_role_names_are_recognised():
     found = read("Rolle/Status,Benutzername,Vorname\nKursmitglied,a1,\nKurstutor,b2,Bo")
     assert [one.is_staff for one in found] == [False, True]
 
@@ -164,7 +164,7 @@ def test_roles_are_read_in_the_words_of_ilias():
         (lambda: b'Email,Team\na@x.edu,A\nb@x.edu,"\nc@x.edu,"\n', "Line 3 .* quotation mark"),
     ],
 )
-def test_what_is_no_list_is_refused_with_its_cause(make, why):
+def test_an_unreadable_file_is_rejected_with_the_reason(make, why):
     with pytest.raises(Unreadable, match=why):
         read_file(make())
 
@@ -187,7 +187,7 @@ PIECES = st.sampled_from([*';,\t\n"<> =', "Name", "Email", "ID", "Team", "a@x.ed
 
 
 @given(st.binary() | st.lists(PIECES, max_size=40).map("".join))
-def test_whatever_is_given_nobody_is_taken_twice_or_without_an_identifier(data):
+def test_no_input_yields_a_duplicate_or_a_person_without_an_identifier(data):
     with suppress(Unreadable):
         taken = [one.keys for one in read(data) if one.do == Do.TAKE]
         keys = [key for keys in taken for key in keys]
@@ -195,12 +195,12 @@ def test_whatever_is_given_nobody_is_taken_twice_or_without_an_identifier(data):
         assert len(keys) == len(set(keys))
 
 
-def test_private_columns_are_gone_before_anything_is_shown():
+def test_private_columns_are_dropped_when_the_file_is_read():
     table = read_file(b"Email,Password,Geburtsdatum,Home address\na@x.edu,s3@cret,1.2.03,Elm St")
     assert table.rows == [(2, ["a@x.edu"])]
 
 
-def test_what_is_guessed_or_damaged_is_said():
+def test_guesses_and_damaged_values_produce_warnings():
     table = read_file((SAMPLES / "28-no-header.csv").read_bytes())
     assert "family name" in doubts(table, guess(table))[0]
     number, team = read((SAMPLES / "29-damaged-by-excel.csv").read_bytes())[0].notes
@@ -221,12 +221,12 @@ def test_a_doubtful_name_gets_a_warning(name):
     ("text", "count"),
     [("Name,SID\nAl,2601", 0), ("SID\n2601", 1), ("course_id,user_id\nAI,260001", 2)],
 )
-def test_a_list_of_bare_ids_gets_a_warning_and_a_better_export(text, count):
+def test_a_list_of_bare_ids_gets_a_warning_and_export_advice(text, count):
     table = read_file(text.encode())
     assert len(doubts(table, guess(table))) == count
 
 
-def test_a_rule_makes_the_addresses_that_are_missing():
+def test_an_email_pattern_fills_in_missing_addresses():
     found = read("Login,Email,Student ID\nal1,,\nbo2,b@y.edu,\n,,2601", rule="LOGIN@x.edu")
     assert [one.email for one in found] == ["al1@x.edu", "b@y.edu", ""]
 

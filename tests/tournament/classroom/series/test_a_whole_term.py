@@ -1,4 +1,4 @@
-"""62 nights of 60 teams, with the clock moved forward."""
+"""End-to-end test of a term: 62 scheduled tournaments with 60 teams, on a simulated clock."""
 
 import re
 
@@ -30,7 +30,7 @@ NIGHTLY = FORM | {
 @pytest.mark.slow
 @pytest.mark.long
 @pytest.mark.django_db(transaction=True)
-def test_a_whole_term_runs_by_itself(clock, course, ada, bob, eve, client_of, runtime_image):
+def test_a_full_term_runs_unattended(clock, course, ada, bob, eve, client_of, runtime_image):
     client_of(ada).post("/instructor/course/", {"name": "AI", "time_zone": "Berlin"})
     imported(client_of(ada), ROSTER, invite="")
     claim(place=place("s0"), user=bob)
@@ -43,9 +43,9 @@ def test_a_whole_term_runs_by_itself(clock, course, ada, bob, eve, client_of, ru
 
     for number, day in enumerate(series.days, 1):
         clock.move_to(series.moment(day) + HOUR / 12)
-        if number == 10:  # bob is five minutes late
+        if number == 10:  # Bob submits five minutes late.
             Check.objects.create(agent=give_agent(teams[0], sha256=source), state="done")
-        if number != 20:  # the server is off
+        if number != 20:  # The server is down for run 20.
             play_out(play_quickly)
         if number == 10:
             page = text_of(client_of(bob).get("/"))
@@ -53,19 +53,19 @@ def test_a_whole_term_runs_by_itself(clock, course, ada, bob, eve, client_of, ru
         if number == 30:
             client_of(ada).post(f"/people/{place('s2').pk}/team/", {"team": teams[59].pk})
 
-    nights = list(series.nights.order_by("night"))
-    assert [(one.state, one.jobs.count()) for one in nights] == [("finished", 30)] * 62
-    clocks = [f"{one.submissions_close_at.astimezone(series.course.zone):%H %Z}" for one in nights]
+    runs = list(series.nights.order_by("night"))
+    assert [(one.state, one.jobs.count()) for one in runs] == [("finished", 30)] * 62
+    clocks = [f"{one.submissions_close_at.astimezone(series.course.zone):%H %Z}" for one in runs]
     assert clocks == ["02 CEST", *["02 CET"] * 60, "03 CEST"]
-    assert nights[19].started_at == nights[20].started_at
+    assert runs[19].started_at == runs[20].started_at
     assert [one.agent.version for one in teams[0].entries.order_by("pk")] == [1] * 10 + [2] * 52
-    eves = [one.team for one in eve.participations.order_by("pk")]
-    assert eves == [teams[1]] * 30 + [teams[59]] * 32
+    eves_teams = [one.team for one in eve.participations.order_by("pk")]
+    assert eves_teams == [teams[1]] * 30 + [teams[59]] * 32
     assert len(told(bob)) == len(told(eve)) == 62
 
-    # bob gets an extension for the last night; from here on the real master plays real agents.
+    # Bob gets an extension for the last run. From this point on, the real master runs real agents.
     clock.move_to(utc("2027-03-28 12:00"), tick=True)
-    staff, student, last = client_of(ada), client_of(bob), nights[-1].get_absolute_url()
+    staff, student, last = client_of(ada), client_of(bob), runs[-1].get_absolute_url()
     give_agent(teams[0], sha256=store.put(find_team("crasher").to_zip()))
     staff.post(f"{last}extensions/", {"team": teams[0].pk, "reason": "ill"})
     play(workers=1)
@@ -76,7 +76,7 @@ def test_a_whole_term_runs_by_itself(clock, course, ada, bob, eve, client_of, ru
     assert told(bob)[-1].endswith(f"with the same {match.moves} moves and the same error.")
 
     rule = {"name": "Midterm", "for_place": 0, "for_points": 60, "for_playing": 40}
-    page = staff.post(f"{nights[29].get_absolute_url()}grades/", rule, follow=True)
+    page = staff.post(f"{runs[29].get_absolute_url()}grades/", rule, follow=True)
     grading = page.context["grading"]
     staff.post(f"/gradings/{grading.pk}/publish/", {"seen": page.context["preview"].seal})
     assert grading.grades.count() == 120
@@ -85,9 +85,9 @@ def test_a_whole_term_runs_by_itself(clock, course, ada, bob, eve, client_of, ru
 
     archive(course=course)
     clock.move_to(utc("2027-10-01 12:00"))
-    then = create_course(name="AI 2027", owner=ada, follows=series.course)
+    next_course = create_course(name="AI 2027", owner=ada, follows=series.course)
     client_of(ada).post("/courses/ai-2027/series/new/", NIGHTLY | {"last_day": "2028-02-11"})
     tick()
-    assert then.tournaments.get().submissions_close_at == utc("2027-10-03 00:00")
+    assert next_course.tournaments.get().submissions_close_at == utc("2027-10-03 00:00")
     assert course.tournaments.count() == 62
     assert "100.00 of 100" in client_of(bob).get("/my-team/grades/").text

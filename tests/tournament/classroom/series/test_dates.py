@@ -1,4 +1,4 @@
-"""Typed dates are accepted if they have one meaning, and rejected otherwise."""
+"""Tests that typed dates are accepted if they are unambiguous and rejected otherwise."""
 
 from datetime import date
 
@@ -105,6 +105,6 @@ def test_unambiguous_spellings_are_accepted(days):
         "2027-01-01 to 2027-12-31, 2028-01-01 to 2028-12-31",
     ],
 )
-def test_doubtful_reversed_and_oversized_lists_are_rejected(text):
+def test_ambiguous_reversed_and_oversized_lists_are_rejected(text):
     with pytest.raises(ValidationError):
         read_dates(text, TODAY)

@@ -1,4 +1,6 @@
-"""Editing a series keeps what was granted for a single run, and the calendar stays correct."""
+"""Tests that editing a series keeps each run's overrides and extensions and updates the
+calendar.
+"""
 
 from datetime import date
 
@@ -21,7 +23,7 @@ def staff(clock, rivals, client_of, ada):
 
 @pytest.fixture
 def run(staff):
-    """The first run of a series; its deadline is 24 October, 18:00."""
+    """The first scheduled tournament of a series, with a deadline of 24 October at 18:00."""
     staff.post("/series/new/", SATURDAYS)
     return Tournament.objects.get()
 
@@ -58,7 +60,7 @@ def test_a_postponed_run_keeps_its_deadline_and_extension(staff, run, rivals, cl
     assert run.extensions.exists()
 
 
-def test_a_run_with_an_extension_survives_a_skip_and_the_end_and_is_named(staff, run, rivals):
+def test_a_run_with_an_extension_survives_skipping_and_ending_the_series(staff, run, rivals):
     extend(staff, run, rivals[0])
     assert run.name in staff.get(f"/series/{run.series_id}/edit/").text
     assert run.name in edit_series(staff, run, without="24 Oct")
@@ -85,9 +87,13 @@ def test_an_ordinary_edit_gives_no_warning(staff, run):
     assert run.name not in edit_series(staff, run, length=40, move=5, at="20:00")
 
 
-def test_dates_without_effect_are_named_and_distant_years_rejected(staff, run):
-    said = edit_series(staff, run, without="2025-10-31, 7 Nov", also="2026-01-15")
-    assert ["2025-10-31" in said, "2026-01-15" in said, "11-07" in said] == [True, True, False]
+def test_dates_without_effect_are_reported_and_distant_years_rejected(staff, run):
+    messages = edit_series(staff, run, without="2025-10-31, 7 Nov", also="2026-01-15")
+    assert ["2025-10-31" in messages, "2026-01-15" in messages, "11-07" in messages] == [
+        True,
+        True,
+        False,
+    ]
     assert date(2026, 11, 7) not in Series.objects.get().days
     page = staff.post(f"/series/{run.series_id}/edit/", SATURDAYS | {"without": "2062-11-07"})
     assert list(page.context["form"].errors) == ["without"]
@@ -101,7 +107,7 @@ def test_an_early_start_moves_the_calendar_entry(staff, run):
     assert after.sequence > before.sequence
 
 
-def test_the_sequence_does_not_fall_when_a_skipped_date_comes_back(staff, run):
+def test_the_calendar_sequence_rises_when_a_skipped_date_is_restored(staff, run):
     for _ in range(4):
         edit_run(staff, run)
     before = calendar(staff).events[0]
@@ -120,7 +126,7 @@ def test_an_archived_course_has_no_deadlines_and_its_calendar_is_valid(staff, ru
     assert [one.name for one in calendar(staff).subcomponents] == ["VTIMEZONE"]
 
 
-def test_the_form_names_a_run_whose_own_settings_could_be_deleted(staff, run):
+def test_the_form_warns_about_a_run_whose_own_settings_could_be_lost(staff, run):
     url = f"/series/{run.series_id}/edit/"
     assert run.name not in staff.get(url).text
     edit_run(staff, run, length=500)
@@ -136,7 +142,7 @@ def test_a_team_with_an_extension_cannot_be_deselected_unnoticed(staff, run, riv
     assert staff.post(url, FORM | own).status_code == 302
 
 
-def test_shortening_an_extension_names_the_end_that_it_replaces(staff, run, rivals, bob):
+def test_the_notification_of_a_shortened_extension_gives_the_old_deadline(staff, run, rivals, bob):
     extend(staff, run, rivals[0], "2026-10-28T18:00")
     extend(staff, run, rivals[0], "2026-10-26T18:00")
     assert "28 October" in told(bob)[-1]

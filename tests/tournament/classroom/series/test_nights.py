@@ -1,4 +1,4 @@
-"""Nights start by themselves, each once, by the clock of their course."""
+"""Tests that scheduled tournaments start automatically, exactly once, in the course's time zone."""
 
 from datetime import date, time
 
@@ -32,7 +32,7 @@ def series(staff):
     return Series.objects.get()
 
 
-def nights():
+def states_by_day():
     return {one.night.day: one.state for one in Tournament.objects.all()}
 
 
@@ -49,13 +49,13 @@ def events(client, address="/calendar.ics"):
         ("2027-03-29", "00:00"),
     ],
 )
-def test_a_time_that_the_clock_repeats_or_skips_is_one_moment(day, moment):
+def test_a_time_that_daylight_saving_repeats_or_skips_maps_to_one_instant(day, moment):
     series = Series(course=Course(time_zone="Europe/Berlin"), at=time(2))
     assert series.moment(date.fromisoformat(day)) == utc(f"{day} {moment}")
 
 
-def test_a_series_without_sense_is_refused_with_the_cause(staff):
-    for fields, words in (
+def test_an_invalid_series_is_rejected_with_the_reason(staff):
+    for fields, expected in (
         ({"last_day": ""}, "no future dates"),
         ({"weekdays": []}, "no future dates"),
         ({"first_day": "2026-11-01"}, "before the first day"),
@@ -63,42 +63,42 @@ def test_a_series_without_sense_is_refused_with_the_cause(staff):
         ({"last_day": "9999-12-31"}, "at most 366 days"),
         ({"also": "0001-01-01"}, "Check the year"),
     ):
-        assert words in staff.post("/series/new/", WEEK | fields).text
+        assert expected in staff.post("/series/new/", WEEK | fields).text
     assert not Series.objects.exists()
 
 
-def test_a_night_begins_after_its_deadline_and_the_next_one_is_announced(series, clock, anonymous):
+def test_a_run_starts_after_its_deadline_and_the_next_is_announced(series, clock, anonymous):
     assert "Saturday 24 October, 02:00 CEST" in anonymous.get("/").text
     clock.move_to(utc("2026-10-24 00:00:30"))
     tick()
-    assert nights() == {24: "draft", 25: "draft"}, "uploads may be on their way"
+    assert states_by_day() == {24: "draft", 25: "draft"}, "uploads may be on their way"
     clock.move_to(utc("2026-10-24 00:02"))
     tick()
     tick()
-    assert nights() == {24: "running", 25: "draft"}
+    assert states_by_day() == {24: "running", 25: "draft"}
     assert 'data-left="86340"' in anonymous.get("/tournaments/").text
 
 
 @pytest.mark.database
-def test_missed_nights_are_played_with_the_versions_of_their_own_deadlines(series, clock, rivals):
+def test_missed_runs_use_the_submissions_from_their_own_deadlines(series, clock, rivals):
     give_agent(rivals[0], uploaded_at=utc("2026-10-25 12:00"))
     clock.shift(30 * DAY)
     play_out()
-    assert nights() == dict.fromkeys(range(24, 29), "finished")
+    assert states_by_day() == dict.fromkeys(range(24, 29), "finished")
     assert [one.agent.version for one in rivals[0].entries.order_by("pk")] == [1, 1, 2, 2, 2]
     assert Series.objects.get().next_at is None
 
 
-def test_a_cancelled_night_is_not_made_again(series, staff):
+def test_a_cancelled_run_is_not_recreated(series, staff):
     controls.cancel(tournament=series.nights.get(), actor=None)
     tick()
     staff.post(f"/series/{series.pk}/edit/", WEEK)
-    assert nights() == {24: "cancelled", 25: "draft"}
+    assert states_by_day() == {24: "cancelled", 25: "draft"}
     assert [one["status"] for one in events(staff)[:2]] == ["CANCELLED", "CONFIRMED"]
 
 
 @pytest.mark.database
-def test_a_change_holds_for_the_nights_to_come(series, staff, clock):
+def test_a_change_applies_only_to_upcoming_runs(series, staff, clock):
     clock.shift(DAY)
     changed = WEEK | {"at": "23:00", "length": 40, "without": "2026-10-25"}
     assert "3 upcoming runs" in staff.post(f"/series/{series.pk}/edit/", changed, follow=True).text
@@ -106,7 +106,7 @@ def test_a_change_holds_for_the_nights_to_come(series, staff, clock):
     assert 'value="2026-10-25"' in staff.get(f"/series/{series.pk}/edit/").text
 
 
-def test_a_series_freezes_from_a_moment_on_and_is_published_as_a_whole(series, staff, clock):
+def test_a_series_can_freeze_results_from_a_date_and_publish_them_together(series, staff, clock):
     frozen = WEEK | {"results": "frozen", "frozen_at": "2026-10-24T20:00"}
     staff.post(f"/series/{series.pk}/edit/", frozen)
     for _ in range(2):
@@ -117,50 +117,52 @@ def test_a_series_freezes_from_a_moment_on_and_is_published_as_a_whole(series, s
     assert not series.nights.exclude(shown_until=None).exists()
 
 
-def test_nights_follow_their_course_into_another_time_zone(series, staff):
+def test_runs_follow_a_change_of_the_course_time_zone(series, staff):
     wrong = staff.post("/instructor/course/", {"name": "AI", "time_zone": "Mars"}, follow=True)
     assert "Unknown time zone" in wrong.text
     staff.post("/instructor/course/", {"name": "AI", "time_zone": "new york"})
     assert series.nights.get().submissions_close_at == utc("2026-10-24 06:00")
 
 
-def test_nothing_is_made_up_for_the_time_in_the_archive(series, course, clock):
+def test_runs_missed_while_the_course_was_archived_are_not_played(series, course, clock):
     archive(course=course)
     clock.shift(3 * DAY)
     reopen(course=course)
     tick()
-    assert nights() == {}
+    assert states_by_day() == {}
 
 
-def test_a_night_without_two_teams_needs_nobody(series, clock, staff):
+def test_a_run_with_too_few_teams_is_cancelled_without_an_alert(series, clock, staff):
     Agent.objects.update(state="rejected")
     clock.shift(DAY)
     tick()
-    assert nights()[24] == "cancelled"
+    assert states_by_day()[24] == "cancelled"
     assert "Nothing needs your attention" in staff.get("/").text
 
 
 @pytest.mark.parametrize(("check", "at_first"), [("queued", "starting"), ("failed", "running")])
-def test_no_check_holds_up_a_night_for_long(series, clock, rivals, check, at_first):
+def test_an_unfinished_check_delays_a_run_only_briefly(series, clock, rivals, check, at_first):
     Check.objects.create(agent=give_agent(rivals[0], state="checking"), state=check)
     clock.shift(DAY)
     tick()
-    assert nights()[24] == at_first
+    assert states_by_day()[24] == at_first
     clock.shift(HOUR)
     tick()
-    assert nights()[24] == "running"
+    assert states_by_day()[24] == "running"
 
 
-def test_a_night_waits_for_its_sandbox_and_then_asks_for_help(series, clock, staff, monkeypatch):
+def test_a_run_waits_for_its_sandbox_and_then_alerts_the_instructor(
+    series, clock, staff, monkeypatch
+):
     monkeypatch.setattr(plan, "_lacks_backend", lambda _: "No image.")
     for wait, state in ((DAY, "starting"), (HOUR, "draft"), (HOUR, "draft")):
         clock.shift(wait)
         tick()
-        assert nights()[24] == state
+        assert states_by_day()[24] == state
     assert "could not start. No image." in staff.get("/").text
 
 
-def test_single_dates_play_with_the_chosen_baselines(staff, clock, rivals):
+def test_a_run_on_an_extra_date_includes_the_chosen_baselines(staff, clock, rivals):
     chosen, _ = baselines(2)
     started(rivals, name="Nightly, 25 Oct 2026")
     fields = {"also": "25.10.2026", "field": "baselines", "baselines": [chosen.pk]}
@@ -179,7 +181,7 @@ def test_a_series_or_a_tournament_is_copied_from_any_tournament(staff, rivals):
         assert values == [None, 44, "swiss", "chosen"]
 
 
-def test_the_calendar_has_each_night_in_utc_under_one_name_for_ever(series, staff, clock):
+def test_calendar_events_use_utc_and_keep_their_uid(series, staff, clock):
     before = events(staff)
     assert [one.start.hour for one in before] == [0, 0, 1, 1, 1]
     assert b"DTSTART:20261025T000000Z\r\n" in staff.get("/calendar.ics").content
@@ -200,18 +202,20 @@ def test_a_teams_own_calendar_has_its_extension(series, staff, rivals, client_of
     assert events(anonymous, f"{own}x")[0].start == utc("2026-10-24 00:00")
 
 
-def test_who_is_late_reads_where_their_version_will_play(series, clock, rivals, client_of, bob):
+def test_a_late_team_sees_which_run_its_submission_will_enter(
+    series, clock, rivals, client_of, bob
+):
     clock.move_to(utc("2026-10-24 00:20"))
     play_out()
     Check.objects.create(agent=give_agent(rivals[0]), state="done")
-    words = (
+    expected = (
         "v2 was submitted too late for Nightly, 24 Oct 2026. It will play in <strong>Nightly, 25"
         " Oct"
     )
-    assert words in text_of(client_of(bob).get("/my-team/"))
+    assert expected in text_of(client_of(bob).get("/my-team/"))
 
 
-def test_a_nights_picture_is_drawn_when_its_job_is_opened(series, clock, anonymous):
+def test_a_runs_gif_is_rendered_when_its_job_page_is_opened(series, clock, anonymous):
     baselines(1)
     clock.shift(DAY)
     play_out()
@@ -221,13 +225,13 @@ def test_a_nights_picture_is_drawn_when_its_job_is_opened(series, clock, anonymo
     assert jobs.filter(matches__gif__isnull=False).count() == 2
 
 
-def test_editing_a_series_publishes_no_night_that_was_hidden_by_hand(series, staff, clock):
+def test_editing_a_series_does_not_publish_a_manually_hidden_run(series, staff, clock):
     Series.objects.update(shown_until=HIDDEN, public_at=utc("2026-10-01 10:00"))
     series.nights.update(shown_until=HIDDEN)
     staff.post(f"/series/{series.pk}/edit/", WEEK | {"length": 40})
     assert (series.nights.get().length, series.nights.get().is_hidden) == (40, True)
 
 
-def test_a_night_that_no_master_begins_needs_the_instructor(series, staff, clock):
+def test_the_instructor_is_alerted_if_no_master_starts_a_run(series, staff, clock):
     clock.shift(DAY)
     assert "start the master" in staff.get("/").text

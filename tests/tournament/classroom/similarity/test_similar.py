@@ -1,4 +1,4 @@
-"""Copies are found in disguise, and what everybody has is not."""
+"""Tests that the similarity check finds disguised copies and ignores code that many teams share."""
 
 from __future__ import annotations
 
@@ -21,13 +21,15 @@ from tournament.domain.agents.models import Agent
 from tournament.domain.tournaments.models import Entry, Tournament
 from tournament.pipeline.submissions.uploads import upload
 
-# Any two programs that have nothing to do with each other.
+# Two unrelated programs.
 OWN, OTHER = (Path(module.__file__).read_text("utf-8") for module in (mazes, distances))
 PAGE = "/tournaments/spring-cup/similar/"
 
 
 def disguised(source):
-    """With other names, another layout, no comments, and in the opposite order."""
+    """Return `source` with renamed identifiers, new formatting, no comments and its top-level
+    statements reversed.
+    """
     tree = ast.parse(source)
     for node in ast.walk(tree):
         for field in ("id", "arg", "attr"):
@@ -57,7 +59,7 @@ def test_a_disguised_copy_is_listed_until_its_source_is_published(staff):
     assert "No similar code" in text_of(staff.get(PAGE))
 
 
-def test_the_archive_has_a_folder_for_each_team_and_what_was_given(staff):
+def test_the_archive_has_a_folder_for_each_team_and_the_starter_code(staff):
     archive = zipfile.ZipFile(
         io.BytesIO(staff.get("/tournaments/spring-cup/sources.zip").getvalue())
     )
@@ -66,7 +68,7 @@ def test_the_archive_has_a_folder_for_each_team_and_what_was_given(staff):
     assert archive.read("base/starters/classic.py").decode() == starter("classic")
 
 
-def test_what_many_have_and_tables_of_numbers_are_usual():
+def test_common_code_and_tables_of_numbers_are_ignored():
     prints = prints_of({"a.py": OWN})
     assert [len(compare(dict.fromkeys(range(n), prints), set())[0]) for n in (5, 6)] == [10, 0]
     assert prints_of({"a.py": repr([[n, -n] for n in range(500)])}) == {}
@@ -92,7 +94,7 @@ def test_a_late_copy_is_listed_at_once_even_beside_the_framework(staff, make_tea
     assert staff.get(PAGE).context["cut"] == []
 
 
-def test_files_that_the_limit_cuts_are_named(staff, make_team, ada):
+def test_files_truncated_by_the_size_limit_are_listed(staff, make_team, ada):
     table = "".join(f"# {number}\n" for number in range(MOST_TEXT // 5))
     main = f"{OTHER}\nimport weights\n{SOURCE.decode()}"
     enter_late(make_team("Late"), ada, {"myTeam.py": main, "weights.py": table})
@@ -124,7 +126,7 @@ def test_the_main_file_and_what_it_imports_are_compared(source, expected):
     assert selected(files).keys() == {"myTeam.py", *expected}
 
 
-def test_own_code_in_a_file_with_a_name_of_the_contest_is_compared():
+def test_own_code_in_a_file_named_like_a_framework_module_is_compared():
     util = "class Stack: pass\ndef step(): pass\ndef route():\n    step()\ndef spare(): pass"
     main = "import util, pacman\nutil.route(util.Stack())"
     found = selected({"myTeam.py": main, "util.py": util, "pacman.py": "class Mine: pass"})

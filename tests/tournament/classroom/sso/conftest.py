@@ -1,3 +1,5 @@
+"""Fixtures for the single sign-on tests."""
+
 from __future__ import annotations
 
 import pytest
@@ -20,7 +22,9 @@ DEFAULTS = {
 
 @pytest.fixture
 def configure(monkeypatch):
-    """configure(config.OIDC, NAME=value) returns the provider's settings for that environment."""
+    """A function `configure(kind, **environment)` that sets environment variables and returns the
+    identity provider's settings.
+    """
 
     def configure(kind, **environment):
         for name, value in (DEFAULTS[kind] | environment).items():

@@ -1,4 +1,6 @@
-"""A provider of OpenID Connect and SAML on loopback, at which somebody is always signed in."""
+"""A fake OpenID Connect and SAML identity provider on loopback, where a user is always
+signed in.
+"""
 
 from __future__ import annotations
 
@@ -45,7 +47,16 @@ ATTRIBUTE = '<a:Attribute Name="{}"><a:AttributeValue>{}</a:AttributeValue></a:A
 
 
 class University(ThreadingHTTPServer):
-    """`person` has claims or attributes; it fails at the paths in `away`; `signer` signs SAML."""
+    """An identity provider that runs in a background thread.
+
+    Each `at_*` method serves one endpoint.
+
+    Tests control it through three attributes:
+
+    - `person` holds the signed-in user's OIDC claims or SAML attributes.
+    - `away` lists the endpoints that close the connection without responding.
+    - `signer` is the certificate and key that sign SAML responses.
+    """
 
     def __init__(self, folder):
         super().__init__(("127.0.0.1", 0), _Handler)
@@ -79,10 +90,10 @@ class University(ThreadingHTTPServer):
         self.server_close()
 
     def at_openid_configuration(self, asked):
-        ways = {
+        endpoints = {
             f"{one}_endpoint": f"{self.url}/{one}" for one in ("authorization", "token", "userinfo")
         }
-        return {"issuer": self.url, "jwks_uri": f"{self.url}/keys", **ways}
+        return {"issuer": self.url, "jwks_uri": f"{self.url}/keys", **endpoints}
 
     def at_authorization(self, asked):
         back = {"state": asked["state"], "code": asked["code_challenge"]}
@@ -104,8 +115,8 @@ class University(ThreadingHTTPServer):
             return {"error": "invalid_client"}
         if asked["code"] != self.challenge(asked["code_verifier"]):
             return {"error": "invalid_grant"}
-        said = {"iss": self.url, "aud": "cup", "exp": int(time.time()) + 600, **self.person}
-        return {"access_token": "a", "id_token": jwt.encode(said, self.own[1], "RS256")}
+        claims = {"iss": self.url, "aud": "cup", "exp": int(time.time()) + 600, **self.person}
+        return {"access_token": "a", "id_token": jwt.encode(claims, self.own[1], "RS256")}
 
     def at_userinfo(self, asked):
         return self.person
@@ -152,22 +163,22 @@ class University(ThreadingHTTPServer):
 
 class _Handler(BaseHTTPRequestHandler):
     def do_GET(self):
-        address = urlsplit(self.path)
+        url = urlsplit(self.path)
         body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
-        name = re.sub(r"\W", "_", address.path.rpartition("/")[2])
+        name = re.sub(r"\W", "_", url.path.rpartition("/")[2])
         if name in self.server.away or not hasattr(self.server, f"at_{name}"):
-            return  # hangs up
-        asked = dict(parse_qsl(address.query or body))
-        asked["authorization"] = self.headers.get("Authorization", "")
-        answer = getattr(self.server, f"at_{name}")(asked)
-        is_text = isinstance(answer, str)
-        status = 400 if not is_text and "error" in answer else 200
+            return  # Close the connection without a response.
+        params = dict(parse_qsl(url.query or body))
+        params["authorization"] = self.headers.get("Authorization", "")
+        response = getattr(self.server, f"at_{name}")(params)
+        is_text = isinstance(response, str)
+        status = 400 if not is_text and "error" in response else 200
         self.send_response(302 if name == "authorization" else status)
         if name == "authorization":
-            self.send_header("Location", answer)
+            self.send_header("Location", response)
         self.send_header("Content-Type", "text/html" if is_text else "application/json")
         self.end_headers()
-        self.wfile.write((answer if is_text else json.dumps(answer)).encode())
+        self.wfile.write((response if is_text else json.dumps(response)).encode())
 
     do_POST = do_GET
 

@@ -52,7 +52,7 @@ class Provider(Service):
 
 
 class OidcProvider(Provider):
-    """npm's oidc-provider. Set `site_url` before starting it."""
+    """The `oidc-provider` package from npm, run as a server. Set `site_url` before starting it."""
 
     SECRET = "needs+URL/encoding: 100%"
 
@@ -87,7 +87,10 @@ class OidcProvider(Provider):
 
 
 class SimpleSamlPhp(Provider):
-    """Debian's SimpleSAMLphp. It releases only the attributes that the site's metadata requests."""
+    """Debian's SimpleSAMLphp, run as a server.
+
+    It sends only the attributes that the site's metadata requests.
+    """
 
     def __init__(self, folder):
         super().__init__(folder)

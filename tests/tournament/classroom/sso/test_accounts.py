@@ -1,4 +1,4 @@
-"""Whose account opens, whatever protocol told of them; and settings that would mix people up."""
+"""Tests for mapping single sign-on identities to accounts, and for rejecting unsafe settings."""
 
 from __future__ import annotations
 
@@ -18,30 +18,30 @@ pytestmark = [pytest.mark.django_db, pytest.mark.database]
 ZOE = Claims("https://uni.example", "aB3", ["zoe@uni.example"])
 
 
-def test_the_key_is_provider_and_identifier_letter_for_letter():
+def test_accounts_are_keyed_by_provider_and_case_sensitive_identifier():
     others = (Claims(ZOE.provider, "ab3"), Claims("https://other.example", ZOE.uid))
     assert len({sign_in(one) for one in (ZOE, ZOE, *others)}) == User.objects.count() == 3
 
 
-def test_a_changed_address_makes_no_second_account_and_is_taken_over():
+def test_a_changed_email_updates_the_existing_account():
     sign_in(ZOE)
     sign_in(replace(ZOE, emails=["zg@uni.example"]))
     assert User.objects.get().email == "zg@uni.example"
 
 
-def test_a_changed_address_opens_nobody_elses_account(bob):
+def test_a_changed_email_does_not_open_another_users_account(bob):
     assert sign_in(ZOE) == sign_in(replace(ZOE, emails=[bob.email])) != bob
     assert User.objects.get(email=bob.email) == bob
 
 
-def test_an_address_that_went_to_somebody_else_brings_no_new_password(bob, client, mailoutbox):
+def test_a_reassigned_email_cannot_be_used_for_a_password_reset(bob, client, mailoutbox):
     connect(his := replace(ZOE, emails=[bob.email]), bob)
     assert sign_in(replace(his, uid="next")) not in (bob, None)
     client.post("/accounts/reset/", {"email": bob.email})
     assert mailoutbox == []
 
 
-def test_an_account_of_the_site_opens_only_after_it_was_connected(bob, eve):
+def test_a_local_account_must_be_connected_before_single_sign_on(bob, eve):
     his = replace(ZOE, emails=[bob.email])
     assert sign_in(his) is None
     connect(his, bob)
@@ -53,7 +53,7 @@ def test_an_account_of_the_site_opens_only_after_it_was_connected(bob, eve):
         sign_in(his)
 
 
-def test_the_roster_knows_people_by_any_of_their_addresses_or_their_login(client_of, ada):
+def test_roster_entries_are_matched_by_any_email_or_by_login(client_of, ada):
     imported(client_of(ada))
     zoe = sign_in(replace(ZOE, emails=["z@alias.example", "zoe@uni.example"]))
     yan = sign_in(Claims(ZOE.provider, "y", login="yl2"))
@@ -71,7 +71,7 @@ def test_the_roster_knows_people_by_any_of_their_addresses_or_their_login(client
         ({"email_verified": False}, True, 0),
     ],
 )
-def test_an_address_counts_only_if_somebody_vouches_for_it(said, trusted, believed):
+def test_an_email_is_used_only_if_verified_or_trusted(said, trusted, believed):
     data = {"id_token": {"iss": "i", "sub": "s"}, "userinfo": {"email": "a@x.edu", **said}}
     assert len(of_oidc(data, {"trust_email": trusted, "login": ""}).emails) == believed
 
@@ -99,7 +99,7 @@ def test_saml_without_a_stable_identifier_refuses_to_start(monkeypatch, uid, vou
         sso_settings.providers()
 
 
-def test_an_account_without_a_password_is_deleted_by_its_user_name(client_of):
+def test_an_account_without_a_password_confirms_deletion_by_username(client_of):
     client = client_of(zoe := sign_in(ZOE))
     assert client.post("/accounts/delete/", {"proof": "zoe"}).status_code == 422
     client.post("/accounts/delete/", {"proof": zoe.username})

@@ -52,7 +52,7 @@ def test_a_shared_issuer_without_a_rule_or_a_malformed_rule_is_rejected(
     ("issuer", "required"),
     [(GOOGLE, "none"), (f"{ENTRA}/0a1b2c3d/v2.0", ""), ("https://gitlab.uni.example", "")],
 )
-def test_an_own_issuer_or_an_explicit_waiver_admits_everyone(configure, issuer, required):
+def test_a_private_issuer_or_an_explicit_waiver_admits_everyone(configure, issuer, required):
     assert of_oidc(token(), configure(OIDC, OIDC_ISSUER=issuer, OIDC_REQUIRED_CLAIMS=required))
 
 
@@ -61,7 +61,8 @@ def test_google_admits_only_the_listed_workspace_domains(configure):
     settings = configure(OIDC, OIDC_ISSUER=GOOGLE, OIDC_REQUIRED_CLAIMS=rules)
     for domain in ("uni.example", "students.uni.example"):
         assert of_oidc(token(hd=domain), settings)
-    # A personal Google account can have a verified university address, but it has no hd.
+    # A personal Google account can have a verified university email address, but it has no `hd`
+    # (hosted domain) claim.
     personal = {"email": "zoe@uni.example", "email_verified": True}
     for claims in (personal, {"hd": "notuni.example"}, {"hd": ""}, {"hd": None}):
         with pytest.raises(Refusal):
@@ -102,7 +103,7 @@ def test_a_username_at_a_public_service_is_not_a_roster_login(configure):
         ({"email_verified": True, "email": "zoe"}, False),
     ],
 )
-def test_an_address_is_either_used_or_a_reason_is_given(configure, claims, is_used):
+def test_an_email_is_either_used_or_a_reason_is_given(configure, claims, is_used):
     found = of_oidc(token(**{"email": "zoe@uni.example"} | claims), configure(OIDC))
     assert (bool(found.emails), bool(found.email_problem)) == (is_used, not is_used)
 
@@ -168,7 +169,7 @@ class TestIdentifierCase:
 
 
 @pytest.mark.django_db
-def test_students_are_told_when_the_roster_cannot_match_them(rf, client_of, ada, configure, caplog):
+def test_students_are_warned_when_they_match_no_roster_entry(rf, client_of, ada, configure, caplog):
     def warnings(claims):
         request = rf.get("/")
         request.user, request.session = AnonymousUser(), SessionStore()

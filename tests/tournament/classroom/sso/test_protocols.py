@@ -1,4 +1,4 @@
-"""A running site signs people in at a provider of the tests' own."""
+"""Tests for OIDC and SAML sign-in on a running site, against a fake identity provider."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from tournament.web.sso import views
 
 pytestmark = [pytest.mark.stack, pytest.mark.xdist_group("university")]
 both = pytest.mark.parametrize("kind", ["oidc", "saml"])
-COUNT = "SELECT COUNT(*) FROM accounts_user"
+COUNT_USERS = "SELECT COUNT(*) FROM accounts_user"
 
 
 @pytest.fixture(scope="module")
@@ -39,13 +39,13 @@ class Visitor(requests.Session):
         self.email = f"{self.name}@uni.example"
 
     def sign_in(self, kind, **other):
-        """In a fresh browser; the last page."""
+        """Clear the cookies, sign in with OIDC or SAML, and return the final response."""
         self.cookies.clear()
-        said = {"sub": self.name, "email": self.email, "email_verified": True, **other}
+        claims = {"sub": self.name, "email": self.email, "email_verified": True, **other}
         if kind == "saml":
-            said = {STABLE["subject-id"]: said["sub"], MAIL: said["email"]}
-        said["urn:oid:1.3.6.1.4.1.5923.1.1.1.9"] = "faculty@uni.example"
-        self.university.person = {name: value for name, value in said.items() if value}
+            claims = {STABLE["subject-id"]: claims["sub"], MAIL: claims["email"]}
+        claims["urn:oid:1.3.6.1.4.1.5923.1.1.1.9"] = "faculty@uni.example"
+        self.university.person = {name: value for name, value in claims.items() if value}
         page = self.get(f"{self.site.url}/accounts/sign-in/?next=/accounts/")
         page = self.get(self.site.url + re.search(rf'"(/accounts/{kind}/[^"]*)', page.text)[1])
         if kind == "saml":
@@ -68,10 +68,11 @@ def heading(page):
 
 
 @both
-def test_the_identifier_opens_the_account_and_the_address_does_not(zoe, kind):
+def test_the_account_is_found_by_identifier_not_by_email(zoe, kind):
     account = heading(zoe.sign_in(kind))
     assert account.startswith("player-")
-    assert zoe.get(f"{zoe.site.url}/instructor/").status_code == 403  # though of the faculty
+    # Faculty status grants nothing.
+    assert zoe.get(f"{zoe.site.url}/instructor/").status_code == 403
     page = zoe.sign_in(kind, email=f"new.{zoe.email}")
     assert (heading(page), f"new.{zoe.email}" in page.text) == (account, True)
     other = heading(zoe.sign_in(kind, sub=f"other{zoe.name}", email=f"new.{zoe.email}"))
@@ -79,7 +80,7 @@ def test_the_identifier_opens_the_account_and_the_address_does_not(zoe, kind):
     assert other != account
 
 
-def test_whoever_has_an_account_shows_its_password_once(zoe):
+def test_an_existing_user_connects_their_account_with_its_password(zoe):
     own = {"username": zoe.name, "password": PASSWORD}
     zoe.submit(zoe.get(f"{zoe.site.url}/accounts/sign-up/"), email=zoe.email, **own)
     page = zoe.sign_in("oidc")
@@ -91,14 +92,14 @@ def test_whoever_has_an_account_shows_its_password_once(zoe):
 
 
 @pytest.mark.parametrize("step", ["openid_configuration", "token", "userinfo"])
-def test_a_provider_that_is_away_gets_a_sentence_and_makes_no_account(zoe, monkeypatch, step):
-    before = zoe.site.value(COUNT)
+def test_an_unavailable_provider_shows_an_error_and_creates_no_account(zoe, monkeypatch, step):
+    before = zoe.site.value(COUNT_USERS)
     monkeypatch.setattr(zoe.university, "away", [step])
     assert views.AWAY in html.unescape(zoe.sign_in("oidc").text)
-    assert zoe.site.value(COUNT) == before
+    assert zoe.site.value(COUNT_USERS) == before
 
 
-def test_a_token_for_another_site_opens_nothing(zoe):
+def test_a_token_for_another_audience_is_rejected(zoe):
     assert zoe.sign_in("oidc", aud="library").status_code == 401
 
 
@@ -106,7 +107,7 @@ def test_saml_without_the_identifier_does_not_fall_back_on_the_name_id(zoe):
     assert NO_IDENTIFIER in html.unescape(zoe.sign_in("saml", sub="").text)
 
 
-def test_an_assertion_counts_once_and_only_with_the_providers_signature(zoe, monkeypatch):
+def test_replayed_or_wrongly_signed_assertions_are_rejected(zoe, monkeypatch):
     assert zoe.sign_in("saml").status_code == 200
     zoe.cookies.clear()
     for again in (zoe.posted[1], "bm9uc2Vuc2U="):
@@ -115,7 +116,7 @@ def test_an_assertion_counts_once_and_only_with_the_providers_signature(zoe, mon
     assert zoe.sign_in("saml").status_code == 401
 
 
-def test_the_university_gets_metadata_with_a_key_to_encrypt_for(zoe):
+def test_the_site_metadata_includes_an_encryption_key(zoe):
     page = zoe.get(f"{zoe.site.url}/accounts/saml/university/metadata/")
     assert f"{zoe.site.url}/accounts/saml/university/acs/" in page.text
     assert 'use="encryption"' in page.text

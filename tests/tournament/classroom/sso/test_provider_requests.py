@@ -1,4 +1,4 @@
-"""Token requests, metadata downloads and doctor's checks, against the tests' own provider."""
+"""Tests for token requests, metadata downloads and `doctor` checks, against a fake provider."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Signing in to a running site through oidc-provider and SimpleSAMLphp."""
+"""Tests for signing in to a running site through `oidc-provider` and SimpleSAMLphp."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ def new_person(running, kind, **changes):
 
 
 def sign_in(running, kind):
-    """Sign in with an empty cookie jar, and return the last page."""
+    """Sign in with an empty cookie jar, and return the final response."""
     with browser_session() as session:
         page = session.get(f"{running.site.url}{LOGIN[kind]}?next=/accounts/")
         if kind == "saml":

@@ -1,3 +1,5 @@
+"""Tests for inviting people to a team by username or by emailed link."""
+
 from __future__ import annotations
 
 from datetime import timedelta
@@ -34,7 +36,7 @@ def test_an_invited_person_finds_the_invitation_and_joins(
     assert invitation.state == "accepted"
 
 
-def test_a_declined_invitation_is_over(
+def test_a_declined_invitation_cannot_be_accepted_later(
     client_of: Any, bob: User, vic: User, bobs_team: Any
 ) -> None:
     invitation = invitations.invite(team=bobs_team, by=bob, who="vic")
@@ -45,7 +47,7 @@ def test_a_declined_invitation_is_over(
     assert not Membership.objects.filter(user=vic).exists()
 
 
-def test_a_mailed_link_lets_whoever_has_it_join_once(
+def test_an_emailed_link_works_once_for_any_user(
     client_of: Any,
     bob: User,
     vic: User,
@@ -65,15 +67,13 @@ def test_a_mailed_link_lets_whoever_has_it_join_once(
     assert set(bobs_team.members.all()) == {bob, vic}
 
 
-def test_a_friend_without_an_account_reads_who_invites_until_they_are_in(
-    anonymous: Any, bob: User, bobs_team: Any
-) -> None:
+def test_the_inviter_is_shown_throughout_sign_up(anonymous: Any, bob: User, bobs_team: Any) -> None:
     path = path_of(invitations.invite(team=bobs_team, by=bob, who="new@uni.example"))
     page = anonymous.get(path).text
     assert INVITED in page
-    for way in ("sign-up", "sign-in"):
-        assert f'href="/accounts/{way}/?next={quote(path)}"' in page
-        assert INVITED in anonymous.get(f"/accounts/{way}/?next={path}").text
+    for form_page in ("sign-up", "sign-in"):
+        assert f'href="/accounts/{form_page}/?next={quote(path)}"' in page
+        assert INVITED in anonymous.get(f"/accounts/{form_page}/?next={path}").text
     new = {"username": "new", "email": "other@uni.example", "password": "correct horse battery"}
     back = anonymous.post("/accounts/sign-up/", {**new, "next": path}, follow=True)
     assert back.redirect_chain[-1][0] == path
@@ -82,7 +82,7 @@ def test_a_friend_without_an_account_reads_who_invites_until_they_are_in(
     assert Membership.objects.get(user__username="new").team == bobs_team
 
 
-def test_an_invitation_waits_for_who_signs_up_by_another_way(
+def test_an_opened_invitation_is_kept_when_the_visitor_signs_up_separately(
     anonymous: Any, bob: User, bobs_team: Any
 ) -> None:
     invitation = invitations.invite(team=bobs_team, by=bob, who="new@uni.example")
@@ -95,7 +95,7 @@ def test_an_invitation_waits_for_who_signs_up_by_another_way(
     assert Membership.objects.get(user__username="new").team == bobs_team
 
 
-def test_whether_an_address_has_an_account_stays_unsaid(
+def test_inviting_does_not_reveal_whether_an_email_has_an_account(
     client_of: Any, bob: User, vic: User, bobs_team: Any
 ) -> None:
     for who in ("vic@uni.example", "nobody@uni.example"):
@@ -108,7 +108,7 @@ def test_a_forged_link_is_not_found(client_of: Any, vic: User, token: str) -> No
     assert client_of(vic).get(f"/invitations/{token}/").status_code == 404
 
 
-def test_an_invitation_keeps_its_one_link(bob: User, bobs_team: Any) -> None:
+def test_an_invitation_link_does_not_change_over_time(bob: User, bobs_team: Any) -> None:
     invitation = invitations.invite(team=bobs_team, by=bob, who="x@uni.example")
     with time_machine.travel(timezone.now() + timedelta(days=3)):
         later = Invitation.objects.get()
@@ -116,7 +116,7 @@ def test_an_invitation_keeps_its_one_link(bob: User, bobs_team: Any) -> None:
         assert Invitation.of_link(later.link.rstrip("/").rpartition("/")[2]) == invitation.pk
 
 
-def test_an_invitation_ends_after_two_weeks(
+def test_an_invitation_expires_after_two_weeks(
     client_of: Any, bob: User, vic: User, bobs_team: Any
 ) -> None:
     with time_machine.travel(timezone.now(), tick=False) as clock:
@@ -146,22 +146,22 @@ def test_a_withdrawn_invitation_cannot_be_accepted(
         ("", "required"),
     ],
 )
-def test_a_wrong_name_is_answered_beside_the_field(
+def test_an_invalid_invitee_gives_a_form_error(
     client_of: Any, bob: User, bobs_team: Any, who: str, words: str
 ) -> None:
-    answer = client_of(bob).post("/my-team/invite/", {"who": who})
-    assert answer.status_code == 422
-    assert words in answer.content.decode()
+    response = client_of(bob).post("/my-team/invite/", {"who": who})
+    assert response.status_code == 422
+    assert words in response.content.decode()
 
 
-def test_nobody_is_invited_twice_at_a_time(bob: User, vic: User, bobs_team: Any) -> None:
+def test_a_duplicate_invitation_is_rejected(bob: User, vic: User, bobs_team: Any) -> None:
     for who in ("vic", "x@uni.example"):
         invitations.invite(team=bobs_team, by=bob, who=who)
         with pytest.raises(Refusal, match="already been invited"):
             invitations.invite(team=bobs_team, by=bob, who=who.upper())
 
 
-def test_a_full_team_takes_nobody_more(
+def test_a_full_team_cannot_invite_or_accept_members(
     bob: User, vic: User, make_user: Any, bobs_team: Any
 ) -> None:
     invitation = invitations.invite(team=bobs_team, by=bob, who="vic")
@@ -190,7 +190,7 @@ def test_a_member_of_another_team_must_leave_it_first(
     assert invitation.state == "open"
 
 
-def test_a_mail_server_that_is_down_loses_no_invitation(
+def test_an_invitation_survives_a_mail_server_outage(
     client_of: Any,
     bob: User,
     bobs_team: Any,

@@ -1,3 +1,5 @@
+"""Tests for creating, leaving and leading a team, and for selecting each team's submission."""
+
 from __future__ import annotations
 
 from typing import Any
@@ -14,7 +16,7 @@ from tournament.domain.agents.selectors import latest_ready_agent, ready_agents
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
 
-def test_who_founds_a_team_leads_it(client_of: Any, vic: User) -> None:
+def test_the_creator_of_a_team_becomes_its_lead(client_of: Any, vic: User) -> None:
     client_of(vic).post("/my-team/found/", {"name": "  Maze   Runners "})
     team = Team.objects.get()
     assert (team.name, team.slug) == ("Maze Runners", "maze-runners")
@@ -22,22 +24,22 @@ def test_who_founds_a_team_leads_it(client_of: Any, vic: User) -> None:
 
 
 @pytest.mark.parametrize("name", ["Night Owls", "NIGHT owls", "Night\u2003Owls", "\uff2eight Owls"])
-def test_a_team_name_counts_once_in_any_spelling(
+def test_team_names_are_unique_regardless_of_case_and_unicode_form(
     client_of: Any, vic: User, bobs_team: Any, name: str
 ) -> None:
-    answer = client_of(vic).post("/my-team/found/", {"name": name})
-    assert answer.status_code == 422
-    assert membership.TAKEN in answer.content.decode()
+    response = client_of(vic).post("/my-team/found/", {"name": name})
+    assert response.status_code == 422
+    assert membership.TAKEN in response.content.decode()
     assert not Membership.objects.filter(user=vic).exists()
 
 
 @pytest.mark.parametrize("name", ["", "   ", "x" * 41, "!!!", "a\u202eb", "zero\u200bwidth"])
-def test_a_team_name_that_cannot_be_read_is_refused(client_of: Any, vic: User, name: str) -> None:
+def test_an_invalid_team_name_is_rejected(client_of: Any, vic: User, name: str) -> None:
     assert client_of(vic).post("/my-team/found/", {"name": name}).status_code == 422
     assert not Team.objects.exists()
 
 
-def test_names_that_make_the_same_address_get_different_ones(make_user: Any) -> None:
+def test_colliding_slugs_get_a_numeric_suffix(make_user: Any) -> None:
     names = ["Team One!", "Team One?", "\u65e5\u672c", "\u4e2d\u56fd"]
     made = [
         membership.found_team(user=make_user(f"u{i}"), name=name) for i, name in enumerate(names)
@@ -45,13 +47,15 @@ def test_names_that_make_the_same_address_get_different_ones(make_user: Any) -> 
     assert [team.slug for team in made] == ["team-one", "team-one-2", "team", "team-2"]
 
 
-def test_nobody_is_in_two_teams(bob: User, bobs_team: Any) -> None:
+def test_a_user_cannot_be_in_two_teams(bob: User, bobs_team: Any) -> None:
     with pytest.raises(Refusal, match=membership.ALREADY):
         membership.found_team(user=bob, name="Second Team")
     assert not Team.objects.filter(name="Second Team").exists()
 
 
-def test_the_lead_passes_to_whoever_joined_next(make_user: Any, make_team: Any, bob: User) -> None:
+def test_the_lead_role_passes_to_the_longest_serving_member(
+    make_user: Any, make_team: Any, bob: User
+) -> None:
     team = membership.found_team(user=bob, name="Heirs")
     first, second = make_user("first"), make_user("second")
     for user in (first, second):
@@ -85,7 +89,7 @@ def test_the_last_member_is_warned_and_can_come_back(
     assert Membership.objects.get(user=bob, is_lead=True).team == bobs_team
 
 
-def test_who_leaves_others_behind_is_not_kept_a_place(
+def test_leaving_a_team_with_other_members_creates_no_invitation(
     make_user: Any, bob: User, bobs_team: Team
 ) -> None:
     Membership.objects.create(team=bobs_team, user=make_user("friend"))
@@ -93,7 +97,7 @@ def test_who_leaves_others_behind_is_not_kept_a_place(
     assert not Invitation.objects.exists()
 
 
-def test_an_instructor_gives_an_empty_team_to_somebody(
+def test_an_instructor_can_offer_an_empty_team_to_a_user(
     client_of: Any, ada: User, bob: User, vic: User, bobs_team: Team
 ) -> None:
     page, give = bobs_team.get_absolute_url(), f"{bobs_team.get_absolute_url()}give/"
@@ -108,12 +112,12 @@ def test_an_instructor_gives_an_empty_team_to_somebody(
     assert Membership.objects.get(user=vic, is_lead=True).team == bobs_team
 
 
-def test_leaving_without_a_team_is_answered_with_a_sentence(client_of: Any, vic: User) -> None:
+def test_leaving_without_a_team_shows_an_error(client_of: Any, vic: User) -> None:
     page = client_of(vic).post("/my-team/leave/", follow=True).content.decode()
     assert "You are not in a team." in page
 
 
-def test_the_lead_and_instructors_remove_members_others_do_not(
+def test_only_the_lead_and_instructors_can_remove_members(
     client_of: Any, make_user: Any, ada: User, bob: User
 ) -> None:
     team = membership.found_team(user=bob, name="Removers")
@@ -138,7 +142,7 @@ def test_only_the_latest_ready_version_of_a_team_with_members_plays(
     assert latest_ready_agent(bobs_team) == newest
 
 
-def test_ready_agents_of_many_teams_are_one_query(
+def test_ready_agents_uses_one_query_for_many_teams(
     make_user: Any, make_team: Any, django_assert_num_queries: Any
 ) -> None:
     for number in range(5):

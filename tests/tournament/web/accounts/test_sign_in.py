@@ -1,3 +1,5 @@
+"""Tests for signing in and out, sign-in throttling, and changing a password or email address."""
+
 from __future__ import annotations
 
 import re
@@ -22,11 +24,13 @@ def sign_in(client: Client, name: str = "bob", password: str = PASSWORD, **more:
 
 
 @pytest.mark.parametrize("name", ["bob", "Bob", " BOB ", "bob@uni.example", "Bob@UNI.example"])
-def test_name_or_address_in_any_case_signs_in(anonymous: Client, bob: User, name: str) -> None:
+def test_sign_in_accepts_a_username_or_email_in_any_case(
+    anonymous: Client, bob: User, name: str
+) -> None:
     assert sign_in(anonymous, name).status_code == 302
 
 
-def test_a_wrong_password_and_an_unknown_name_get_the_same_answer(
+def test_a_wrong_password_and_an_unknown_name_get_the_same_error(
     anonymous: Client, bob: User
 ) -> None:
     errors = re.compile(r'<ul class="errorlist.*?</ul>', re.S)
@@ -40,11 +44,11 @@ def is_throttled(response: Any) -> bool:
     return bool(response.context["form"].has_error("__all__", "slow"))
 
 
-def test_a_clock_that_is_set_back_makes_no_wait_longer(anonymous: Client, bob: User) -> None:
+def test_setting_the_clock_back_does_not_extend_the_lockout(anonymous: Client, bob: User) -> None:
     for hours in (0, -1):
         with time_machine.travel(timezone.now() + timedelta(hours=hours)):
-            answers = [sign_in(anonymous, password="wrong") for _ in range(6)]
-        assert [is_throttled(answer) for answer in answers] == 5 * [False] + [True]
+            responses = [sign_in(anonymous, password="wrong") for _ in range(6)]
+        assert [is_throttled(response) for response in responses] == 5 * [False] + [True]
 
 
 def test_after_five_failures_even_the_right_password_must_wait(
@@ -53,15 +57,15 @@ def test_after_five_failures_even_the_right_password_must_wait(
     with time_machine.travel(timezone.now(), tick=False) as clock:
         for _ in range(5):
             assert sign_in(anonymous, password="wrong").status_code == 422
-        answer = sign_in(anonymous)
-        assert answer.status_code == 422
-        assert is_throttled(answer)
-        assert "16 min" in answer.content.decode()
+        response = sign_in(anonymous)
+        assert response.status_code == 422
+        assert is_throttled(response)
+        assert "16 min" in response.content.decode()
         clock.shift(timedelta(minutes=15, seconds=1))
         assert sign_in(anonymous).status_code == 302
 
 
-def test_failures_of_others_elsewhere_do_not_lock_a_person_out(
+def test_failures_from_another_ip_address_do_not_lock_a_user_out(
     anonymous: Client, bob: User
 ) -> None:
     for _ in range(6):
@@ -69,7 +73,7 @@ def test_failures_of_others_elsewhere_do_not_lock_a_person_out(
     assert sign_in(anonymous, REMOTE_ADDR="192.0.2.8").status_code == 302
 
 
-def test_many_names_tried_from_one_place_are_slowed_down_too(
+def test_trying_many_usernames_from_one_ip_address_is_throttled(
     anonymous: Client, bob: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(throttle, "SIGN_IN_PLACE", throttle.Limit("place", 3))
@@ -78,7 +82,7 @@ def test_many_names_tried_from_one_place_are_slowed_down_too(
     assert is_throttled(sign_in(anonymous))
 
 
-def test_success_forgets_the_failures(anonymous: Client, bob: User) -> None:
+def test_a_successful_sign_in_resets_the_failure_count(anonymous: Client, bob: User) -> None:
     for _ in range(4):
         sign_in(anonymous, password="wrong")
     sign_in(anonymous)
@@ -87,14 +91,14 @@ def test_success_forgets_the_failures(anonymous: Client, bob: User) -> None:
     assert sign_in(Client()).status_code == 302
 
 
-def test_counters_hold_no_names_or_addresses(anonymous: Client, bob: User) -> None:
+def test_throttle_counters_store_only_hashes(anonymous: Client, bob: User) -> None:
     sign_in(anonymous, password="wrong")
     keys = list(Attempts.objects.values_list("key", flat=True))
     assert len(keys) == 3
     assert all(re.fullmatch(r"[0-9a-f]{64}", key) for key in keys)
 
 
-def test_the_forwarded_address_counts_only_behind_a_proxy_of_ours(rf: Any, settings: Any) -> None:
+def test_the_forwarded_address_is_used_only_behind_a_trusted_proxy(rf: Any, settings: Any) -> None:
     request = rf.get("/", HTTP_X_FORWARDED_FOR="6.6.6.6, 192.0.2.1", REMOTE_ADDR="127.0.0.1")
     settings.SECURE_PROXY_SSL_HEADER = None
     assert throttle.place(request) == "127.0.0.1"
@@ -113,9 +117,7 @@ def test_the_forwarded_address_counts_only_behind_a_proxy_of_ours(rf: Any, setti
         ("", ""),
     ],
 )
-def test_all_addresses_of_a_network_of_ipv6_are_one_place(
-    rf: Any, address: str, place: str
-) -> None:
+def test_ipv6_addresses_are_throttled_by_network_prefix(rf: Any, address: str, place: str) -> None:
     assert throttle.place(rf.get("/", REMOTE_ADDR=address)) == place
 
 
@@ -141,7 +143,7 @@ def test_a_forgotten_password_is_replaced_by_a_link_that_works_once(
     assert Client().get(path, follow=True).context["validlink"] is False
 
 
-def test_the_reset_page_does_not_tell_who_has_an_account(anonymous: Client, bob: User) -> None:
+def test_the_reset_page_does_not_reveal_who_has_an_account(anonymous: Client, bob: User) -> None:
     known = anonymous.post("/accounts/reset/", {"email": "bob@uni.example"})
     unknown = anonymous.post("/accounts/reset/", {"email": "nobody@uni.example"})
     assert (known.status_code, known.url) == (unknown.status_code, unknown.url)
@@ -154,7 +156,7 @@ def test_reset_mails_to_one_address_are_limited(anonymous: Client, bob: User) ->
     assert len(mail.outbox) == throttle.RESET_ADDRESS.tries
 
 
-def test_a_new_address_needs_the_password_and_must_be_free(
+def test_a_new_email_needs_the_password_and_must_be_unused(
     client_of: Any, bob: User, eve: User
 ) -> None:
     client = client_of(bob)

@@ -1,3 +1,5 @@
+"""Tests for signing up, including registration limits and name validation."""
+
 from __future__ import annotations
 
 from typing import Any
@@ -12,16 +14,16 @@ from tournament.domain.accounts.models import Role, User
 from tournament.domain.accounts.names import MAX_USERNAME, all_seen, clean_title, clean_username
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
-GOOD = {"username": "zoe", "email": "zoe@uni.example", "password": "correct horse battery"}
+VALID_FORM = {"username": "zoe", "email": "zoe@uni.example", "password": "correct horse battery"}
 
 
 def sign_up(client: Client, **changes: str) -> Any:
-    return client.post("/accounts/sign-up/", {**GOOD, **changes})
+    return client.post("/accounts/sign-up/", {**VALID_FORM, **changes})
 
 
 def test_signing_up_makes_a_student_and_signs_in(anonymous: Client) -> None:
-    answer = sign_up(anonymous)
-    assert answer.status_code == 302
+    response = sign_up(anonymous)
+    assert response.status_code == 302
     zoe = User.objects.get()
     assert (zoe.username, zoe.role, zoe.is_demo) == ("zoe", Role.STUDENT, False)
     assert anonymous.get("/my-team/").status_code == 200
@@ -34,41 +36,41 @@ def test_nobody_can_sign_up_as_an_instructor(anonymous: Client) -> None:
 
 
 @pytest.mark.parametrize("email", ["zoe@uni.example", "ZOE@Uni.Example", " zoe@UNI.example "])
-def test_an_address_counts_once_in_any_case(anonymous: Client, make_user: Any, email: str) -> None:
+def test_emails_are_unique_regardless_of_case(
+    anonymous: Client, make_user: Any, email: str
+) -> None:
     make_user("other", email="zoe@uni.example")
-    answer = sign_up(anonymous, email=email)
-    assert answer.status_code == 422
-    assert "already exists" in answer.context["form"].errors["email"][0]
-    assert "already exists" in answer.text
+    response = sign_up(anonymous, email=email)
+    assert response.status_code == 422
+    assert "already exists" in response.context["form"].errors["email"][0]
+    assert "already exists" in response.text
 
 
 @pytest.mark.parametrize("username", ["bob", "BOB", "\uff42\uff4f\uff42"])
-def test_a_name_counts_once_in_any_case_or_width(
+def test_usernames_are_unique_regardless_of_case_and_width(
     anonymous: Client, bob: User, username: str
 ) -> None:
-    answer = sign_up(anonymous, username=username)
-    assert answer.status_code == 422
-    assert "username is taken" in answer.content.decode()
+    response = sign_up(anonymous, username=username)
+    assert response.status_code == 422
+    assert "username is taken" in response.content.decode()
 
 
 @pytest.mark.parametrize(
     "username", ["", "a b", "-x", "x" * 31, "<b>", "bob@uni", "b\u0301b", "x/y"]
 )
-def test_a_name_that_cannot_be_typed_everywhere_is_refused(
-    anonymous: Client, username: str
-) -> None:
+def test_an_invalid_username_is_rejected(anonymous: Client, username: str) -> None:
     assert sign_up(anonymous, username=username).status_code == 422
     assert not User.objects.exists()
 
 
 @pytest.mark.parametrize("password", ["short", "12345678901", "password123", "zoe@uni.example"])
-def test_an_easy_password_is_refused_beside_its_field(anonymous: Client, password: str) -> None:
-    answer = sign_up(anonymous, password=password)
-    assert answer.status_code == 422
-    assert 'id="id_password_error"' in answer.content.decode()
+def test_a_weak_password_gives_a_field_error(anonymous: Client, password: str) -> None:
+    response = sign_up(anonymous, password=password)
+    assert response.status_code == 422
+    assert 'id="id_password_error"' in response.content.decode()
 
 
-def test_an_invite_code_is_asked_for_and_compared(anonymous: Client, settings: Any) -> None:
+def test_the_invite_code_is_required_and_checked(anonymous: Client, settings: Any) -> None:
     settings.REGISTRATION, settings.REGISTRATION_INVITE_CODE = "invite", "maze-at-night"
     assert sign_up(anonymous).status_code == 422
     assert sign_up(anonymous, invite_code="maze-at-noon").status_code == 422
@@ -93,19 +95,19 @@ def test_only_addresses_of_the_domain_may_sign_up(
     assert "@uni.example" in anonymous.get("/accounts/sign-up/").content.decode() or taken
 
 
-def test_after_signing_up_one_lands_where_one_wanted_to_go(anonymous: Client) -> None:
+def test_sign_up_redirects_to_the_next_url(anonymous: Client) -> None:
     assert sign_up(anonymous, next="/guide/").url == "/guide/"
 
 
 @pytest.mark.parametrize(
     "target", ["https://evil.example/", "//evil.example", "javascript:alert(1)"]
 )
-def test_nobody_is_sent_to_a_foreign_site(anonymous: Client, target: str) -> None:
+def test_sign_up_never_redirects_to_another_site(anonymous: Client, target: str) -> None:
     assert sign_up(anonymous, next=target).url == "/my-team/"
 
 
 @given(st.text(max_size=60))
-def test_a_clean_user_name_stays_as_it_is(text: str) -> None:
+def test_clean_username_is_idempotent(text: str) -> None:
     try:
         name = clean_username(text)
     except ValidationError:
@@ -116,7 +118,7 @@ def test_a_clean_user_name_stays_as_it_is(text: str) -> None:
 
 
 @given(st.text(max_size=60))
-def test_a_clean_title_is_seen_and_stays_as_it_is(text: str) -> None:
+def test_clean_title_is_idempotent_and_returns_only_visible_characters(text: str) -> None:
     try:
         name = clean_title(text, longest=40)
     except ValidationError:
@@ -127,7 +129,7 @@ def test_a_clean_title_is_seen_and_stays_as_it_is(text: str) -> None:
 
 
 @pytest.mark.parametrize(("field", "value"), [("username", "a b"), ("email", "x@y.z")])
-def test_what_is_wrong_is_said_once(anonymous: Client, field: str, value: str) -> None:
+def test_an_invalid_field_gets_exactly_one_error(anonymous: Client, field: str, value: str) -> None:
     form = sign_up(anonymous, **{field: value}).context["form"]
     assert list(form.errors) == [field]
     assert len(form.errors[field]) == 1

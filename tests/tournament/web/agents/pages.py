@@ -1,4 +1,6 @@
-"""What every page of the site must have: a checker of HTML for the tests."""
+"""A test helper that checks a page's HTML for nesting, accessibility and content
+security errors.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +11,7 @@ LABELLED = {"input", "select", "textarea", "progress"}
 
 
 class Page(HTMLParser):
-    """Reads a page and collects what is wrong with it in `faults`."""
+    """An HTML parser that lists a page's problems in `faults`."""
 
     def __init__(self, text: str) -> None:
         super().__init__()

@@ -1,4 +1,4 @@
-"""A waiting check says its place in the queue and when it will start."""
+"""Tests for the queue position and estimated start time of a waiting upload check."""
 
 from __future__ import annotations
 
@@ -27,17 +27,17 @@ from tournament.web.agents.check_progress import about, place_of, starts_in
         ([15], 0, 15),
     ],
 )
-def test_workers_take_the_next_check_when_one_is_done(running, ahead, seconds):
+def test_the_start_estimate_assumes_a_free_worker_takes_the_next_check(running, ahead, seconds):
     assert starts_in(running, ahead, taken=[10, 10, 10]) == seconds
 
 
-def test_a_check_that_lasts_is_expected_to_take_as_long_as_others_that_did():
+def test_a_long_running_check_is_estimated_from_other_long_checks():
     assert starts_in([8], 0, taken=[4, 5, 20]) == 12
 
 
-def test_times_to_wait_are_told_no_finer_than_they_are_known():
-    told = [about(seconds) for seconds in (0, 4.9, 8, 22, 58, 61, 200)]
-    assert told == [
+def test_waiting_times_are_rounded():
+    texts = [about(seconds) for seconds in (0, 4.9, 8, 22, 58, 61, 200)]
+    assert texts == [
         *("in a moment", "in a moment", "in about 10 s", "in about 20 s"),
         *("in about 60 s", "in about 1 min", "in about 3 min"),
     ]
@@ -45,7 +45,7 @@ def test_times_to_wait_are_told_no_finer_than_they_are_known():
 
 @pytest.fixture
 def queue(make_team: Any, make_user: Any) -> list[Check]:
-    """One check is done, which took ten seconds, one runs since now, two wait."""
+    """Four checks: one finished after ten seconds, one has just started, and two are waiting."""
     found = []
     for name in ("one", "two", "three", "four"):
         user = make_user(name)
@@ -59,30 +59,30 @@ def queue(make_team: Any, make_user: Any) -> list[Check]:
 
 
 @pytest.mark.django_db
-def test_a_waiting_check_shows_its_place_and_when_it_starts(queue, client_of):
+def test_a_waiting_check_shows_its_position_and_start_time(queue, client_of):
     user = queue[3].agent.uploaded_by
-    words = "2nd in the queue and will start in about 20 s"
+    expected = "2nd in the queue and will start in about 20 s"
     for path in (f"/agents/{queue[3].agent_id}/", "/my-team/"):
         page = client_of(user).get(path).text
-        assert words in page
+        assert expected in page
         assert "data-live" in page
 
 
 @pytest.mark.django_db
-def test_who_waits_for_numpy_is_in_nobodys_way(queue):
+def test_a_check_waiting_for_numpy_has_no_queue_position(queue):
     Check.objects.filter(pk=queue[2].pk).update(report={"waits_for_numpy": "some step"})
-    place = place_of(queue[3])
-    assert place is not None
-    assert place.number == 1
+    position = place_of(queue[3])
+    assert position is not None
+    assert position.number == 1
     assert place_of(Check.objects.get(pk=queue[2].pk)) is None
 
 
 @pytest.mark.django_db
-def test_no_time_is_promised_where_no_worker_is_seen_or_nothing_is_known(queue, client_of):
+def test_no_estimate_is_shown_without_a_worker_or_past_timings(queue, client_of):
     Check.objects.filter(state="done").delete()
-    place = place_of(queue[2])
-    assert place is not None
-    assert (place.number, place.starts) == (1, "")
+    position = place_of(queue[2])
+    assert position is not None
+    assert (position.number, position.starts) == (1, "")
     Check.objects.filter(state="running").delete()
     Check.objects.update(created_at=timezone.now() - timedelta(minutes=5))
     assert place_of(Check.objects.get(pk=queue[2].pk)) is None

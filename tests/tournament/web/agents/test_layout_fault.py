@@ -1,4 +1,4 @@
-"""Pages for a version that passed its check only on the open field."""
+"""Tests the pages of a submission that passed its check only on the layout without inner walls."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from tests.tournament.pipeline.submissions.uploads import READY, checked, upload
 FAULT = {"kind": "crash", "move": 8, "message": "Positions not in grid", "traceback": []}
 
 
-def test_the_report_and_the_team_page_say_that_it_failed(bob, bobs_team, client_of):
+def test_the_report_and_the_team_page_show_the_layout_failure(bob, bobs_team, client_of):
     agent = checked(uploaded(bobs_team, bob), {**READY, "layout_fault": FAULT})
     client = client_of(bob)
     report = client.get(agent.get_absolute_url()).text

@@ -1,4 +1,4 @@
-"""What a team reads first: how it did, and by which errors it lost."""
+"""Tests for the summary of a team's results and of the errors that cost the team matches."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.django_db
 READY = re.compile(r">\s*Ready\b")
 
 
-def words_of(page: str) -> str:
+def plain_text(page: str) -> str:
     return " ".join(re.sub(r"<[^>]*>", "", page).split())
 
 
@@ -33,18 +33,21 @@ def agent(bobs_team, bob):
 
 @pytest.fixture
 def play(bobs_team, agent):
-    """Plays a cup against as many others; bob's team loses the first match of a job by each
-    of `faults`, a list for each job."""
+    """A function `play(faults)` that records a tournament with one opponent per item of `faults`.
+
+    Bob's team forfeits the first match of each pairing with the corresponding fault, unless that
+    item is None.
+    """
 
     def play(faults, *, state=TournamentState.FINISHED):
-        cup = make_tournament("Spring cup", state=state)
-        jobs = enter(cup, [bobs_team, *make_teams(len(faults))])
+        tournament = make_tournament("Spring cup", state=state)
+        jobs = enter(tournament, [bobs_team, *make_teams(len(faults))])
         own = [job for job in jobs if bobs_team in (job.first.team, job.second.team)]
         for job, fault in zip(own, faults, strict=True):
             finish(job, "second" if job.first.team == bobs_team else "first")
             lose(job, bobs_team, fault)
-        keep(cup)
-        return cup
+        keep(tournament)
+        return tournament
 
     return play
 
@@ -65,12 +68,12 @@ def at_line(line, message="KeyError: 60"):
     return {**CRASH, "message": message, "traceback": [frame]}
 
 
-def test_my_team_opens_with_the_place_and_the_error_that_lost_matches(play, client_of, bob):
+def test_my_team_shows_the_rank_and_the_error_that_lost_matches_first(play, client_of, bob):
     play([at_line(38), at_line(38, "KeyError: 61")])
     page = client_of(bob).get("/my-team/").text
-    words = words_of(page)
-    assert "3rd of 3 in Spring cup" in words
-    assert "same error cost you 2 of 6 matches (myTeam.py line 38). Watch replay" in words
+    text = plain_text(page)
+    assert "3rd of 3 in Spring cup" in text
+    assert "same error cost you 2 of 6 matches (myTeam.py line 38). Watch replay" in text
     last = Match.objects.filter(faults__isnull=False).latest("pk")
     assert f'href="/matches/{last.pk}/#move=236"' in page
     assert '/play/?file=myTeam.py&amp;line=38">Fix line 38' in page
@@ -78,22 +81,22 @@ def test_my_team_opens_with_the_place_and_the_error_that_lost_matches(play, clie
     assert Page(page).faults == []
 
 
-def test_different_errors_are_told_with_the_commonest_first(play, client_of, bob):
+def test_errors_are_listed_most_frequent_first(play, client_of, bob):
     play([at_line(9), at_line(38), at_line(38)])
-    words = words_of(client_of(bob).get("/").text)
-    assert "2 different errors cost you 3 of 9 matches:" in words
-    assert words.index("line 38") < words.index("line 9")
+    text = plain_text(client_of(bob).get("/").text)
+    assert "2 different errors cost you 3 of 9 matches:" in text
+    assert text.index("line 38") < text.index("line 9")
 
 
-def test_an_error_whose_logs_are_lost_is_told_by_its_kind(play, client_of, bob):
+def test_an_error_without_logs_is_described_by_its_kind(play, client_of, bob):
     play([at_line(9)])
     Job.objects.update(first_logs="", second_logs="")
-    words = words_of(client_of(bob).get("/").text)
-    assert "1 of 3 matches. Watch replay An agent crashed" in words
+    text = plain_text(client_of(bob).get("/").text)
+    assert "1 of 3 matches. Watch replay An agent crashed" in text
 
 
 @pytest.mark.parametrize("state", [TournamentState.FINISHED, TournamentState.RUNNING])
-def test_a_version_that_forfeits_its_matches_is_nowhere_ready(
+def test_a_submission_that_forfeits_is_shown_as_crashing_not_ready(
     state, play, agent, client_of, bob, ada
 ):
     pages = ["/my-team/", "/", f"/agents/{agent.pk}/", agent.team.get_absolute_url()]
@@ -105,41 +108,41 @@ def test_a_version_that_forfeits_its_matches_is_nowhere_ready(
             page = client.get(path).text
             assert "Crashing" in page, path
             assert not READY.search(page), path
-    assert words_of(client_of(ada).get("/instructor/teams/").text).count("Crashing") == 1
+    assert plain_text(client_of(ada).get("/instructor/teams/").text).count("Crashing") == 1
     assert "1 crashing" in client_of(ada).get("/instructor/").text
     assert Agent.objects.get(pk=agent.pk).state == "ready"
 
 
-def test_whole_matches_that_end_in_a_crash_are_told_once_and_can_be_watched(agent, client_of, bob):
+def test_crashes_in_trial_matches_are_reported_once_with_a_replay_link(agent, client_of, bob):
     queue(agent=agent)
     matches = [
         {**crashed(match), "replay": "ab", "logs": {}} for match in agent.trial.report["matches"]
     ]
     Trial.objects.update(state="done", report={**agent.trial.report, "matches": matches})
     page = client_of(bob).get("/my-team/").text
-    assert "same error cost you 4 of 4 trial matches (myTeam.py line 12). Watch" in words_of(page)
+    assert "same error cost you 4 of 4 trial matches (myTeam.py line 12). Watch" in plain_text(page)
     assert page.count("KeyError: 60") == 1
     assert f'href="/agents/{agent.pk}/matches/1/#move=236"' in page
     assert not READY.search(page)
 
 
-def test_what_was_annulled_counts_against_nobody(play, agent, client_of, bob):
-    cup = play([at_line(38)])
+def test_faults_in_annulled_jobs_are_not_counted(play, agent, client_of, bob):
+    tournament = play([at_line(38)])
     Job.objects.update(annulled="The power failed.")
-    keep(cup)
-    words = words_of(client_of(bob).get("/my-team/").text)
-    assert "cost you" not in words
-    assert "The power failed. Not counted" in words
+    keep(tournament)
+    text = plain_text(client_of(bob).get("/my-team/").text)
+    assert "cost you" not in text
+    assert "The power failed. Not counted" in text
     assert failing([agent]) == set()
 
 
-def test_illegal_actions_are_one_error_whatever_they_were(play, client_of, bob):
+def test_different_illegal_actions_count_as_the_same_error(play, client_of, bob):
     play(
         [{**CRASH, "kind": "illegal", "message": name, "traceback": []} for name in ("Up", "Down")]
     )
-    assert "same error cost you 2 of 6 matches." in words_of(client_of(bob).get("/").text)
+    assert "same error cost you 2 of 6 matches." in plain_text(client_of(bob).get("/").text)
 
 
-def test_one_forfeit_in_many_matches_does_not_make_a_version_fail(play, agent):
+def test_one_forfeit_in_many_matches_does_not_mark_a_submission_as_failing(play, agent):
     play([at_line(38), None, None, None])
     assert failing([agent]) == set()

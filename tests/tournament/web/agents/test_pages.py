@@ -1,3 +1,5 @@
+"""Tests for the HTML validity, size and query counts of the account, team and submission pages."""
+
 from __future__ import annotations
 
 import re
@@ -68,24 +70,24 @@ def browse(client_of: Any, anonymous: Any) -> Any:
 @pytest.mark.parametrize(
     ("name", "path"), [(name, path) for name, paths in PAGES.items() for path in paths.split()]
 )
-def test_every_page_is_sound_html_without_inline_code(
+def test_every_page_is_valid_html_without_inline_code(
     name: str | None, path: str, names: Any, browse: Any
 ) -> None:
-    answer = browse(name).get(path.format(**names))
-    assert Page(answer.text).faults == []
-    assert "default-src 'self'" in answer["Content-Security-Policy"]
-    assert "unsafe" not in answer["Content-Security-Policy"]
-    assert len(answer.content) < 60_000
+    response = browse(name).get(path.format(**names))
+    assert Page(response.text).faults == []
+    assert "default-src 'self'" in response["Content-Security-Policy"]
+    assert "unsafe" not in response["Content-Security-Policy"]
+    assert len(response.content) < 60_000
 
 
-def test_the_checker_of_pages_sees_faults() -> None:
+def test_the_html_checker_detects_problems() -> None:
     bad = '<h1>a</h1><h3 style="x">b</h2><input id="q"><img><script>1</script><a href="//x">'
     faults = " / ".join(Page(bad).faults)
-    for words in ("style", "</h2>", "no label", "no alternative", "script", "leaves", "left out"):
-        assert words in faults
+    for text in ("style", "</h2>", "no label", "no alternative", "script", "leaves", "left out"):
+        assert text in faults
 
 
-def test_a_page_with_its_assets_is_light(anonymous: Any) -> None:
+def test_the_home_page_and_its_assets_stay_under_150_kb(anonymous: Any) -> None:
     page = anonymous.get("/").text
     assets = set(re.findall(r'(?:href|src)="/static/([^"#]+)', page))
     sizes = [Path(str(finders.find(asset))).stat().st_size for asset in assets]
@@ -94,7 +96,7 @@ def test_a_page_with_its_assets_is_light(anonymous: Any) -> None:
 
 
 @pytest.mark.parametrize("path", ["/", "/my-team/", "/teams/night-owls/"])
-def test_many_versions_and_members_cost_no_more_queries_than_few(
+def test_the_query_count_does_not_grow_with_submissions_or_members(
     path: str, browse: Any, bob: User, make_user: Any, bobs_team: Any, settings: Any
 ) -> None:
     def queries() -> int:
@@ -113,23 +115,23 @@ def test_many_versions_and_members_cost_no_more_queries_than_few(
     assert few <= 19
 
 
-def test_an_unknown_address_and_a_forbidden_page_say_what_to_do(names: Any, browse: Any) -> None:
+def test_the_404_and_403_pages_explain_the_problem(names: Any, browse: Any) -> None:
     unknown = browse("bob").get("/nothing/")
     assert (unknown.status_code, "Go to the home page" in unknown.text) == (404, True)
     forbidden = browse("bob").get(f"/agents/{names['foreign']}/")
     assert (forbidden.status_code, "another team" in forbidden.text) == (403, True)
 
 
-def test_a_form_that_is_too_old_is_refused_with_a_sentence(bob: User) -> None:
+def test_a_missing_csrf_token_shows_that_the_form_has_expired(bob: User) -> None:
     from django.test import Client
 
     client = Client(enforce_csrf_checks=True)
     client.force_login(bob)
-    answer = client.post("/my-team/found/", {"name": "X"})
-    assert (answer.status_code, "form has expired" in answer.text) == (403, True)
+    response = client.post("/my-team/found/", {"name": "X"})
+    assert (response.status_code, "form has expired" in response.text) == (403, True)
 
 
-def test_an_instructor_of_an_empty_site_reads_what_comes_next(client_of, ada):
-    words = client_of(ada).get("/instructor/").content.decode()
-    assert "There are no teams yet." in words
-    assert "Nothing needs" not in words
+def test_the_instructor_page_of_an_empty_site_shows_the_next_step(client_of, ada):
+    text = client_of(ada).get("/instructor/").content.decode()
+    assert "There are no teams yet." in text
+    assert "Nothing needs" not in text

@@ -1,4 +1,4 @@
-"""The whole matches of a version can be watched, also beside those of another version."""
+"""Tests for watching a submission's trial matches, alone or next to another submission's."""
 
 from __future__ import annotations
 
@@ -23,7 +23,9 @@ FAULT = {"kind": "crash", "agent": 0, "move": 11, "message": "KeyError: 1", "tra
 
 
 def with_first_match(agent: Agent, walk: str, **log: Any) -> Agent:
-    """The version, whose first whole match is one in which agent 0 walks."""
+    """Give `agent` a first trial match in which agent 0 makes the moves in `walk`, and return
+    `agent`.
+    """
     report = new_trial()
     kept = _keep(matches.match({0: walk}), {Side.RED: {**TeamLog().document(), **log}})
     report["matches"][0] |= {"state": "played", "end": "length", "moves": 12, "score": 0, **kept}
@@ -41,7 +43,7 @@ def member(client_of: Any, bob: Any) -> Client:
     return client_of(bob)
 
 
-def test_the_report_leads_to_each_match_that_was_kept(versions: list[Agent], member: Client):
+def test_the_report_links_to_each_stored_match(versions: list[Agent], member: Client):
     agent = versions[1]
     page = member.get(agent.get_absolute_url()).text
     assert page.count("Watch replay") == 1
@@ -49,32 +51,34 @@ def test_the_report_leads_to_each_match_that_was_kept(versions: list[Agent], mem
     assert member.get(f"/agents/{agent.pk}/matches/2/").status_code == 404
 
 
-def test_the_viewer_gets_the_film_and_the_notes_of_the_team(versions: list[Agent], member: Client):
-    place = f"/agents/{versions[0].pk}/matches/1"
-    page = member.get(f"{place}/").text
-    assert f'data-viewer="{place}/film.json"' in page
-    assert f'data-notes-red="{place}/notes-red.json"' in page
+def test_the_viewer_gets_the_playback_and_the_teams_debug_log(
+    versions: list[Agent], member: Client
+):
+    url = f"/agents/{versions[0].pk}/matches/1"
+    page = member.get(f"{url}/").text
+    assert f'data-viewer="{url}/film.json"' in page
+    assert f'data-notes-red="{url}/notes-red.json"' in page
     assert "data-notes-blue" not in page
-    assert json.loads(member.get(f"{place}/film.json").content)["moves"] == 12
-    assert json.loads(member.get(f"{place}/notes-red.json").content)["side"] == "red"
-    assert member.get(f"{place}/notes-blue.json").status_code == 404
+    assert json.loads(member.get(f"{url}/film.json").content)["moves"] == 12
+    assert json.loads(member.get(f"{url}/notes-red.json").content)["side"] == "red"
+    assert member.get(f"{url}/notes-blue.json").status_code == 404
 
 
-def test_the_notes_lead_from_a_hint_into_the_guide(bobs_team: Any, bob: Any, member: Client):
+def test_a_hint_in_the_debug_log_links_to_the_guide(bobs_team: Any, bob: Any, member: Client):
     fault = {**FAULT, "hint": "The list can be empty: …"}
     agent = with_first_match(ready_agent(bobs_team, bob), "EEE", fault=fault)
     notes = json.loads(member.get(f"/agents/{agent.pk}/matches/1/notes-red.json").content)
     assert notes["fault"]["more"] == "/guide/recipes/#handle-an-empty-list"
 
 
-def test_a_match_stands_beside_the_same_match_of_another_version(
+def test_a_match_can_be_shown_next_to_that_of_another_submission(
     versions: list[Agent], member: Client
 ):
     older, newer = versions
-    place = f"/agents/{newer.pk}/matches/1/"
-    assert member.get(place).text.count("data-viewer=") == 1
-    page = member.get(place, {"beside": older.version}).text
-    films = [page.index(f'data-viewer="/agents/{agent.pk}/') for agent in (older, newer)]
-    assert page.index("data-compare") < films[0] < films[1]
-    for odd in ("99", "-1", "²", "x" * 5000):
-        assert member.get(place, {"beside": odd}).text.count("data-viewer=") == 1
+    url = f"/agents/{newer.pk}/matches/1/"
+    assert member.get(url).text.count("data-viewer=") == 1
+    page = member.get(url, {"beside": older.version}).text
+    positions = [page.index(f'data-viewer="/agents/{agent.pk}/') for agent in (older, newer)]
+    assert page.index("data-compare") < positions[0] < positions[1]
+    for invalid in ("99", "-1", "²", "x" * 5000):
+        assert member.get(url, {"beside": invalid}).text.count("data-viewer=") == 1

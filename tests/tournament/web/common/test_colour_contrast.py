@@ -1,4 +1,4 @@
-"""The colours of static/css/tokens.css keep their contrast, in light and in dark."""
+"""Tests that the colours in `static/css/tokens.css` have enough contrast in both themes."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 CSS = Path(__file__).parents[4] / "static" / "css"
 TOKEN = re.compile(r"--([a-z-]+): (?:light-dark\((#[0-9a-f]{6}), (#[0-9a-f]{6})\)|(#[0-9a-f]{6}));")
 TEXT = ["ink", "ink-soft", "good", "warn", "bad", "red", "blue"]
-GROUNDS = ["ground", "surface", "sunken"]
+BACKGROUNDS = ["ground", "surface", "sunken"]
 
 
 def tokens(dark: bool) -> dict[str, str]:
@@ -30,9 +30,9 @@ def contrast(one: str, other: str) -> float:
 
 
 @pytest.mark.parametrize("dark", [False, True], ids=["light", "dark"])
-@pytest.mark.parametrize("ground", GROUNDS)
+@pytest.mark.parametrize("ground", BACKGROUNDS)
 @pytest.mark.parametrize("text", TEXT)
-def test_text_is_readable_on_every_ground(text: str, ground: str, dark: bool) -> None:
+def test_text_is_readable_on_every_background(text: str, ground: str, dark: bool) -> None:
     colours = tokens(dark)
     assert contrast(colours[text], colours[ground]) >= 4.5
 
@@ -45,11 +45,11 @@ def test_the_main_button_is_readable_and_fields_have_a_visible_edge(dark: bool) 
     assert contrast(colours["dot"], colours["surface"]) >= 3
 
 
-def test_white_on_black_has_the_contrast_that_the_books_say() -> None:
+def test_white_on_black_has_a_contrast_ratio_of_21() -> None:
     assert contrast("#ffffff", "#000000") == pytest.approx(21)
 
 
-def test_no_style_sheet_but_the_tokens_names_a_colour() -> None:
+def test_colours_are_defined_only_in_tokens_css() -> None:
     for sheet in CSS.glob("*.css"):
         if sheet.name != "tokens.css":
             assert re.findall(r"#[0-9a-fA-F]{3,8}\b(?=[;\s,)])|\brgba?\(", sheet.read_text()) == []

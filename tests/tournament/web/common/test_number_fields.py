@@ -1,3 +1,5 @@
+"""Tests for number fields that accept either a decimal point or a decimal comma."""
+
 from decimal import Decimal
 
 import pytest
@@ -25,7 +27,7 @@ MOVES = IntegerField(min_value=1, max_value=5000)
         ("1\u202f000,5", "1000.5"),
     ],
 )
-def test_either_decimal_sign_is_read(typed, meant):
+def test_either_decimal_separator_is_accepted(typed, meant):
     assert POINTS.clean(typed) == Decimal(meant)
     assert SECONDS.clean(typed) == float(meant)
 
@@ -48,5 +50,5 @@ def test_a_whole_number_may_have_a_thousands_separator_but_no_fraction():
 
 
 @pytest.mark.parametrize("field", [POINTS, SECONDS, MOVES])
-def test_the_browser_sends_what_was_typed(field):
+def test_number_fields_use_a_text_input(field):
     assert field.widget.input_type == "text"

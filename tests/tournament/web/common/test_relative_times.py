@@ -1,4 +1,4 @@
-"""How old things are, in words."""
+"""Tests for relative times such as "3 min ago" and "for 3 min"."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def test_an_age_has_one_rounded_unit(age, past, lasting):
         assert (ago(when), since(when)) == (past, lasting)
 
 
-def test_what_is_older_than_two_months_has_a_date():
+def test_times_older_than_two_months_are_shown_as_dates():
     when = timezone.now() - timedelta(days=70)
     assert since(when) == f"since {ago(when)}"
 
@@ -35,7 +35,7 @@ def test_what_is_older_than_two_months_has_a_date():
 @pytest.mark.parametrize(
     ("state", "words"), [("running", "Running for 3 min"), ("done", "Done 3 min ago")]
 )
-def test_a_state_that_lasts_says_for_how_long(state, words):
+def test_a_state_badge_shows_a_duration_or_an_age(state, words):
     pill = Template("{% include 'components/state_pill.html' %}")
     when = timezone.now() - timedelta(minutes=3, seconds=5)
     html = pill.render(Context({"state": state, "since": when}))

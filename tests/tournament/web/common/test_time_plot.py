@@ -1,3 +1,5 @@
+"""Tests for the plot of the time that a team's agents used for each move."""
+
 from __future__ import annotations
 
 import pytest
@@ -25,7 +27,7 @@ def test_a_team_sees_its_own_moves_and_not_its_opponents():
     assert blue.moves == [(1, 1, 0.2), (3, 3, 0.4)]
 
 
-def test_who_began_decides_whose_move_it_was():
+def test_moves_are_attributed_according_to_the_starting_agent():
     red = TimeUse.of_match(evidence([0.1, 0.2, 0.3, 0.4], starter=1), 1, "red")
     assert [(number, agent) for number, agent, _ in red.moves] == [(1, 2), (3, 0)]
 
@@ -36,7 +38,7 @@ def test_without_fuel_there_is_no_plot():
     assert time_plot(TimeUse.of_match(evidence([]), 0, "red")) is None
 
 
-def test_the_numbers_of_an_agent_are_said_in_words():
+def test_each_agents_statistics_are_formatted_as_text():
     plot = time_plot(TimeUse.of_match(evidence([0.5, 0, 0.002, 0, 1.5]), 0, "red"))
     first, second = plot.agents
     assert (first.total, first.largest, first.largest_move) == ("2 s", "1.5 s", 4)
@@ -46,7 +48,7 @@ def test_the_numbers_of_an_agent_are_said_in_words():
     assert "agent 0: 2 s in total, slowest 1.5 s" in plot.words
 
 
-def test_the_limits_are_drawn_above_each_other_and_a_slower_move_stands_higher():
+def test_higher_limits_and_slower_moves_are_drawn_higher():
     plot = time_plot(TimeUse.of_match(evidence([0.5, 0, 0.002]), 0, "red"))
     height = {line.kind: line.y for line in plot.lines}
     assert 0 < height["move"] < height["warning"] < HEIGHT
@@ -55,7 +57,7 @@ def test_the_limits_are_drawn_above_each_other_and_a_slower_move_stands_higher()
 
 
 @pytest.mark.parametrize("moves", [1, 7, 1200, 20_000])
-def test_any_match_stays_inside_the_picture_and_small(moves):
+def test_dots_stay_inside_the_plot_and_are_limited_in_number(moves):
     seconds = [10.0 ** -(n % 9) for n in range(moves)]
     plot = time_plot(TimeUse.of_match(evidence(seconds), 0, "red"))
     for one in plot.agents:
@@ -85,21 +87,21 @@ def test_seconds_have_a_fitting_unit(seconds, words):
     ("share", "words"),
     [(0, "0.0%"), (0.0004, "< 0.1%"), (0.0123, "1.2%"), (0.5, "50%"), (1, "100%")],
 )
-def test_shares_are_said_in_per_cent(share, words):
+def test_shares_are_formatted_as_percentages(share, words):
     assert percent(share) == words
 
 
-def test_the_limits_are_named_above_the_plot_and_not_within():
+def test_limit_labels_are_listed_above_the_plot():
     plot = time_plot(TimeUse.of_match(evidence([0.5, 0, 0.002]), 0, "red"))
     assert [line.label for line in plot.limits] == ["forfeit above 3 s", "warning above 1 s"]
 
 
-def test_a_team_is_summed_up_for_the_line_of_a_folded_match():
+def test_the_plot_has_team_totals_for_a_collapsed_match():
     plot = time_plot(TimeUse.of_match(evidence([0.5, 0, 0.25, 0, 1.5]), 0, "red"))
     assert (plot.total, plot.largest, plot.largest_move) == ("2.25 s", "1.5 s", 4)
 
 
-def test_moves_near_a_limit_stand_clear_of_its_line():
+def test_moves_near_a_limit_do_not_overlap_its_line():
     plot = time_plot(TimeUse.of_match(evidence([0.7, 0, 0.7, 0, 0.7]), 0, "red"))
     warning = next(line.y for line in plot.lines if line.kind == "warning")
     dots = [float(dot.split("h")[0].split()[1]) for dot in plot.agents[0].path.split("M")[1:]]

@@ -1,4 +1,4 @@
-"""Each hint of a check or a match leads to a place of the guide that is there."""
+"""Tests that every hint about an agent error links to an existing section of the guide."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tournament.web.guide import loader
 from tournament.web.guide.hint_links import FAULTS, OLD_WORDING, PLACES, place_of
 from tournament.web.guide.links import address
 
-# Hints as stored reports contain them, from before hints had codes.
+# Hints without a code, as they appear in reports that earlier releases stored.
 OLD_HINTS = {
     HintCode.ENEMY_OUT_OF_SIGHT: (
         "An enemy out of sight has no position: test getAgentPosition(i) for None before you "
@@ -94,7 +94,7 @@ def test_every_code_has_a_section_of_the_guide() -> None:
 
 
 @pytest.mark.parametrize("place", sorted({*PLACES.values(), *OLD_WORDING, FAULTS}))
-def test_every_place_is_there(place: str) -> None:
+def test_every_link_target_exists(place: str) -> None:
     page, _, anchor = place.partition(".md#")
     assert anchor in [section.anchor for section in loader.text(page).sections]
 
@@ -117,18 +117,18 @@ def test_an_unknown_hint_leads_to_the_common_errors(hint: str) -> None:
 
 @pytest.mark.parametrize("hint", ["Check <a> first. [empty-list]", "The list can be empty: <a>"])
 def test_pages_show_a_hint_with_its_link_and_without_its_code(hint: str) -> None:
-    shown = render_to_string("components/hint.html", {"hint": hint})
-    assert f'href="{address(PLACES[HintCode.EMPTY_LIST])}"' in shown
-    assert "&lt;a&gt;" in shown
-    assert "[empty-list]" not in shown
+    html = render_to_string("components/hint.html", {"hint": hint})
+    assert f'href="{address(PLACES[HintCode.EMPTY_LIST])}"' in html
+    assert "&lt;a&gt;" in html
+    assert "[empty-list]" not in html
 
 
 @pytest.mark.parametrize("warning", ["It writes weights.json. [files-not-saved]", OLD_WARNING])
 def test_the_warning_about_written_files_links_to_training(warning: str) -> None:
-    shown = render_to_string("components/warning_text.html", {"warning": warning})
-    assert f'href="{address(PLACES[HintCode.FILES_NOT_SAVED])}"' in shown
-    assert "weights.json" in shown
-    assert "[files-not-saved]" not in shown
+    html = render_to_string("components/warning_text.html", {"warning": warning})
+    assert f'href="{address(PLACES[HintCode.FILES_NOT_SAVED])}"' in html
+    assert "weights.json" in html
+    assert "[files-not-saved]" not in html
 
 
 def test_a_warning_without_a_code_has_no_link() -> None:
@@ -136,7 +136,7 @@ def test_a_warning_without_a_code_has_no_link() -> None:
     assert render_to_string("components/warning_text.html", {"warning": warning}).strip() == warning
 
 
-def test_pages_link_to_passages_that_are_there() -> None:
+def test_templates_link_only_to_existing_guide_sections() -> None:
     templates = "\n".join(
         path.read_text("utf-8") for path in (settings.PAGES / "templates").rglob("*.html")
     )

@@ -1,4 +1,4 @@
-"""A text of docs/ becomes a page of the site."""
+"""Tests for rendering the Markdown files in `docs/` as guide pages."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from tournament.web.guide.links import anchors
 from tournament.web.guide.markup import read
 
 
-def shown(markdown: str) -> str:
+def render(markdown: str) -> str:
     return "".join(section.html for section in read(f"# Title\n\n{markdown}").sections)
 
 
-def test_anchors_are_those_of_github() -> None:
+def test_anchors_match_githubs() -> None:
     headings = ["What it's (not)", "`pymw_bridge/`: the game", "A - b", "Same", "same", "Same"]
     assert list(anchors(headings)) == [
         *("what-its-not", "pymw_bridge-the-game", "a---b", "same", "same-1", "same-2")
@@ -30,37 +30,38 @@ def test_anchors_are_those_of_github() -> None:
         ("images/board.svg", '<span title="images/board.svg in the source repository">'),
     ],
 )
-def test_links_lead_to_pages_of_the_site_and_other_files_are_named(link: str, tag: str) -> None:
-    html = shown(f"See [there]({link}).")
+def test_guide_links_are_rewritten_and_other_files_become_tooltips(link: str, tag: str) -> None:
+    html = render(f"See [there]({link}).")
     assert f"See {tag}there</{tag[1:].partition(' ')[0]}>" in html
 
 
-def test_a_link_that_names_a_file_says_the_title_of_its_text() -> None:
-    assert ">Recipes</a>" in shown("See [recipes.md](recipes.md).")
+def test_a_link_labelled_with_a_file_name_shows_the_page_title() -> None:
+    assert ">Recipes</a>" in render("See [recipes.md](recipes.md).")
 
 
-def test_html_in_a_text_is_shown_and_not_obeyed() -> None:
-    html = shown('<script src="x"></script>\n\nA <b onclick="x">word</b>. [x](javascript:alert)')
+def test_raw_html_is_escaped() -> None:
+    html = render('<script src="x"></script>\n\nA <b onclick="x">word</b>. [x](javascript:alert)')
     assert "<script" not in html
     assert "<b" not in html
     assert "&lt;script" in html
     assert "href=" not in html
 
 
-def test_numbers_are_aligned_without_a_style_that_the_policy_forbids() -> None:
-    html = shown("| a | b |\n| --- | ---: |\n| x | 1 |")
+def test_columns_are_aligned_without_inline_styles() -> None:
+    html = render("| a | b |\n| --- | ---: |\n| x | 1 |")
     assert "style" not in html
     assert '<td data-label="b" class="num">1</td>' in html
 
 
-def test_the_list_that_leads_to_the_sections_is_left_to_the_page() -> None:
-    html = shown(
+def test_a_leading_table_of_contents_is_removed() -> None:
+    html = render(
         "Begin.\n\n- [One](#one)\n- [Two](#two): more\n\n## One\n\n- [Two](#two)\n\n## Two"
     )
-    assert html.count('href="#two"') == 2  # in the text, and beside the heading
+    # One link is in the text, and one is next to the heading.
+    assert html.count('href="#two"') == 2
 
 
-def test_a_prompt_is_drawn_and_not_copied() -> None:
-    html = shown("```console\n$ pacman-engine teams\n```")
+def test_the_shell_prompt_is_not_part_of_the_copied_text() -> None:
+    html = render("```console\n$ pacman-engine teams\n```")
     assert '<span class="prompt">pacman-engine teams</span>' in html
     assert "$" not in html

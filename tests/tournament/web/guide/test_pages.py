@@ -1,4 +1,4 @@
-"""The guide on the site: all texts of docs/, linked soundly, and a search over them."""
+"""Tests that the site's guide serves every file in `docs/` as valid HTML with working links."""
 
 from __future__ import annotations
 
@@ -20,53 +20,56 @@ PAGES = ["/guide/", *(f"/guide/{name}/" for name in NAMES), "/guide/search/?q=ti
 
 @cache
 def page(address: str) -> str:
-    """Texts are the same for everybody, and each is asked for by many tests."""
-    answer = Client().get(address)
-    assert answer.status_code == 200, address
-    return answer.text
+    """Return the HTML at a guide URL.
+
+    The result is cached because it is the same for every visitor and many tests need it.
+    """
+    response = Client().get(address)
+    assert response.status_code == 200, address
+    return response.text
 
 
-def test_the_guide_has_every_text_of_the_documentation() -> None:
+def test_the_guide_includes_every_documentation_file() -> None:
     assert sorted(NAMES) == sorted(path.stem for path in FOLDER.glob("*.md"))
 
 
 @pytest.mark.parametrize("address", PAGES)
-def test_its_pages_are_sound_html(address: str) -> None:
+def test_guide_pages_are_valid_html(address: str) -> None:
     faults = Page(page(address)).faults
     assert [fault for fault in faults if not fault.startswith("<a> leaves the site")] == []
 
 
 @pytest.mark.parametrize("address", PAGES)
-def test_every_link_between_its_pages_leads_to_what_is_there(address: str) -> None:
+def test_every_link_to_a_guide_section_has_a_target(address: str) -> None:
     links = re.findall(r'href="(/guide/[^"#]*|)#([^"]+)"', page(address))
     assert len(links) > 3
     for target, anchor in links:
         assert f'id="{anchor}"' in page(target or address), (target, anchor)
 
 
-def test_pictures_are_served() -> None:
+def test_images_are_served() -> None:
     pictures = re.findall(r'<img src="/static/([^"]+)"', page("/guide/rules/"))
     assert pictures
     assert all(finders.find(picture) for picture in pictures)
 
 
-def test_a_text_is_read_once(anonymous: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_markdown_file_is_read_only_once(anonymous: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     page("/guide/api/")
     monkeypatch.setattr(loader, "FOLDER", None)
     assert anonymous.get("/guide/api/").status_code == 200
 
 
-def test_what_this_site_sets_itself_is_told(anonymous: Any, settings: Any) -> None:
+def test_the_guide_shows_this_sites_upload_limits(anonymous: Any, settings: Any) -> None:
     settings.UPLOAD_MAX_BYTES, settings.UPLOADS_PER_HOUR = 7_000_000, 3
     text = anonymous.get("/guide/").text
     assert "7.0 MB" in text
     assert "3 per hour" in text
 
 
-def test_the_first_page_leads_to_what_one_needs_at_home() -> None:
+def test_the_index_links_to_downloads_for_local_use() -> None:
     for address in ("/get-started/", "/runtime/", "/layouts/"):
         assert f'href="{address}"' in page("/guide/")
 
 
-def test_there_is_no_page_of_another_name(anonymous: Any) -> None:
+def test_an_unknown_page_is_not_found(anonymous: Any) -> None:
     assert anonymous.get("/guide/passwords/").status_code == 404

@@ -1,4 +1,4 @@
-"""Every address of the guide is for everybody."""
+"""Tests that every guide URL is public."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ WALK = [Stop(address, to(*Audience)) for address in ("/guide/", "/guide/search/"
 
 
 @pytest.mark.parametrize("audience", list(Audience))
-def test_the_walk(audience, people, bobs_team):
+def test_permission_matrix(audience, people, bobs_team):
     assert walk(WALK, {}, audience, people[audience]) == []
 
 
-def test_every_address_is_walked():
+def test_the_permission_matrix_covers_every_url():
     assert unwalked(WALK, "guide") == []

@@ -1,4 +1,4 @@
-"""Links to the guide of earlier releases still lead to the right page and section."""
+"""Tests that guide links from earlier releases still lead to the right page and section."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The guide's search answers questions that are asked in the reader's own words."""
+"""Tests that the guide's search finds the right section for questions in everyday language."""
 
 from __future__ import annotations
 

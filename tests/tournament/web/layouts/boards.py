@@ -1,3 +1,5 @@
+"""A small layout for tests, and a helper that adds it to the course."""
+
 from __future__ import annotations
 
 from pacman_engine.layout import Layout

@@ -1,4 +1,4 @@
-"""Instructors add layouts, tournaments are played on them, students take them home."""
+"""Tests for adding a course's own layouts, downloading them and using them in tournaments."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ pytestmark = pytest.mark.django_db
 ADD = "/layouts/new/"
 
 
-def lay(data: bytes, name="Yard 2.lay"):
+def layout_file(data: bytes, name="Yard 2.lay"):
     return SimpleUploadedFile(name, data)
 
 
@@ -34,20 +34,20 @@ def test_an_instructor_adds_a_layout_as_text(client_of, ada):
     assert (row.name, row.text, row.added_by) == ("Yard", YARD, ada)
 
 
-def test_a_file_needs_no_name_and_is_read_as_its_editor_saved_it(client_of, ada):
-    client_of(ada).post(ADD, {"file": lay(YARD.encode("utf-16"))})
+def test_an_uploaded_file_supplies_the_name_and_may_be_utf16(client_of, ada):
+    client_of(ada).post(ADD, {"file": layout_file(YARD.encode("utf-16"))})
     row = CourseLayout.objects.get()
     assert (row.name, row.text) == ("Yard 2", YARD)
 
 
-def test_what_is_wrong_is_said_with_its_place_and_the_text_stays_to_be_mended(client_of, ada):
+def test_an_error_shows_line_and_column_and_keeps_the_input(client_of, ada):
     wrong = YARD.replace("%1 .", "%1 x")
-    answer = client_of(ada).post(ADD, {"file": lay(wrong.encode())})
-    words = answer.content.decode()
-    assert answer.status_code == 400
-    assert "Line 4, column 4" in words
-    assert wrong in words
-    assert 'value="Yard 2"' in words
+    response = client_of(ada).post(ADD, {"file": layout_file(wrong.encode())})
+    html = response.content.decode()
+    assert response.status_code == 400
+    assert "Line 4, column 4" in html
+    assert wrong in html
+    assert 'value="Yard 2"' in html
     assert not CourseLayout.objects.exists()
 
 
@@ -70,31 +70,31 @@ def test_an_unfair_layout_is_added_with_a_warning(client_of, ada):
         ({"name": "random7"}, "reserved for random mazes"),
         ({"name": "a/b"}, "cannot contain “/”"),
         ({"name": "x" * 41}, "at most 40"),
-        ({"file": lay(b"PK\3\4")}, "must be plain text"),
-        ({"file": lay(b"%" * 100_000)}, "too large"),
+        ({"file": layout_file(b"PK\3\4")}, "must be plain text"),
+        ({"file": layout_file(b"%" * 100_000)}, "too large"),
     ],
 )
-def test_what_cannot_be_added_is_refused_in_words(client_of, ada, data, sentence):
+def test_an_invalid_layout_is_rejected_with_a_message(client_of, ada, data, sentence):
     added(text=YARD.replace("%  .  .  %", "%        %"))
-    answer = client_of(ada).post(ADD, {"name": "Yard", "text": YARD, **data})
-    assert answer.status_code == 400
-    assert sentence in answer.content.decode()
+    response = client_of(ada).post(ADD, {"name": "Yard", "text": YARD, **data})
+    assert response.status_code == 400
+    assert sentence in response.content.decode()
     assert CourseLayout.objects.count() == 1
 
 
-def test_a_layout_is_looked_at_while_it_is_drawn(client_of, ada):
+def test_a_layout_is_previewed_while_it_is_edited(client_of, ada):
     browser = client_of(ada)
-    words = browser.post("/layouts/look/", {"text": YARD[:-1]}).content.decode()
-    assert "<svg" in words
-    assert "Line 5 of the layout has 9 characters, but line 1 has 10" in words
-    words = browser.post(
-        "/layouts/look/", {"text": "", "file": lay(YARD.encode())}
+    html = browser.post("/layouts/look/", {"text": YARD[:-1]}).content.decode()
+    assert "<svg" in html
+    assert "Line 5 of the layout has 9 characters, but line 1 has 10" in html
+    html = browser.post(
+        "/layouts/look/", {"text": "", "file": layout_file(YARD.encode())}
     ).content.decode()
-    assert "fair to both sides" in words
-    assert f'data-text="{YARD}" data-name="Yard 2"' in words
+    assert "fair to both sides" in html
+    assert f'data-text="{YARD}" data-name="Yard 2"' in html
 
 
-def test_students_take_the_layouts_of_their_course_home(anonymous):
+def test_students_can_download_the_course_layouts(anonymous):
     added()
     added("Später", YARD.replace(".", "o", 1))
     page = anonymous.get("/layouts/").content.decode()
@@ -125,7 +125,7 @@ def test_a_tournament_is_played_on_the_layouts_of_the_course(
     assert boards == {"Old yard": YARD, "meadow": load_layout("meadow").text}
 
 
-def test_a_layout_that_a_tournament_has_can_be_retired_and_not_removed(client_of, ada, anonymous):
+def test_a_layout_in_use_can_be_retired_but_not_removed(client_of, ada, anonymous):
     row, browser = added(), client_of(ada)
     tournament = make_tournament(layouts=["Old yard", "meadow"])
     for action in ("remove", "retire"):
@@ -141,19 +141,19 @@ def test_a_layout_that_a_tournament_has_can_be_retired_and_not_removed(client_of
     assert chosen in browser.get(reverse("tournaments:create")).content.decode()
 
 
-def test_a_layout_that_no_tournament_has_can_be_removed(client_of, ada):
+def test_an_unused_layout_can_be_removed(client_of, ada):
     client_of(ada).post(f"/layouts/{added().pk}/remove/")
     assert not CourseLayout.objects.exists()
 
 
-def test_drafts_are_named_to_instructors_only(client_of, ada, anonymous):
+def test_only_instructors_see_which_draft_tournaments_use_a_layout(client_of, ada, anonymous):
     added()
     make_tournament("Secret cup", layouts=["Old yard", "meadow"])
     assert "Secret cup" in client_of(ada).get("/layouts/").content.decode()
     assert "Secret cup" not in anonymous.get("/layouts/").content.decode()
 
 
-def test_all_layouts_are_chosen_for_a_new_tournament(client_of, ada):
+def test_all_layouts_are_preselected_for_a_new_tournament(client_of, ada):
     added()
     page = client_of(ada).get(reverse("tournaments:create")).content.decode()
     boxes = re.findall(r'name="layouts" value="([^"]+)"[^>]* checked', page)

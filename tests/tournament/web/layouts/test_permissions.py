@@ -1,4 +1,4 @@
-"""Every address of layouts, walked as everybody."""
+"""Permission matrix tests that request every layout URL as every role."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ WALK = [
 
 
 @pytest.mark.parametrize("audience", list(Audience))
-def test_the_walk(audience, people, bobs_team):
+def test_permission_matrix(audience, people, bobs_team):
     assert walk(WALK, {"pk": added().pk}, audience, people[audience]) == []
 
 
-def test_owning_another_course_opens_nothing(robotics, ida, client_of):
+def test_the_owner_of_another_course_has_no_access(robotics, ida, client_of):
     assert trespass(WALK, {"pk": added().pk}, client_of(ida)) == []
 
 
-def test_every_address_is_walked():
+def test_the_permission_matrix_covers_every_url():
     assert unwalked(WALK, "layouts", pk=1) == []

@@ -1,3 +1,5 @@
+"""Tests for rendering a layout as SVG paths."""
+
 from __future__ import annotations
 
 from tournament.web.layouts.svg import Drawing
@@ -8,7 +10,7 @@ def test_walls_are_lines_squares_and_pillars():
     assert Drawing("%%\n%%").walls == "M5 5H15M5 15H15M5 5V15M15 5V15M5 5H15v10H5z"
 
 
-def test_what_is_not_finished_can_be_drawn():
+def test_an_incomplete_layout_can_be_rendered():
     half = Drawing("%%%%\n%1x\n%.")
     assert (half.width, half.height) == (40, 30)
     assert half.red == "M15 15h0"

@@ -1,4 +1,4 @@
-"""The runtime images: shown and served to everybody, and nothing else with them."""
+"""Tests for the runtime image page and its public downloads."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ OLD = b"\0asm of last year"
 
 @pytest.fixture
 def store(settings, monkeypatch):
-    """The images of this site: CONTENT, which is the current one, and OLD."""
+    """The site's image store, with `CONTENT` as the current image and `OLD` as an earlier image."""
     settings.IMAGES = settings.VAR / "images"
     made = ImageStore(settings.IMAGES)
     made.add(OLD, "old")
@@ -31,58 +31,58 @@ def store(settings, monkeypatch):
     return made
 
 
-def name_of(data):
+def sha256_of(data):
     return hashlib.sha256(data).hexdigest()
 
 
-def test_an_image_is_served_under_its_name_to_everybody_and_for_ever(anonymous, store):
-    response = anonymous.get(f"/images/{name_of(CONTENT)}.wasm")
+def test_an_image_is_served_publicly_by_hash_and_cached_permanently(anonymous, store):
+    response = anonymous.get(f"/images/{sha256_of(CONTENT)}.wasm")
     assert b"".join(response.streaming_content) == CONTENT
     assert response["Content-Type"] == "application/wasm"
     assert response["Content-Length"] == str(len(CONTENT))
     assert response["X-Content-Type-Options"] == "nosniff"
     assert "immutable" in response["Cache-Control"]
-    assert name_of(CONTENT) in response["Content-Disposition"]
-    again = anonymous.get(f"/images/{name_of(CONTENT)}.wasm", HTTP_IF_NONE_MATCH=response["ETag"])
+    assert sha256_of(CONTENT) in response["Content-Disposition"]
+    again = anonymous.get(f"/images/{sha256_of(CONTENT)}.wasm", HTTP_IF_NONE_MATCH=response["ETag"])
     assert (again.status_code, again.content) == (304, b"")
 
 
 @pytest.mark.parametrize(
     "name", ["0" * 64, "", "lock", "..", "%2e%2e%2fsecret_key", "A" * 64, "recipes%2fnew"]
 )
-def test_nothing_but_an_image_that_is_there_is_served(anonymous, store, settings, name):
+def test_only_existing_images_are_served(anonymous, store, settings, name):
     (settings.VAR / "secret_key.wasm").write_text("secret")
     assert anonymous.get(f"/images/{name}.wasm").status_code == 404
 
 
-def test_the_page_says_what_to_type_and_links_the_image(anonymous, store):
-    words = anonymous.get("/runtime/").text
-    assert Page(words).faults == []
-    assert f'value="{name_of(CONTENT)}"' in words
-    assert f'href="/images/{name_of(CONTENT)}.wasm"' in words
-    assert f"--image {name_of(CONTENT)[:12]}*.wasm" in words
-    assert name_of(OLD)[:12] not in words
+def test_the_page_shows_the_commands_and_links_to_the_image(anonymous, store):
+    html = anonymous.get("/runtime/").text
+    assert Page(html).faults == []
+    assert f'value="{sha256_of(CONTENT)}"' in html
+    assert f'href="/images/{sha256_of(CONTENT)}.wasm"' in html
+    assert f"--image {sha256_of(CONTENT)[:12]}*.wasm" in html
+    assert sha256_of(OLD)[:12] not in html
 
 
 def test_an_older_image_is_offered_while_a_tournament_is_pinned_to_it(anonymous, store):
-    make_tournament("Last year", state="finished", image=name_of(OLD))
-    words = anonymous.get("/runtime/").text
-    assert f'href="/images/{name_of(OLD)}.wasm"' in words
-    assert "Last year" in words
+    make_tournament("Last year", state="finished", image=sha256_of(OLD))
+    html = anonymous.get("/runtime/").text
+    assert f'href="/images/{sha256_of(OLD)}.wasm"' in html
+    assert "Last year" in html
 
 
-def test_images_say_which_version_of_the_engine_they_are_of(anonymous, store, monkeypatch):
+def test_the_page_shows_each_images_engine_version(anonymous, store, monkeypatch):
     current = store.keep(labelled(CONTENT, "pacman_engine 7"))
     monkeypatch.setattr(images, "current_image_or_none", lambda: current)
-    make_tournament("Last year", state="finished", image=name_of(OLD))
-    words = re.sub(r"<[^>]+>", "", anonymous.get("/runtime/").text)
-    assert "Engine version7" in words
-    assert "engine version 1 · Last year" in words
+    make_tournament("Last year", state="finished", image=sha256_of(OLD))
+    html = re.sub(r"<[^>]+>", "", anonymous.get("/runtime/").text)
+    assert "Engine version7" in html
+    assert "engine version 1 · Last year" in html
 
 
-def test_the_doctor_names_the_image_that_a_tournament_needs_to_go_on(store):
+def test_doctor_reports_a_missing_image_of_an_unfinished_tournament(store):
     make_tournament("Old", state="finished", image="cd" * 32)
-    make_tournament("Here", state="running", image=name_of(OLD))
+    make_tournament("Here", state="running", image=sha256_of(OLD))
     assert check_images(["default"]) == []
     make_tournament("Halfway", state="paused", image="ab" * 32)
     (found,) = check_images(["default"])
@@ -91,7 +91,7 @@ def test_the_doctor_names_the_image_that_a_tournament_needs_to_go_on(store):
     assert "IMAGES_DIR" in found.hint
 
 
-def test_without_an_image_the_page_tells_those_who_can_help_what_to_run(
+def test_without_an_image_only_instructors_see_the_build_command(
     anonymous, client_of, ada, settings, monkeypatch
 ):
     settings.IMAGES = settings.VAR / "images"
@@ -100,25 +100,27 @@ def test_without_an_image_the_page_tells_those_who_can_help_what_to_run(
     assert "image build" not in anonymous.get("/runtime/").text
 
 
-def test_the_page_says_how_a_match_is_proved(anonymous, store):
-    words = anonymous.get("/runtime/").text
-    commands = re.sub(r"<[^>]+>", "", words)
+def test_the_page_explains_how_to_verify_a_match(anonymous, store):
+    html = anonymous.get("/runtime/").text
+    commands = re.sub(r"<[^>]+>", "", html)
     assert "verify match.json" in commands
-    proof = f"verify --replay-agents --archives . --image {name_of(CONTENT)[:12]}*.wasm match.json"
+    proof = (
+        f"verify --replay-agents --archives . --image {sha256_of(CONTENT)[:12]}*.wasm match.json"
+    )
     assert proof in commands
 
 
-def test_a_browser_finds_the_mark_where_it_looks_first(anonymous):
+def test_favicon_ico_redirects_to_the_svg_icon(anonymous):
     response = anonymous.get("/favicon.ico")
     assert response.status_code == 302
     assert response["Location"].endswith(".svg")
 
 
 @pytest.mark.parametrize(("takes", "packed"), [("gzip, br", True), ("gzip;q=0", False)])
-def test_an_image_travels_compressed_to_whoever_takes_that(anonymous, store, takes, packed):
+def test_an_image_is_gzipped_if_the_client_accepts_it(anonymous, store, takes, packed):
     content = b"large" * 20_000
-    address = f"/images/{store.keep(content).sha256}.wasm"
-    answer = anonymous.get(address, headers={"Accept-Encoding": takes})
-    sent = b"".join(answer)
+    url = f"/images/{store.keep(content).sha256}.wasm"
+    response = anonymous.get(url, headers={"Accept-Encoding": takes})
+    sent = b"".join(response)
     assert (gzip.decompress(sent) if packed else sent) == content
-    assert (answer["Image-Length"], "Content-Encoding" in answer) == ("100000", packed)
+    assert (response["Image-Length"], "Content-Encoding" in response) == ("100000", packed)

@@ -1,4 +1,4 @@
-"""What students install at home: a page offers it, and everybody can have it."""
+"""Tests for downloading the wheel that students install on their own computers."""
 
 from __future__ import annotations
 
@@ -15,17 +15,17 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def wheel(anonymous, settings):
-    """The answer to the address that the page tells people to give to pip."""
+    """The response from the wheel URL in the `pip install` command on the *Get started* page."""
     settings.SITE_URL = "https://contest.example"
     student_package.packed.cache_clear()
     page = anonymous.get("/get-started/").content.decode()
-    addresses = set(re.findall(r"pip install (\S+\.whl)", page))
-    assert len(addresses) == 1
-    yield anonymous.get(addresses.pop().removeprefix(settings.SITE_URL))
+    urls = set(re.findall(r"pip install (\S+\.whl)", page))
+    assert len(urls) == 1
+    yield anonymous.get(urls.pop().removeprefix(settings.SITE_URL))
     student_package.packed.cache_clear()
 
 
-def test_pip_gets_the_engine_the_sandbox_and_their_command_from_the_page(wheel):
+def test_the_wheel_contains_the_engine_the_sandbox_and_the_command(wheel):
     with zipfile.ZipFile(io.BytesIO(b"".join(wheel.streaming_content))) as archive:
         names = set(archive.namelist())
         scripts = archive.read(f"{student_package.INFORMATION}/entry_points.txt").decode()
@@ -35,17 +35,17 @@ def test_pip_gets_the_engine_the_sandbox_and_their_command_from_the_page(wheel):
 
 
 def test_the_url_of_an_earlier_release_redirects_to_the_current_wheel(anonymous):
-    answer = anonymous.get("/kit/pacman_tournament-0.1.0-py3-none-any.whl")
-    assert (answer.status_code, answer["Location"]) == (302, f"/kit/{student_package.WHEEL}")
+    response = anonymous.get("/kit/pacman_tournament-0.1.0-py3-none-any.whl")
+    assert (response.status_code, response["Location"]) == (302, f"/kit/{student_package.WHEEL}")
 
 
 def test_another_package_is_not_found(anonymous):
     assert anonymous.get("/kit/numpy-2.0.0-py3-none-any.whl").status_code == 404
 
 
-def test_the_page_is_found_by_who_has_just_arrived(anonymous):
+def test_the_home_page_links_to_get_started(anonymous):
     assert 'href="/get-started/"' in anonymous.get("/").content.decode()
 
 
-def test_the_page_is_found_by_who_has_no_agent_yet(client_of, bob, bobs_team):
+def test_a_team_without_a_submission_gets_a_link_to_get_started(client_of, bob, bobs_team):
     assert 'href="/get-started/"' in client_of(bob).get("/my-team/").content.decode()

@@ -1,4 +1,6 @@
-"""Whose code a browser gets, to play against it or to prove a match."""
+"""Tests for which teams' source code a browser may download to play against or to
+verify a match.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +22,7 @@ from tournament.web.common import match_verification
 
 pytestmark = pytest.mark.django_db
 TEAMS = [TeamArchive({"myTeam.py": name}, "myTeam.py") for name in (b"owls", b"birds")]
-PUBLIC = [f"/play/teams/{team.sha256}.zip" for team in TEAMS]
+PUBLIC_URLS = [f"/play/teams/{team.sha256}.zip" for team in TEAMS]
 
 
 @pytest.fixture(scope="module")
@@ -32,7 +34,7 @@ def replay():
 
 @pytest.fixture
 def match(replay, bobs_team, eves_team):
-    """Of a finished tournament; bob's team was red."""
+    """A match of a finished tournament, in which Bob's team played red."""
     for team, archive in zip((bobs_team, eves_team), TEAMS, strict=True):
         give_agent(team)
         team.agents.update(sha256=store.put(archive.to_zip()))
@@ -46,36 +48,36 @@ def plan(client, match):
     return client.get(f"/matches/{match.pk}/proof.json").json()
 
 
-def test_nobody_gets_the_code_of_another_team(match, anonymous, client_of, bob, ada):
+def test_students_cannot_download_another_teams_unpublished_code(
+    match, anonymous, client_of, bob, ada
+):
     for client in (anonymous, client_of(bob)):
         assert plan(client, match)["archives"] == []
-        assert client.get(PUBLIC[1]).status_code == 404
+        assert client.get(PUBLIC_URLS[1]).status_code == 404
         assert "Early Birds" not in client.get("/play/").text
     assert plan(client_of(bob), match)["reason"] == "The code of Birds is not published."
     assert len(plan(client_of(ada), match)["archives"]) == 2
 
 
-def test_a_published_version_is_an_opponent_and_proves_ones_own_matches(
+def test_a_published_submission_can_be_played_and_used_for_verification(
     match, anonymous, client_of, bob, ada, eves_team
 ):
     publish = f"/agents/{eves_team.agents.get().pk}/publish/"
     client_of(ada).post(publish, {"published": "1"})
-    assert f'"{PUBLIC[1]}">Early Birds v1' in anonymous.get("/play/").text
+    assert f'"{PUBLIC_URLS[1]}">Early Birds v1' in anonymous.get("/play/").text
     own = client_of(bob)
-    fetched = [own.get(address).content for address in plan(own, match)["archives"]]
+    fetched = [own.get(url).content for url in plan(own, match)["archives"]]
     assert fetched == [team.to_zip() for team in TEAMS]
     assert plan(anonymous, match)["archives"] == []
     client_of(ada).post(publish)
-    assert anonymous.get(PUBLIC[1]).status_code == 404
+    assert anonymous.get(PUBLIC_URLS[1]).status_code == 404
 
 
-def test_an_instructor_publishes_a_finished_tournament_and_takes_it_back(
-    match, anonymous, client_of, ada
-):
+def test_only_a_finished_tournaments_code_can_be_published(match, anonymous, client_of, ada):
     cup, client = match.job.tournament.get_absolute_url(), client_of(ada)
     assert f'action="{cup}publish/"' in client.get(f"{cup}settings/").text
     client.post(f"{cup}publish/")
-    assert plan(anonymous, match)["archives"] == PUBLIC
+    assert plan(anonymous, match)["archives"] == PUBLIC_URLS
     assert "Published the source code." in client.get(f"{cup}audit/").text
     client.post(f"{cup}unpublish/")
     Tournament.objects.update(state="running")
@@ -83,11 +85,11 @@ def test_an_instructor_publishes_a_finished_tournament_and_takes_it_back(
     assert not Agent.objects.filter(published=True).exists()
 
 
-def test_baselines_are_for_everybody(anonymous):
+def test_built_in_teams_are_public(anonymous):
     team = find_team("tactician")
-    address = f"/play/teams/{team.sha256}.zip"
-    assert address in anonymous.get("/play/").text
-    assert anonymous.get(address).content == team.to_zip()
+    url = f"/play/teams/{team.sha256}.zip"
+    assert url in anonymous.get("/play/").text
+    assert anonymous.get(url).content == team.to_zip()
 
 
 def test_built_in_teams_of_earlier_releases_stay_public_for_verifying_old_matches(anonymous):
@@ -96,7 +98,9 @@ def test_built_in_teams_of_earlier_releases_stay_public_for_verifying_old_matche
         assert anonymous.get(f"/play/teams/{team.sha256}.zip").content == team.to_zip()
 
 
-def test_a_match_of_an_older_image_has_todays_referee(match, client_of, ada, monkeypatch):
+def test_verifying_an_old_match_uses_both_the_current_and_its_own_image(
+    match, client_of, ada, monkeypatch
+):
     assert plan(client_of(ada), match)["images"] == [current_image().sha256]
     monkeypatch.setattr(
         match_verification.selectors, "images", lambda: {"plain": "new", "numpy": ""}
@@ -108,12 +112,12 @@ def test_a_match_of_an_older_image_has_todays_referee(match, client_of, ada, mon
     ("change", "reason"),
     [({"backend": "native"}, "outside the sandbox"), ({"image": "0" * 64}, "no longer has")],
 )
-def test_what_no_browser_can_play_again_is_held_to_the_rules(replay, ada, change, reason):
+def test_the_plan_explains_why_a_browser_cannot_rerun_a_match(replay, ada, change, reason):
     evidence = {**replay["evidence"], "runtime": replay["evidence"]["runtime"] | change}
     assert reason in match_verification.plan({**replay, "evidence": evidence}, [], ada)["reason"]
 
 
-def test_only_pages_that_play_may_have_webassembly_and_guests_have_no_network(match, anonymous):
+def test_the_csp_allows_wasm_only_where_needed_and_gives_guests_no_network(match, anonymous):
     playing = ["/play/", "/volunteer/", f"/matches/{match.pk}/"]
     for path in (*playing, "/", "/accounts/sign-in/"):
         allowed = re.findall(r"[\w-]*unsafe[\w-]*", anonymous.get(path)["Content-Security-Policy"])

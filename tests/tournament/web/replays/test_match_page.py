@@ -1,4 +1,4 @@
-"""The page of a match: everybody may watch it, and a team reads what its own agents left behind."""
+"""Tests that anyone can watch a match and that only a team and the staff can read its debug log."""
 
 from __future__ import annotations
 
@@ -19,21 +19,23 @@ from tournament.domain.permissions import Audience
 pytestmark = pytest.mark.django_db
 
 
-def said(text):
-    """The log of a match in which agent 0 or 1 printed something at its first move."""
+def log_with_output(text):
+    """Return a team's debug log in which agents 0 and 1 each printed `text` on their first move."""
     call = {"call": "act", "move": 0, "stdout": text, "stderr": "", "drawn": "", "truncated": False}
     return {**TeamLog().document(), "calls": [{**call, "agent": n} for n in (0, 1)]}
 
 
 @pytest.fixture
 def match(bobs_team, make_team):
-    """The second match of a job, in which bob's team was blue."""
+    """The second match of a pairing, in which Bob's team played blue."""
     teams = [bobs_team, make_team("Larks")]
     for team in teams:
         give_agent(team)
     job = finish(enter(make_tournament(state="running"), teams)[0])
     is_first = job.first.team == bobs_team
-    logs = [store.put(json.dumps([said(w)] * 3).encode()) for w in ("of bob", "of larks")]
+    logs = [
+        store.put(json.dumps([log_with_output(w)] * 3).encode()) for w in ("of bob", "of larks")
+    ]
     job.first_logs, job.second_logs = logs if is_first else reversed(logs)
     job.save()
     found = job.matches.get(number=2)
@@ -54,15 +56,15 @@ WALK = [
 
 
 @pytest.mark.parametrize("audience", list(Audience))
-def test_notes_are_for_the_own_team_and_instructors(audience, match, people):
+def test_debug_logs_are_visible_only_to_their_team_and_staff(audience, match, people):
     assert walk(WALK, {"match": match.pk}, audience, people[audience]) == []
 
 
-def test_the_film_is_that_of_the_replay_and_sent_once(match, anonymous):
-    address = reverse("replays:film", args=[match.pk])
-    answer = anonymous.get(address)
-    assert answer.content == as_json(film_of(parse_replay(store.get(match.replay_sha256))))
-    again = anonymous.get(address, headers={"If-None-Match": answer["ETag"]})
+def test_the_playback_matches_the_replay_and_supports_etags(match, anonymous):
+    url = reverse("replays:film", args=[match.pk])
+    response = anonymous.get(url)
+    assert response.content == as_json(film_of(parse_replay(store.get(match.replay_sha256))))
+    again = anonymous.get(url, headers={"If-None-Match": response["ETag"]})
     assert (again.status_code, again.content) == (304, b"")
 
 
@@ -73,7 +75,7 @@ def test_the_playback_is_sent_again_after_an_upgrade(match, anonymous, monkeypat
     assert anonymous.get(url, headers={"If-None-Match": etag}).status_code == 200
 
 
-def test_a_member_reads_what_the_own_agents_printed(match, people):
+def test_a_member_can_read_the_output_of_their_own_agents(match, people):
     notes = people[M].get(reverse("replays:notes", args=[match.pk, "blue"]))
     assert [(call["agent"], call["stdout"]) for call in notes.json()["calls"]] == [(1, "of bob")]
     assert "private" in notes["Cache-Control"]

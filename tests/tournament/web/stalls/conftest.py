@@ -1,3 +1,5 @@
+"""Fixtures for the tests of stall reports, which warn staff about work that makes no progress."""
+
 from __future__ import annotations
 
 from collections.abc import Callable
@@ -15,7 +17,9 @@ from tournament.web.stalls.stall import Stall
 
 @pytest.fixture
 def stalls(course: Course, clock: Any) -> Callable[[], list[Stall]]:
-    """Return the course's stalls, after checking that each says what to do."""
+    """A function that returns the course's stalls, after checking that each one includes advice and
+    a hint.
+    """
 
     def find() -> list[Stall]:
         found = report.of_course(course)
@@ -29,7 +33,7 @@ def stalls(course: Course, clock: Any) -> Callable[[], list[Stall]]:
 
 
 class Master:
-    """A master that keeps its lease while time passes, and does nothing else."""
+    """A fake master that renews its lease as time passes and does no work."""
 
     def __init__(self, clock: Any) -> None:
         self._clock = clock

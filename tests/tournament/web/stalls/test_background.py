@@ -1,4 +1,4 @@
-"""Background work that makes no progress is reported; work that is merely queued is not."""
+"""Tests that background work is reported when it makes no progress, but not when merely queued."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def uploads(number):
     return [Check.objects.create(agent=team.agents.get()) for team in make_teams(number)]
 
 
-def test_the_overview_the_front_page_and_the_doctor_report_a_worker_that_takes_nothing(
+def test_an_idle_worker_is_reported_by_overview_front_page_and_doctor(
     stalls, clock, client_of, ada, eve
 ):
     appoint(course=FIRST, user=eve, role="assistant")
@@ -80,7 +80,7 @@ def test_a_long_queue_that_moves_is_not_reported(stalls, clock):
         assert stalls() == []
 
 
-def test_work_that_is_taken_again_and_again_but_never_finishes_is_reported(stalls, clock):
+def test_work_that_is_retried_but_never_finishes_is_reported(stalls, clock):
     [check] = uploads(1)
     for expected in (0, 1):
         clock.shift(10 * MINUTE)
@@ -102,7 +102,7 @@ def test_work_counts_as_waiting_only_from_when_it_is_due(stalls, clock, master):
     assert len(stalls()) == 1
 
 
-def test_work_that_waits_for_the_environment_is_a_warning_with_the_reason(stalls, clock):
+def test_a_transient_error_gives_a_warning_with_the_reason(stalls, clock):
     [check] = uploads(1)
     clock.shift(60 * MINUTE)
     work.rest(work.claim(Check, check.pk), "The disk is full.")

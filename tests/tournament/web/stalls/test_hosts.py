@@ -1,4 +1,4 @@
-"""A tournament that no available host may play says so, and an instructor can fix that."""
+"""Tests for reporting and fixing a tournament that no available volunteer host may compute."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ APP = APPS[ENGINE_VERSION]
 
 @pytest.fixture(autouse=True)
 def hosts(settings, clock, bob, eve):
-    """Two admitted volunteers are online; neither host is trusted."""
+    """The hosts of two approved volunteers. Both hosts are online and untrusted."""
     settings.PYMW_INTERFACE = "boinc"
     publish()
     AppVersion.objects.update(app_name=APP)
@@ -90,7 +90,7 @@ def test_one_volunteer_is_not_enough_and_absent_hosts_matter_only_near_the_start
     assert len(stalls()) == 1
 
 
-def test_a_running_tournament_is_judged_by_its_workunits(cup, hosts, bob, eve):
+def test_the_shortage_of_a_running_tournament_depends_on_its_workunits(cup, hosts, bob, eve):
     workunit = workunit_of(cup, excluded=[bob.pk, eve.pk])
     give_result(workunit)
     assert shortage_of(cup) == Shortage.CONFLICT_OF_INTEREST
@@ -110,7 +110,7 @@ def test_moving_a_running_tournament_requeues_only_its_unfinished_jobs(stalls, c
     assert stall.is_error
     staff, action = client_of(ada), f"{cup.get_absolute_url()}play-on-server/"
     assert action in staff.get(stall.url).text
-    for _ in range(2):  # the second click changes nothing
+    for _ in range(2):  # The second request must change nothing.
         staff.post(action)
         jobs = cup.jobs.values_list("state", "generation")
         assert list(jobs) == [("waiting", 1), ("waiting", 1), ("done", 0)]
@@ -128,7 +128,7 @@ def test_only_an_instructor_of_a_site_with_volunteers_can_allow_them(
     assert cup.computed_by == "deadline"
 
 
-def test_where_the_server_takes_over_a_lack_of_hosts_is_only_a_warning(stalls, cup, settings):
+def test_a_host_shortage_is_only_a_warning_with_server_fallback(stalls, cup, settings):
     settings.PYMW_INTERFACE = "fallback"
     [stall] = stalls()
     assert not stall.is_error

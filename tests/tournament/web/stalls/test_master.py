@@ -1,4 +1,4 @@
-"""The master's work is judged by its progress: tournaments, starts, practice and disputes."""
+"""Tests for detecting that the master makes no progress on tournaments, practice or disputes."""
 
 from __future__ import annotations
 
@@ -109,7 +109,7 @@ def test_a_tournament_that_later_ones_overtake_is_reported(stalls, master):
     assert "Stuck cup" in stall.sentence
 
 
-def test_a_slow_job_that_advances_is_reported_only_when_no_job_could_take_so_long(stalls, master):
+def test_a_slow_job_is_reported_only_beyond_the_maximum_job_duration(stalls, master):
     running()
     [job] = claims.claim_jobs(owner=master.owner, limit=1)
     for hours, expected in ((1, 0), (4, 1)):
@@ -126,7 +126,7 @@ def test_the_tournament_page_gives_the_error_that_keeps_requeueing_jobs(master, 
     assert "The disk is full." in client_of(ada).get(cup.get_absolute_url()).text
 
 
-def test_practice_waits_from_the_end_of_the_tournament_or_of_the_last_match(stalls, master):
+def test_practice_wait_time_counts_from_the_last_tournament_or_match(stalls, master):
     cup = running()
     practice()
     master.idle(hours=5)

@@ -1,4 +1,4 @@
-"""The cross-table as a page: what a cell says, and that its film costs nothing until asked for."""
+"""Tests for the cross-table page: cell contents, lazily loaded GIFs and live updates."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ PAGE = "/tournaments/spring-cup/cross-table/"
 
 
 def _cells(client):
-    words = client.get(PAGE).content.decode()
-    return re.findall(r'<a class="cell cell-(\w+)"[^>]*aria-label="([^"]*)"[^>]*>(.*?)</a>', words)
+    html = client.get(PAGE).content.decode()
+    return re.findall(r'<a class="cell cell-(\w+)"[^>]*aria-label="([^"]*)"[^>]*>(.*?)</a>', html)
 
 
 def _one_job(outcome, **result):
@@ -35,14 +35,14 @@ def _one_job(outcome, **result):
     return tournament
 
 
-def test_where_matches_are_equal_a_cell_shows_the_score_that_decided(anonymous):
+def test_a_cell_shows_the_score_difference_if_it_broke_the_tie(anonymous):
     _one_job(JobWinner.FIRST, score=4, wins=(1, 1))
-    (won, won_words, won_text), (lost, _, lost_text) = _cells(anonymous)
+    (won, won_label, won_text), (lost, _, lost_text) = _cells(anonymous)
     assert (won, lost) == ("win", "loss")
     assert "+4" in won_text
     assert "1\N{EN DASH}1" in won_text
     assert "\N{MINUS SIGN}4" in lost_text
-    assert won_words.endswith(
+    assert won_label.endswith(
         "won, matches 1\N{EN DASH}1, score difference +4, which broke the tie"
     )
 
@@ -51,31 +51,31 @@ def test_where_matches_are_equal_a_cell_shows_the_score_that_decided(anonymous):
     ("outcome", "wins"),
     [(JobWinner.FIRST, (2, 0)), (JobWinner.DRAW, (1, 1)), (JobWinner.VOID, (0, 0))],
 )
-def test_a_cell_shows_no_score_where_it_decided_nothing(outcome, wins, anonymous):
+def test_a_cell_hides_the_score_difference_if_it_broke_no_tie(outcome, wins, anonymous):
     _one_job(outcome, score=0 if outcome != JobWinner.FIRST else 7, wins=wins)
-    for _, words, text in _cells(anonymous):
-        assert "broke the tie" not in words
+    for _, html, text in _cells(anonymous):
+        assert "broke the tie" not in html
         assert "cell-decided" not in text
 
 
-def test_no_film_of_the_cross_table_is_loaded_with_the_page(anonymous):
+def test_gifs_are_not_loaded_with_the_page(anonymous):
     tournament = season(5)
     add_gifs(tournament)
-    words = anonymous.get(PAGE).content.decode()
-    assert words.count("data-film") == 5 * 4
-    assert SHA not in words
-    film = anonymous.get(f"/jobs/{tournament.jobs.first().pk}/film/").content.decode()
-    assert f'src="/gifs/{SHA}.gif"' in film
-    assert f'srcset="/gifs/{SHA}.png"' in film
+    html = anonymous.get(PAGE).content.decode()
+    assert html.count("data-film") == 5 * 4
+    assert SHA not in html
+    preview = anonymous.get(f"/jobs/{tournament.jobs.first().pk}/film/").content.decode()
+    assert f'src="/gifs/{SHA}.gif"' in preview
+    assert f'srcset="/gifs/{SHA}.png"' in preview
 
 
-def test_a_job_without_a_film_has_none_to_show(anonymous):
+def test_a_job_without_a_gif_has_no_preview(anonymous):
     job = season(2).jobs.get()
     assert "data-film" not in anonymous.get(PAGE).content.decode()
     assert anonymous.get(f"/jobs/{job.pk}/film/").status_code == 404
 
 
-def test_a_whole_block_of_the_cross_table_stays_light(anonymous):
+def test_a_full_block_of_the_cross_table_stays_under_80_kb(anonymous):
     add_gifs(season(16))
     assert len(anonymous.get(PAGE).content) < 80_000
 
@@ -84,7 +84,7 @@ def _live(client, **headers):
     return client.get("/tournaments/spring-cup/live/cross-table/", headers=headers)
 
 
-def test_the_cross_table_of_a_live_tournament_follows_it(anonymous):
+def test_the_cross_table_updates_while_the_tournament_runs(anonymous):
     tournament = make_tournament(state=TournamentState.RUNNING)
     job = enter(tournament, make_teams(2))[0]
     assert 'data-live="/tournaments/spring-cup/live/cross-table/?rows=0' in str(
@@ -98,26 +98,26 @@ def test_the_cross_table_of_a_live_tournament_follows_it(anonymous):
 
 
 @pytest.mark.parametrize("part", ["cross-table", "standings"])
-def test_a_browser_that_has_the_table_costs_no_computation(
+def test_an_unchanged_live_table_is_served_from_cache(
     part, client_of, bob, bobs_team, anonymous, django_assert_max_num_queries
 ):
     give_agent(bobs_team)
     tournament = make_tournament(state=TournamentState.RUNNING)
     jobs = enter(tournament, [bobs_team, *make_teams(2)])
     url, browser = f"/tournaments/spring-cup/live/{part}/", client_of(bob)
-    answer = browser.get(url)
+    response = browser.get(url)
     with django_assert_max_num_queries(7):
-        again = browser.get(url, headers={"if-none-match": answer["ETag"]})
+        again = browser.get(url, headers={"if-none-match": response["ETag"]})
     assert (again.status_code, again.content) == (304, b"")
-    with django_assert_max_num_queries(4):  # somebody else made it already
+    with django_assert_max_num_queries(4):  # The first request has cached the table.
         other = anonymous.get(url)
-    assert 'class="is-own"' in answer.content.decode()
+    assert 'class="is-own"' in response.content.decode()
     assert 'class="is-own"' not in other.content.decode()
     finish(jobs[0])
-    assert browser.get(url, headers={"if-none-match": answer["ETag"]}).status_code == 200
+    assert browser.get(url, headers={"if-none-match": response["ETag"]}).status_code == 200
 
 
-def test_a_decision_shows_in_the_table_at_once(anonymous):
+def test_a_withdrawal_updates_the_table_immediately(anonymous):
     tournament = make_tournament(state=TournamentState.RUNNING)
     for job in enter(tournament, make_teams(3)):
         finish(job)

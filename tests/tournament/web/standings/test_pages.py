@@ -1,3 +1,5 @@
+"""Tests for the leaderboard, the statistics page and a team's tournament history."""
+
 from __future__ import annotations
 
 import re
@@ -17,43 +19,45 @@ PAGES = ["/leaderboard/", "/leaderboard/statistics/"]
 
 
 @pytest.mark.parametrize("url", PAGES)
-def test_without_a_tournament_the_page_says_what_comes_next(url, anonymous):
-    words = anonymous.get(url).content.decode()
-    assert 'class="empty"' in words
-    assert "<table" not in words
+def test_without_a_tournament_the_page_shows_an_empty_state(url, anonymous):
+    html = anonymous.get(url).content.decode()
+    assert 'class="empty"' in html
+    assert "<table" not in html
 
 
-def test_the_leaderboard_lists_every_team_and_marks_the_own_one(anonymous, client_of, bob):
+def test_the_leaderboard_lists_every_team_and_highlights_the_users_own(anonymous, client_of, bob):
     season(5)
     Membership.objects.create(team=Team.objects.first(), user=bob)
-    words = client_of(bob).get("/leaderboard/").content.decode()
-    assert all(team.name in words for team in Team.objects.all())
-    assert words.count("is-own") == 1
+    html = client_of(bob).get("/leaderboard/").content.decode()
+    assert all(team.name in html for team in Team.objects.all())
+    assert html.count("is-own") == 1
     assert "is-own" not in anonymous.get("/leaderboard/").content.decode()
 
 
 def test_the_statistics_name_every_layout(anonymous):
     season(3)
-    words = anonymous.get("/leaderboard/statistics/").content.decode()
-    assert "one" in words
-    assert "No matches were forfeited." in words
+    html = anonymous.get("/leaderboard/statistics/").content.decode()
+    assert "one" in html
+    assert "No matches were forfeited." in html
 
 
-def test_the_statistics_say_how_long_matches_took(anonymous):
+def test_the_statistics_show_computing_times(anonymous):
     tournament = make_tournament(state=TournamentState.RUNNING)
     finish(enter(tournament, make_teams(2))[0])
     Match.objects.update(seconds=1.2504)
     Match.objects.filter(number=3).update(seconds=200)
     page = f"{tournament.get_absolute_url()}statistics/"
-    for words in (anonymous.get(page).text, anonymous.get("/leaderboard/statistics/").text):
-        text = " ".join(re.sub("<[^>]*>", " ", words).split())
+    for html in (anonymous.get(page).text, anonymous.get("/leaderboard/statistics/").text):
+        text = " ".join(re.sub("<[^>]*>", " ", html).split())
         assert "67.5 s computing time per match" in text
         assert "3 min total computing time" in text
         assert re.search(r"one 2 .* 1\.3 s two 1 .* 200\.0 s", text)
 
 
 @pytest.mark.parametrize("url", PAGES)
-def test_the_queries_of_the_page_do_not_grow(url, anonymous, django_assert_max_num_queries):
+def test_the_query_count_does_not_grow_with_the_teams(
+    url, anonymous, django_assert_max_num_queries
+):
     counts = []
     for size, name in ((3, "small"), (20, "large")):
         season(size, name=name)
@@ -64,14 +68,14 @@ def test_the_queries_of_the_page_do_not_grow(url, anonymous, django_assert_max_n
 
 
 @pytest.mark.parametrize("url", ["/", "/leaderboard/"])
-def test_the_number_that_decides_a_place_is_shown_and_named(url, anonymous):
+def test_the_rating_that_determines_the_rank_is_shown_and_labelled(url, anonymous):
     season(4)
     rate()
-    words = anonymous.get(url).content.decode()
-    shown = re.findall(r'<strong>(\d+)</strong> <span class="soft small">± \d+', words)
+    html = anonymous.get(url).content.decode()
+    shown = re.findall(r'<strong>(\d+)</strong> <span class="soft small">± \d+', html)
     assert shown == [str(line.rating.points) for line in leaderboard()]
     assert [int(number) for number in shown] == sorted(map(int, shown), reverse=True)
-    assert "Rating</th>" in words
+    assert "Rating</th>" in html
 
 
 def test_the_leaderboard_has_the_points_per_job_of_all_versions(anonymous):
@@ -80,10 +84,10 @@ def test_the_leaderboard_has_the_points_per_job_of_all_versions(anonymous):
     assert shown == [f"{line.tally.average:.2f}" for line in leaderboard()]
 
 
-def test_a_team_with_a_long_past_has_its_tournaments_on_several_pages(anonymous):
+def test_a_teams_tournament_history_is_paginated(anonymous):
     team = season(2, name="first").entries.first().team
-    for night in range(SHOWN_SEASONS):
-        keep(_played(f"night {night}", team))
+    for number in range(SHOWN_SEASONS):
+        keep(_played(f"night {number}", team))
     first, second = (
         anonymous.get(team.get_absolute_url(), {"page": page}).content.decode() for page in (1, 2)
     )

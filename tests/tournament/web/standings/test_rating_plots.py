@@ -1,3 +1,5 @@
+"""Tests for the geometry of the rating bars and the rating history plot, and for tier names."""
+
 from tournament.domain.agents.models import Team
 from tournament.results.ratings.models import TeamRating, VersionRating
 from tournament.web.common.templatetags.components import band_name
@@ -12,14 +14,14 @@ def version(mean, first, last):
     return VersionRating(mean=mean, error=0.2, link=0, first=first, last=last)
 
 
-def test_an_agent_that_always_crashes_leaves_the_bars_of_the_others_readable():
+def test_an_extreme_outlier_does_not_squash_the_other_bars():
     field = [team(1), team(0), team(-1), team(-12)]
     *others, crasher = map(Axis.of_a_field(field).interval, field)
     assert all(bar.length > 20 for bar in others)
     assert crasher == (0, 0, 0)
 
 
-def test_a_history_has_the_stronger_above_the_later_right_and_no_words_on_top_of_each_other():
+def test_the_history_orders_boxes_by_rating_and_time_without_label_overlap():
     versions = [version(-1, 0, 37), version(1, 38, 38), version(1.1, 39, 39)]
     plot = history(versions, [team(0), team(0.01), team(2)])
     latest, before, first = plot.boxes
@@ -30,5 +32,5 @@ def test_a_history_has_the_stronger_above_the_later_right_and_no_words_on_top_of
     assert [change.is_sure for change in plot.changes] == [False, True, False]
 
 
-def test_bands_go_on_after_the_last_letter():
+def test_tier_names_continue_after_z():
     assert [*map(band_name, ("", 0, 1, 26, 27))] == ["", "", "A", "Z", "AA"]

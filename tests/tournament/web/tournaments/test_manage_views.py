@@ -1,3 +1,5 @@
+"""Tests for the pages on which instructors create, edit and control tournaments."""
+
 from __future__ import annotations
 
 import re
@@ -48,9 +50,9 @@ def test_an_instructor_makes_a_draft_sees_its_plan_and_starts_it(
     make_ready(bobs_team, eves_team)
     browser = client_of(ada)
     response = browser.post(reverse("tournaments:create"), form_data(rounds=2), follow=True)
-    words = response.content.decode()
-    assert "Ready to start" in words
-    assert "estimated time" in words
+    html = response.content.decode()
+    assert "Ready to start" in html
+    assert "estimated time" in html
     tournament = Tournament.objects.get()
     assert (tournament.name_key, tournament.created_by, tournament.all_ready) == (
         "summer league",
@@ -120,9 +122,7 @@ def test_a_draft_can_be_edited_and_a_started_tournament_cannot(
         ("submissions_close_at", "tomorrow"),
     ],
 )
-def test_bad_input_is_answered_with_what_to_change_and_nothing_is_lost(
-    client_of, ada, field, value
-):
+def test_invalid_input_shows_errors_and_keeps_the_entered_values(client_of, ada, field, value):
     response = client_of(ada).post(reverse("tournaments:create"), form_data(**{field: value}))
     assert response.status_code == 400
     assert "errorlist" in response.content.decode()
@@ -131,7 +131,7 @@ def test_bad_input_is_answered_with_what_to_change_and_nothing_is_lost(
     assert not Tournament.objects.exists()
 
 
-def test_chosen_teams_must_be_two(client_of, ada, bobs_team):
+def test_at_least_two_teams_must_be_chosen(client_of, ada, bobs_team):
     make_ready(bobs_team)
     data = form_data(field="chosen", teams=[bobs_team.pk])
     response = client_of(ada).post(reverse("tournaments:create"), data)
@@ -144,7 +144,7 @@ def test_two_tournaments_cannot_have_names_that_look_alike(client_of, ada):
     assert response.status_code == 400
 
 
-def test_names_that_give_the_same_address_get_different_ones(client_of, ada):
+def test_names_with_the_same_slug_get_unique_slugs(client_of, ada):
     for name in ("new", "New!", "ñ", "☃1"):
         client_of(ada).post(reverse("tournaments:create"), form_data(name=name))
     slugs = set(Tournament.objects.values_list("slug", flat=True))
@@ -152,7 +152,7 @@ def test_names_that_give_the_same_address_get_different_ones(client_of, ada):
     assert "new" not in slugs
 
 
-def test_a_start_without_two_ready_agents_says_so(client_of, ada):
+def test_starting_without_two_ready_agents_shows_an_error(client_of, ada):
     browser = client_of(ada)
     browser.post(reverse("tournaments:create"), form_data())
     tournament = Tournament.objects.get()
@@ -162,16 +162,16 @@ def test_a_start_without_two_ready_agents_says_so(client_of, ada):
     assert not Job.objects.exists()
 
 
-def test_a_draft_with_a_layout_that_is_gone_says_what_to_edit(client_of, ada):
+def test_a_draft_with_a_missing_layout_links_to_the_edit_page(client_of, ada):
     tournament = make_tournament(layouts=["meadow", "gone"], all_ready=False)
     tournament.teams.set(make_teams(2))
     url = reverse("tournaments:control", args=[tournament.slug, "start"])
-    words = client_of(ada).post(url, follow=True).content.decode()
-    assert "A layout could not be loaded" in words
-    assert page_of(tournament, "edit") in words
+    html = client_of(ada).post(url, follow=True).content.decode()
+    assert "A layout could not be loaded" in html
+    assert page_of(tournament, "edit") in html
 
 
-def test_an_action_that_comes_too_late_is_answered_with_a_sentence(tournament, client_of, ada):
+def test_actions_on_a_cancelled_tournament_show_an_error(tournament, client_of, ada):
     browser = client_of(ada)
     cancel = reverse("tournaments:control", args=[tournament.slug, "cancel"])
     browser.post(cancel)
@@ -182,7 +182,7 @@ def test_an_action_that_comes_too_late_is_answered_with_a_sentence(tournament, c
         assert "is “cancelled”" in response.content.decode()
 
 
-def test_a_team_is_taken_out_and_back_in_by_the_settings_page(tournament, client_of, ada):
+def test_a_team_can_be_removed_and_reinstated(tournament, client_of, ada):
     browser = client_of(ada)
     entry = tournament.entries.first()
     out = reverse("tournaments:take_out", args=[tournament.slug, entry.number])
@@ -198,26 +198,26 @@ def test_a_team_is_taken_out_and_back_in_by_the_settings_page(tournament, client
     assert browser.post(out.replace(f"/{entry.number}/", "/99/")).status_code == 404
 
 
-def test_the_own_teams_rows_are_marked(tournament, client_of, bob, anonymous):
+def test_the_rows_of_the_users_team_are_highlighted(tournament, client_of, bob, anonymous):
     url = tournament.get_absolute_url()
     assert 'class="is-own"' in client_of(bob).get(url).content.decode()
     assert 'class="is-own"' not in anonymous.get(url).content.decode()
     assert Membership.objects.filter(user=bob).exists()
 
 
-def test_a_long_form_with_problems_begins_with_links_to_them(client_of, ada):
-    answer = client_of(ada).post("/tournaments/new/", {"name": "Cup", "mazes": "x"})
-    words = answer.content.decode()
-    problems = words[words.index('id="problems"') : words.index("<section")]
+def test_an_invalid_form_starts_with_links_to_its_errors(client_of, ada):
+    response = client_of(ada).post("/tournaments/new/", {"name": "Cup", "mazes": "x"})
+    html = response.content.decode()
+    problems = html[html.index('id="problems"') : html.index("<section")]
     for name in ("length", "rounds", "mazes"):
         assert f'href="#id_{name}"' in problems
-        assert f'id="id_{name}"' in words
+        assert f'id="id_{name}"' in html
 
 
-def test_a_paused_tournament_does_not_say_since_when_it_was_running(anonymous):
+def test_the_paused_badge_shows_no_time(anonymous):
     make_tournament(state=TournamentState.PAUSED)
-    words = anonymous.get("/tournaments/spring-cup/").content.decode()
-    pill = words[words.index('class="pill') :].partition("</span>")[0]
+    html = anonymous.get("/tournaments/spring-cup/").content.decode()
+    pill = html[html.index('class="pill') :].partition("</span>")[0]
     assert "Paused" in pill
     assert "<time" not in pill
 
@@ -231,7 +231,7 @@ def test_the_settings_show_fifty_teams_on_a_page(client_of, ada):
     assert counts == [50, 1]
 
 
-def test_a_deadline_names_the_clock_by_which_it_is_typed_and_read(client_of, ada, settings):
+def test_a_deadline_is_entered_and_shown_with_its_time_zone(client_of, ada, settings):
     settings.TIME_ZONE = "Europe/Warsaw"
     instructor = client_of(ada)
     assert "Europe/Warsaw" in instructor.get("/tournaments/new/").text

@@ -1,4 +1,4 @@
-"""A course of hundreds of teams opens the pages before a start as quickly as a small one."""
+"""Tests that the tournament form and a draft's page stay fast in a course with many teams."""
 
 from __future__ import annotations
 
@@ -17,9 +17,12 @@ pytestmark = pytest.mark.database
 FEW, MANY = 30, 130
 
 
-def work(client: Client, address: str) -> int:
-    """How many functions are called to answer; unlike the time it is the same on every machine."""
-    client.get(address)  # what is made once
+def count_calls(client: Client, address: str) -> int:
+    """Return the number of function calls needed to serve a URL.
+
+    Unlike the elapsed time, the number of calls is the same on every machine.
+    """
+    client.get(address)  # Warm up the caches.
     profile = cProfile.Profile()
     with profile:
         assert client.get(address).status_code == 200
@@ -29,17 +32,17 @@ def work(client: Client, address: str) -> int:
 @pytest.mark.parametrize(
     ("address", "most"), [("/tournaments/new/", 30), ("/tournaments/spring-cup/", 100)]
 )
-def test_a_team_more_is_little_more_work(
+def test_each_additional_team_adds_few_function_calls(
     client_of: Callable[[User], Client], ada: User, address: str, most: int
 ):
     client, cup = client_of(ada), make_tournament(all_ready=False)
     cup.teams.add(*make_teams(FEW))
-    few = work(client, address)
+    few = count_calls(client, address)
     cup.teams.add(*make_teams(MANY - FEW))
-    assert (work(client, address) - few) / (MANY - FEW) < most
+    assert (count_calls(client, address) - few) / (MANY - FEW) < most
 
 
-def test_a_long_plan_comes_in_pages(client_of: Callable[[User], Client], ada: User):
+def test_a_long_plan_is_paginated(client_of: Callable[[User], Client], ada: User):
     cup = make_tournament(all_ready=False)
     cup.teams.add(*make_teams(FEW))
     pages = [client_of(ada).get(f"/tournaments/spring-cup/?page={n}").text for n in (1, 2)]

@@ -1,3 +1,5 @@
+"""Tests for the access rules and the contents of tournament and pairing pages."""
+
 from __future__ import annotations
 
 import json
@@ -15,14 +17,14 @@ pytestmark = pytest.mark.django_db
 
 HOSTILE = "<script>alert(1)</script>"
 PAGES = ["detail", "crosstable", "jobs", "numbers"]
-MANAGERS_PAGES = ["audit", "settings"]
+INSTRUCTOR_PAGES = ["audit", "settings"]
 
 
 def page_of(tournament, name):
     return reverse(f"tournaments:{name}", args=[tournament.slug])
 
 
-# --- Who may see what -------------------------------------------------------------------------
+# Access rules
 
 
 @pytest.mark.parametrize("name", PAGES)
@@ -32,7 +34,7 @@ def test_everybody_may_read_a_tournament_that_has_started(name, tournament, anon
     assert tournament.name in response.content.decode()
 
 
-@pytest.mark.parametrize("name", MANAGERS_PAGES)
+@pytest.mark.parametrize("name", INSTRUCTOR_PAGES)
 def test_audit_and_settings_are_for_instructors(name, tournament, anonymous, client_of, bob, ada):
     url = page_of(tournament, name)
     assert anonymous.get(url).status_code == 302
@@ -41,7 +43,7 @@ def test_audit_and_settings_are_for_instructors(name, tournament, anonymous, cli
 
 
 @pytest.mark.parametrize(
-    "name", [*PAGES, *MANAGERS_PAGES, "edit", "live", "live_standings", "live_waits"]
+    "name", [*PAGES, *INSTRUCTOR_PAGES, "edit", "live", "live_standings", "live_waits"]
 )
 def test_a_draft_exists_for_instructors_only(name, anonymous, client_of, bob, ada):
     url = page_of(make_tournament(), name)
@@ -50,7 +52,7 @@ def test_a_draft_exists_for_instructors_only(name, anonymous, client_of, bob, ad
     assert client_of(ada).get(url).status_code == 200
 
 
-def posts(tournament, job):
+def action_urls(tournament, job):
     entry = tournament.entries.first()
     urls = [
         reverse("tournaments:control", args=[tournament.slug, action])
@@ -68,7 +70,7 @@ def posts(tournament, job):
 
 def test_only_instructors_may_change_anything(tournament, job, anonymous, client_of, bob):
     before = list(Job.objects.values()), list(Tournament.objects.values())
-    for url in posts(tournament, job):
+    for url in action_urls(tournament, job):
         data = {"state": "withdrawn"}
         assert anonymous.post(url, data).status_code == 302, url
         assert "sign-in" in anonymous.post(url, data).url, url
@@ -76,12 +78,14 @@ def test_only_instructors_may_change_anything(tournament, job, anonymous, client
     assert (list(Job.objects.values()), list(Tournament.objects.values())) == before
 
 
-def test_nothing_is_changed_by_following_a_link(tournament, job, client_of, ada):
-    for url in posts(tournament, job)[:-2]:
+def test_actions_reject_get_requests(tournament, job, client_of, ada):
+    for url in action_urls(tournament, job)[:-2]:
         assert client_of(ada).get(url).status_code == 405, url
 
 
-def test_logs_are_for_the_own_team_and_instructors(job, anonymous, client_of, bob, eve, vic, ada):
+def test_logs_are_visible_only_to_their_team_and_instructors(
+    job, anonymous, client_of, bob, eve, vic, ada
+):
     url = job.get_absolute_url()
     seen = {
         name: [
@@ -103,7 +107,7 @@ def test_logs_are_for_the_own_team_and_instructors(job, anonymous, client_of, bo
     assert sorted(seen["ada"]) == ["Early Birds", "Night Owls"]
 
 
-def test_of_a_teams_matches_only_the_shown_one_is_unfolded(job, client_of, bob):
+def test_only_the_log_of_the_representative_match_is_expanded(job, client_of, bob):
     page = client_of(bob).get(job.get_absolute_url()).content.decode()
     folds = re.findall(r'<details class="log match-log" id="\w+-match-(\d)"( open)?>', page)
     assert [int(number) for number, _ in folds] == [1, 2, 3]
@@ -117,33 +121,33 @@ def test_a_digest_can_be_copied_whole(job, anonymous):
     assert 'data-copy="#digest-1"' in page
 
 
-def test_a_fault_in_the_logs_cannot_turn_the_direction_of_the_page(job, client_of, bob):
+def test_control_characters_in_a_fault_are_neutralised(job, client_of, bob):
     frame = {"file": "a.py", "line": 1, "function": "f\u202e", "code": "x\x1b[2J", "own": True}
     fault = {"kind": "crash", "agent": 0, "move": 3, "message": "turned \u202e round"}
     fault |= {"traceback": [frame], "hint": ""}
     log = {"stdout": "", "stderr": "", "truncated": False, "fault": fault, "warnings": []}
     job.first_logs = job.second_logs = store.put(json.dumps([log] * 3).encode())
     job.save()
-    words = client_of(bob).get(job.get_absolute_url()).content.decode()
-    assert "turned \ufffd round" in words
-    assert "\u202e" not in words
-    assert "\x1b" not in words
+    html = client_of(bob).get(job.get_absolute_url()).content.decode()
+    assert "turned \ufffd round" in html
+    assert "\u202e" not in html
+    assert "\x1b" not in html
 
 
-def test_output_that_was_kept_by_call_is_shown_as_a_whole(job, client_of, bob):
+def test_output_stored_per_call_is_shown_concatenated(job, client_of, bob):
     call = {"call": "act", "agent": 0, "move": 4, "stderr": "", "drawn": "", "truncated": False}
     calls = [{**call, "stdout": "I think, "}, {**call, "stdout": "therefore I move"}]
     log = {"calls": calls, "fault": None, "warnings": []}
     job.first_logs = job.second_logs = store.put(json.dumps([log] * 3).encode())
     job.save()
-    words = client_of(bob).get(job.get_absolute_url()).content.decode()
-    assert "<li>I think, therefore I move</li>" in words
+    html = client_of(bob).get(job.get_absolute_url()).content.decode()
+    assert "<li>I think, therefore I move</li>" in html
 
 
-def test_the_live_part_of_a_job_keeps_the_same_secrets(job, client_of, bob):
-    words = client_of(bob).get(reverse("tournaments:live_job", args=[job.pk])).content.decode()
-    assert "secret of Night Owls" in words
-    assert "secret of Early Birds" not in words
+def test_the_live_job_fragment_hides_the_opponents_logs(job, client_of, bob):
+    html = client_of(bob).get(reverse("tournaments:live_job", args=[job.pk])).content.decode()
+    assert "secret of Night Owls" in html
+    assert "secret of Early Birds" not in html
 
 
 def test_the_tournaments_secret_is_shown_only_after_the_end(tournament, client_of, ada):
@@ -157,10 +161,10 @@ def test_the_tournaments_secret_is_shown_only_after_the_end(tournament, client_o
     assert json.loads(browser.get(export).getvalue())["secret"] == tournament.secret
 
 
-# --- What the pages say -----------------------------------------------------------------------
+# Page contents
 
 
-def test_hostile_names_reasons_and_output_are_shown_and_not_obeyed(job, tournament, client_of, ada):
+def test_html_in_names_reasons_and_output_is_escaped(job, tournament, client_of, ada):
     team = job.first.team
     team.name = HOSTILE
     team.save()
@@ -169,14 +173,14 @@ def test_hostile_names_reasons_and_output_are_shown_and_not_obeyed(job, tourname
     job.first.save()
     Job.objects.filter(state=JobState.WAITING).update(reason=HOSTILE)
     browser = client_of(ada)
-    urls = [page_of(tournament, name) for name in [*PAGES, *MANAGERS_PAGES]]
+    urls = [page_of(tournament, name) for name in [*PAGES, *INSTRUCTOR_PAGES]]
     for url in [*urls, job.get_absolute_url(), reverse("standings:leaderboard")]:
-        words = browser.get(url).content.decode()
-        assert "<script>alert" not in words, url
+        html = browser.get(url).content.decode()
+        assert "<script>alert" not in html, url
     assert "&lt;script&gt;" in browser.get(job.get_absolute_url()).content.decode()
 
 
-def test_a_live_page_asks_again_and_a_finished_one_does_not(tournament, anonymous):
+def test_a_running_tournaments_page_polls_and_a_finished_one_does_not(tournament, anonymous):
     url = tournament.get_absolute_url()
     assert anonymous.get(url).content.decode().count("data-live") >= 2
     live = reverse("tournaments:live", args=[tournament.slug])
@@ -186,33 +190,35 @@ def test_a_live_page_asks_again_and_a_finished_one_does_not(tournament, anonymou
     assert "data-live" not in anonymous.get(url).content.decode()
 
 
-def test_the_jobs_can_be_filtered_by_state_and_nonsense_is_ignored(job, tournament, anonymous):
+def test_jobs_can_be_filtered_by_state_and_invalid_filters_are_ignored(job, tournament, anonymous):
     url = page_of(tournament, "jobs")
     done = anonymous.get(url, {"state": "done"}).content.decode()
     assert done.count("<tr") == 2
-    for odd in ({"state": "x" * 500}, {"page": "-7"}, {"page": "abc"}, {"team": "<b>"}):
-        assert anonymous.get(url, odd).status_code == 200
+    for invalid in ({"state": "x" * 500}, {"page": "-7"}, {"page": "abc"}, {"team": "<b>"}):
+        assert anonymous.get(url, invalid).status_code == 200
 
 
 @pytest.mark.parametrize("query", [{"rows": "99"}, {"rows": "-1"}, {"columns": "²"}, {"rows": ""}])
-def test_the_cross_table_survives_odd_blocks(tournament, anonymous, query):
+def test_the_cross_table_tolerates_invalid_block_numbers(tournament, anonymous, query):
     assert anonymous.get(page_of(tournament, "crosstable"), query).status_code == 200
 
 
-def test_the_cross_table_links_jobs_and_pictures(job, tournament, anonymous):
+def test_the_cross_table_links_to_jobs_and_gifs(job, tournament, anonymous):
     add_gifs(tournament)
-    words = anonymous.get(page_of(tournament, "crosstable")).content.decode()
-    assert words.count(f'href="{job.get_absolute_url()}"') == 2
-    assert words.count("data-film") == 2
+    html = anonymous.get(page_of(tournament, "crosstable")).content.decode()
+    assert html.count(f'href="{job.get_absolute_url()}"') == 2
+    assert html.count("data-film") == 2
 
 
-def test_an_undecided_job_says_what_is_to_be_decided(tournament, client_of, ada, anonymous):
+def test_an_undecided_job_shows_instructors_the_reason_and_actions(
+    tournament, client_of, ada, anonymous
+):
     job = tournament.jobs.first()
     Job.objects.filter(pk=job.pk).update(state=JobState.UNDECIDED, reason="no memory")
-    words = client_of(ada).get(job.get_absolute_url()).content.decode()
-    assert "no memory" in words
+    html = client_of(ada).get(job.get_absolute_url()).content.decode()
+    assert "no memory" in html
     annul = reverse("tournaments:drop", args=[job.pk])
-    assert annul in words
+    assert annul in html
     assert annul not in anonymous.get(job.get_absolute_url()).content.decode()
     assert (
         "1 pairing needs your decision"
@@ -221,7 +227,7 @@ def test_an_undecided_job_says_what_is_to_be_decided(tournament, client_of, ada,
 
 
 @pytest.mark.parametrize("url", ["/tournaments/none/", "/jobs/999/", "/jobs/999/live/"])
-def test_what_does_not_exist_is_not_found(url, anonymous):
+def test_unknown_tournaments_and_jobs_are_not_found(url, anonymous):
     assert anonymous.get(url).status_code == 404
 
 

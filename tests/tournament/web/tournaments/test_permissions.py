@@ -1,4 +1,4 @@
-"""Every address of tournaments and of what belongs to them, walked as everybody."""
+"""Permission matrix tests that request every tournament-related URL as every role."""
 
 from __future__ import annotations
 
@@ -11,33 +11,47 @@ from tournament.classroom.series.models import Series
 from tournament.domain.permissions import Audience
 
 pytestmark = pytest.mark.django_db
-NO_PICTURE = "0" * 64
+UNKNOWN_GIF_HASH = "0" * 64
 
-HERE = "/tournaments/{slug}/"
+TOURNAMENT = "/tournaments/{slug}/"
 GRADING = "/gradings/{grading}/"
-OPEN = (
-    *("/tournaments/", HERE, f"{HERE}live/", f"{HERE}live/standings/", f"{HERE}live/cross-table/"),
-    *(f"{HERE}cross-table/", f"{HERE}jobs/", f"{HERE}statistics/", f"{HERE}standings.csv"),
+PUBLIC_PAGES = (
+    *(
+        "/tournaments/",
+        TOURNAMENT,
+        f"{TOURNAMENT}live/",
+        f"{TOURNAMENT}live/standings/",
+        f"{TOURNAMENT}live/cross-table/",
+    ),
+    *(
+        f"{TOURNAMENT}cross-table/",
+        f"{TOURNAMENT}jobs/",
+        f"{TOURNAMENT}statistics/",
+        f"{TOURNAMENT}standings.csv",
+    ),
     *("/jobs/{job}/", "/jobs/{job}/live/", "/jobs/{job}/film/"),
     *("/leaderboard/", "/leaderboard/statistics/", "/leaderboard/compare/"),
-    *(f"/gifs/{NO_PICTURE}.gif", f"/gifs/{NO_PICTURE}.png"),
+    *(f"/gifs/{UNKNOWN_GIF_HASH}.gif", f"/gifs/{UNKNOWN_GIF_HASH}.png"),
     *("/matches/{match}/", "/matches/{match}/film.json", "/matches/{match}/replay.json"),
     "/matches/{match}/proof.json",
 )
-TAUGHT = ("/tournaments/new/", *(f"{HERE}{page}/" for page in ("live/waits", "edit")))
-READ = ("audit/", "people.csv", "sources.zip", "similar/", "similar/1-2/")
-DONE = (
-    *(f"{HERE}pause/", f"{HERE}entries/1/out/", f"{HERE}entries/1/in/"),
+INSTRUCTOR_PAGES = (
+    "/tournaments/new/",
+    *(f"{TOURNAMENT}{page}/" for page in ("live/waits", "edit")),
+)
+STAFF_PAGES = ("audit/", "people.csv", "sources.zip", "similar/", "similar/1-2/")
+INSTRUCTOR_ACTIONS = (
+    *(f"{TOURNAMENT}pause/", f"{TOURNAMENT}entries/1/out/", f"{TOURNAMENT}entries/1/in/"),
     *("/jobs/{job}/requeue/", "/jobs/{job}/drop/", "/jobs/{job}/count/"),
-    *("/matches/{match}/picture/", f"{HERE}publish/"),
+    *("/matches/{match}/picture/", f"{TOURNAMENT}publish/"),
 )
 WALK = [
-    *(Stop(path, to(A, S, M, I)) for path in OPEN),
-    *(Stop(path, to(I)) for path in TAUGHT),
-    *(Stop(HERE + page, to(T, I)) for page in READ),
-    *(Stop(path, to(I), "post") for path in DONE),
-    *(Stop(f"{HERE}{page}/", to(I)) for page in ("settings", "extensions", "grades")),
-    *(Stop(f"{HERE}{act}/", to(I), "post") for act in ("results", "extensions/1/withdraw")),
+    *(Stop(path, to(A, S, M, I)) for path in PUBLIC_PAGES),
+    *(Stop(path, to(I)) for path in INSTRUCTOR_PAGES),
+    *(Stop(TOURNAMENT + page, to(T, I)) for page in STAFF_PAGES),
+    *(Stop(path, to(I), "post") for path in INSTRUCTOR_ACTIONS),
+    *(Stop(f"{TOURNAMENT}{page}/", to(I)) for page in ("settings", "extensions", "grades")),
+    *(Stop(f"{TOURNAMENT}{act}/", to(I), "post") for act in ("results", "extensions/1/withdraw")),
     *(Stop(f"/series/{page}/", to(I)) for page in ("new", "{series}", "{series}/edit")),
     Stop("/series/{series}/end/", to(I), "post"),
     Stop("/calendar.ics", to(A, S, M, I)),
@@ -76,15 +90,15 @@ def names(job, bobs_team):
 
 
 @pytest.mark.parametrize("audience", list(Audience))
-def test_the_walk(audience, names, people):
+def test_permission_matrix(audience, names, people):
     assert walk(WALK, names, audience, people[audience]) == []
 
 
-def test_owning_another_course_opens_nothing(names, robotics, ida, client_of):
+def test_the_owner_of_another_course_has_no_access(names, robotics, ida, client_of):
     assert trespass(WALK, names, client_of(ida)) == []
 
 
-def test_every_address_is_walked():
+def test_the_permission_matrix_covers_every_url():
     names = {
         "slug": "cup",
         "job": 1,

@@ -1,4 +1,4 @@
-"""Hidden and frozen results: whatever they are, students get the same pages."""
+"""Tests that the pages which students see reveal nothing about hidden or frozen results."""
 
 import io
 import re
@@ -28,7 +28,7 @@ PAGES = (
 )
 
 
-def seen(client, address):
+def fetch_text(client, address):
     content = client.get(address).getvalue()
     if address.endswith(".zip"):
         content = zipfile.ZipFile(io.BytesIO(content)).read("data.json")
@@ -52,12 +52,14 @@ def draw():
         ("groups", "frozen"),
     ],
 )
-def test_no_page_depends_on_what_is_withheld(clock, rivals, client_of, ada, bob, system, results):
+def test_no_student_page_depends_on_withheld_results(
+    clock, rivals, client_of, ada, bob, system, results
+):
     rounds = 3 if system == "swiss" else 1
     started(rivals, name="Public")
     play_out()
     cup = started([*rivals, *make_teams(3)], system=system, rounds=rounds, group_size=3)
-    staff, student, worlds = client_of(ada), client_of(bob), []
+    staff, student, scenarios = client_of(ada), client_of(bob), []
     play_jobs(1)
     staff.post(f"{CUP}results/", {"results": results})
     clock.shift(HOUR)
@@ -65,13 +67,15 @@ def test_no_page_depends_on_what_is_withheld(clock, rivals, client_of, ada, bob,
         point = transaction.savepoint()
         cache.clear()
         play_jobs(**how)
-        live = [seen(who, f"{CUP}live/standings/") for who in (staff, student)]
+        live = [fetch_text(who, f"{CUP}live/standings/") for who in (staff, student)]
         play_out(**how)
         draw()
         rate()
-        worlds.append((live[0], {"live": live[1]} | {one: seen(student, one) for one in PAGES}))
+        scenarios.append(
+            (live[0], {"live": live[1]} | {one: fetch_text(student, one) for one in PAGES})
+        )
         transaction.savepoint_rollback(point)
-    (staffs, students), (other_staffs, other_students) = worlds
+    (staffs, students), (other_staffs, other_students) = scenarios
     assert staffs != other_staffs
     assert [page for page in students if students[page] != other_students[page]] == []
     assert cup.secret not in str(students)
@@ -79,7 +83,9 @@ def test_no_page_depends_on_what_is_withheld(clock, rivals, client_of, ada, bob,
     assert students[f"{CUP}matches.csv"].count("meadow") == (3 if results == "frozen" else 0)
 
 
-def test_hidden_jobs_matches_and_films_are_for_the_staff(rivals, client_of, ada, bob, anonymous):
+def test_hidden_jobs_matches_and_gifs_are_visible_only_to_staff(
+    rivals, client_of, ada, bob, anonymous
+):
     started(rivals, shown_until=HIDDEN)
     play_out()
     draw()
@@ -90,20 +96,18 @@ def test_hidden_jobs_matches_and_films_are_for_the_staff(rivals, client_of, ada,
     more = [match + end for end in ("film.json", "proof.json", "notes-red.json", "notes-blue.json")]
     for client in (anonymous, client_of(bob)):
         for address in shown + more:
-            answer = client.get(address)
-            assert (answer.status_code, "Not public yet" in answer.text) == (403, True), address
+            response = client.get(address)
+            assert (response.status_code, "Not public yet" in response.text) == (403, True), address
     for address in shown:
-        answer = client_of(ada).get(address)
-        assert (answer.status_code, bool(answer.getvalue())) == (200, True)
-        assert "public" not in answer.get("Cache-Control", "")
+        response = client_of(ada).get(address)
+        assert (response.status_code, bool(response.getvalue())) == (200, True)
+        assert "public" not in response.get("Cache-Control", "")
     assert client_of(bob).post(f"{match}contest/").status_code == 403
-    assert "meadow" in seen(client_of(ada), f"{CUP}matches.csv")
+    assert "meadow" in fetch_text(client_of(ada), f"{CUP}matches.csv")
 
 
 @pytest.mark.database
-def test_results_become_public_at_the_lecture_and_can_be_hidden_again(
-    clock, rivals, bob, client_of
-):
+def test_results_are_published_on_schedule_and_can_be_hidden_again(clock, rivals, bob, client_of):
     cup = started(rivals, shown_until=HIDDEN, public_at=timezone.now() + DAY)
     play_out()
     assert leaderboard() == told(bob) == []
@@ -116,7 +120,7 @@ def test_results_become_public_at_the_lecture_and_can_be_hidden_again(
     assert "1st of 2" not in client_of(bob).get("/my-team/notices/").text
 
 
-def test_nothing_is_published_by_a_slip(rivals, client_of, ada):
+def test_an_invalid_form_does_not_publish_results(rivals, client_of, ada):
     cup = started(rivals, shown_until=HIDDEN)
     for form in ({}, {"results": "hidden", "public_at": "2020-01-01T10:00"}):
         client_of(ada).post(f"{CUP}results/", form)

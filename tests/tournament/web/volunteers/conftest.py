@@ -1,3 +1,5 @@
+"""Fixtures for the tests of the volunteer pages."""
+
 from __future__ import annotations
 
 import pytest
@@ -8,24 +10,28 @@ from tests.tournament.volunteers.busy_project import make_scene
 
 @pytest.fixture
 def scene(ada, bob, eve, settings):
-    """A project in full swing, on a site that hands jobs to volunteers."""
+    """A BOINC project with volunteers, hosts and jobs in many states, on a site that sends jobs to
+    volunteers.
+    """
     settings.PYMW_INTERFACE = "fallback"
     return make_scene()
 
 
 @pytest.fixture
 def address():
-    """address("host", 3) -> the path of that page."""
+    """A function that returns the path for a URL name in the `volunteers` namespace, as in
+    `address("host", 3)`.
+    """
     return lambda name, *args: reverse(f"volunteers:{name}", args=args)
 
 
 @pytest.fixture
 def text_of():
-    """text_of(client, path) -> the page as text; it must be there."""
+    """A function `text_of(client, path)` that returns a page's HTML and asserts status 200."""
 
     def text_of(client, path):
-        answer = client.get(path)
-        assert answer.status_code == 200
-        return answer.content.decode()
+        response = client.get(path)
+        assert response.status_code == 200
+        return response.content.decode()
 
     return text_of

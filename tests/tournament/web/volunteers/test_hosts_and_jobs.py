@@ -1,4 +1,6 @@
-"""What owners read of their hosts, and everybody of where a job is."""
+"""Tests for volunteers' host pages, and for the job page's section about the hosts that
+compute it.
+"""
 
 from __future__ import annotations
 
@@ -20,13 +22,13 @@ from tournament.web.volunteers.status_text import trust_words
 
 pytestmark = pytest.mark.django_db
 HOSTILE = "<script>alert(1)</script>\x1b[31m"
-WHEREABOUTS = '<h2 id="where">'
-COMPUTED_BY = f"{WHEREABOUTS}Computed by"
+HOSTS_HEADING = '<h2 id="where">'
+COMPUTED_BY = f"{HOSTS_HEADING}Computed by"
 PLAYING = "Playing three matches"
 SECOND_HOST = "until a second computer"
 
 
-def test_my_hosts_show_what_runs_and_how_far_it_is(scene, client_of, bob, text_of):
+def test_my_hosts_shows_running_jobs_and_their_progress(scene, client_of, bob, text_of):
     page = text_of(client_of(bob), "/volunteer/hosts/")
     assert 'data-live="/volunteer/hosts/live/?page=1"' in page
     assert 'value="0.370"' in page
@@ -35,13 +37,13 @@ def test_my_hosts_show_what_runs_and_how_far_it_is(scene, client_of, bob, text_o
     assert "lab-07" not in page
 
 
-def test_the_owner_reads_why_a_result_was_refused(scene, client_of, eve, address, text_of):
+def test_the_owner_sees_why_a_result_was_rejected(scene, client_of, eve, address, text_of):
     page = text_of(client_of(eve), address("host", scene.forger.pk))
     assert "Its moves do not lead to the score that it reported." in page
     assert "its results no longer count" in page
 
 
-def test_what_a_failed_program_said_is_text_and_never_markup(client_of, bob, address, text_of):
+def test_the_stderr_of_a_failed_result_is_escaped(client_of, bob, address, text_of):
     make_volunteer(bob)
     host = make_host(bob)
     fail(make_workunit(), host, stderr=HOSTILE, exit_status=1)
@@ -51,7 +53,7 @@ def test_what_a_failed_program_said_is_text_and_never_markup(client_of, bob, add
     assert "&lt;script&gt;alert(1)" in page
 
 
-def test_trust_is_explained_as_it_grows(ada, bob, settings):
+def test_each_trust_level_is_explained(ada, bob, settings):
     settings.VOLUNTEER_RELIABLE_AFTER = 10
     host = make_host(bob)
     words = trust_words(host, admitted=True)
@@ -65,19 +67,23 @@ def test_trust_is_explained_as_it_grows(ada, bob, settings):
     assert trust_words(host, admitted=True).endswith("It lied.")
 
 
-def test_a_provisional_job_says_that_nothing_counts_yet(scene, anonymous, text_of):
+def test_a_provisional_job_shows_that_it_needs_a_second_host(scene, anonymous, text_of):
     page = text_of(anonymous, scene.provisional.get_absolute_url())
     assert SECOND_HOST in page
     assert "A computer owned by bob" in page
     assert "10% · due" in page
 
 
-def test_a_charge_waits_for_the_server_or_a_trusted_host(scene, anonymous, text_of):
+def test_a_reported_fault_needs_confirmation_by_the_server_or_a_trusted_host(
+    scene, anonymous, text_of
+):
     page = text_of(anonymous, scene.faulty.get_absolute_url())
     assert "until this server or a trusted computer" in page
 
 
-def test_a_finished_job_says_which_hosts_played_it(scene, anonymous, client_of, bob, ada, text_of):
+def test_a_finished_job_lists_the_hosts_that_computed_it(
+    scene, anonymous, client_of, bob, ada, text_of
+):
     path = scene.done.get_absolute_url()
     public = text_of(anonymous, path)
     assert COMPUTED_BY in public
@@ -89,7 +95,7 @@ def test_a_finished_job_says_which_hosts_played_it(scene, anonymous, client_of, 
     assert "Computer eves-box (owner: eve)" in text_of(client_of(ada), path)
 
 
-def test_what_this_server_played_is_called_so(scene, anonymous, text_of):
+def test_a_result_computed_by_the_server_is_labelled(scene, anonymous, text_of):
     Result.objects.filter(workunit=scene.agreed, host=scene.lab).update(
         host=scene.server, user=None
     )
@@ -98,14 +104,14 @@ def test_what_this_server_played_is_called_so(scene, anonymous, text_of):
 
 @pytest.fixture
 def long_ago(scene):
-    """The finished job of the scene when its attempts are kept no more."""
+    """The scene's finished job, after its BOINC workunits and results have been purged."""
     scene.done.hosts = [scene.lab.pk, scene.laptop.pk]
     scene.done.save()
     forget_workunits()
     return scene.done
 
 
-def test_a_job_remembers_who_played_it_when_the_attempts_are_gone(long_ago, anonymous, text_of):
+def test_a_job_still_lists_its_hosts_after_results_are_purged(long_ago, anonymous, text_of):
     public = text_of(anonymous, long_ago.get_absolute_url())
     assert COMPUTED_BY in public
     assert "A computer owned by ada" in public
@@ -117,7 +123,7 @@ def test_a_job_remembers_who_played_it_when_the_attempts_are_gone(long_ago, anon
     assert "/volunteer/hosts/" not in public
 
 
-def test_owners_and_instructors_are_led_to_the_hosts_that_played_a_job(
+def test_owners_and_instructors_get_links_to_a_jobs_hosts(
     scene, long_ago, client_of, bob, ada, address, text_of
 ):
     lab, laptop = (f'href="{address("host", host.pk)}"' for host in (scene.lab, scene.laptop))
@@ -129,7 +135,7 @@ def test_owners_and_instructors_are_led_to_the_hosts_that_played_a_job(
     assert f"{lab}>Your computer lab-07.cs.uni.example<" in everything
 
 
-def test_a_job_that_only_this_server_confirmed_remembers_that(scene, long_ago, anonymous, text_of):
+def test_a_job_still_names_the_server_after_results_are_purged(scene, long_ago, anonymous, text_of):
     long_ago.hosts = [scene.server.pk]
     long_ago.save()
     page = text_of(anonymous, long_ago.get_absolute_url())
@@ -137,9 +143,7 @@ def test_a_job_that_only_this_server_confirmed_remembers_that(scene, long_ago, a
     assert "This computer returned" in page
 
 
-def test_a_host_whose_results_are_forgotten_is_not_taken_for_a_new_one(
-    scene, client_of, bob, address, text_of
-):
+def test_a_host_with_purged_results_is_not_shown_as_new(scene, client_of, bob, address, text_of):
     client = client_of(bob)
     forget_workunits()
     assert "No recent results" in text_of(client, address("host", scene.laptop.pk))
@@ -147,9 +151,7 @@ def test_a_host_whose_results_are_forgotten_is_not_taken_for_a_new_one(
     assert "not finished any jobs yet" in text_of(client, address("host", fresh.pk))
 
 
-def test_instructors_alone_read_what_a_job_was_before_and_by_whom(
-    scene, client_of, ada, bob, text_of
-):
+def test_only_instructors_see_a_requeued_jobs_previous_result(scene, client_of, ada, bob, text_of):
     job, path = scene.done, scene.done.get_absolute_url()
     job.hosts = [scene.forger.pk]
     job.save()
@@ -165,19 +167,19 @@ def test_instructors_alone_read_what_a_job_was_before_and_by_whom(
     assert "result was computed by this server" in text_of(client_of(ada), path)
 
 
-def test_a_computer_whose_key_is_revoked_is_said_to_get_no_work(scene, client_of, bob, text_of):
+def test_a_revoked_key_is_shown_in_my_hosts(scene, client_of, bob, text_of):
     device = scene.tower.device
     device.revoked_at = timezone.now()
     device.save()
     assert "key has been revoked" in text_of(client_of(bob), "/volunteer/hosts/")
 
 
-def test_my_hosts_say_how_fresh_they_are(client_of, bob, text_of, settings):
+def test_my_hosts_shows_the_polling_interval(client_of, bob, text_of, settings):
     settings.VOLUNTEER_POLL = 45
     assert "about every 45 s" in text_of(client_of(bob), "/volunteer/hosts/")
 
 
-def test_a_job_that_this_server_took_back_says_so(scene, anonymous, text_of):
+def test_a_job_that_the_server_took_over_is_labelled(scene, anonymous, text_of):
     Workunit.objects.update(canonical=0, error_mask=ErrorMask.CANCELLED)
     page = text_of(anonymous, scene.done.get_absolute_url())
     assert COMPUTED_BY in page
@@ -188,7 +190,7 @@ def test_a_job_that_this_server_took_back_says_so(scene, anonymous, text_of):
     assert SECOND_HOST not in page
 
 
-def test_nobody_is_said_to_play_what_no_host_has_taken(scene, anonymous, text_of):
+def test_a_job_on_a_host_shows_only_the_hosts_progress(scene, anonymous, text_of):
     page = text_of(anonymous, scene.running.get_absolute_url())
     assert PLAYING not in page
     assert 'aria-label="Progress on a computer owned by' in page
@@ -197,11 +199,11 @@ def test_nobody_is_said_to_play_what_no_host_has_taken(scene, anonymous, text_of
 def test_attempts_of_an_earlier_generation_are_not_shown(scene, anonymous, text_of):
     scene.done.generation += 1
     scene.done.save()
-    assert WHEREABOUTS not in text_of(anonymous, scene.done.get_absolute_url())
+    assert HOSTS_HEADING not in text_of(anonymous, scene.done.get_absolute_url())
 
 
-def test_a_job_that_no_host_was_meant_to_get_looks_as_ever(scene, anonymous, text_of):
+def test_a_job_without_a_workunit_has_no_hosts_section(scene, anonymous, text_of):
     forget_workunits()
     page = text_of(anonymous, scene.waiting.get_absolute_url())
     assert "This pairing is queued" in page
-    assert WHEREABOUTS not in page
+    assert HOSTS_HEADING not in page

@@ -1,4 +1,4 @@
-"""What holds for all pages of volunteers: well-formed, as many queries for many rows as for few."""
+"""Tests that every volunteer page is valid HTML and uses a constant number of queries."""
 
 from __future__ import annotations
 
@@ -30,9 +30,9 @@ PAGES = ["start", "everybody", "hosts", "people", "all_hosts", "queue", "results
 @pytest.mark.parametrize("who", ["ada", "bob", "vic", ""])
 def test_every_page_is_well_formed(name, who, scene, address, anonymous, client_of, ada, bob, vic):
     people = {"ada": ada, "bob": bob, "vic": vic}
-    answer = (client_of(people[who]) if who else anonymous).get(address(name))
-    if answer.status_code == 200:
-        assert Page(answer.content.decode()).faults == []
+    response = (client_of(people[who]) if who else anonymous).get(address(name))
+    if response.status_code == 200:
+        assert Page(response.content.decode()).faults == []
     else:
         assert who != "ada"
 
@@ -45,12 +45,12 @@ def test_the_pages_of_hosts_and_jobs_are_well_formed(scene, client_of, ada, addr
 
 
 @pytest.mark.parametrize("path", ["/volunteer/", "/volunteer/hosts/", "/volunteer/everybody/"])
-def test_an_empty_project_has_pages_too(path, db, client_of, bob, text_of):
+def test_the_pages_of_an_empty_project_are_well_formed(path, db, client_of, bob, text_of):
     assert Page(text_of(client_of(bob), path)).faults == []
 
 
 def more(scene):
-    """As much again of everything that a page lists."""
+    """Add more rows of every kind that the volunteer pages list."""
     tournament = make_tournament("Second cup", state=TournamentState.RUNNING)
     jobs = enter(tournament, make_teams(5, prefix="Dayshift"))
     for number, job in enumerate(jobs):
@@ -65,22 +65,24 @@ def more(scene):
         record(action="trust", sentence="Trusted.", actor=scene.ada.user, host=helper)
 
 
-OF_ONE_HOST = ["host", "live_host"]
-SEEN_BY = [("ada", name) for name in [*PAGES, *OF_ONE_HOST]]
-SEEN_BY += [("bob", name) for name in ["start", "hosts", "live_hosts", *OF_ONE_HOST]]
+HOST_PAGES = ["host", "live_host"]
+SEEN_BY = [("ada", name) for name in [*PAGES, *HOST_PAGES]]
+SEEN_BY += [("bob", name) for name in ["start", "hosts", "live_hosts", *HOST_PAGES]]
 
 
 def queries(client, path):
-    with CaptureQueriesContext(connection) as asked:
+    with CaptureQueriesContext(connection) as captured:
         assert client.get(path).status_code == 200
-    return [query["sql"] for query in asked]
+    return [query["sql"] for query in captured]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("who", "name"), SEEN_BY)
-def test_a_page_takes_as_many_queries_for_many_rows(who, name, scene, address, client_of, ada, bob):
-    """bob owns the host and the keys that grow in number; ada sees everything."""
-    path = address(name, *([scene.laptop.pk] if name in OF_ONE_HOST else []))
+def test_the_query_count_does_not_grow_with_the_rows(
+    who, name, scene, address, client_of, ada, bob
+):
+    """Bob owns the growing number of hosts and keys. Ada, the instructor, sees everything."""
+    path = address(name, *([scene.laptop.pk] if name in HOST_PAGES else []))
     client = client_of({"ada": ada, "bob": bob}[who])
     client.get(path)
     few = queries(client, path)
@@ -91,7 +93,7 @@ def test_a_page_takes_as_many_queries_for_many_rows(who, name, scene, address, c
 
 @pytest.mark.parametrize("who", ["ada", "bob", ""])
 @pytest.mark.parametrize("kept", [True, False])
-def test_a_job_takes_as_many_queries_for_many_hosts(
+def test_the_query_count_of_a_job_page_does_not_grow_with_the_hosts(
     kept, who, scene, client_of, anonymous, ada, bob
 ):
     client = client_of({"ada": ada, "bob": bob}[who]) if who else anonymous

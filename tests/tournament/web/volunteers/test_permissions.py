@@ -1,4 +1,4 @@
-"""Every address of the volunteers' pages, walked as everybody."""
+"""Permission matrix tests that request every volunteer URL as every role."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tournament.domain.permissions import Audience
 pytestmark = pytest.mark.django_db
 HOST = "/volunteer/hosts/{host}/"
 STAFF = "/instructor/volunteers/"
-# The member is bob, to whom host and key belong.
+# The team member (`M`) is Bob, who owns the host and the key.
 WALK = [
     Stop("/volunteer/", to(A, S, M, I)),
     Stop("/volunteer/tab/", to(S, M, I), "post"),
@@ -58,19 +58,19 @@ def numbers(bob):
 
 
 @pytest.mark.parametrize("audience", list(Audience))
-def test_the_walk(audience, numbers, people):
+def test_permission_matrix(audience, numbers, people):
     assert walk(WALK, numbers, audience, people[audience]) == []
 
 
-def test_owning_another_course_opens_nothing(numbers, robotics, ida, client_of):
+def test_the_owner_of_another_course_has_no_access(numbers, robotics, ida, client_of):
     assert trespass(WALK, numbers, client_of(ida)) == []
 
 
-def test_every_address_is_walked():
+def test_the_permission_matrix_covers_every_url():
     assert unwalked(WALK, "volunteers", volunteer=1, device=1, host=1, workunit=1) == []
 
 
-def test_nothing_is_changed_by_following_a_link(numbers, people):
+def test_actions_reject_get_requests(numbers, people):
     for stop in WALK:
         if stop.method == "post":
             path = stop.path.format(**numbers)

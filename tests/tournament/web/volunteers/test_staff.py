@@ -1,4 +1,4 @@
-"""What instructors see and decide about volunteers."""
+"""Tests for the pages on which instructors manage volunteers, hosts and the job queue."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def teacher(client_of, ada):
     return client_of(ada)
 
 
-def test_people_who_wait_stand_first_and_are_admitted_by_a_click(
+def test_waiting_volunteers_are_listed_first_and_can_be_approved(
     scene, teacher, text_of, address, ada
 ):
     page = text_of(teacher, STAFF)
@@ -37,19 +37,21 @@ def test_people_who_wait_stand_first_and_are_admitted_by_a_click(
     assert not Volunteer.objects.get(pk=scene.kim.pk).admitted
 
 
-def test_all_people_who_are_shown_as_waiting_are_admitted_at_once(scene, teacher, text_of, address):
+def test_all_listed_waiting_volunteers_can_be_approved_at_once(scene, teacher, text_of, address):
     page = text_of(teacher, f"{STAFF}?show=waiting")
     assert "Approve 2 waiting" in page
     shown = re.findall(r'name="people" value="([\d,]+)"', page)
     assert sorted(shown[0].split(",")) == sorted([str(scene.kim.pk), str(scene.zoe.pk)])
-    scene.zoe.delete()  # who left meanwhile, and what is no number, is passed over
+    scene.zoe.delete()  # Deleted volunteers and non-numeric IDs must be skipped.
     page = teacher.post(address("admit_all"), {"people": f"{shown[0]},x"}, follow=True)
     assert "Approved 1 volunteer." in page.content.decode()
     assert Volunteer.objects.get(pk=scene.kim.pk).admitted
     assert 'name="people"' not in text_of(teacher, STAFF)
 
 
-def test_the_queue_says_what_becomes_of_jobs_that_no_host_takes(scene, teacher, text_of, settings):
+def test_the_queue_explains_what_happens_to_jobs_that_no_host_takes(
+    scene, teacher, text_of, settings
+):
     settings.PYMW_INTERFACE, settings.VOLUNTEER_PATIENCE = "fallback", 600
     page = text_of(teacher, f"{STAFF}queue/")
     assert "within 10 min, this server plays it" in page
@@ -61,7 +63,7 @@ def test_the_queue_says_what_becomes_of_jobs_that_no_host_takes(scene, teacher, 
     assert "has not been published" in page
 
 
-def test_a_host_is_trusted_and_untrusted_and_the_log_says_so(scene, teacher, text_of, address):
+def test_trust_can_be_granted_and_revoked_and_is_logged(scene, teacher, text_of, address):
     host = scene.laptop
     page = teacher.post(address("judge", host.pk, "trust"), follow=True).content.decode()
     assert "laptop is now trusted." in page
@@ -71,7 +73,7 @@ def test_a_host_is_trusted_and_untrusted_and_the_log_says_so(scene, teacher, tex
     assert "Marked laptop as trusted." in text_of(teacher, f"{STAFF}log/")
 
 
-def test_distrust_needs_a_reason_and_has_jobs_played_again(scene, teacher, address):
+def test_distrust_needs_a_reason_and_requeues_jobs(scene, teacher, address):
     Result.objects.filter(workunit=scene.agreed).exclude(host=scene.lab).delete()
     path = address("distrust", scene.lab.pk)
     refused = teacher.post(path, {"reason": " "}, follow=True).content.decode()
@@ -86,20 +88,20 @@ def test_distrust_needs_a_reason_and_has_jobs_played_again(scene, teacher, addre
     assert not Host.objects.get(pk=scene.lab.pk).distrusted
 
 
-def test_a_distrusted_host_is_restored_before_it_is_trusted(scene, teacher, address):
+def test_a_distrusted_host_must_be_restored_before_it_can_be_trusted(scene, teacher, address):
     path = address("judge", scene.forger.pk, "trust")
     page = teacher.post(path, follow=True).content.decode()
     assert "Restore it first" in page
     assert not Host.objects.get(pk=scene.forger.pk).trusted
 
 
-def test_this_server_cannot_be_judged(scene, teacher, address):
+def test_the_trust_of_the_server_itself_cannot_be_changed(scene, teacher, address):
     assert teacher.post(address("judge", scene.server.pk, "untrust")).status_code == 404
     data = {"reason": "no"}
     assert teacher.post(address("distrust", scene.server.pk), data).status_code == 404
 
 
-def test_hosts_are_listed_by_what_is_asked_for(scene, teacher, text_of):
+def test_the_host_list_can_be_filtered(scene, teacher, text_of):
     trusted = text_of(teacher, f"{STAFF}hosts/?show=trusted")
     assert "lab-07" in trusted
     assert "laptop" not in trusted
@@ -110,7 +112,7 @@ def test_hosts_are_listed_by_what_is_asked_for(scene, teacher, text_of):
     assert "this server" not in everything
 
 
-def test_the_queue_says_why_a_job_waits(scene, teacher, text_of):
+def test_the_queue_shows_why_a_job_is_waiting(scene, teacher, text_of):
     page = text_of(teacher, f"{STAFF}queue/")
     assert "Another host is confirming" in page
     assert "confirmation by a trusted host, because the site&#x27;s master process is not" in page
@@ -121,7 +123,7 @@ def test_the_queue_says_why_a_job_waits(scene, teacher, text_of):
     assert "No trusted host is online" in text_of(teacher, f"{STAFF}queue/")
 
 
-def test_what_is_settled_leaves_the_queue(scene, teacher, text_of):
+def test_validated_workunits_leave_the_queue(scene, teacher, text_of):
     page = text_of(teacher, f"{STAFF}queue/")
     assert scene.strict.name in page
     assert scene.agreed.name not in page
@@ -137,34 +139,34 @@ def test_results_are_counted_and_listed_by_state(scene, teacher, text_of):
 
 
 @pytest.mark.parametrize("part", ["queue", "results"])
-def test_lists_say_how_far_back_they_go(part, scene, teacher, text_of, settings):
+def test_lists_show_the_retention_period(part, scene, teacher, text_of, settings):
     settings.VOLUNTEER_KEEP_DAYS = 30
-    words = "jobs that ended more than 30 days ago"
-    assert words in text_of(teacher, f"{STAFF}{part}/")
+    expected = "jobs that ended more than 30 days ago"
+    assert expected in text_of(teacher, f"{STAFF}{part}/")
     settings.VOLUNTEER_KEEP_DAYS = 0
     assert "jobs that ended more than" not in text_of(teacher, f"{STAFF}{part}/")
 
 
-def test_a_job_under_way_is_aborted_or_issued_again_once_it_is_not_over(scene, teacher, address):
+def test_a_job_can_be_aborted_or_reissued_only_while_in_progress(scene, teacher, address):
     workunit = Workunit.objects.get(key=scene.provisional.task_key)
     again = teacher.post(address("workunit", workunit.pk, "reissue"), follow=True)
     assert "Job reissued" in again.content.decode()
     stopped = teacher.post(address("workunit", workunit.pk, "abort"), follow=True)
     assert "Job aborted" in stopped.content.decode()
     for action in ("abort", "reissue"):
-        answer = teacher.post(address("workunit", workunit.pk, action), follow=True)
-        assert "has already ended" in answer.content.decode()
+        response = teacher.post(address("workunit", workunit.pk, action), follow=True)
+        assert "has already ended" in response.content.decode()
     assert ProjectEvent.objects.filter(workunit=workunit).count() == 2
 
 
-def test_an_instructor_reads_a_host_with_its_owner_and_controls(scene, teacher, text_of, address):
+def test_instructors_see_a_hosts_owner_and_controls(scene, teacher, text_of, address):
     page = text_of(teacher, address("host", scene.laptop.pk))
     assert "<dt>Owner</dt><dd>bob</dd>" in page
     assert "Trust this host?" in page
     assert "Trust this host?" not in text_of(teacher, address("host", scene.server.pk))
 
 
-def test_the_overview_says_how_many_people_wait(scene, teacher, text_of, settings):
+def test_the_overview_shows_volunteers_waiting_for_approval(scene, teacher, text_of, settings):
     for path in ("/instructor/", "/"):
         assert "volunteers are waiting for approval" in text_of(teacher, path)
     settings.PYMW_INTERFACE = "multicore"

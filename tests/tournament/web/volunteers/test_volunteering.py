@@ -1,4 +1,4 @@
-"""The page "Volunteer": keys, the BOINC password, the name, what stands in the way of work."""
+"""Tests for the *Volunteer* page: keys, the BOINC password, public names and setup warnings."""
 
 from __future__ import annotations
 
@@ -30,16 +30,16 @@ def test_a_visitor_sees_how_it_works_and_where_to_sign_in(anonymous, text_of):
 
 def test_a_new_key_is_filled_into_the_commands_of_every_system(client_of, vic, text_of):
     client = client_of(vic)
-    answer = client.post("/volunteer/keys/", {"name": "Old laptop"})
+    response = client.post("/volunteer/keys/", {"name": "Old laptop"})
     device = Device.objects.get(user=vic)
-    page = text_of(client, answer.url.partition("#")[0])
+    page = text_of(client, response.url.partition("#")[0])
     assert "Attach Old laptop" in page
     attach = f"--project_attach {URL} {device_key(device)}"
     assert f"sudo boinccmd {attach}" in page
     assert page.count(attach) == 3
 
 
-def test_looking_at_the_page_makes_nobody_a_volunteer(client_of, vic, text_of):
+def test_viewing_the_page_does_not_register_a_volunteer(client_of, vic, text_of):
     text_of(client_of(vic), "/volunteer/")
     text_of(client_of(vic), "/volunteer/hosts/")
     assert not Volunteer.objects.exists()
@@ -47,9 +47,9 @@ def test_looking_at_the_page_makes_nobody_a_volunteer(client_of, vic, text_of):
 
 @pytest.mark.parametrize("name", ["", "x" * 41, "\u202ekool"])
 def test_a_bad_name_for_a_computer_is_explained(name, client_of, vic):
-    answer = client_of(vic).post("/volunteer/keys/", {"name": name})
-    assert answer.status_code == 422
-    assert 'class="errorlist"' in answer.content.decode()
+    response = client_of(vic).post("/volunteer/keys/", {"name": name})
+    assert response.status_code == 422
+    assert 'class="errorlist"' in response.content.decode()
     assert not Device.objects.exists()
 
 
@@ -57,9 +57,9 @@ def test_a_person_has_a_limited_number_of_keys(client_of, vic):
     make_volunteer(vic)
     for number in range(MAX_DEVICES):
         make_device(vic, f"number {number}")
-    answer = client_of(vic).post("/volunteer/keys/", {"name": "one more"})
-    assert answer.status_code == 422
-    assert "Revoke one" in answer.content.decode()
+    response = client_of(vic).post("/volunteer/keys/", {"name": "one more"})
+    assert response.status_code == 422
+    assert "Revoke one" in response.content.decode()
 
 
 def test_a_key_is_shown_to_its_owner_only(client_of, bob, eve, text_of):
@@ -69,9 +69,7 @@ def test_a_key_is_shown_to_its_owner_only(client_of, bob, eve, text_of):
     assert device_key(device) not in text_of(client_of(eve), path)
 
 
-def test_a_revoked_key_is_shown_no_more_and_cannot_be_revoked_by_others(
-    client_of, bob, eve, text_of
-):
+def test_a_revoked_key_is_hidden_and_only_its_owner_can_revoke_it(client_of, bob, eve, text_of):
     device = make_device(bob, "laptop")
     path = f"/volunteer/keys/{device.pk}/revoke/"
     assert client_of(eve).post(path).status_code == 404
@@ -96,11 +94,11 @@ def test_the_boinc_password_is_made_shown_and_changed(client_of, vic, text_of):
     assert email_password(Volunteer.objects.get(user=vic)) in page
 
 
-def test_pages_with_keys_are_kept_in_no_cache(client_of, bob):
+def test_pages_with_keys_are_not_cached(client_of, bob):
     assert "no-store" in client_of(bob).get("/volunteer/")["Cache-Control"]
 
 
-def test_who_is_not_admitted_reads_what_happens_next(client_of, vic, ada, text_of):
+def test_an_unapproved_volunteer_sees_a_notice(client_of, vic, ada, text_of):
     make_volunteer(vic, admitted=False)
     for path in ("/volunteer/", "/volunteer/hosts/"):
         assert NOT_ADMITTED in text_of(client_of(vic), path)
@@ -109,7 +107,7 @@ def test_who_is_not_admitted_reads_what_happens_next(client_of, vic, ada, text_o
     assert NOT_ADMITTED not in text_of(client_of(vic), "/volunteer/")
 
 
-def test_the_page_says_honestly_which_systems_get_work(client_of, vic, settings, text_of):
+def test_the_page_shows_which_systems_are_supported(client_of, vic, settings, text_of):
     settings.PYMW_INTERFACE = "boinc"
     nothing = text_of(client_of(vic), "/volunteer/")
     assert "has not been published" in nothing
@@ -124,12 +122,14 @@ def test_the_page_says_honestly_which_systems_get_work(client_of, vic, settings,
     assert "attached computers will be idle" not in page
 
 
-def test_a_site_that_plays_everything_itself_says_so(client_of, vic, settings, text_of):
+def test_a_site_without_volunteer_computing_shows_a_notice(client_of, vic, settings, text_of):
     settings.PYMW_INTERFACE = "multicore"
     assert "attached computers will be idle" in text_of(client_of(vic), "/volunteer/")
 
 
-def test_only_those_who_agreed_are_named_in_public(scene, anonymous, client_of, eve, text_of):
+def test_volunteers_are_named_publicly_only_if_they_opt_in(
+    scene, anonymous, client_of, eve, text_of
+):
     page = text_of(anonymous, "/volunteer/everybody/")
     assert ">bob" in page
     assert ">eve" not in page
@@ -140,17 +140,16 @@ def test_only_those_who_agreed_are_named_in_public(scene, anonymous, client_of, 
     assert ">eve" not in text_of(anonymous, "/volunteer/everybody/")
 
 
-def test_whoever_gave_something_reads_their_place_in_the_table(scene, client_of, bob, vic, text_of):
-    words = '<dt>Rank</dt><dd><a href="/volunteer/everybody/">#2<'
-    assert words in text_of(client_of(bob), "/volunteer/")
+def test_a_volunteer_with_credit_sees_their_rank(scene, client_of, bob, vic, text_of):
+    expected = '<dt>Rank</dt><dd><a href="/volunteer/everybody/">#2<'
+    assert expected in text_of(client_of(bob), "/volunteer/")
     make_volunteer(vic)
     assert "<dt>Rank</dt>" not in text_of(client_of(vic), "/volunteer/")
 
 
-def test_the_front_page_counts_hosts_that_are_here_and_may_compute(
-    scene, anonymous, settings, text_of
-):
-    page = text_of(anonymous, "/")  # laptop and lab; the others are away, distrusted, not admitted
+def test_the_front_page_counts_only_online_eligible_hosts(scene, anonymous, settings, text_of):
+    # Only laptop and lab count. The other hosts are offline, distrusted or not approved.
+    page = text_of(anonymous, "/")
     assert "online: 2 computers, 8 cores" in page
     settings.PYMW_INTERFACE = "multicore"
     assert "online: 2 computers" not in text_of(anonymous, "/")
@@ -165,31 +164,33 @@ def test_an_own_host_is_listed_until_it_is_merged(client_of, bob, text_of):
     assert "nightowl" not in text_of(client_of(bob), "/volunteer/hosts/")
 
 
-def test_a_system_is_doubted_until_a_result_of_such_a_computer_is_confirmed(
+def test_a_platform_is_marked_untested_until_it_has_a_valid_result(
     client_of, ada, bob, vic, text_of
 ):
     publish("windows_x86_64")
-    doubt = "only under Wine"
+    warning = "only under Wine"
     host = make_host(bob, platform="windows_x86_64", os_name="Microsoft Windows 11")
     page = text_of(client_of(vic), "/volunteer/")
-    assert doubt in page
+    assert warning in page
     assert UNTESTED in page
     host.valid = 1
     host.save()
     for person, path in ((vic, "/volunteer/"), (ada, "/instructor/volunteers/hosts/")):
         page = text_of(client_of(person), path)
         assert "1 computer with this system has returned confirmed results" in page
-        assert doubt not in page
+        assert warning not in page
         assert UNTESTED not in page
 
 
-def test_what_a_distrusted_computer_returned_proves_nothing(client_of, bob, vic, text_of):
+def test_results_of_a_distrusted_host_do_not_mark_a_platform_as_tested(
+    client_of, bob, vic, text_of
+):
     publish("windows_x86_64")
     make_host(bob, platform="windows_x86_64", valid=3, distrusted="It forged a result.")
     assert "only under Wine" in text_of(client_of(vic), "/volunteer/")
 
 
-def test_who_attached_by_email_is_not_asked_to_attach_that_key(client_of, bob, text_of):
+def test_a_key_created_by_email_attachment_is_not_offered_by_default(client_of, bob, text_of):
     device = device_for_email(user=bob)
     page = text_of(client_of(bob), "/volunteer/")
     assert "Attach a computer" in page

@@ -1,4 +1,6 @@
-"""Who may compute a tournament: chosen in its form, said on its pages."""
+"""Tests for a tournament's `computed_by` setting, which selects the computers that may run its
+jobs.
+"""
 
 from __future__ import annotations
 
@@ -20,12 +22,12 @@ def data_of(form, **fields):
     return {k: v for k, v in initial.items() if v not in (None, False)} | fields
 
 
-def test_every_choice_has_words():
+def test_every_choice_has_a_label_and_a_description():
     assert set(CHOICES) == set(LEADS) == set(ComputedBy)
 
 
 @pytest.mark.parametrize("choice", ComputedBy)
-def test_the_form_keeps_who_may_compute(choice, settings, client_of, ada):
+def test_the_form_saves_computed_by(choice, settings, client_of, ada):
     settings.PYMW_INTERFACE = "official" if choice == ComputedBy.PROJECT else "boinc"
     data = data_of(TournamentForm(), name="Moon cup", computed_by=choice)
     client_of(ada).post("/tournaments/new/", data)
@@ -34,9 +36,7 @@ def test_the_form_keeps_who_may_compute(choice, settings, client_of, ada):
     assert TournamentForm(tournament=draft)["computed_by"].value() == choice
 
 
-def test_without_volunteers_the_field_is_explained_away_and_nothing_changes(
-    settings, client_of, ada
-):
+def test_without_volunteers_the_field_is_hidden_and_its_value_is_kept(settings, client_of, ada):
     settings.PYMW_INTERFACE = "multicore"
     page = client_of(ada).get("/tournaments/new/").content.decode()
     assert 'name="computed_by"' not in page
@@ -48,46 +48,49 @@ def test_without_volunteers_the_field_is_explained_away_and_nothing_changes(
     assert (draft.length, draft.computed_by) == (80, "trusted")
 
 
-def test_a_tournament_says_who_plays_it(settings, anonymous):
+def test_the_tournament_page_shows_who_computes_it(settings, anonymous):
     settings.PYMW_INTERFACE = "fallback"
-    cup = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
-    assert LEADS[ComputedBy.VOLUNTEERS] in anonymous.get(cup.get_absolute_url()).content.decode()
+    tournament = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
+    assert (
+        LEADS[ComputedBy.VOLUNTEERS]
+        in anonymous.get(tournament.get_absolute_url()).content.decode()
+    )
     settings.PYMW_INTERFACE = "multicore"
-    page = anonymous.get(cup.get_absolute_url()).content.decode()
+    page = anonymous.get(tournament.get_absolute_url()).content.decode()
     assert not any(lead in page for lead in LEADS.values())
 
 
-def test_a_plan_does_not_guess_how_many_hosts_will_help(settings, client_of, ada):
-    cup = make_tournament(computed_by="volunteers")
+def test_the_time_estimate_assumes_no_volunteer_hosts(settings, client_of, ada):
+    tournament = make_tournament(computed_by="volunteers")
     for interface, guesses in (("fallback", True), ("multicore", False)):
         settings.PYMW_INTERFACE = interface
-        page = client_of(ada).get(cup.get_absolute_url()).content.decode()
+        page = client_of(ada).get(tournament.get_absolute_url()).content.decode()
         assert "estimated time" in page
         assert ("on this server alone" in page) is guesses
 
 
 @pytest.mark.parametrize("backend", ["native", "process"])
-def test_only_the_sandbox_leaves_the_server(backend, settings):
+def test_backends_other_than_wasm_run_only_on_the_server(backend, settings):
     settings.PYMW_INTERFACE = "boinc"
-    cup = Tournament(backend=backend, computed_by=ComputedBy.VOLUNTEERS)
-    assert who_computes(cup) == ComputedBy.SERVER
+    tournament = Tournament(backend=backend, computed_by=ComputedBy.VOLUNTEERS)
+    assert who_computes(tournament) == ComputedBy.SERVER
 
 
-def test_an_official_project_gets_only_what_an_instructor_gave_it(settings, client_of, ada):
+def test_an_official_project_gets_only_tournaments_assigned_to_it(settings, client_of, ada):
     settings.PYMW_INTERFACE = "official"
     page = client_of(ada).get("/tournaments/new/").content.decode()
     assert "members can read and keep" in page
     assert TournamentForm()["computed_by"].value() == ComputedBy.SERVER
     for choice in ComputedBy:
-        cup = Tournament(backend="wasm", computed_by=choice)
-        there = choice == ComputedBy.PROJECT
-        assert who_computes(cup) == (ComputedBy.PROJECT if there else ComputedBy.SERVER)
-        assert (reach_of(cup, timezone.now()) is not None) is there
+        tournament = Tournament(backend="wasm", computed_by=choice)
+        is_project = choice == ComputedBy.PROJECT
+        assert who_computes(tournament) == (ComputedBy.PROJECT if is_project else ComputedBy.SERVER)
+        assert (reach_of(tournament, timezone.now()) is not None) is is_project
 
 
-def test_what_was_meant_for_an_official_project_goes_to_no_volunteers(settings):
+def test_a_tournament_for_an_official_project_is_not_sent_to_volunteers(settings):
     settings.PYMW_INTERFACE = "boinc"
-    cup = Tournament(backend="wasm", computed_by=ComputedBy.PROJECT)
-    assert who_computes(cup) == ComputedBy.SERVER
-    assert reach_of(cup, timezone.now()) is None
+    tournament = Tournament(backend="wasm", computed_by=ComputedBy.PROJECT)
+    assert who_computes(tournament) == ComputedBy.SERVER
+    assert reach_of(tournament, timezone.now()) is None
     assert TournamentForm(tournament=make_tournament(computed_by="project"))["computed_by"].value()

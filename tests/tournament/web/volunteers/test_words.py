@@ -1,3 +1,5 @@
+"""Tests for the formatted values, labels and setup instructions on the volunteer pages."""
+
 from __future__ import annotations
 
 import pytest
@@ -14,16 +16,16 @@ from tournament.web.volunteers.status_text import result_words
     ("amount", "words"),
     [(None, "0"), (0.0, "0"), (0.139, "0.14"), (17.25, "17.2"), (1730.5, "1,730")],
 )
-def test_credit_shows_that_there_is_some(amount, words):
+def test_small_credit_amounts_keep_their_decimals(amount, words):
     assert credit(amount) == words
 
 
-def test_the_epoch_means_never():
+def test_timestamp_zero_means_never():
     assert moment(0.0) is None
     assert moment(86_400.0).isoformat() == "1970-01-02T00:00:00+00:00"
 
 
-def test_ids_of_the_steps_are_unique_and_the_manager_never_needs_a_key():
+def test_step_ids_are_unique_and_boinc_manager_steps_need_no_key():
     found = systems(url="https://contest.example/boinc/", key="ab" * 20, platforms=[])
     ids = [step.id for system in found for step in system.steps]
     assert len(ids) == len(set(ids))
@@ -32,7 +34,7 @@ def test_ids_of_the_steps_are_unique_and_the_manager_never_needs_a_key():
     assert not any(system.platforms for system in found)
 
 
-def test_a_job_that_was_given_up_unbegun_makes_people_look_at_the_clock():
+def test_a_job_aborted_before_it_started_suggests_checking_the_clock():
     late = Result(client_state=ClientState.ABORTED, exit_status=200)
     assert "clock" in result_words(late, Phase.BROKEN)
 
@@ -41,6 +43,6 @@ def test_an_unknown_platform_keeps_its_name():
     assert Platform("riscv64-unknown-linux-gnu").words == "riscv64-unknown-linux-gnu"
 
 
-def test_later_commands_name_the_project():
+def test_maintenance_commands_include_the_project_url():
     later = commands("https://contest.example/boinc/")
     assert later["detach"].endswith("--project https://contest.example/boinc/ detach")

@@ -22,7 +22,7 @@ const provider = new Provider(issuer, {
     groups: ["groups"],
   },
   findAccount: (_, accountId) => ({ accountId, claims: () => read(personFile) }),
-  // The built-in sign-in, sign-out and error pages load a font from another host.
+  // The built-in sign-in, sign-out and error pages are disabled because they load an external font.
   features: { devInteractions: { enabled: false }, rpInitiatedLogout: { enabled: false } },
   renderError: (context, error) => {
     context.body = error;
