@@ -1,10 +1,10 @@
-"""Runs every benchmark of this folder: a table, and var/bench.json.
+"""Benchmark runner, which prints a table of results and saves them to var/bench.json.
 
     python -m benchmarks [NAME...]
 
-A benchmark is a module here with `run()`, which returns measurements: mappings with `name` and
-`value`, and as they apply `unit`, `at_least` or `at_most` (the bound that the project promises).
-Exit code 1 if a bound is broken.
+A benchmark is a module in this folder whose `run()` function returns measurements. A measurement is
+a mapping with `name` and `value`, and optionally `unit` and the targets `at_least` and `at_most`.
+The exit code is 1 if a target is missed.
 """
 
 from __future__ import annotations
@@ -23,12 +23,12 @@ Measurement = Mapping[str, Any]
 
 
 def names() -> list[str]:
-    """The benchmarks of this folder."""
+    """Return the names of all benchmarks. Modules that start with an underscore are helpers."""
     return sorted(path.stem for path in HERE.glob("*.py") if not path.stem.startswith("_"))
 
 
 def holds(found: Measurement) -> bool:
-    """True if the measured value is within its bounds."""
+    """Return True if the measured value is within its `at_least` and `at_most` targets."""
     return (
         found.get("at_least", found["value"])
         <= found["value"]
@@ -50,7 +50,7 @@ def row(module: str, found: Measurement) -> str:
 
 
 def measure(chosen: Iterable[str]) -> dict[str, list[dict[str, Any]]]:
-    """Run the benchmarks one after the other, printing each measurement as it is found."""
+    """Run the named benchmarks in order, printing each measurement as soon as it is available."""
     results: dict[str, list[dict[str, Any]]] = {}
     for name in chosen:
         results[name] = []

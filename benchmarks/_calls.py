@@ -1,7 +1,7 @@
-"""The calls of the agent API that `engine` times, each as a function without arguments.
+"""The agent API calls that the `engine` benchmark times.
 
-Every function here prepares a position and returns what is to be timed. "Used" positions are
-those whose parts (agents, food, capsules) the agent has looked at and may have written to.
+Each case prepares a game state and returns the function to time, which takes no arguments. A "used"
+state is one whose agents, food and capsules an agent has already accessed, and may have modified.
 """
 
 from __future__ import annotations
@@ -18,35 +18,35 @@ from pacman_engine.state import State
 
 Call = Callable[[], object]
 FRESH_POSITIONS = 5000
-"""More than one measurement asks for, all repeats together."""
+"""Enough unused states for all the repeats of one measurement."""
 AGENTS = range(4)
 
 
 @cache
 def small_board() -> Layout:
-    """The size of most matches."""
+    """Return a 32x16 layout, the size that most matches use."""
     return board(32, 16, 248, 132)
 
 
 @cache
 def large_board() -> Layout:
-    """About the largest that courses play on."""
+    """Return a 46x26 layout, about the largest size that courses use."""
     return board(46, 26, 602, 117)
 
 
 @cache
 def position() -> State:
-    """The middle of a game on the small board."""
+    """Return a mid-game state on the small layout."""
     return middle_of_a_game(small_board(), seed=3)
 
 
 def untouched() -> GameState:
-    """That position as an agent gets it."""
+    """Return the mid-game state as a new `GameState`, as an agent would receive it."""
     return full_state(position())
 
 
 def used() -> GameState:
-    """The same, with all its parts looked at."""
+    """Return a mid-game `GameState` whose agents, food and capsules have already been accessed."""
     state = untouched()
     state.data.agentStates, state.data.food, state.data.capsules  # noqa: B018
     return state
@@ -82,7 +82,7 @@ def list_food() -> Call:
 
 
 def list_food_first() -> Call:
-    """Every call asks a position that no one has asked before."""
+    """Return a call that lists the food of a fresh state each time, so that no cache helps."""
     states = [full_state(core) for core in with_some_food(position(), 1, FRESH_POSITIONS)]
     return lambda: states.pop().getBlueFood().asList()
 
@@ -161,7 +161,10 @@ def move_used_look_agents() -> Call:
 
 
 def look_agents() -> Call:
-    """What looking costs where everything is there already, as on the original."""
+    """Return a call that reads the agent positions of a state whose parts already exist.
+
+    The original engine has the same cost, because its states are always fully built.
+    """
     state = used()
     return lambda: _agents(state)
 

@@ -1,4 +1,4 @@
-"""The whole games that `engine` times, in this process; and a replay to check."""
+"""Full-length matches and a replay check that the `engine` benchmark times in its own process."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class Wanderer(CaptureAgent):
 
 
 class Blindfold(Agent):
-    """Any legal action; asks for no observation."""
+    """An agent that picks a random legal action and does not request an observation."""
 
     def getAction(self, state: GameState) -> str:
         return random.choice(state.getLegalActions(self.index))
@@ -48,7 +48,10 @@ def _team(first: type[Any], second: type[Any]) -> Any:
 
 
 def _playing(team: Any) -> Call:
-    """A game in identity mode, which must not end early."""
+    """Return a call that plays an `IdentityGame` of `team` against itself.
+
+    The call raises AssertionError if the game ends early.
+    """
 
     def play() -> None:
         game = IdentityGame(MODERN, small_board(), SEED, LENGTH)
@@ -96,7 +99,7 @@ def baseline_refereed() -> Call:
 
 
 def resimulation() -> tuple[Callable[[], object], int]:
-    """What checks the replay of a random game again, and how many moves that has."""
+    """Return a call that re-simulates the replay of a random match, and the number of moves."""
     team = _team(RandomAgent, RandomAgent)
     game = IdentityGame(MODERN, small_board(), SEED, LENGTH)
     game.play(lambda: team, lambda: team)

@@ -1,4 +1,4 @@
-"""Loops that a hostile agent may run for ever, and what a guest's second of fuel costs in them."""
+"""Endless loops that a hostile agent could run, and their CPU cost per reference second of fuel."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pacman_engine.teams.upload.archive import TeamArchive
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 
 MOST = 4.0
-"""Processor seconds that a reference second may cost at most."""
+"""The most CPU seconds that one reference second of fuel may cost the host system."""
 
 _BOARD = """\
 %%%%%%%%%%
@@ -32,7 +32,8 @@ from datetime import datetime
 def createTeam(first, second, isRed):
     loop()
 """
-# Name: what is done once; what is done for ever. `each` runs a function over a list.
+# Each table maps a name to (setup code, loop body). The code may call `each`, which applies a
+# function to every item of a list.
 CLOCKS = {
     "time.time": ("", "time.time()"),
     "datetime.now": ("now = datetime.now", "now()"),
@@ -109,8 +110,8 @@ C_CALLS = {
     "nothing": ("", "pass"),
 }
 _SHUFFLED = "keys = list(data)\nrandom.Random(1).shuffle(keys)\nget = data.__getitem__"
-# Every step of these waits for memory, as it does for Python outside the sandbox, which takes half
-# as long: what that costs is the machine's affair, so it is measured without a bound.
+# Every step of these loops misses the CPU cache. Python outside the sandbox misses it too, and
+# takes half as long. The cost depends on the hardware, so these loops have no target.
 UNCACHED = {
     "looking up numbers": (
         f"data = {{n * 7919 % 9999991: n for n in range(500_000)}}\n{_SHUFFLED}",
@@ -130,20 +131,20 @@ UNCACHED = {
     ),
 }
 CACHED = {**CLOCKS, **RANDOM, **OUTPUT, **FILES, **MEMORY, **C_CALLS}
-_MANY = "import numpy as np\nmany = np.arange(1.0, 10**6)"
-# In the image with numpy.
+_LARGE_ARRAY = "import numpy as np\nmany = np.arange(1.0, 10**6)"
+# These loops need the runtime image with numpy.
 ARRAYS = {
-    "adding arrays": (_MANY, "many + many"),
-    "filling an array": (_MANY, "many.fill(7)"),
-    "copying an array": (_MANY, "many.copy()"),
-    "summing every eighth number": (_MANY, "many[::8].sum()"),
-    "roots of an array": (_MANY, "np.sqrt(many)"),
-    "sines of an array": (_MANY, "np.sin(many)"),
-    "remainders of arrays": (_MANY, "many % 7"),
+    "adding arrays": (_LARGE_ARRAY, "many + many"),
+    "filling an array": (_LARGE_ARRAY, "many.fill(7)"),
+    "copying an array": (_LARGE_ARRAY, "many.copy()"),
+    "summing every eighth number": (_LARGE_ARRAY, "many[::8].sum()"),
+    "roots of an array": (_LARGE_ARRAY, "np.sqrt(many)"),
+    "sines of an array": (_LARGE_ARRAY, "np.sin(many)"),
+    "remainders of arrays": (_LARGE_ARRAY, "many % 7"),
     "multiplying matrices": ("import numpy as np\nsquare = np.ones((200, 200))", "square @ square"),
     "inverting a matrix": ("import numpy as np\nunit = np.eye(200)", "np.linalg.inv(unit)"),
-    "transforming an array": (_MANY, "np.fft.rfft(many[:65536])"),
-    "sorting an array": (_MANY, "np.sort(many[::-1])"),
+    "transforming an array": (_LARGE_ARRAY, "np.fft.rfft(many[:65536])"),
+    "sorting an array": (_LARGE_ARRAY, "np.sort(many[::-1])"),
     "drawing an array": ("import numpy as np", "np.random.rand(10**5)"),
     "small arrays": ("import numpy as np\nsmall = np.ones(3)", "small + small"),
 }
@@ -151,19 +152,19 @@ ARRAYS = {
 
 @dataclass(frozen=True)
 class Cost:
-    """What a loop used: reference seconds, and processor seconds of the thread that ran it."""
+    """The cost of a loop, in reference seconds of fuel and in CPU seconds of its thread."""
 
     reference: float
     processor: float
 
     @property
     def ratio(self) -> float:
-        """Processor seconds for each reference second."""
+        """CPU seconds per reference second."""
         return self.processor / self.reference
 
 
 def cost_of(loop: tuple[str, str], seconds: float, image: Image | None = None) -> Cost:
-    """Run a loop in a guest of its own until so many reference seconds are burnt."""
+    """Run a loop in a new sandboxed guest until it has used `seconds` reference seconds of fuel."""
     return in_guest_thread(lambda: _cost(loop, seconds, image or current_image()))
 
 
@@ -172,12 +173,12 @@ def _cost(loop: tuple[str, str], seconds: float, image: Image) -> Cost:
     try:
         team.load(15.0)
         began = thread_time()
-        return Cost(_burnt(team, seconds), thread_time() - began)
+        return Cost(_run_until_out_of_fuel(team, seconds), thread_time() - began)
     finally:
         team.close()
 
 
-def _burnt(team: IsolatedTeam, seconds: float) -> float:
+def _run_until_out_of_fuel(team: IsolatedTeam, seconds: float) -> float:
     try:
         team.create(seconds)
     except TeamFault as fault:
@@ -187,10 +188,10 @@ def _burnt(team: IsolatedTeam, seconds: float) -> float:
     raise RuntimeError("The loop ended")
 
 
-def _archive(once: str, for_ever: str) -> TeamArchive:
+def _archive(setup: str, body: str) -> TeamArchive:
     source = (
-        f"{_PRELUDE}{once}\ndef each(function, data):\n    deque(map(function, data), 0)\n"
-        f"def loop():\n    while True:\n        {for_ever}\n"
+        f"{_PRELUDE}{setup}\ndef each(function, data):\n    deque(map(function, data), 0)\n"
+        f"def loop():\n    while True:\n        {body}\n"
     )
     return TeamArchive({"myTeam.py": source.encode()}, "myTeam.py")
 

@@ -1,5 +1,5 @@
-"""The task that does nothing, apart: a fresh process imports this and not the benchmark."""
+"""A task that does nothing, in its own module so that workers need not import the benchmark."""
 
 
 def null() -> None:
-    """Nothing."""
+    """Do nothing."""

@@ -1,4 +1,4 @@
-"""The task that does nothing, in a module that imports PyMW as modules of its programs do."""
+"""A task that does nothing, in a module that imports PyMW as a real PyMW program would."""
 
 from pymw_bridge import Master
 
@@ -6,4 +6,4 @@ __all__ = ["Master", "null"]
 
 
 def null() -> None:
-    """Nothing."""
+    """Do nothing."""

@@ -1,12 +1,12 @@
-"""What the original engine costs on the machine this runs on, to compare ours with.
+"""Estimates of how long the original Berkeley engine would take on this machine.
 
-The original cannot be shipped. Its costs were measured once, as CPU time beside `calibration()`
-on the same machine, and only the quotients are kept; they hold within about 20 %. So here the
-original costs quotient x `calibration()`, both of this minute: a machine that is busy or throttled
-slows both alike.
+The original engine cannot be distributed with this project. Its CPU times were measured once,
+together with `calibration()` on the same machine, and only the quotients are stored. They are
+accurate to about 20%. An estimate is the quotient times a fresh `calibration()`, so a busy or
+throttled machine slows both engines equally.
 
-If the environment variable REFERENCE_SPEED names a Python file that has `calibration` and
-`QUOTIENT`, that is used instead.
+If the environment variable `REFERENCE_SPEED` names a Python file that defines `calibration` and
+`QUOTIENT`, that file is used instead.
 """
 
 from __future__ import annotations
@@ -33,7 +33,9 @@ QUOTIENT: Mapping[str, float] = {
     "whole game, 1200 moves, random agents, observations, 32x16": 35.5,
     "whole game, 1200 moves, stock baseline against itself, 32x16": 80.0,
 }
-"""Cost of the original / `calibration()`, on CPython 3.11."""
+"""CPU time of each operation in the original engine, divided by `calibration()`, on
+CPython 3.11.
+"""
 
 REACH = 45
 ROUNDS = 15
@@ -41,14 +43,14 @@ ROUNDS = 15
 
 @dataclass(frozen=True, slots=True)
 class Original:
-    """A way to time this machine, and what the original costs in that unit."""
+    """A calibration function, and the original engine's costs as multiples of its result."""
 
     calibration: Callable[[], float]
     quotient: Mapping[str, float]
 
 
 def original() -> Original:
-    """Ours, or that of the file REFERENCE_SPEED names."""
+    """Return the built-in costs of the original engine, or those in the `REFERENCE_SPEED` file."""
     path = os.environ.get("REFERENCE_SPEED")
     if not path:
         return Original(calibration, QUOTIENT)
@@ -67,10 +69,10 @@ class _Spot:
 
 
 def calibration() -> float:
-    """CPU seconds of a fixed search over a square, the fastest of fifteen.
+    """Return the CPU seconds of a fixed breadth-first search, as the fastest of `ROUNDS` runs.
 
-    Objects, tuples, dictionaries, lists and calls, in about the mixture of the original engine.
-    The workload must stay as it is: the quotients are in its unit.
+    The search uses objects, tuples, dictionaries, lists and calls in about the same mix as the
+    original engine. Do not change the workload, because it is the unit of `QUOTIENT`.
     """
     return min(_search_time() for _ in range(ROUNDS))
 
@@ -81,11 +83,15 @@ def _search_time() -> float:
     queue = [_Spot(0, 0)]
     for spot in queue:
         for dx, dy in ((0, 1), (1, 0), (0, -1), (-1, 0)):
-            beside = spot.moved(dx, dy)
-            key = (beside.x, beside.y)
-            if key not in seen and -REACH <= beside.x <= REACH and -REACH <= beside.y <= REACH:
+            neighbour = spot.moved(dx, dy)
+            key = (neighbour.x, neighbour.y)
+            if (
+                key not in seen
+                and -REACH <= neighbour.x <= REACH
+                and -REACH <= neighbour.y <= REACH
+            ):
                 seen[key] = seen.get((spot.x, spot.y), 0) + 1
-                queue.append(beside)
+                queue.append(neighbour)
     if len(seen) != (2 * REACH + 1) ** 2:
         raise AssertionError("The calibration has been changed.")
     return process_time() - start

@@ -1,4 +1,4 @@
-"""Calls that agents make most, each beside the plainest way to write the same."""
+"""The most frequent agent API calls, each paired with the simplest equivalent in plain Python."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ from pacman_engine.agent_api.capture_agent import CaptureAgent
 from pacman_engine.agent_api.containers import Queue
 from pacman_engine.agent_api.directions import Actions
 
-BESIDE = ((0, 1), (0, -1), (1, 0), (-1, 0), (0, 0))
-WAITING = 300
+OFFSETS = ((0, 1), (0, -1), (1, 0), (-1, 0), (0, 0))
+QUEUE_LENGTH = 300
 Pair = tuple[Call, Call]
 
 
 def maze_distance() -> Pair:
-    """Beside look-ups in two dictionaries."""
+    """Return a `getMazeDistance` call and its baseline, a look-up in a nested dictionary."""
     state, agent = used(), CaptureAgent(0)
     agent.registerInitialState(state)
     here, there = state.getAgentState(0).getPosition(), state.getBlueFood().asList()[0]
@@ -25,21 +25,21 @@ def maze_distance() -> Pair:
 
 
 def neighbours() -> Pair:
-    """Beside looking at five cells of a list of lists."""
+    """Return a `getLegalNeighbors` call and its baseline, five look-ups in a list of lists."""
     state = untouched()
     walls, (x, y) = state.getWalls(), state.getInitialAgentPosition(0)
     columns = walls.data
 
     def plain() -> object:
-        return [(x + dx, y + dy) for dx, dy in BESIDE if not columns[x + dx][y + dy]]
+        return [(x + dx, y + dy) for dx, dy in OFFSETS if not columns[x + dx][y + dy]]
 
     return lambda: Actions.getLegalNeighbors((x, y), walls), plain
 
 
 def queue() -> Pair:
-    """One more item for a long queue and one out of it, beside the same with a deque."""
-    ours, plain = Queue(), deque(range(WAITING))
-    for number in range(WAITING):
+    """Return a push and pop on a long `Queue` and their baseline, the same steps on a deque."""
+    ours, plain = Queue(), deque(range(QUEUE_LENGTH))
+    for number in range(QUEUE_LENGTH):
         ours.push(number)
 
     def through_ours() -> None:

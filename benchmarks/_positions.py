@@ -1,4 +1,4 @@
-"""Boards and positions to measure on."""
+"""Layouts and game states for the engine benchmarks."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ MIDDLE_OF_A_GAME = 200
 
 
 def board(width: int, height: int, free: int, seed: int) -> Layout:
-    """A maze with exactly so many floor cells: its dead ends are walled up until they fit.
+    """Generate a maze with exactly `free` floor cells by filling in its dead ends.
 
-    Raises `ValueError` when the maze has fewer, or too few dead ends.
+    Raises `ValueError` if the maze has fewer floor cells, or too few dead ends.
     """
     rows = [list(row) for row in generate_maze(seed, width, height).split("\n")]
     for _ in range(sum(char != WALL for row in rows for char in row) - free):
@@ -33,26 +33,26 @@ def _floor(rows: list[list[str]]) -> list[tuple[int, int]]:
 
 
 def _is_dead_end(rows: list[list[str]], x: int, y: int) -> bool:
-    beside = (rows[y][x + 1], rows[y][x - 1], rows[y + 1][x], rows[y - 1][x])
-    return beside.count(WALL) == 3
+    neighbours = (rows[y][x + 1], rows[y][x - 1], rows[y + 1][x], rows[y - 1][x])
+    return neighbours.count(WALL) == 3
 
 
 def middle_of_a_game(layout: Layout, seed: int, moves: int = MIDDLE_OF_A_GAME) -> State:
-    """The position after so many moves of players who turn by lot."""
-    lots, state = random.Random(seed), State.initial(layout, MODERN, 1200)
+    """Return the state after `moves` moves by agents that mostly go straight and turn at random."""
+    rng, state = random.Random(seed), State.initial(layout, MODERN, 1200)
     for number in range(moves):
         agent = number % 4
         legal, ahead = legal_actions(state, agent), state.agents[agent].direction
-        action = ahead if ahead in legal and lots.random() < 0.7 else lots.choice(legal)
+        action = ahead if ahead in legal and rng.random() < 0.7 else rng.choice(legal)
         state = successor(state, agent, action)
     return state
 
 
 def with_some_food(state: State, seed: int, count: int) -> list[State]:
-    """So many copies, each without some dots of its own choice."""
-    lots, copies = random.Random(seed), []
+    """Return `count` copies of the state, each with a random subset of its food removed."""
+    rng, copies = random.Random(seed), []
     for _ in range(count):
         copy = state.copy()
-        copy.food &= lots.getrandbits(state.layout.width * state.layout.height)
+        copy.food &= rng.getrandbits(state.layout.width * state.layout.height)
         copies.append(copy)
     return copies

@@ -1,4 +1,4 @@
-"""A job of two of our teams as a volunteer's computer has it, and what hosts make of it."""
+"""Helpers that write a job into a BOINC slot folder and play it in different sandbox runtimes."""
 
 from __future__ import annotations
 
@@ -13,7 +13,9 @@ from pymw_bridge.boinc.documents import TASK_NAME, WorkunitDocument, read_output
 
 
 def fill(slot: Path, names: Sequence[str], layouts: Sequence[str], secret: str) -> dict[str, Any]:
-    """Write task and archives into a folder; returns the spec."""
+    """Write the task file and the archives of two built-in teams into `slot`. Return
+    the job spec.
+    """
     teams = []
     for file, name in zip(("red.zip", "blue.zip"), names, strict=True):
         archive = our_team(name)
@@ -29,15 +31,18 @@ def fill(slot: Path, names: Sequence[str], layouts: Sequence[str], secret: str) 
 
 
 def in_python(slot: Path, spec: dict[str, Any]) -> list[dict[str, Any]]:
-    """Its matches as the server plays them, but for their seconds."""
+    """Play the job with the server's Python runtime and return its matches, with timings zeroed."""
     with chdir(slot):
         return _matches(play_job(spec))
 
 
 def in_host(host: Any) -> list[dict[str, Any]]:
-    """The same of a `Host` of `tests/packaging/host/`."""
-    word, output = host.run()
-    assert word == "done", output
+    """Play the job on a `Host` from `tests/packaging/host/` and return its matches.
+
+    The timings are set to zero, so that results can be compared.
+    """
+    status, output = host.run()
+    assert status == "done", output
     return _matches(read_output(output, 10**8).value)
 
 

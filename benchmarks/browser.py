@@ -1,8 +1,9 @@
-"""Matches in a tab of Chromium beside the Python host, and the first visit of the page Play.
+"""Benchmark of matches in a Chromium tab, and of the first visit to the Play page.
 
     python -m benchmarks browser
 
-The visit is of a running site, over a line of 25 Mbit/s on which each request takes 30 ms more.
+Matches are compared with the Python sandbox runtime. The visit goes to a running site over a
+simulated 25 Mbit/s connection that delays each request by 30 ms.
 """
 
 from __future__ import annotations
@@ -31,15 +32,14 @@ from tests.subprocesses import descendants, program
 
 PAIRS = (("baseline", "baseline"), ("tactician", "homebound"))
 REPEATS = 7
-BYTES_A_SECOND, DELAY = 25e6 / 8, 0.03
+BYTES_PER_SECOND, DELAY = 25e6 / 8, 0.03
 
 
 def run() -> Iterator[dict[str, Any]]:
-    """The measurements."""
-    with tempfile.TemporaryDirectory() as slot, browser_host.opened("chromium") as one:
+    with tempfile.TemporaryDirectory() as slot, browser_host.opened("chromium") as tab:
         for pair in PAIRS:
             spec = fill(Path(slot), pair, ["nightgarden"], "bench")
-            _, *warm = (_ratio(one, Path(slot), spec) for _ in range(1 + REPEATS))
+            _, *warm = (_ratio(tab, Path(slot), spec) for _ in range(1 + REPEATS))
             yield {"name": f"CPU / Python host: {', '.join(pair)}", "value": median(warm)}
         yield {
             "name": "peak memory of the tab during jobs",
@@ -48,69 +48,80 @@ def run() -> Iterator[dict[str, Any]]:
         }
     with tempfile.TemporaryDirectory() as folder:
         site = Site(Path(folder), IMAGES_DIR=str(images_folder()))
-        with site, _Line(site.port) as line, sync_playwright() as playwright:
-            Thread(target=line.serve_forever, daemon=True).start()
+        with site, _ThrottlingProxy(site.port) as proxy, sync_playwright() as playwright:
+            Thread(target=proxy.serve_forever, daemon=True).start()
             shell = program("chromium-headless-shell", "chromium-headless-shell")
             with playwright.chromium.launch(executable_path=shell) as browser:
-                yield from _visits(browser.new_page(base_url=line.url), line)
-            line.shutdown()
+                yield from _visits(browser.new_page(base_url=proxy.url), proxy)
+            proxy.shutdown()
 
 
-def _ratio(one: browser_host.Tab, slot: Path, spec: dict[str, Any]) -> float:
+def _ratio(tab: browser_host.Tab, slot: Path, spec: dict[str, Any]) -> float:
     before = time.process_time()
     expected = in_python(slot, spec)
-    ours, before = time.process_time() - before, _processor_time()
-    assert in_host(browser_host.Host(one, slot, current_image())) == expected
-    return (_processor_time() - before) / ours
+    ours, before = time.process_time() - before, _browser_cpu_seconds()
+    assert in_host(browser_host.Host(tab, slot, current_image())) == expected
+    return (_browser_cpu_seconds() - before) / ours
 
 
-def _visits(page: Page, line: _Line) -> Iterator[dict[str, Any]]:
+def _visits(page: Page, proxy: _ThrottlingProxy) -> Iterator[dict[str, Any]]:
     page.goto("/guide/")
     yield {"name": "memory of a tab with the guide", "value": _memory("VmRSS"), "unit": "MB"}
     page.context.new_cdp_session(page).send("Network.clearBrowserCache")
-    line.bytes = 0
+    proxy.bytes = 0
     page.goto("/play/")
     yield {
         "name": "wait for a match, first visit",
-        "value": _shown(page),
+        "value": _seconds_until_shown(page),
         "unit": "s",
         "at_most": 10,
     }
-    yield {"name": "download size, first visit", "value": line.bytes / 1e6, "unit": "MB"}
+    yield {"name": "download size, first visit", "value": proxy.bytes / 1e6, "unit": "MB"}
     before = page.evaluate("performance.now()") / 1000
-    yield {"name": "second match", "value": _shown(page) - before, "unit": "s", "at_most": 1}
+    yield {
+        "name": "second match",
+        "value": _seconds_until_shown(page) - before,
+        "unit": "s",
+        "at_most": 1,
+    }
     yield {"name": "peak memory of the tab", "value": _memory("VmHWM"), "unit": "MB"}
     yield {"name": "memory of the tab between matches", "value": _memory("VmRSS"), "unit": "MB"}
     page.goto("/play/")
-    yield {"name": "wait for a match, later visit", "value": _shown(page), "unit": "s"}
+    yield {
+        "name": "wait for a match, later visit",
+        "value": _seconds_until_shown(page),
+        "unit": "s",
+    }
 
 
-def _shown(page: Page) -> float:
-    """Play a match; when it began on the screen, in seconds of the page."""
+def _seconds_until_shown(page: Page) -> float:
+    """Run a match and return the seconds from the page load until the match appeared on screen."""
     page.get_by_role("button", name="Run").first.click()
     page.locator(".play-outcome").wait_for()
     return page.evaluate("performance.getEntriesByName('match-shown').at(-1).startTime") / 1000
 
 
-def _of_processes(file: str, word: bytes = b"") -> Iterator[str]:
+def _read_proc_files(file: str, word: bytes = b"") -> Iterator[str]:
     for pid in descendants(os.getpid()):
         with suppress(OSError):
             if word in Path(f"/proc/{pid}/cmdline").read_bytes():
                 yield Path(f"/proc/{pid}/{file}").read_text()
 
 
-def _processor_time() -> float:
-    """Of all processes of the browser, with its compilers."""
-    ticks = (text.rpartition(")")[2].split()[11:13] for text in _of_processes("stat"))
+def _browser_cpu_seconds() -> float:
+    """Return the CPU seconds used by all browser processes, including WebAssembly compilation."""
+    ticks = (text.rpartition(")")[2].split()[11:13] for text in _read_proc_files("stat"))
     return sum(int(user) + int(system) for user, system in ticks) / os.sysconf("SC_CLK_TCK")
 
 
 def _memory(field: str) -> float:
-    texts = "".join(_of_processes("status", b"--type=renderer"))
+    texts = "".join(_read_proc_files("status", b"--type=renderer"))
     return max(map(int, re.findall(rf"{field}:\s*(\d+)", texts))) / 1024
 
 
-class _Line(ThreadingTCPServer):
+class _ThrottlingProxy(ThreadingTCPServer):
+    """A TCP proxy that limits bandwidth, adds latency and counts the bytes downloaded."""
+
     daemon_threads = True
     request_queue_size = 64
 
@@ -122,14 +133,14 @@ class _Line(ThreadingTCPServer):
 
 class _Connection(BaseRequestHandler):
     def handle(self) -> None:
-        line, near = self.server, self.request
-        near.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        with socket.create_connection(("127.0.0.1", line.port)) as far, suppress(OSError):
-            while data := (end := select([near, far], [], [])[0][0]).recv(65_536):
-                if end is near:
+        proxy, client = self.server, self.request
+        client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        with socket.create_connection(("127.0.0.1", proxy.port)) as upstream, suppress(OSError):
+            while data := (end := select([client, upstream], [], [])[0][0]).recv(65_536):
+                if end is client:
                     time.sleep(DELAY)
                 else:
-                    with line.wire:
-                        line.bytes += len(data)
-                        time.sleep(len(data) / BYTES_A_SECOND)
-                (far if end is near else near).sendall(data)
+                    with proxy.wire:
+                        proxy.bytes += len(data)
+                        time.sleep(len(data) / BYTES_PER_SECOND)
+                (upstream if end is client else client).sendall(data)

@@ -1,9 +1,10 @@
-"""How much faster than the original the engine and its agent API are: ratios original / ours.
+"""Benchmark of the engine and its agent API against the original Berkeley engine.
 
     python -m benchmarks engine
 
-CPU time in one process. Every repeat measures the machine (see `_original`) and then ours; the
-median of the repeats counts, so a machine that changes its speed spoils little.
+Speed-ups are the original's CPU time divided by this engine's, measured in one process. Each repeat
+first calibrates the machine (see `_original_engine`) and then times this engine. The median of the
+repeats is reported, so changes in the machine's speed have little effect.
 """
 
 from __future__ import annotations
@@ -31,11 +32,12 @@ STUDENT_IMPORTS = "captureAgents, capture, game, util, distanceCalculator, basel
 
 @dataclass(frozen=True, slots=True)
 class Case:
-    """One comparison.
+    """One comparison with the original engine.
 
-    `original` are the reference's quantities that the original would need, together; `besides` is
-    work that is the same on both sides, measured here and added to the original's. `prepare` makes
-    the function that is timed; it does `times` units of work.
+    `original` lists the `QUOTIENT` keys whose costs add up to the original's time. `prepare`
+    returns the function to time, which is called `times` times per round. `shared_work` prepares
+    work that is the same in both engines; it is measured on this machine and added to the
+    original's time.
     """
 
     name: str
@@ -132,36 +134,36 @@ GAMES = [
 
 
 def run() -> Iterable[dict[str, Any]]:
-    """The ratio of every quantity, then what is promised in absolute numbers."""
+    """Measure all relative speeds, then the re-simulation rate and the import time."""
     reference = original()
     rows = [ratio(case, reference) for case in (*CALLS, *GAMES)]
     return [*rows, *(beside(*row) for row in PLAIN), resimulation(), import_time()]
 
 
 def ratio(case: Case, reference: Original) -> dict[str, Any]:
-    """The measurement of one comparison."""
+    """Measure how many times faster than the original this engine runs one case."""
     ours = case.prepare()
-    besides = case.besides() if case.besides else None
+    shared_work = case.besides() if case.besides else None
     quotient = sum(reference.quotient[name] for name in case.original)
     ratios = []
     for _ in range(REPEATS):
         theirs = quotient * reference.calibration()
-        if besides:
-            theirs += cpu_seconds(besides, case.times)
+        if shared_work:
+            theirs += cpu_seconds(shared_work, case.times)
         ratios.append(theirs / cpu_seconds(ours, case.times))
     found = {"name": case.name, "value": statistics.median(ratios), "unit": "x"}
     return found if case.at_least is None else {**found, "at_least": case.at_least}
 
 
 def beside(name: str, make: Callable[[], _plain.Pair], at_most: float) -> dict[str, Any]:
-    """How often the plain way to do the same fits into one of our calls."""
+    """Measure the CPU time of an API call as a multiple of its plain Python equivalent."""
     ours, plain = make()
     ratios = [cpu_seconds(ours, 5000) / cpu_seconds(plain, 5000) for _ in range(REPEATS)]
     return {"name": name, "value": statistics.median(ratios), "unit": "x", "at_most": at_most}
 
 
 def cpu_seconds(call: Callable[[], object], times: int = 1) -> float:
-    """CPU seconds of one call, the fastest of some rounds of so many calls."""
+    """Return the CPU seconds per call, from the fastest of `ROUNDS` rounds of `times` calls."""
     rounds = []
     for _ in range(ROUNDS):
         gc.collect()
@@ -173,7 +175,7 @@ def cpu_seconds(call: Callable[[], object], times: int = 1) -> float:
 
 
 def resimulation() -> dict[str, Any]:
-    """Moves a second in which a replay is checked."""
+    """Measure how many moves of a replay are re-simulated per second."""
     again, moves = _games.resimulation()
     rates = [moves / cpu_seconds(again) for _ in range(REPEATS)]
     return {
@@ -185,7 +187,10 @@ def resimulation() -> dict[str, Any]:
 
 
 def import_time() -> dict[str, Any]:
-    """CPU milliseconds in which a fresh process, with bytecode, imports all that agents import."""
+    """Measure the CPU milliseconds that a new process needs to import the agent API.
+
+    The bytecode is already cached.
+    """
     with tempfile.TemporaryDirectory() as bytecode:
         times = [_import_seconds(bytecode) for _ in range(1 + 2 * REPEATS)][1:]
     return {

@@ -1,4 +1,4 @@
-"""How fast the GIF of a match is made, and how large it is.
+"""Benchmark of the time to render a match as a GIF, and of the GIF's size.
 
 python -m benchmarks.gif
 """
@@ -19,25 +19,27 @@ from tests.pacman_engine.playouts import recorded
 
 MOVES = 1200
 ROUNDS = 3
-SECONDS, KILOBYTES = 1.5, 600
+MAX_SECONDS, KILOBYTES = 1.5, 600
 
 
 def restless_match(layout_name: str, seed: int, length: int = MOVES) -> Replay:
-    """A match of players who go on ahead and turn by lot: they never stand still."""
-    layout, lots, actions = load_layout(layout_name), random.Random(seed), list[str]()
+    """Return the replay of a match whose agents mostly go straight, turn at random and
+    never stop.
+    """
+    layout, rng, actions = load_layout(layout_name), random.Random(seed), list[str]()
     state = State.initial(layout, MODERN, length)
     while len(actions) < length and not state.over:
         agent = len(actions) % 4
         moves = [action for action in legal_actions(state, agent) if action != "Stop"]
         ahead = state.agents[agent].direction
-        keeps_on = ahead in moves and lots.random() < 0.8
-        actions.append(ahead if keeps_on else lots.choice(moves))
+        goes_straight = ahead in moves and rng.random() < 0.8
+        actions.append(ahead if goes_straight else rng.choice(moves))
         state = successor(state, agent, actions[-1])
     return recorded(state, actions, seed=f"{seed:x}", names=("Nightcrawlers", "Baseline"))
 
 
 def _cold_seconds(replay: Replay) -> float:
-    """The time of one film in a process that has drawn nothing yet."""
+    """Return the seconds needed to render one GIF with empty sprite and wall caches."""
     sprites.draw_look.cache_clear()
     walls.draw_wall.cache_clear()
     started = perf_counter()
@@ -46,16 +48,16 @@ def _cold_seconds(replay: Replay) -> float:
 
 
 def run() -> list[dict[str, Any]]:
-    """The slowest and the largest of three matches of 1200 moves on 32x16."""
+    """Measure the longest render time and the largest GIF of three 1200-move matches on 32x16."""
     matches = [restless_match("nightgarden", seed) for seed in range(ROUNDS)]
-    films = [(_cold_seconds(replay), len(render_gif(replay))) for replay in matches]
-    seconds, size = (max(column) for column in zip(*films, strict=True))
+    gifs = [(_cold_seconds(replay), len(render_gif(replay))) for replay in matches]
+    seconds, size = (max(column) for column in zip(*gifs, strict=True))
     return [
         {
             "name": "time for a GIF of 1200 moves, 32x16",
             "value": seconds,
             "unit": "s",
-            "at_most": SECONDS,
+            "at_most": MAX_SECONDS,
         },
         {
             "name": "size of a GIF of 1200 moves, 32x16",
@@ -67,7 +69,7 @@ def run() -> list[dict[str, Any]]:
 
 
 def main() -> int:
-    """Print the measurements; 1 if a bound is broken."""
+    """Print the measurements, and return 1 if a target is missed."""
     results = run()
     for found in results:
         print(f"{found['name']}: {found['value']:.3g} {found['unit']} (<= {found['at_most']})")

@@ -1,9 +1,10 @@
-"""Do two machines of a lab play twice the matches of one?
+"""Benchmark that checks whether two lab machines play twice as many matches as one.
 
     python -m benchmarks lab
 
-Each machine is a worker with one process, beside a Redis of the benchmark's own; all of them share
-this machine, so it needs two free cores. The workers have the image, and its code.
+Each lab machine is simulated by a Celery worker with one process, connected to a temporary Redis.
+Everything runs on this machine, so the benchmark needs two free cores. The workers already have the
+runtime image and its compiled code.
 """
 
 from __future__ import annotations
@@ -30,7 +31,7 @@ JOBS, MATCHES, LENGTH = 20, 3, 1200
 
 
 def run() -> Iterator[dict[str, Any]]:
-    """Matches a minute of one machine and of two, and how many times as many that is."""
+    """Measure the matches per minute with one machine and with two, and the ratio between them."""
     os.environ["IMAGES_DIR"] = str(current_image().path.parent)
     rates = [_rate(machines) for machines in (1, 2)]
     for machines, rate in enumerate(rates, start=1):
@@ -51,7 +52,7 @@ def _rate(machines: int) -> float:
         interface = get_interface("celery", broker=broker.url, entries=[PLAY])
         master = stack.enter_context(Master(interface))
         files = _archives(folder)
-        _play(master, files, 2 * machines)  # until all are warm
+        _play(master, files, 2 * machines)  # warm up every worker
         began = time.monotonic()
         _play(master, files, JOBS)
         return 60 * JOBS * MATCHES / (time.monotonic() - began)

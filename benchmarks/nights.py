@@ -1,8 +1,9 @@
-"""What a night of 60 teams costs beside its matches, and what a field of 511 teams does.
+"""Benchmark of the site's overhead for a scheduled 60-team tournament and for 511 entrants.
 
     python -m benchmarks nights
 
-Results are made up; every tenth team crashes in all its matches, and everybody wants mail.
+Results are simulated instead of played. Every tenth team crashes in all its matches, and every user
+has email notifications turned on.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
-"""How many tasks that do nothing can a second hold? Two workers, interface by interface.
+"""Measure how many empty tasks per second each PyMW interface runs with two workers.
 
-In the same run the pool of the standard library does the same tasks, for comparison; the other
-reference is what the library of 2009 did with its interface `generic`.
+For comparison, the same run times the standard library's process pool. The other reference is the
+`generic` interface of the original PyMW from 2009.
 
     python -m benchmarks.pymw_null_tasks
 """
@@ -22,7 +22,7 @@ from benchmarks._null import null
 from pymw_bridge import Master, get_interface
 
 WORKERS = 2
-ORIGINAL = 17.5  # tasks a second of the original, two workers, one process per task
+ORIGINAL = 17.5  # tasks per second of the original PyMW: two workers, one process per task
 ROUNDS = 3
 AT_LEAST = {"multicore": 3000, "multicore, durable journal": 1000, "generic": 60}
 
@@ -30,7 +30,7 @@ AT_LEAST = {"multicore": 3000, "multicore, durable journal": 1000, "generic": 60
 def rate(
     executor: concurrent.futures.Executor, tasks: int, function: Callable[[], None] = null
 ) -> float:
-    """Tasks a second from the first submission to the last result; the workers are warm."""
+    """Return the tasks per second from the first submission to the last result, after a warm-up."""
     for future in [executor.submit(function) for _ in range(4 * WORKERS)]:
         future.result()
     begin = time.perf_counter()
@@ -44,7 +44,7 @@ def median_rate(
     tasks: int,
     function: Callable[[], None] = null,
 ) -> float:
-    """The median of several rounds, each with an executor of its own."""
+    """Return the median tasks per second over `ROUNDS` rounds, each with a new executor."""
     rates = []
     for _ in range(ROUNDS):
         with make() as executor:
@@ -53,7 +53,7 @@ def median_rate(
 
 
 def run() -> list[dict[str, Any]]:
-    """Rows {name, value, unit, reference, at_least} for all interfaces."""
+    """Measure every interface. Each row has `name`, `value`, `unit`, `reference` and `at_least`."""
     pool = median_rate(lambda: concurrent.futures.ProcessPoolExecutor(WORKERS), 5000)
     against_pool = f"ProcessPoolExecutor {pool:.0f}"
     against_original = f"original, generic {ORIGINAL:g}"

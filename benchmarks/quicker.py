@@ -1,9 +1,10 @@
-"""What the functions of `interpreter/quicker` save: whole games in an image with and without them.
+"""Benchmark of full matches in runtime images with and without `interpreter/fastpaths`.
 
     python -m benchmarks quicker
 
-Teams play against themselves, in turns in both images. Two of them are written as students write:
-one searches with positions in lists, one tracks enemies with a distribution and with particles.
+Each team plays against itself, alternating between the two images. Two of the teams are written in
+a typical student style. One searches with positions stored in lists, and the other tracks its
+opponents with a probability distribution and a particle filter.
 """
 
 from __future__ import annotations
@@ -27,12 +28,12 @@ TEAMS = (
     "pathfinder",
     "sentinels",
 )
-MOST = {"search": 0.9, "tracking": 0.7}
+MAX_RATIO = {"search": 0.9, "tracking": 0.7}
 ROUNDS = 5
 
 
 def run() -> Iterable[dict[str, Any]]:
-    """The ratio of both times, team by team."""
+    """Measure each team's match time with the fast paths, divided by its time without them."""
     quick, plain = current_image(), _plain_image()
     for image in (quick, plain):
         wasm.prepare(image)
@@ -42,7 +43,7 @@ def run() -> Iterable[dict[str, Any]]:
             for _ in range(ROUNDS)
         ]
         name = Path(team).stem
-        bound = {"at_most": MOST[name]} if name in MOST else {}
+        bound = {"at_most": MAX_RATIO[name]} if name in MAX_RATIO else {}
         yield {
             "name": f"{name} match / without faster comparisons",
             "value": statistics.median(ours / theirs for ours, theirs in pairs),
@@ -52,6 +53,6 @@ def run() -> Iterable[dict[str, Any]]:
 
 
 def _plain_image() -> Image:
-    """The image of the same recipe, as its builder leaves it."""
+    """Build the current runtime image without the fast paths."""
     with patch.object(build, "quickened", bytes):
         return build.ensure(recipe(), ImageStore(images_folder() / "plain"))

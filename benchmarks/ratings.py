@@ -1,8 +1,9 @@
-"""How often ratings and comparisons are right, what a rating costs, and what practice does.
+"""Benchmark of the accuracy of ratings and comparisons, and of the cost of ratings and practice.
 
     python -m benchmarks ratings
 
-RATING_TERMS terms of 60 teams and TERM_NIGHTS nights are simulated, and as many of one night.
+It simulates `RATING_TERMS` terms with 60 teams and `TERM_NIGHTS` tournaments each, and the same
+number of terms with a single tournament.
 """
 
 from __future__ import annotations
@@ -31,34 +32,35 @@ def run() -> Figures:
     yield from _comparisons()
     for nights in (1, NIGHTS):
         for what, share in simulation.coverage(TERMS, 60, nights).items():
-            held = {
+            coverage = {
                 "name": f"tournament {nights}: {what} inside the interval",
                 "value": 100 * share,
                 "unit": "%",
             }
-            # Places are whole numbers: a range of them holds more often than it must.
-            yield {**held, "at_least": 93, **({} if what == "places" else {"at_most": 97})}
+            # Ranks are integers, so a rank interval contains the true rank more often than its
+            # nominal 95%.
+            yield {**coverage, "at_least": 93, **({} if what == "places" else {"at_most": 97})}
 
 
 def _comparisons() -> Figures:
-    lot = random.Random(1)
+    rng = random.Random(1)
     for name, chances in (
         ("a third drawn", EVEN),
         ("none drawn", (1, 0, 1)),
         ("most won", (18, 1, 1)),
     ):
-        ends = [simulation.comparison(lot, chances, chances) for _ in range(COMPARISONS)]
-        wrong = 100 * fmean(verdict in ("better", "worse") for verdict, _ in ends)
+        outcomes = [simulation.comparison(rng, chances, chances) for _ in range(COMPARISONS)]
+        wrong = 100 * fmean(verdict in ("better", "worse") for verdict, _ in outcomes)
         yield {
             "name": f"equal, {name}: reported as different",
             "value": wrong,
             "unit": "%",
             "at_most": 5,
         }
-        yield {"name": "… matches", "value": fmean(matches for _, matches in ends)}
+        yield {"name": "… matches", "value": fmean(matches for _, matches in outcomes)}
     for score, chances in ((60, (8, 5, 2)), (70, (17, 2, 1))):
-        ends = [simulation.comparison(lot, EVEN, chances) for _ in range(COMPARISONS)]
-        found, matches = 100 * fmean(v == "better" for v, _ in ends), [n for _, n in ends]
+        outcomes = [simulation.comparison(rng, EVEN, chances) for _ in range(COMPARISONS)]
+        found, matches = 100 * fmean(v == "better" for v, _ in outcomes), [n for _, n in outcomes]
         yield {
             "name": f"scores {score}%: reported as better",
             "value": found,

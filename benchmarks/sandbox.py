@@ -1,9 +1,10 @@
-"""What the sandbox costs: a move, the start of a match, memory, and whole games.
+"""Benchmark of the sandbox's overhead: per move, at start-up, in memory and in full matches.
 
     python -m benchmarks sandbox
 
-CPU time, because other work may run beside it; what is compared is measured in turns. A match
-without a sandbox begins as in a fresh process: nothing is remembered of its board.
+It measures CPU time, because other work may be running, and alternates between the variants that it
+compares. The layout caches are cleared before each match, so a match without a sandbox starts as it
+would in a new process.
 """
 
 from __future__ import annotations
@@ -31,8 +32,8 @@ from pacman_engine.teams.upload.archive import TeamArchive, find_team
 from pymw_bridge.interpreter import wasm
 from pymw_bridge.interpreter.guest_thread import in_guest_thread
 
-OVERHEAD, START, OPEN, MEMORY = 100, 30, 50, 120
-AGAINST_ORIGINAL, AGAINST_NONE = 1.0, 4.0
+MAX_MOVE_OVERHEAD_US, START, OPEN, MEMORY = 100, 30, 50, 120
+MAX_RATIO_TO_ORIGINAL, MAX_RATIO_TO_UNSANDBOXED = 1.0, 4.0
 ROUNDS, MOVES, LENGTH = 5, 1_000, 1_200
 TEAMS = (
     "baseline",
@@ -65,19 +66,18 @@ Measurement = dict[str, Any]
 
 
 def run() -> Iterable[Measurement]:
-    """Measurements with the bounds that the project promises."""
     wasm.prepare(current_image())
     yield from in_guest_thread(_small_costs)
     yield _memory()
-    yield from _whole_games()
+    yield from _full_matches()
 
 
-# -- one move, one start
+# -- moves and start-up
 
 
 def _small_costs() -> list[Measurement]:
     board = load_layout(BOARD)
-    return [_overhead(board), _opening(), _start(board)]
+    return [_overhead(board), _guest_start(), _start(board)]
 
 
 def _setup(board: Layout) -> TeamSetup:
@@ -85,9 +85,9 @@ def _setup(board: Layout) -> TeamSetup:
 
 
 def _overhead(board: Layout) -> Measurement:
-    """What a move costs beside the agent: of an agent that does not think, against none."""
+    """Measure the extra CPU time per move in the sandbox, using an agent that does nothing."""
     seen = observe(State.initial(board, MODERN, LENGTH), 0, (0, 0, 0, 0))
-    teams = {name: _ready(name, board) for name in ("wasm", "none")}
+    teams = {name: _started_team(name, board) for name in ("wasm", "none")}
     times: dict[str, list[float]] = {name: [] for name in teams}
     for _ in range(MOVES):
         for name, team in teams.items():
@@ -95,10 +95,12 @@ def _overhead(board: Layout) -> Measurement:
     for team in teams.values():
         team.close()
     extra = statistics.median(times["wasm"]) - statistics.median(times["none"])
-    return _found("overhead per move, median", 1e6 * extra, "us", at_most=OVERHEAD)
+    return _measurement(
+        "overhead per move, median", 1e6 * extra, "us", at_most=MAX_MOVE_OVERHEAD_US
+    )
 
 
-def _ready(backend: str, board: Layout) -> Team:
+def _started_team(backend: str, board: Layout) -> Team:
     team = opener(backend, IDLE)(_setup(board))
     _load(team)
     team.start(0, State.initial(board, MODERN, LENGTH), 15)
@@ -114,19 +116,19 @@ def _load(team: Team) -> None:
     team.create(15)
 
 
-def _opening() -> Measurement:
-    """A guest of an image that this process has loaded."""
+def _guest_start() -> Measurement:
+    """Measure the time to start and close a guest when the runtime image is already loaded."""
     image = current_image()
 
     def open_and_close() -> None:
         wasm.Guest(image, seed=b"seed", write=lambda stream, data: None).close()
 
     found = statistics.median(_timed(open_and_close) for _ in range(20))
-    return _found("start of a guest, image loaded", 1e3 * found, "ms", at_most=OPEN)
+    return _measurement("start of a guest, image loaded", 1e3 * found, "ms", at_most=OPEN)
 
 
 def _start(board: Layout) -> Measurement:
-    """Both teams opened, their files loaded, their agents made."""
+    """Measure the time to open both teams of a match, load their files and create their agents."""
     open_team = opener("wasm", find_team("baseline"))
 
     def start() -> None:
@@ -136,7 +138,7 @@ def _start(board: Layout) -> Measurement:
             team.close()
 
     found = statistics.median(_timed(start) for _ in range(10))
-    return _found("start of a match, two teams", 1e3 * found, "ms", at_most=START)
+    return _measurement("start of a match, two teams", 1e3 * found, "ms", at_most=START)
 
 
 def _timed(call: Callable[[], object]) -> float:
@@ -166,35 +168,35 @@ print(peak - before)
 
 
 def _memory() -> Measurement:
-    """What a match adds to a process that has the image loaded, at its highest."""
+    """Measure the peak memory that a match adds to a process with the runtime image loaded."""
     done = subprocess.run(
         [sys.executable, "-c", _RESIDENT], capture_output=True, text=True, check=True
     )
     grown = int(done.stdout) / 1e6
-    return _found("memory of a match, without the image", grown, "MB", at_most=MEMORY)
+    return _measurement("memory of a match, without the image", grown, "MB", at_most=MEMORY)
 
 
-# -- whole games
+# -- full matches
 
 
 def match(backend: str, team: str, image: Image | None = None, **options: Any) -> float:
-    """CPU seconds of a match of a team against itself."""
+    """Play a team against itself and return the CPU seconds that the match took."""
     board = load_layout(BOARD)
     open_team = opener(backend, find_team(team), image)
     sides = [Contestant(side, open_team, {}) for side in ("red", "blue")]
     spec = MatchSpec(layout=board, rules=MODERN, seed="5eed", starter=0, length=LENGTH)
-    _forget_boards()
+    _clear_layout_caches()
     began = process_time()
     play_match(spec, *sides, **options)
     return process_time() - began
 
 
-def _forget_boards() -> None:
-    for remembered in (distances_of, place._tables, ways_of):
-        remembered.cache_clear()
+def _clear_layout_caches() -> None:
+    for cached in (distances_of, place._tables, ways_of):
+        cached.cache_clear()
 
 
-def _whole_games() -> Iterable[Measurement]:
+def _full_matches() -> Iterable[Measurement]:
     reference = original()
     costs = [
         (match("wasm", "baseline"), reference.calibration() * reference.quotient[REFERENCE])
@@ -202,12 +204,14 @@ def _whole_games() -> Iterable[Measurement]:
     ]
     ratio = statistics.median(ours / theirs for ours, theirs in costs)
     name = "baseline game / original without sandbox"
-    yield _found(name, ratio, "x", at_most=AGAINST_ORIGINAL)
+    yield _measurement(name, ratio, "x", at_most=MAX_RATIO_TO_ORIGINAL)
     for team in TEAMS:
         pairs = [(match("wasm", team), match("none", team)) for _ in range(ROUNDS)]
         ratio = statistics.median(jailed / free for jailed, free in pairs)
-        yield _found(f"{team} game / without sandbox", ratio, "x", at_most=AGAINST_NONE)
+        yield _measurement(
+            f"{team} game / without sandbox", ratio, "x", at_most=MAX_RATIO_TO_UNSANDBOXED
+        )
 
 
-def _found(name: str, value: float, unit: str, **bounds: float) -> Measurement:
+def _measurement(name: str, value: float, unit: str, **bounds: float) -> Measurement:
     return {"name": name, "value": value, "unit": unit, **bounds}

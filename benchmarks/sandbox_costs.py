@@ -1,8 +1,9 @@
-"""What a reference second of each legal loop costs at most, in processor seconds of the host.
+"""Benchmark of the CPU time that one reference second of fuel costs in each worst-case loop.
 
-python -m benchmarks sandbox_costs
+    python -m benchmarks sandbox_costs
 
-No loop may be much dearer for the host than for the agent that runs it: fuel is what agents pay.
+Agents are charged only in fuel, so no loop may cost the host system much more than it costs the
+agent.
 """
 
 from __future__ import annotations
@@ -17,17 +18,17 @@ SECONDS, TRIES = 0.25, 3
 
 
 def run() -> list[dict[str, Any]]:
-    """The cost of every loop; where it is above its bound, the best of three."""
+    """Measure the CPU cost of every loop. The numpy loops need the numpy runtime image."""
     bounded = [measured(name, loop) | {"at_most": MOST} for name, loop in CACHED.items()]
     with_numpy = find()
-    if with_numpy is not None:  # it was asked for
+    if with_numpy is not None:  # this image is built only on demand
         for name, loop in ARRAYS.items():
             bounded.append(measured(name, loop, with_numpy) | {"at_most": MOST})
     return bounded + [measured(name, loop) for name, loop in UNCACHED.items()]
 
 
 def measured(name: str, loop: tuple[str, str], image: Image | None = None) -> dict[str, Any]:
-    """One loop's measurement."""
+    """Measure one loop. If it misses the target, report the best of up to `TRIES` runs."""
     ratio = cost_of(loop, SECONDS, image).ratio
     for _ in range(TRIES - 1):
         if ratio <= MOST:

@@ -1,4 +1,4 @@
-"""Whether a process that plays match after match in the sandbox grows.
+"""Benchmark that checks for memory and file descriptor leaks over many sandboxed matches.
 
 python -m benchmarks sandbox_leaks
 """
@@ -18,7 +18,7 @@ from pacman_engine.teams.backends import opener
 from pacman_engine.teams.upload.archive import TeamArchive
 
 MATCHES, WARM_UP = 1_000, 60
-MEGABYTES = 10
+MAX_GROWTH_MB = 10
 SOURCE = b"""
 import os, time
 from captureAgents import CaptureAgent
@@ -53,7 +53,11 @@ def _resident() -> float:
 
 
 def run() -> list[dict[str, Any]]:
-    """Growth over a thousand matches of two teams, every second of which ends in a fault."""
+    """Measure the growth in memory and open files over 1,000 matches.
+
+    In every second match, one team misbehaves: it exits, crashes, sleeps, recurses or floods its
+    output.
+    """
     for number in range(WARM_UP):
         _play(number)
     before, files = _resident(), len(os.listdir("/proc/self/fd"))
@@ -62,6 +66,6 @@ def run() -> list[dict[str, Any]]:
     grown, opened = _resident() - before, len(os.listdir("/proc/self/fd")) - files
     what = f"over {MATCHES} matches"
     return [
-        {"name": f"memory {what}", "value": grown, "unit": "MB", "at_most": MEGABYTES},
+        {"name": f"memory {what}", "value": grown, "unit": "MB", "at_most": MAX_GROWTH_MB},
         {"name": f"open files {what}", "value": opened, "unit": "", "at_most": 0},
     ]

@@ -1,8 +1,8 @@
-"""How soon a match is on the screen, how smoothly it plays, and how large its film is.
+"""Benchmark of the replay viewer: load time, smoothness and size of the playback document.
 
     python -m benchmarks viewer
 
-Headless Chromium without a graphics card shows a match of 1200 moves from a server on loopback.
+Headless Chromium without a GPU shows a 1200-move match from a local server.
 """
 
 from __future__ import annotations
@@ -22,8 +22,8 @@ from pacman_engine.cli.view import server_of
 from pacman_engine.playback import as_json, film_of
 from pacman_engine.playback.html_export import page as page_of
 
-SHOWN, JUMP, FRAMES, KILOBYTES = 300, 50, 55, 25
-"""Milliseconds, milliseconds, pictures a second (of the screen's 60), kilobytes."""
+MAX_LOAD_MS, MAX_JUMP_MS, MIN_FPS, MAX_KILOBYTES = 300, 50, 55, 25
+"""The targets. The frame rate is measured on a display with 60 frames per second."""
 
 _SHOWN = "performance.getEntriesByName('match-shown')[0]?.startTime"
 _JUMPS = """async () => {
@@ -56,36 +56,40 @@ _PLAYING = """async () => {
 
 
 def run() -> Iterator[dict[str, Any]]:
-    """The measurements."""
-    film = film_of(restless_match("nightgarden", 1))
-    size = len(gzip.compress(as_json(film))) / 1000
-    yield {"name": "film, gzipped", "value": size, "unit": "kB", "at_most": KILOBYTES}
-    with _opened(page_of(film)) as page:
+    playback = film_of(restless_match("nightgarden", 1))
+    size = len(gzip.compress(as_json(playback))) / 1000
+    yield {"name": "film, gzipped", "value": size, "unit": "kB", "at_most": MAX_KILOBYTES}
+    with _open_page(page_of(playback)) as page:
         page.wait_for_function(f"() => {_SHOWN}")
-        shown = min(_reloaded(page) for _ in range(5))
+        shown = min(_reload_time(page) for _ in range(5))
         yield {
             "name": "time until the match is shown",
             "value": shown,
             "unit": "ms",
-            "at_most": SHOWN,
+            "at_most": MAX_LOAD_MS,
         }
         longest = page.evaluate(_JUMPS)
-        yield {"name": "longest of 60 jumps", "value": longest, "unit": "ms", "at_most": JUMP}
+        yield {
+            "name": "longest of 60 jumps",
+            "value": longest,
+            "unit": "ms",
+            "at_most": MAX_JUMP_MS,
+        }
         played = page.evaluate(_PLAYING)
-        pictures = {"name": "frames per second at 1x", "value": played["pictures"]}
-        yield {**pictures, "at_least": FRAMES}
+        frames = {"name": "frames per second at 1x", "value": played["pictures"]}
+        yield {**frames, "at_least": MIN_FPS}
         yield {"name": "moves skipped at 1x", "value": played["left_out"], "at_most": 0}
 
 
-def _reloaded(page: Page) -> float:
+def _reload_time(page: Page) -> float:
     page.reload()
     page.wait_for_function(f"() => {_SHOWN}")
     return float(page.evaluate(_SHOWN))
 
 
 @contextmanager
-def _opened(text: str) -> Iterator[Page]:
-    """A page, served on loopback, in a browser."""
+def _open_page(text: str) -> Iterator[Page]:
+    """Serve the HTML `text` on localhost and yield a browser page that shows it."""
     flags = ["--disable-gpu", *(["--no-sandbox"] if os.geteuid() == 0 else [])]
     with server_of(text) as server, sync_playwright() as playwright:
         Thread(target=server.serve_forever, daemon=True).start()

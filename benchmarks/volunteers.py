@@ -1,13 +1,15 @@
-"""The site as a BOINC project under load: a thousand hosts, a hundred thousand queued workunits.
+"""Load test of the site as a BOINC project, with 1,000 hosts and 100,000 queued workunits.
 
     python -m benchmarks volunteers
 
-Simulated clients speak the real protocol over HTTP to `manage.py web`, a process a core, on a
-MariaDB of the benchmark's own: outputs of real size are uploaded, results reported and handed out,
-up to `WANTED` in a request. No master runs, so validation queues up; it is measured at the end by
-itself. Clients, server and database share the machine: their CPU time is told apart.
+Simulated clients use the real protocol over HTTP against `manage.py web`, which runs one process
+per core on a temporary MariaDB. They upload outputs of realistic size, report results and request
+up to `WANTED` new ones at a time. No master runs, so validation queues up and is measured
+separately at the end. Clients, server and database share one machine, and their CPU times are
+reported separately.
 
-LOAD_HOSTS, LOAD_WORKUNITS and LOAD_SECONDS (of a window) make it shorter or longer.
+`LOAD_HOSTS`, `LOAD_WORKUNITS` and `LOAD_SECONDS` (the length of one measurement window) change the
+size of the test.
 """
 
 from __future__ import annotations
@@ -30,38 +32,40 @@ HOSTS = int(os.environ.get("LOAD_HOSTS", "1000"))
 WORKUNITS = int(os.environ.get("LOAD_WORKUNITS", "100000"))
 SECONDS = float(os.environ.get("LOAD_SECONDS", "10"))
 WANTED = 4
-FEW = 1_000  # workunits in the short queue
-ALONE = 200  # requests in a row by which the queues are compared
-SIDE_BY_SIDE, CROWD = 8, 32
-SHARE = 0.7  # of the peak
-VALIDATED = 60  # workunits
+SHORT_QUEUE = 1_000  # workunits in the short queue
+SERIAL_REQUESTS = 200  # consecutive requests that are timed for each queue length
+PEAK_CONCURRENCY, WARM_UP_CONCURRENCY = 8, 32
+SHARE_OF_PEAK = 0.7  # request rate of the open-loop test, as a share of the peak
+VALIDATED = 60  # workunits in the validation test
 
-BOTH_WAYS = 100  # results a second
-P99 = 500  # milliseconds
-GROWTH = 1.25  # of a request's CPU time from the short queue to the long one
-MEMORY = 10  # megabytes from the first peak to the end
+MIN_RESULT_RATE = 100  # results per second, both sent and reported
+MAX_P99 = 500  # milliseconds
+MAX_CPU_GROWTH = 1.25  # of a request's CPU time, from the short queue to the long one
+MEMORY = 10  # megabytes of growth from the peak test to the end
 
 Measurement = dict[str, Any]
 
 
 def run() -> Iterator[Measurement]:
-    """Measurements with the bounds that the project promises."""
-    played = play()
-    yield _found("output of three matches of 1200 moves", len(played.output) / 1e3, "kB")
+    job = play()
+    yield _found("output of three matches of 1200 moves", len(job.output) / 1e3, "kB")
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory()))
         store = stack.enter_context(database())
         site = stack.enter_context(MeasuredSite(folder, store.url))
         hosts = site.add_hosts(HOSTS)
-        site.add_workunits(FEW)
+        site.add_workunits(SHORT_QUEUE)
         site.serve()
-        clients = stack.enter_context(Generator(site, hosts, played.output, wanted=WANTED))
+        clients = stack.enter_context(Generator(site, hosts, job.output, wanted=WANTED))
         yield from _Load(site, store, clients).run()
-        yield from _validation(site, played, folder)
+        yield from _validation(site, job, folder)
 
 
 class _Load:
-    """The measurements on one site, in their order: each leaves to the next what hosts hold."""
+    """The load measurements on one site.
+
+    Their order matters, because hosts keep their assigned jobs from one measurement to the next.
+    """
 
     def __init__(self, site: MeasuredSite, store: Database, clients: Generator) -> None:
         self._site = site
@@ -70,77 +74,82 @@ class _Load:
 
     def run(self) -> Iterator[Measurement]:
         yield from self._queues()
-        # Now every host gets work, and the server all the threads that it will need.
-        self._closed(side_by_side=CROWD, visits=HOSTS)
+        # Give every host work, and make the server start all the threads that it will need.
+        self._closed(side_by_side=WARM_UP_CONCURRENCY, visits=HOSTS)
         yield from self._peak()
         yield from self._below_peak()
 
     def _queues(self) -> Iterator[Measurement]:
-        """A request that gets work, one at a time, with a short queue and with a long one."""
-        self._closed(side_by_side=1, visits=ALONE // 4)  # the first ones find nothing prepared
-        short = self._closed(side_by_side=1, visits=ALONE)
-        self._site.add_workunits(WORKUNITS - FEW)
-        long = self._closed(side_by_side=1, visits=ALONE)
-        for queued, figures in ((FEW, short), (WORKUNITS, long)):
-            median = figures["latency"]["scheduler"]["median"]
+        """Time single scheduler requests for work, first with a short queue and then a long one."""
+        self._closed(side_by_side=1, visits=SERIAL_REQUESTS // 4)  # warm-up
+        short = self._closed(side_by_side=1, visits=SERIAL_REQUESTS)
+        self._site.add_workunits(WORKUNITS - SHORT_QUEUE)
+        long = self._closed(side_by_side=1, visits=SERIAL_REQUESTS)
+        for queued, stats in ((SHORT_QUEUE, short), (WORKUNITS, long)):
+            median = stats["latency"]["scheduler"]["median"]
             yield _found(f"scheduler RPC, {queued} workunits queued", median, "ms")
         growth = (long["web"] + long["database"]) / (short["web"] + short["database"])
-        yield _found("scheduler CPU time, long queue / short queue", growth, "x", at_most=GROWTH)
+        yield _found(
+            "scheduler CPU time, long queue / short queue", growth, "x", at_most=MAX_CPU_GROWTH
+        )
 
     def _peak(self) -> Iterator[Measurement]:
-        figures = self._closed(side_by_side=SIDE_BY_SIDE, seconds=WINDOWS * SECONDS)
-        self._rate, self._held = figures["requests"]["scheduler"], self._site.resident()
+        stats = self._closed(side_by_side=PEAK_CONCURRENCY, seconds=WINDOWS * SECONDS)
+        self._rate, self._held = stats["requests"]["scheduler"], self._site.resident()
         for what in ("sent", "reported"):
-            windows = figures[what]
+            windows = stats[what]
             rate = statistics.median(windows)
-            yield _found(f"peak: results {what}", rate, "/s", at_least=BOTH_WAYS)
+            yield _found(f"peak: results {what}", rate, "/s", at_least=MIN_RESULT_RATE)
             spread = 100 * (max(windows) - min(windows)) / rate
             yield _found(f"peak: results {what}, spread of {WINDOWS} windows", spread, "%")
-        for kind, rate in figures["requests"].items():
+        for kind, rate in stats["requests"].items():
             yield _found(f"peak: {kind} requests", rate, "/s")
-        yield from _cores("peak", figures)
+        yield from _cores("peak", stats)
 
     def _below_peak(self) -> Iterator[Measurement]:
-        """At a rate that does not wait for answers."""
-        figures = self._measured(
-            lambda: self._clients.open(rate=SHARE * self._rate, seconds=WINDOWS * SECONDS)
+        """Measure latency at a fixed request rate below the peak, without waiting for replies."""
+        stats = self._measured(
+            lambda: self._clients.open(rate=SHARE_OF_PEAK * self._rate, seconds=WINDOWS * SECONDS)
         )
-        at = f"{SHARE:.0%} of the peak"
-        for kind, latency in figures["latency"].items():
+        at = f"{SHARE_OF_PEAK:.0%} of the peak"
+        for kind, latency in stats["latency"].items():
             yield _found(f"{at}: {kind}, median", latency["median"], "ms")
-            yield _found(f"{at}: {kind}, p99", latency["p99"], "ms", at_most=P99)
-        yield from _cores(at, figures)
+            yield _found(f"{at}: {kind}, p99", latency["p99"], "ms", at_most=MAX_P99)
+        yield from _cores(at, stats)
         grown = self._site.resident() - self._held
         yield _found("web server: memory since the peak", grown, "MB", at_most=MEMORY)
 
-    def _closed(self, **order: float) -> dict[str, Any]:
-        return self._measured(lambda: self._clients.closed(**order))
+    def _closed(self, **options: float) -> dict[str, Any]:
+        return self._measured(lambda: self._clients.closed(**options))
 
     def _measured(self, measure: Callable[[], dict[str, Any]]) -> dict[str, Any]:
-        """Figures of the clients, with the CPU seconds of the others; RuntimeError on failures."""
+        """Run `measure` and add the CPU seconds of the web server and database to its statistics.
+
+        Raises RuntimeError if any visit failed.
+        """
         web, store = self._site.cpu_seconds(), self._store.cpu_seconds()
-        figures = measure()
-        figures["web"] = self._site.cpu_seconds() - web
-        figures["database"] = self._store.cpu_seconds() - store
-        if figures["failures"]:
-            raise RuntimeError(f"{figures['failures']} visits failed: {figures['errors']}")
-        return figures
+        stats = measure()
+        stats["web"] = self._site.cpu_seconds() - web
+        stats["database"] = self._store.cpu_seconds() - store
+        if stats["failures"]:
+            raise RuntimeError(f"{stats['failures']} visits failed: {stats['errors']}")
+        return stats
 
 
-def _cores(when: str, figures: dict[str, Any]) -> Iterator[Measurement]:
-    """How many cores each part kept busy."""
+def _cores(when: str, stats: dict[str, Any]) -> Iterator[Measurement]:
+    """Yield the average number of cores used by the web server, the database and the clients."""
     for what, used in (("web server", "web"), ("database", "database"), ("clients", "cpu")):
-        yield _found(f"{when}: {what}", figures[used] / figures["seconds"], "cores")
+        yield _found(f"{when}: {what}", stats[used] / stats["seconds"], "cores")
 
 
-def _validation(site: MeasuredSite, played: Played, folder: Path) -> Iterator[Measurement]:
-    """What the daemon and its judge confirm of what was reported, when nothing else happens."""
+def _validation(site: MeasuredSite, job: Played, folder: Path) -> Iterator[Measurement]:
+    """Measure how fast the reported results are validated while the site is otherwise idle."""
     spec = folder / "spec.json"
-    spec.write_text(json.dumps(played.spec), "utf-8")
+    spec.write_text(json.dumps(job.spec), "utf-8")
     printed = site.run("-m", "benchmarks.load.validating", str(spec), str(VALIDATED))
-    figures = json.loads(printed)
-    yield _found("validation: results", figures["results"] / figures["seconds"], "/s")
-    per_core = figures["results"] / figures["cpu"]
+    stats = json.loads(printed)
+    yield _found("validation: results", stats["results"] / stats["seconds"], "/s")
+    per_core = stats["results"] / stats["cpu"]
     yield _found("validation: results per core", per_core, "/s and core")
 
 

@@ -1,13 +1,19 @@
-"""Matches by real BOINC clients on this machine, against the interface multicore.
+"""Benchmark of real BOINC clients on this machine against the `multicore` interface.
 
     python -m benchmarks volunteers_clients
 
-A site as `manage.py up` runs it, on a MariaDB of the benchmark's own, and Debian's clients with one
-core each; all share this machine. First: how long until a new volunteer's first result is
-acknowledged, and what that time consists of; then the same of a computer that has the image's code.
-Then matches a minute with so many clients, whose hosts are believed alone (so that each match is
-played once) and have that code, each right before the same tournament by multicore.
-CLIENTS="1 4" measures other numbers of clients. CPU seconds do not depend on what else runs here.
+The site runs as with `manage.py up`, on a temporary MariaDB. Debian's BOINC clients run on the same
+machine, with one core each.
+
+The first part times each step until a new volunteer's first result is acknowledged. It is repeated
+for a computer that already has the compiled runtime image.
+
+The second part measures matches per minute for several numbers of clients. Their hosts have the
+compiled image and are trusted, so each match is played once. After each run, the same tournament is
+played with `multicore`.
+
+Set `CLIENTS="1 4"` to choose the numbers of clients. The CPU seconds do not depend on other load on
+the machine.
 """
 
 from __future__ import annotations
@@ -32,7 +38,7 @@ from tests.system.volunteers.computers import project_folder
 from tests.system.volunteers.project import ProjectSite
 from tests.system.volunteers.visitor import Visitor
 
-NUMBERS = "1 4 16"
+DEFAULT_CLIENT_COUNTS = "1 4 16"
 TEAMS = (
     ("bob", "Night Owls", "greedy"),
     ("eve", "Early Birds", "wanderer"),
@@ -40,10 +46,10 @@ TEAMS = (
     ("lee", "Day Dreamers", "greedy"),
 )
 LENGTH = 1200
-JOBS, MATCHES = 6, 3  # of a round, of a job
-ROUNDS_ALONE, ROUNDS = 5, 10  # for one client, for several
-PATIENCE = 900.0
-CODE = "pymw_code"  # where the worker keeps the code of images, in the folder of the project
+JOBS, MATCHES = 6, 3  # jobs per round, matches per job
+SINGLE_CLIENT_ROUNDS, ROUNDS = 5, 10  # rounds with one client, and with several
+TIMEOUT = 900.0
+CODE_FOLDER = "pymw_code"  # the volunteer app's cache of compiled images, in the project folder
 STEPS = (
     ("attach to the first job's start", "Starting task"),
     ("… to its end", "Computation for task"),
@@ -54,26 +60,29 @@ Measurement = dict[str, Any]
 
 
 def run() -> Iterator[Measurement]:
-    """Measurements without bounds: they are those of one machine."""
-    numbers = _numbers(os.environ.get("CLIENTS", NUMBERS))
+    """Yield the measurements. They have no targets, because they depend on the machine."""
+    numbers = _parse_counts(os.environ.get("CLIENTS", DEFAULT_CLIENT_COUNTS))
     os.environ["IMAGES_DIR"] = str(current_image().path.parent)
     with tempfile.TemporaryDirectory() as folder:
-        worker, code = Path(folder) / "worker", Path(folder) / CODE
+        worker, code = Path(folder) / "worker", Path(folder) / CODE_FOLDER
         native_worker(worker)
         yield from _first_results(worker, code)
         for number in numbers:
             yield from _rates(worker, code, number)
 
 
-def _numbers(text: str) -> list[int]:
+def _parse_counts(text: str) -> list[int]:
     words = text.split()
     if not words or not all(word.isascii() and word.isdigit() and int(word) for word in words):
-        sys.exit(f'CLIENTS must be numbers such as "{NUMBERS}", not "{text}".')
+        sys.exit(f'CLIENTS must be numbers such as "{DEFAULT_CLIENT_COUNTS}", not "{text}".')
     return [int(word) for word in words]
 
 
 def _first_results(worker: Path, code: Path) -> Iterator[Measurement]:
-    """Of a computer that never played, whose code is kept, and of one that has this code."""
+    """Time the first result of a new computer, and of one that has the compiled runtime image.
+
+    The code that the first computer compiles is copied to `code`.
+    """
     with _Site(worker, rounds=1) as bench:
         bench.site.start_cup(LENGTH, "volunteers")
         for key, computer in zip(bench.keys, ("new computer", "with code"), strict=True):
@@ -82,35 +91,35 @@ def _first_results(worker: Path, code: Path) -> Iterator[Measurement]:
             bench.attach(client, key, code)
             for step, line in STEPS:
                 _await_line(client, line)
-                yield _found(f"{computer}: {step}", time.monotonic() - began, "s")
+                yield _measurement(f"{computer}: {step}", time.monotonic() - began, "s")
             host = bench.site.host_of(key)
             query = "SELECT cpu_time FROM volunteers_result WHERE host_id = %s AND received > 0"
             used = bench.site.value(f"{query} ORDER BY received", host)
-            yield _found(f"{computer}: CPU of the first job", used, "s")
+            yield _measurement(f"{computer}: CPU of the first job", used, "s")
             if not code.exists():
-                shutil.copytree(project_folder(client, bench.site.project) / CODE, code)
+                shutil.copytree(project_folder(client, bench.site.project) / CODE_FOLDER, code)
 
 
 def _await_line(client: RealClient, line: str) -> None:
-    client.wait_for(lambda: line in client.log(), line, PATIENCE)
+    client.wait_for(lambda: line in client.log(), line, TIMEOUT)
 
 
 def _rates(worker: Path, code: Path, number: int) -> Iterator[Measurement]:
-    rounds = ROUNDS_ALONE if number == 1 else ROUNDS
+    rounds = SINGLE_CLIENT_ROUNDS if number == 1 else ROUNDS
     clients = "1 client" if number == 1 else f"{number} clients"
     with _Site(worker, rounds=rounds) as bench:
         rate, computers, site = bench.by_clients(number, code)
-        yield _found(f"matches, {clients}", rate, "/min")
-        yield _found(f"{clients}: CPU of their computers", computers, "s/match")
-        yield _found(f"{clients}: CPU of the site", site, "s/match")
-        here, used = bench.by_multicore()
-        yield _found("matches, interface multicore", here, "/min")
-        yield _found("multicore: CPU", used, "s/match")
-        yield _found(f"{clients} / multicore", 100 * rate / here, "%")
+        yield _measurement(f"matches, {clients}", rate, "/min")
+        yield _measurement(f"{clients}: CPU of their computers", computers, "s/match")
+        yield _measurement(f"{clients}: CPU of the site", site, "s/match")
+        multicore_rate, used = bench.by_multicore()
+        yield _measurement("matches, interface multicore", multicore_rate, "/min")
+        yield _measurement("multicore: CPU", used, "s/match")
+        yield _measurement(f"{clients} / multicore", 100 * rate / multicore_rate, "%")
 
 
 class _Site:
-    """A site with teams that are ready, and two volunteers with account keys."""
+    """A running site with submitted teams and two volunteers who have account keys."""
 
     def __init__(self, worker: Path, *, rounds: int) -> None:
         self._worker = worker
@@ -136,33 +145,41 @@ class _Site:
         return self._stack.enter_context(RealClient(self._folder / name))
 
     def attach(self, client: RealClient, key: str, code: Path) -> None:
-        """Attach a computer that has this code of images, if there is any."""
+        """Attach a client to the project, and give it the compiled images in `code` if
+        they exist.
+        """
         client.attach(self.site.project, key)
         folder = project_folder(client, self.site.project)
         if code.exists():
             client.wait_for(folder.is_dir, "the project has a folder")
-            shutil.copytree(code, folder / CODE, copy_function=os.link)
+            shutil.copytree(code, folder / CODE_FOLDER, copy_function=os.link)
 
     def by_clients(self, number: int, code: Path) -> tuple[float, float, float]:
-        """Matches a minute, from the start of a tournament to its end; CPU seconds a match of the
-        clients' computers and of the site."""
-        clients = [self.client(f"client-{place}") for place in range(number)]
+        """Play a tournament on `number` BOINC clients.
+
+        Return the matches per minute from start to finish, the clients' CPU seconds per match, and
+        the site's CPU seconds per match.
+        """
+        clients = [self.client(f"client-{index}") for index in range(number)]
         for client in clients:
             self.attach(client, self.keys[0], code)
         known = "SELECT COUNT(*) FROM volunteers_host WHERE user_id IS NOT NULL"
-        clients[0].wait_for(lambda: self.site.value(known) == number, "all have called", PATIENCE)
+        clients[0].wait_for(lambda: self.site.value(known) == number, "all have called", TIMEOUT)
         self.site.execute("UPDATE volunteers_host SET trusted = 1, consecutive_valid = 1000000")
         pids = [client.pid for client in clients]
         before, before_site = _cpu(*pids), _cpu(self.site.pid)
         began = time.monotonic()
         self.site.start_cup(LENGTH, "trusted", self._rounds)
-        clients[0].wait_for(self.site.is_finished, "the tournament is finished", PATIENCE)
+        clients[0].wait_for(self.site.is_finished, "the tournament is finished", TIMEOUT)
         rate = self._a_minute(time.monotonic() - began)
         computers, site = _cpu(*pids) - before, _cpu(self.site.pid) - before_site
         return rate, computers / self._matches, site / self._matches
 
     def by_multicore(self) -> tuple[float, float]:
-        """Matches a minute of the same tournament by the interface multicore; CPU seconds each."""
+        """Play the same tournament with the `multicore` interface.
+
+        Return the matches per minute and the CPU seconds per match.
+        """
         began, before = time.monotonic(), _cpu_of_children()
         self.site.played_here()
         rate = self._a_minute(time.monotonic() - began)
@@ -181,10 +198,10 @@ def _cpu(*pids: int) -> float:
 
 
 def _cpu_of_children() -> float:
-    """Of those that have ended."""
+    """Return the CPU seconds used by child processes that have exited."""
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     return used.ru_utime + used.ru_stime
 
 
-def _found(name: str, value: float, unit: str) -> Measurement:
+def _measurement(name: str, value: float, unit: str) -> Measurement:
     return {"name": name, "value": value, "unit": unit}

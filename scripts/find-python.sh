@@ -1,5 +1,6 @@
 #!/bin/sh
-# Prints the first Python of at least 3.11 that really runs; exit code 2 with a sentence if none does.
+# Prints the path of the first working Python 3.11 or later. If there is none, prints an error and
+# exits with code 2.
 for name in "${PYTHON:-}" python3.13 python3.12 python3.11 python3; do
     [ -n "$name" ] || continue
     path=$(command -v "$name") || continue

@@ -27,7 +27,7 @@ mkdir -p "$target/oidc"
 if ! cmp -s "$manifest/package-lock.json" "$target/oidc/installed.json"; then
     echo "Installing oidc-provider"
     cp "$manifest/package.json" "$manifest/package-lock.json" "$target/oidc/"
-    # Node.js ignores the system's certificate authorities unless it is told about them.
+    # Node.js ignores the system's certificate authorities unless NODE_EXTRA_CA_CERTS names them.
     authorities=/etc/ssl/certs/ca-certificates.crt
     [ ! -f "$authorities" ] || export NODE_EXTRA_CA_CERTS="${NODE_EXTRA_CA_CERTS:-$authorities}"
     (cd "$target/oidc" && npm ci --ignore-scripts --no-audit --no-fund --no-update-notifier >/dev/null)

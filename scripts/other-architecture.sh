@@ -1,7 +1,9 @@
 #!/bin/sh
-# Plays matches of five hundred moves in all here and on another processor, emulated, with the same image,
-# and compares moves, fuel and output. Needs root (it installs qemu-user-static and debootstrap), the
-# network, and some minutes. Usage: scripts/other-architecture.sh [FOLDER]
+# Plays matches with 500 moves in total on this machine and on an emulated ARM processor, using the
+# same runtime image, and compares moves, fuel and output. Needs root (to install qemu-user-static
+# and debootstrap) and network access, and takes a few minutes.
+#
+# Usage: scripts/other-architecture.sh [FOLDER]
 set -eu
 cd "$(dirname "$0")/.."
 python=.venv/bin/python

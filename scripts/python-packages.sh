@@ -1,6 +1,7 @@
 #!/bin/sh
-# Installs the packages of a requirements file. Where there is no sandbox for this kind of machine
-# (wasmtime has no wheel for it) the site's are installed without it; those of the tests are not.
+# Installs the packages in a requirements file. If wasmtime has no wheel for this platform, mode
+# `run` installs the site without the sandbox, and mode `dev` fails.
+#
 # Usage: scripts/python-packages.sh PYTHON run|dev REQUIREMENTS
 set -eu
 python=$1
@@ -10,7 +11,7 @@ requirements=$3
 pip() { "$python" -m pip "$@"; }
 install() { pip install --disable-pip-version-check --quiet -c constraints.txt -r "$1"; }
 sandbox() { grep -E '^(wasmtime|componentize-py)=' requirements.txt | cut -d ' ' -f 1; }
-has_sandbox() { # whether the packages of the sandbox can be had here
+has_sandbox() { # succeeds if the sandbox's packages are available for this platform
     # shellcheck disable=SC2046 # one word for each package
     pip download --disable-pip-version-check --quiet --no-deps --only-binary :all: \
         --dest "$1" $(sandbox) >/dev/null 2>&1
@@ -24,7 +25,7 @@ fi
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 if has_sandbox "$folder"; then
-    exit 2 # it was something else, and pip has said what
+    exit 2 # the installation failed for another reason, which pip has printed
 fi
 grep -vE '^(wasmtime|componentize-py)=' "$requirements" > "$folder/requirements.txt"
 install "$folder/requirements.txt" || exit 2

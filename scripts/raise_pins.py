@@ -1,6 +1,7 @@
-"""Raises every pinned package to its newest patch release: `make pins`, then `make test`.
+"""Script that raises every pinned package to its newest patch release.
 
-`git diff` shows what changed. The packages of the sandbox stay: they are part of every result.
+Run `make pins`, then `make test`; `git diff` shows what changed. The sandbox's packages are never
+raised, because every match result depends on them.
 """
 
 from __future__ import annotations
@@ -21,31 +22,41 @@ PIN = re.compile(
 
 
 def key(name: str) -> str:
-    """A package's name as pip compares it."""
+    """Return a package name in pip's normalised form, without extras."""
     return re.sub(r"[-_.]+", "-", name.partition("[")[0]).lower()
 
 
 def wanted(name: str, version: str) -> str:
-    """The requirement that this release or a later patch of it fulfils."""
+    """Return a requirement that allows this version or a later patch release.
+
+    Sandbox packages stay pinned to the exact version.
+    """
     if key(name) in SANDBOX:
         return f"{name}=={version}"
     return f"{name}>={version},=={'.'.join(version.split('.')[:2])}.*"
 
 
 def newest(requirements: list[str]) -> dict[str, str]:
-    """The versions that pip would install together; it installs nothing."""
+    """Return the versions that pip would install together, by package name, without installing."""
     with tempfile.TemporaryDirectory() as folder:
-        asked, told = Path(folder, "requirements.txt"), Path(folder, "report.json")
-        asked.write_text("\n".join(requirements), "utf-8")
+        requirements_file, report = Path(folder, "requirements.txt"), Path(folder, "report.json")
+        requirements_file.write_text("\n".join(requirements), "utf-8")
         pip = [sys.executable, "-m", "pip", "install", "--quiet", "--disable-pip-version-check"]
-        look = ["--dry-run", "--ignore-installed", "--report", str(told), "-r", str(asked)]
-        subprocess.run([*pip, *look], check=True)
-        found = [one["metadata"] for one in json.loads(told.read_text("utf-8"))["install"]]
+        dry_run = [
+            "--dry-run",
+            "--ignore-installed",
+            "--report",
+            str(report),
+            "-r",
+            str(requirements_file),
+        ]
+        subprocess.run([*pip, *dry_run], check=True)
+        found = [one["metadata"] for one in json.loads(report.read_text("utf-8"))["install"]]
     return {key(one["name"]): one["version"] for one in found}
 
 
 def raised(text: str, versions: dict[str, str]) -> str:
-    """A file of pins with these versions; the comments behind them stay in their column."""
+    """Return the requirements text with its pins set to `versions`, keeping comments aligned."""
 
     def pin(match: re.Match[str]) -> str:
         name, old, space = match.groups()

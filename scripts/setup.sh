@@ -1,21 +1,23 @@
 #!/bin/sh
-# Makes everything ready in .venv, in VAR_DIR or IMAGES_DIR and, where needed, in the system. Quick
-# when nothing is missing.
-# Usage: scripts/setup.sh run        what the site needs
-#        scripts/setup.sh check      and the quick tests: packages of Python alone
-#        scripts/setup.sh test       and a browser and a BOINC client
-#        scripts/setup.sh test-db    and MariaDB
-#        scripts/setup.sh test-all   and all other programs and services that tests use
+# Installs whatever is missing: Python packages in .venv, the runtime image in VAR_DIR or
+# IMAGES_DIR, and system packages where needed. It is fast when nothing is missing.
+#
+# Usage:
+#     scripts/setup.sh run        everything the site needs
+#     scripts/setup.sh check      plus the Python packages for the quick tests
+#     scripts/setup.sh test       plus a browser and a BOINC client
+#     scripts/setup.sh test-db    plus MariaDB
+#     scripts/setup.sh test-all   plus all other programs and services that tests use
 set -eu
 cd "$(dirname "$0")/.."
 mode=${1:-run}
 
-need() { # need PACKAGE CONDITION...: names the Debian package if the condition does not hold
+need() { # need PACKAGE COMMAND...: prints the Debian package name if the command fails
     package=$1
     shift
     "$@" >/dev/null 2>&1 || echo "$package"
 }
-has_header() { # the headers of the Python that we chose
+has_header() { # succeeds if the chosen Python has its C headers
     "$python" -c 'import os, sys, sysconfig
 sys.exit(not os.path.exists(sysconfig.get_path("include") + "/Python.h"))'
 }
@@ -30,7 +32,7 @@ elif ! python=$(scripts/find-python.sh 2>/dev/null); then
     python=$(scripts/find-python.sh)
 fi
 
-# --- What mysqlclient is built with: only the tests on MariaDB cannot do without -----------------
+# --- Build dependencies of mysqlclient, which only the MariaDB tests require -----------------
 kind=dev
 [ "$mode" != run ] || kind=run
 requirements=requirements.txt
@@ -92,12 +94,12 @@ if ! grep -qsx "$stamp" .venv/ready-"$kind"; then
     fi
     scripts/python-packages.sh .venv/bin/python "$kind" "$requirements"
     echo "$stamp" > .venv/ready-"$kind"
-    # What the tests need is more than the site does.
+    # The development requirements include everything that the site needs.
     [ "$requirements" != requirements-dev.txt ] || stamp_of requirements.txt > .venv/ready-run
 fi
 
 # --- The sandbox's runtime image ----------------------------------------------------------------------
 [ -d "${VAR_DIR:-var}" ] || mkdir -p -m 700 "${VAR_DIR:-var}"
 if ! .venv/bin/python -m pacman_engine image build && [ "$kind" = dev ]; then
-    exit 2 # the tests play in it; the site says at its start what it lacks
+    exit 2 # the tests need the image; the site reports a missing image when it starts
 fi

@@ -1,15 +1,17 @@
 #!/bin/sh
-# Installs Debian packages as root or through sudo without a password; otherwise prints the exact
-# command and ends with exit code 2. Services that come with them neither start nor stay enabled:
-# the tests run programs of their own. Usage: scripts/system-packages.sh PACKAGE...
+# Installs Debian packages as root or with passwordless sudo. Otherwise it prints the command to run
+# and exits with code 2. The packages' services are neither started nor left enabled, because the
+# tests start their own processes.
+#
+# Usage: scripts/system-packages.sh PACKAGE...
 set -eu
 [ $# -gt 0 ] || exit 0
-policy=${POLICY_FILE:-/usr/sbin/policy-rc.d} # which Debian asks before it starts a service
+policy=${POLICY_FILE:-/usr/sbin/policy-rc.d} # Debian runs this before starting a service
 services=""
 for package in "$@"; do
     case $package in
     boinc-client | nginx | rabbitmq-server | redis-server)
-        services="$services $package" ;; # named like their packages
+        services="$services $package" ;; # each service has the name of its package
     esac
 done
 if ! command -v apt-get >/dev/null; then
@@ -36,7 +38,7 @@ if [ "$services" ] && [ ! -e "$policy" ]; then
 fi
 $as_root env DEBIAN_FRONTEND=noninteractive \
     apt-get install -q -y --no-install-recommends "$@" >/dev/null
-for service in $services; do # a machine may have systemd, or init scripts, or both
+for service in $services; do # a machine may have systemd, init scripts or both
     $as_root systemctl disable "$service" >/dev/null 2>&1 || true
     $as_root update-rc.d "$service" disable >/dev/null 2>&1 || true
 done

@@ -1,1 +1,6 @@
-"""Simulated BOINC clients against the site as it is served: gunicorn, MariaDB, real requests."""
+"""Support code for the benchmarks that need a site with data in it.
+
+Most of it is the load test in `benchmarks/volunteers.py`, where simulated BOINC clients send real
+requests to gunicorn and MariaDB. Start with `site.py` and `traffic.py`. The rest serves the
+`pages`, `nights` and `ratings` benchmarks.
+"""

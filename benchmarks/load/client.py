@@ -1,9 +1,9 @@
-"""A simulated client: the requests that a real one of its version sends, and what it reads.
+"""A simulated BOINC client, which builds requests and parses replies without doing any I/O.
 
-No I/O. The scheduler requests are one that a client 7.20.5 sent, with this host's own values put
-in, so they have the size and the elements of real ones; uploads are written by the protocol's own
-writer. Replies are searched for what a client acts on, no more: the generator shares its machine
-with the server that it measures.
+Scheduler requests are a recording from a real 7.20.5 client with this host's values filled in, so
+they have a realistic size and content. Uploads are built with the protocol package's own writer.
+Replies are searched only for the elements that a client acts on, because the load generator shares
+its CPU with the server under test.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ __all__ = ["Attached", "BadReply", "Held", "Output", "SimulatedClient", "trusted
 
 RECORDING = Path(__file__).parents[2] / "tests/data/boinc/6_report_while_computing_request.xml"
 CPUS = 4
-MOST_OUTPUT = 16_000_000
+MAX_OUTPUT_BYTES = 16_000_000
 ELAPSED = 60.0
 _HEADERS = (
     "User-Agent: BOINC client (x86_64-pc-linux-gnu 7.20.5)\r\n"
@@ -38,12 +38,12 @@ _ACK = re.compile(rb"<result_ack>")
 
 
 class BadReply(Exception):
-    """A reply that a client of this project should not get."""
+    """Raised for a reply that this project should never send to a well-behaved client."""
 
 
 @dataclass(frozen=True, slots=True)
 class Output:
-    """An output file that every simulated job has."""
+    """The output file that every simulated job uploads, with its MD5 hex digest."""
 
     content: bytes
     md5: str
@@ -55,7 +55,7 @@ class Output:
 
 @dataclass(frozen=True, slots=True)
 class Attached:
-    """A host that the project knows: its number and the account key of its device."""
+    """A host that is registered with the project: its host ID and its device's account key."""
 
     hostid: int
     key: str
@@ -63,40 +63,42 @@ class Attached:
 
 @dataclass(frozen=True, slots=True)
 class Held:
-    """A job on a client: the result's name and the path that its output goes to."""
+    """A job assigned to a client: the BOINC result name and the URL path for uploading
+    its output.
+    """
 
     name: str
     upload_path: str
 
 
 class SimulatedClient:
-    """One host. It finishes whatever it holds before it calls again, and asks for `wanted` jobs."""
+    """One simulated host, which finishes all its jobs before it contacts the scheduler again."""
 
     def __init__(self, attached: Attached, scheduler_url: str, output: Output) -> None:
         self.held: list[Held] = []
         self._seqno = 0
         self._output = output
-        address = urlsplit(scheduler_url)
-        self._path, self._headers = address.path, f"Host: {address.netloc}\r\n{_HEADERS}"
-        self._before, self._after = _own(attached)
+        url = urlsplit(scheduler_url)
+        self._path, self._headers = url.path, f"Host: {url.netloc}\r\n{_HEADERS}"
+        self._before, self._after = _request_template(attached)
 
     def upload(self, job: Held) -> bytes:
-        """The HTTP request that sends a job's output."""
+        """Return the HTTP request that uploads a job's output."""
         content = self._output.content
-        about = Upload(f"{job.name}_0", MOST_OUTPUT, len(content), self._output.md5)
-        return self._post(job.upload_path, write_upload_header(about) + content)
+        header = Upload(f"{job.name}_0", MAX_OUTPUT_BYTES, len(content), self._output.md5)
+        return self._post(job.upload_path, write_upload_header(header) + content)
 
     def scheduler_request(self, wanted: int) -> bytes:
-        """The HTTP request that reports all that is held and asks for `wanted` jobs."""
+        """Return the HTTP request that reports all assigned jobs and requests `wanted` new ones."""
         reports = b"".join(self._report(job) for job in self.held)
         body = self._before + reports + self._after
         body = body.replace(b"{seqno}", b"%d" % self._seqno).replace(b"{wanted}", b"%d" % wanted)
         return self._post(self._path, body)
 
     def answered(self, reply: bytes) -> tuple[int, int]:
-        """Take a scheduler reply: how many results were acknowledged, and how many sent.
+        """Process a scheduler reply and return the numbers of acknowledged and of new results.
 
-        Raises BadReply unless everything that was reported is acknowledged.
+        Raises BadReply unless every reported result is acknowledged.
         """
         acknowledged = len(_ACK.findall(reply))
         if b"</scheduler_reply>" not in reply or acknowledged < len(self.held):
@@ -108,7 +110,7 @@ class SimulatedClient:
 
     @staticmethod
     def uploaded(reply: bytes) -> None:
-        """Raises BadReply unless the output was taken."""
+        """Raise BadReply unless the server accepted the upload."""
         if b"<status>0</status>" not in reply:
             raise BadReply(reply[:2000].decode("utf-8", "replace"))
 
@@ -116,7 +118,7 @@ class SimulatedClient:
         output = self._output
         name = job.name.encode("ascii")
         values = (name, name, len(output.content), output.md5.encode("ascii"))
-        return _report_form() % values
+        return _report_template() % values
 
     def _post(self, path: str, body: bytes) -> bytes:
         head = f"POST {path} HTTP/1.1\r\n{self._headers}Content-Length: {len(body)}\r\n\r\n"
@@ -124,7 +126,7 @@ class SimulatedClient:
 
 
 def trusted_key() -> str:
-    """The public key that the recorded client trusts, for the project to be that one."""
+    """Return the recorded client's code-signing public key, which the test project must use."""
     found = _KEY.search(_recording())
     if found is None:
         raise ValueError(f"{RECORDING.name} has no <code_sign_key>")
@@ -136,8 +138,8 @@ def _recording() -> bytes:
     return RECORDING.read_bytes()
 
 
-def _with(text: bytes, **values: str) -> bytes:
-    """The text with other contents of the first elements of these names."""
+def _replace_elements(text: bytes, **values: str) -> bytes:
+    """Replace the content of the first XML element with each given tag name."""
     for tag, value in values.items():
         element = re.compile(rb"<%b>[^<]*</%b>" % (tag.encode(), tag.encode()))
         text, found = element.subn(f"<{tag}>{value}</{tag}>".encode(), text, count=1)
@@ -146,10 +148,13 @@ def _with(text: bytes, **values: str) -> bytes:
     return text
 
 
-def _own(attached: Attached) -> tuple[bytes, bytes]:
-    """What stands before and after the reports of a host; with places for what changes."""
+def _request_template(attached: Attached) -> tuple[bytes, bytes]:
+    """Return the parts of a host's scheduler request before and after the result reports.
+
+    The parts contain the placeholders `{seqno}` and `{wanted}`.
+    """
     before, after = _RESULT.split(_recording(), maxsplit=1)
-    before = _with(
+    before = _replace_elements(
         before,
         authenticator=attached.key,
         hostid=str(attached.hostid),
@@ -165,15 +170,18 @@ def _own(attached: Attached) -> tuple[bytes, bytes]:
 
 
 @cache
-def _report_form() -> bytes:
-    """A report, to be filled by `%`: the result's name, twice, and its output's size and MD5."""
+def _report_template() -> bytes:
+    """Return a `%` template for a result report.
+
+    Its arguments are the result name (twice), the output's size and the output's MD5.
+    """
     found = _RESULT.search(_recording())
     if found is None:
         raise ValueError(f"{RECORDING.name} reports nothing")
-    report = _with(
+    report = _replace_elements(
         found[0].replace(b"%", b"%%"), name="%s", final_elapsed_time=str(ELAPSED), version_num="100"
     )
     file = b"<file_info>\n    <name>%s_0</name>\n    <nbytes>%d</nbytes>\n"
-    file += b"    <max_nbytes>%d.0</max_nbytes>\n" % MOST_OUTPUT
+    file += b"    <max_nbytes>%d.0</max_nbytes>\n" % MAX_OUTPUT_BYTES
     file += b"    <md5_cksum>%s</md5_cksum>\n</file_info>\n"
     return _FILE.sub(lambda _: file, report)

@@ -1,4 +1,4 @@
-"""HTTP/1.1 over a connection that is kept, as libcurl does, with as little work as it takes."""
+"""A minimal HTTP/1.1 client that keeps its connection alive like libcurl and uses little CPU."""
 
 from __future__ import annotations
 
@@ -10,15 +10,17 @@ __all__ = ["Connection", "Unanswered"]
 
 _LENGTH = re.compile(rb"\r\ncontent-length: *(\d+)\r\n", re.IGNORECASE)
 _CLOSING = re.compile(rb"\r\nconnection: *close\r\n", re.IGNORECASE)
-_LONGEST = 300.0  # seconds for an answer
+_TIMEOUT = 300.0  # seconds to wait for a response
 
 
 class Unanswered(Exception):
-    """No answer, or none with status 200."""
+    """Raised if there is no response, or if its status is not 200."""
 
 
 class Connection:
-    """A connection to a server that is opened when it is needed, and anew when it was closed."""
+    """A connection to a server that is opened on first use and reopened after it has
+    been closed.
+    """
 
     def __init__(self, host: str, port: int) -> None:
         self._address = (host, port)
@@ -33,9 +35,9 @@ class Connection:
         self._close()
 
     async def ask(self, request: bytes) -> bytes:
-        """Send a whole request; the body of the answer. Raises Unanswered."""
+        """Send a complete HTTP request and return the response body. Raises RequestFailed."""
         try:
-            async with asyncio.timeout(_LONGEST):
+            async with asyncio.timeout(_TIMEOUT):
                 return await self._ask(request)
         except (OSError, EOFError, TimeoutError) as error:
             self._close()

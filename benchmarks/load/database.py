@@ -1,4 +1,4 @@
-"""A MariaDB of the benchmark's own that is as careful with commits as one in use."""
+"""A temporary MariaDB for the load test that flushes every commit to disk, as in production."""
 
 from __future__ import annotations
 
@@ -18,19 +18,19 @@ __all__ = ["Database", "database"]
 
 @dataclass(frozen=True, slots=True)
 class Database:
-    """A server: what to connect to, and its process."""
+    """A running MariaDB server: its database URL and its process ID."""
 
     url: str
     pid: int
 
     def cpu_seconds(self) -> float:
-        """CPU seconds that it has used."""
+        """Return the CPU seconds that the database server has used."""
         return cpu_seconds(self.pid)
 
 
 @contextmanager
 def database() -> Iterator[Database]:
-    """Run a server; every commit is on disk before it is answered."""
+    """Run a temporary MariaDB server that writes every commit to disk before confirming it."""
     with mariadb.server() as url:
         path = Path(parse_qs(urlsplit(url).query)["unix_socket"][0])
         with closing(MySQLdb.connect(user="root", unix_socket=str(path))) as connection:

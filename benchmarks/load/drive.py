@@ -1,7 +1,8 @@
-"""How clients call: as fast as they are answered (closed loop), or at a given rate (open loop).
+"""Traffic patterns for simulated clients: as fast as possible (closed loop) or at a set rate (open
+loop).
 
-A visit is what a client does in a row: it uploads the outputs of all it holds, then one scheduler
-RPC reports them and asks for more, all over one connection.
+A visit is one client's sequence of requests over a single connection. The client uploads the
+outputs of all its jobs, then makes one scheduler RPC that reports them and requests more.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ __all__ = ["Traffic"]
 
 
 class Traffic:
-    """Clients that take turns; each waits for its turn as a real one waits between its calls."""
+    """A pool of simulated clients that visit the server in rotation and are idle in between."""
 
     def __init__(
         self, clients: Iterable[SimulatedClient], host: str, port: int, *, wanted: int
@@ -30,30 +31,33 @@ class Traffic:
         self._wanted = wanted
 
     async def closed(self, *, side_by_side: int, seconds: float = 0.0, visits: int = 0) -> Samples:
-        """So many visits at a time, each followed by the next client's, for `seconds`, or until
-        `visits` have begun."""
-        samples = Samples(began=monotonic())
-        turns = iter(range(visits)) if visits else None
+        """Run a closed loop: keep `side_by_side` visits in progress at all times.
 
-        def goes_on() -> bool:
-            if turns is not None:
-                return next(turns, None) is not None
+        Stop when `visits` visits have started or, if `visits` is 0, after `seconds`.
+        """
+        samples = Samples(began=monotonic())
+        remaining = iter(range(visits)) if visits else None
+
+        def should_continue() -> bool:
+            if remaining is not None:
+                return next(remaining, None) is not None
             return monotonic() - samples.began < seconds
 
-        await asyncio.gather(*(self._repeat(goes_on, samples) for _ in range(side_by_side)))
+        await asyncio.gather(*(self._repeat(should_continue, samples) for _ in range(side_by_side)))
         samples.ended = monotonic()
         return samples
 
     async def open(self, *, rate: float, seconds: float, seed: int = 1) -> Samples:
-        """Visits that begin at random, `rate` a second on average, whatever is still unanswered.
+        """Run an open loop: start `rate` visits per second on average, without waiting for replies.
 
-        A visit's first request counts from when it should have begun.
+        The start times are random. The latency of a visit's first request is counted from its
+        scheduled start.
         """
-        lots = random.Random(seed)
+        rng = random.Random(seed)
         samples = Samples(began=monotonic())
         due = samples.began
         visits: set[asyncio.Task[None]] = set()
-        while (due := due + lots.expovariate(rate)) < samples.began + seconds:
+        while (due := due + rng.expovariate(rate)) < samples.began + seconds:
             await asyncio.sleep(max(0.0, due - monotonic()))
             visits.add(task := asyncio.create_task(self._visit(samples, due)))
             task.add_done_callback(visits.discard)
@@ -61,12 +65,15 @@ class Traffic:
         await asyncio.gather(*visits)
         return samples
 
-    async def _repeat(self, goes_on: Callable[[], bool], samples: Samples) -> None:
-        while goes_on():
+    async def _repeat(self, should_continue: Callable[[], bool], samples: Samples) -> None:
+        while should_continue():
             await self._visit(samples, monotonic())
 
     async def _visit(self, samples: Samples, due: float) -> None:
-        """One client's visit, which began at `due`; a failed one is counted and forgotten."""
+        """Run one visit of the next idle client, timed from `due`.
+
+        Record a failure without raising.
+        """
         if not self._waiting:
             samples.fail("every client is still waiting for an answer")
             return

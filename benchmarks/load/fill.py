@@ -1,7 +1,7 @@
-"""Fills the site that the environment names, in a process of its own.
+"""Script that adds hosts or workunits to the site that the environment variables configure.
 
-python -m benchmarks.load.fill hosts NUMBER        prints [number, account key] of each
-python -m benchmarks.load.fill workunits NUMBER    on top of what waits already
+python -m benchmarks.load.seed_project hosts NUMBER        prints [host ID, account key] pairs
+python -m benchmarks.load.seed_project workunits NUMBER    adds to the existing queue
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ def main() -> int:
     options = parser.parse_args()
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
     django.setup()
-    from benchmarks.load import rows  # needs the apps
+    from benchmarks.load import rows  # needs `django.setup()`
 
     if options.what == "workunits":
         rows.add_workunits(options.number)

@@ -1,9 +1,10 @@
-"""The process that all simulated clients live in.
+"""The load generator: the process in which all simulated clients run.
 
     python -m benchmarks.load.generator
 
-Reads lines of JSON: first the hosts to be, then one line for each measurement; answers each with a
-line of figures. It keeps what its clients hold from one measurement to the next.
+It reads JSON lines from standard input. The first line lists the hosts to simulate. Each further
+line requests a measurement, and is answered with one line of statistics. Clients keep their
+assigned jobs from one measurement to the next.
 """
 
 from __future__ import annotations
@@ -26,26 +27,26 @@ def main() -> int:
     traffic = _traffic(json.loads(sys.stdin.readline()))
     for line in sys.stdin:
         before = _cpu_seconds()
-        figures = asyncio.run(_measure(traffic, json.loads(line)))
-        figures["cpu"] = _cpu_seconds() - before
-        print(json.dumps(figures), flush=True)
+        stats = asyncio.run(_measure(traffic, json.loads(line)))
+        stats["cpu"] = _cpu_seconds() - before
+        print(json.dumps(stats), flush=True)
     return 0
 
 
 def _traffic(project: dict[str, Any]) -> Traffic:
     output = Output.of(base64.b64decode(project["output"]))
-    address = urlsplit(project["scheduler_url"])
+    url = urlsplit(project["scheduler_url"])
     clients = [
         SimulatedClient(Attached(hostid, key), project["scheduler_url"], output)
         for hostid, key in project["hosts"]
     ]
-    host, port = address.hostname or "127.0.0.1", address.port or 80
+    host, port = url.hostname or "127.0.0.1", url.port or 80
     return Traffic(clients, host, port, wanted=project["wanted"])
 
 
-async def _measure(traffic: Traffic, order: dict[str, Any]) -> dict[str, Any]:
-    loop = {"closed": traffic.closed, "open": traffic.open}[order.pop("loop")]
-    samples = await loop(**order)
+async def _measure(traffic: Traffic, options: dict[str, Any]) -> dict[str, Any]:
+    loop = {"closed": traffic.closed, "open": traffic.open}[options.pop("loop")]
+    samples = await loop(**options)
     return samples.figures(WINDOWS)
 
 

@@ -1,4 +1,4 @@
-"""The two parts of `benchmarks nights`, each in the empty site that the environment names."""
+"""The measurements of the `nights` benchmark, each run as a script against an empty site."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ Figures = Iterator[dict[str, Any]]
 
 
 def night() -> Figures:
+    """Measure the site's CPU time for one scheduled tournament of 60 teams, without matches."""
     from django.conf import settings
 
     from benchmarks.load.term import open_site, plan_nights
@@ -64,6 +65,7 @@ def night() -> Figures:
 
 
 def field() -> Figures:
+    """Measure pages, Swiss rounds and uploads on a site with 511 teams."""
     from benchmarks.load.term import STAFF, open_site, plan_nights
     from benchmarks.load.visits import ratio
     from tests.tournament import simulated_term
@@ -94,7 +96,8 @@ def _uploads() -> Figures:
     from tournament.pipeline.submissions.uploads import add_version
 
     archive = find_team("greedy")
-    teams = iter(Team.objects.all()[200:])  # or the start would wait for their checks
+    # teams that are not entered, or the tournament's start would wait for their checks
+    teams = iter(Team.objects.all()[200:])
 
     def upload() -> float:
         sleep(0.15)

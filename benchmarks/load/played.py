@@ -1,4 +1,4 @@
-"""A real job with three matches of full length, and the output file that a worker makes of it."""
+"""A real job of three full-length matches, and the output file that a volunteer would upload."""
 
 from __future__ import annotations
 
@@ -15,20 +15,20 @@ from pymw_bridge.codec import ResultDocument
 
 __all__ = ["Played", "play"]
 
-TEAMS = ("homebound", "sentinels")  # they stay at home, so their matches last to the end
+TEAMS = ("homebound", "sentinels")  # defensive teams, so their matches never end early
 BOARDS = ("nightgarden", "glowworm")
 LENGTH = 1200
 
 
 class Played(NamedTuple):
-    """A job's spec, and its output file."""
+    """A job's spec and the contents of its output file."""
 
     spec: dict[str, Any]
     output: bytes
 
 
 def play() -> Played:
-    """Play it, in the sandbox."""
+    """Play the sample job in the sandbox and return its spec and output file."""
     archives = [find_team(name).to_zip() for name in TEAMS]
     digests = [hashlib.sha256(archive).hexdigest() for archive in archives]
     red, blue = ({"name": name, "sha256": sha} for name, sha in zip(TEAMS, digests, strict=True))

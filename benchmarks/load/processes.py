@@ -1,4 +1,4 @@
-"""What processes use: CPU seconds and memory, as the kernel counts them."""
+"""CPU time and memory use of process trees, read from /proc."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ _PAGE = os.sysconf("SC_PAGE_SIZE")
 
 
 def family(pid: int) -> list[int]:
-    """A process and everything that descends from it, the oldest first."""
+    """Return the IDs of a process and all its descendants, with parents before their children."""
     found = [pid]
     for each in found:
         for thread in Path(f"/proc/{each}/task").iterdir():
@@ -21,12 +21,18 @@ def family(pid: int) -> list[int]:
 
 
 def cpu_seconds(pid: int, *, ended: bool = False) -> float:
-    """CPU seconds, user and system, of a process and its living descendants, or of all of them."""
+    """Return the user and system CPU seconds of a process and its running descendants.
+
+    With `ended`, descendants that have exited are included too.
+    """
     return sum(_cpu_seconds(each, ended) for each in family(pid))
 
 
 def resident(pid: int) -> float:
-    """Megabytes that a process and its descendants hold; shared pages count for each."""
+    """Return the resident megabytes of a process and its descendants.
+
+    Shared pages are counted once for each process.
+    """
     pages = (int(Path(f"/proc/{each}/statm").read_text("ascii").split()[1]) for each in family(pid))
     return sum(pages) * _PAGE / 1e6
 

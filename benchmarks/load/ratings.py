@@ -1,4 +1,4 @@
-"""The parts of `benchmarks ratings` that need a site: the empty one that the environment names."""
+"""The measurements of the `ratings` benchmark that need a site, run against an empty one."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ TEAMS = ("baseline", "greedy", "homebound", "sentinels", "pathfinder", "capsule_
 
 
 def rating() -> Figures:
-    """The first night, and the last of a term in which a third of the teams hand in every day."""
+    """Measure the CPU time to rate the first and the last tournament of a term.
+
+    During the term, a third of the teams submit a new version every day.
+    """
     from benchmarks.load.term import open_site
     from tests.tournament import factories, simulated_term
     from tests.tournament.pipeline.real_tournament import started
@@ -36,14 +39,14 @@ def rating() -> Figures:
         return {"name": f"rating the {name}", "value": spent, "unit": "s of CPU", "at_most": 10}
 
     def marks() -> list[str]:
-        return [f"{end}r{lot.getrandbits(64):x}" for end in lot.choices("wdl", k=3)]
+        return [f"{end}r{rng.getrandbits(64):x}" for end in rng.choices("wdl", k=3)]
 
     open_site(60)
-    lot, teams = random.Random(1), list(Team.objects.all())
+    rng, teams = random.Random(1), list(Team.objects.all())
     yield night("first night")
     playing = {team: team.agents.get().pk for team in teams}
     for number in range(60):
-        playing |= {team: factories.give_agent(team).pk for team in lot.sample(teams, 20)}
+        playing |= {team: factories.give_agent(team).pk for team in rng.sample(teams, 20)}
         pairs = [[*two, marks()] for two in combinations(sorted(playing.values()), 2)]
         past = factories.make_tournament(f"Night {number}", state="finished")
         TournamentRating.objects.create(tournament=past, pairs=pairs, faults={}, places={})
@@ -51,7 +54,7 @@ def rating() -> Figures:
 
 
 def practice() -> Figures:
-    """A real tournament, in turns alone and begun while a comparison has all cores."""
+    """Measure how much a practice comparison that occupies all cores slows a real tournament."""
     from pacman_engine.layout import load_layout
     from tests.tournament.factories import give_agent
     from tests.tournament.pipeline.real_tournament import enter_agents, started
@@ -61,16 +64,16 @@ def practice() -> Figures:
     from tournament.domain.courses.models import Course
     from tournament.processes.master import run_master
 
-    def until(row: Any, holds: Any) -> Any:
-        while not holds(row):
+    def until(row: Any, condition: Any) -> Any:
+        while not condition(row):
             sleep(0.1)
             row.refresh_from_db()
         return row
 
     def seconds(name: str) -> float:
-        cup = started(teams, name=name, length=1200, secret="the same")
-        cup = until(cup, lambda row: row.finished_at)
-        return (cup.finished_at - cup.started_at).total_seconds()
+        tournament = started(teams, name=name, length=1200, secret="the same")
+        tournament = until(tournament, lambda row: row.finished_at)
+        return (tournament.finished_at - tournament.started_at).total_seconds()
 
     Course.objects.update(comparisons=9)
     teams, stop = enter_agents(*TEAMS), threading.Event()
@@ -82,12 +85,12 @@ def practice() -> Figures:
     ratios = []
     for turn in range(5):
         alone = seconds(f"Alone {turn}")
-        asked = services.compare(
+        comparison = services.compare(
             **both, opponents=[Opponent("tactician")], boards=[load_layout("citadel")]
         )
-        until(asked, lambda row: row.played)
+        until(comparison, lambda row: row.played)
         ratios.append(seconds(f"Beside {turn}") / alone)
-        services.end(practice=asked, state=PracticeState.CANCELLED, why="")
+        services.end(practice=comparison, state=PracticeState.CANCELLED, why="")
     stop.set()
     master.join()
     yield {"name": "a tournament with practice / alone", "value": median(ratios), "at_most": 1.1}

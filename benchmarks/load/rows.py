@@ -1,7 +1,8 @@
-"""Rows of a project under load: volunteers' hosts, and workunits that wait for them.
+"""Database rows for the load test: volunteers' hosts and queued workunits.
 
-A workunit has the files of a real one (the task, two archives, the image) and, as a new one of
-volunteers has, two unsent results. Nothing of the files is there: nobody downloads.
+Like a real new workunit, each one lists four input files (the task, two archives and the image) and
+has two unsent results. The files themselves do not exist, because the simulated clients download
+nothing.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ SIGNATURE = "\n".join(["5e" * 32] * 4) + "\n."
 
 
 def publish() -> None:
-    """Give the project a key that the simulated clients trust, and a program."""
+    """Store a signing key that the simulated clients trust, and a dummy app version."""
     keyring.save_keyring(keyring.Keyring(trusted_key()))
     program = AppFile("worker_" + "0" * 32, "1" * 64, "2" * 32, 60_000_000, SIGNATURE, True)
     version = AppVersion(0, APP_NAME, FRIENDLY_NAME, 100, LINUX, "7.20.0", (program,))
@@ -37,8 +38,8 @@ def publish() -> None:
 
 
 def add_hosts(number: int) -> list[tuple[int, str]]:
-    """Attach so many hosts of up to `OWNERS` people; their numbers and account keys."""
-    owners = itertools.cycle(_people(min(OWNERS, number)))
+    """Create `number` hosts, owned by up to `OWNERS` users. Return (host ID, account key) pairs."""
+    owners = itertools.cycle(_create_volunteers(min(OWNERS, number)))
     for _ in range(number):
         device = models.Device(user=next(owners), name="a computer", nonce=account_keys.new_nonce())
         device.save()
@@ -52,7 +53,7 @@ def add_hosts(number: int) -> list[tuple[int, str]]:
     return [(host.pk, account_keys.device_key(host.device)) for host in hosts]
 
 
-def _people(number: int) -> list[User]:
+def _create_volunteers(number: int) -> list[User]:
     User.objects.bulk_create(
         User(username=f"volunteer{n}", email=f"volunteer{n}@example.org", password="!")
         for n in range(number)
@@ -66,7 +67,9 @@ def _people(number: int) -> list[User]:
 
 
 def add_workunits(number: int) -> None:
-    """Queue so many workunits on top of what waits, a thousand at a time, as tasks come in."""
+    """Add `number` workunits to the queue, in batches of `BATCH` as when real tasks are
+    submitted.
+    """
     store, first = DjangoStore(), models.Workunit.objects.count()
     for start in range(first, first + number, BATCH):
         batch = range(start, min(start + BATCH, first + number))

@@ -1,4 +1,4 @@
-"""What was measured: when each request began and ended, and what it moved."""
+"""Request timings recorded during a load test, and the statistics derived from them."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from typing import Any
 
 __all__ = ["Kind", "Sample", "Samples", "percentile"]
 
-_MOST_ERRORS = 5  # that are kept as texts
+_MAX_ERRORS = 5  # error messages that are stored
 
 
 class Kind(StrEnum):
-    """What a request was."""
+    """The type of a BOINC request."""
 
     SCHEDULER = "scheduler"
     UPLOAD = "upload"
@@ -22,7 +22,9 @@ class Kind(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Sample:
-    """One answered request; times by the monotonic clock, results that it reported and got."""
+    """One completed request: its monotonic start and end times, and results reported
+    and received.
+    """
 
     kind: Kind
     began: float
@@ -33,7 +35,7 @@ class Sample:
 
 @dataclass(slots=True)
 class Samples:
-    """The requests of one measurement, and how many failed, with the first few reasons."""
+    """The requests of one measurement, the number of failures and the first few error messages."""
 
     began: float
     ended: float = 0.0
@@ -46,10 +48,13 @@ class Samples:
 
     def fail(self, why: str) -> None:
         self.failures += 1
-        self.errors = [*self.errors, why][:_MOST_ERRORS]
+        self.errors = [*self.errors, why][:_MAX_ERRORS]
 
     def figures(self, windows: int) -> dict[str, Any]:
-        """Rates by window of equal length, and latencies in milliseconds, by kind."""
+        """Return the result rates in `windows` equal time windows, and rates and latencies by kind.
+
+        Rates are per second, and latencies are in milliseconds.
+        """
         length = (self.ended - self.began) / windows
         parts = [self._window(number, length) for number in range(windows)]
         return {
@@ -74,10 +79,13 @@ class Samples:
 
 
 def percentile(values: Sequence[float], share: float) -> float:
-    """The smallest value that so large a share of all does not exceed; 0.0 of nothing."""
+    """Return the smallest value that is at least as large as the fraction `share` of all values.
+
+    Return 0.0 if there are no values.
+    """
     ordered = sorted(values)
-    place = max(0, min(len(ordered) - 1, round(share * len(ordered)) - 1))
-    return ordered[place] if ordered else 0.0
+    index = max(0, min(len(ordered) - 1, round(share * len(ordered)) - 1))
+    return ordered[index] if ordered else 0.0
 
 
 def _latency(times: Sequence[float]) -> dict[str, float]:

@@ -1,4 +1,4 @@
-"""A site to be measured: its web server as it is shipped, with a folder and a port of its own."""
+"""The processes of a load test: the site's production web server and the load generator."""
 
 from __future__ import annotations
 
@@ -22,15 +22,16 @@ from tournament.processes import subprocesses
 __all__ = ["Generator", "MeasuredSite"]
 
 ROOT = Path(__file__).resolve().parents[2]
-START_LIMIT = 300.0
-_LOOK_EVERY = 0.05
+START_TIMEOUT = 300.0
+_POLL_INTERVAL = 0.05
 
 
 class MeasuredSite:
-    """`manage.py web` on a fresh database; a context manager that leaves no process.
+    """Context manager for `manage.py web` on a fresh database. It stops all its processes on exit.
 
-    `database` is a DATABASE_URL, "" for SQLite in the folder. WEB_PROCESSES says how many processes
-    serve; as the documentation advises for many hosts that is one for each core.
+    `database` is a `DATABASE_URL`, or "" for SQLite in `folder`. `WEB_PROCESSES` sets the number of
+    server processes. With a database URL it defaults to one per core, as the documentation advises
+    for many hosts.
     """
 
     def __init__(self, folder: Path, database: str = "") -> None:
@@ -62,13 +63,13 @@ class MeasuredSite:
 
     @property
     def pid(self) -> int:
-        """The process whose family serves the site."""
+        """The ID of the web server's parent process."""
         if self._web is None:
             raise RuntimeError("nothing is served yet")
         return self._web.pid
 
     def run(self, *arguments: str) -> str:
-        """Run a Python command for this site; its output."""
+        """Run Python with `arguments` in this site's environment and return its standard output."""
         done = subprocess.run(
             [sys.executable, *arguments],
             cwd=ROOT,
@@ -82,40 +83,40 @@ class MeasuredSite:
         return done.stdout
 
     def add_hosts(self, number: int) -> list[tuple[int, str]]:
-        """Hosts that are attached: their numbers and account keys."""
+        """Register `number` hosts and return their (host ID, account key) pairs."""
         return [(n, key) for n, key in json.loads(self._fill("hosts", number))]
 
     def add_workunits(self, number: int) -> None:
-        """Workunits that wait for hosts."""
+        """Add `number` workunits to the queue."""
         self._fill("workunits", number)
 
     def serve(self) -> None:
-        """Start the web server and wait until it answers."""
+        """Start the web server and wait until it accepts connections."""
         log = self._exits.enter_context(self._log.open("ab"))
         command = [sys.executable, "manage.py", "web", "--port", str(self._port)]
         self._web = subprocesses.start(
             command, environment=self.environment, cwd=ROOT, stdout=log, stderr=log
         )
-        self._exits.callback(_end, self._web)
+        self._exits.callback(_stop, self._web)
         self._await_answer(self._web)
 
     def log(self) -> str:
-        """What the web server had to say."""
+        """Return the web server's log."""
         return self._log.read_text("utf-8", "replace")
 
     def cpu_seconds(self) -> float:
-        """CPU seconds that the web server has used."""
+        """Return the CPU seconds that the web server's processes have used."""
         return cpu_seconds(self.pid)
 
     def resident(self) -> float:
-        """Megabytes that the web server holds."""
+        """Return the resident memory of the web server's processes in megabytes."""
         return resident(self.pid)
 
     def _fill(self, what: str, number: int) -> str:
         return self.run("-m", "benchmarks.load.fill", what, str(number))
 
     def _await_answer(self, web: subprocess.Popen[bytes]) -> None:
-        end = time.monotonic() + START_LIMIT
+        end = time.monotonic() + START_TIMEOUT
         while time.monotonic() < end:
             try:
                 socket.create_connection(("127.0.0.1", self._port), timeout=1).close()
@@ -123,7 +124,7 @@ class MeasuredSite:
             except OSError:
                 pass
             try:
-                web.wait(_LOOK_EVERY)
+                web.wait(_POLL_INTERVAL)
             except subprocess.TimeoutExpired:
                 continue
             break
@@ -131,7 +132,7 @@ class MeasuredSite:
 
 
 class Generator:
-    """The process with the simulated clients; a context manager that ends it."""
+    """Context manager that starts the load generator process and kills it on exit."""
 
     def __init__(
         self, site: MeasuredSite, hosts: list[tuple[int, str]], output: bytes, *, wanted: int
@@ -161,25 +162,25 @@ class Generator:
         self._process.communicate()
 
     def closed(self, **order: float) -> dict[str, Any]:
-        """See `Traffic.closed`; its figures."""
+        """Run `Traffic.closed` in the generator process and return its statistics."""
         return self._measure({"loop": "closed", **order})
 
     def open(self, **order: float) -> dict[str, Any]:
-        """See `Traffic.open`; its figures."""
+        """Run `Traffic.open` in the generator process and return its statistics."""
         return self._measure({"loop": "open", **order})
 
-    def _measure(self, order: Mapping[str, Any]) -> dict[str, Any]:
-        self._say(order)
+    def _measure(self, options: Mapping[str, Any]) -> dict[str, Any]:
+        self._say(options)
         line = self._process.stdout.readline() if self._process.stdout else ""
         if not line:
             raise RuntimeError("the generator died")
-        figures: dict[str, Any] = json.loads(line)
-        return figures
+        stats: dict[str, Any] = json.loads(line)
+        return stats
 
-    def _say(self, what: Mapping[str, Any]) -> None:
+    def _say(self, message: Mapping[str, Any]) -> None:
         if self._process.stdin is None:
             raise RuntimeError("the generator is not listening")
-        self._process.stdin.write(f"{json.dumps(what)}\n")
+        self._process.stdin.write(f"{json.dumps(message)}\n")
         self._process.stdin.flush()
 
 
@@ -189,7 +190,7 @@ def _free_port() -> int:
         return int(probe.getsockname()[1])
 
 
-def _end(web: subprocess.Popen[bytes]) -> None:
+def _stop(web: subprocess.Popen[bytes]) -> None:
     subprocesses.end_group(web, signal.SIGTERM)
     try:
         web.wait(20)

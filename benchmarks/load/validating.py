@@ -1,10 +1,10 @@
-"""What the master's daemon does with what hosts reported: real outputs, read and played again.
+"""Script that times the validation of reported results, whose real outputs are re-simulated.
 
-    python -m benchmarks.load.validating SPEC WORKUNITS
+    python -m benchmarks.load.validation_cli SPEC WORKUNITS
 
-SPEC is a file with the spec of the job that all outputs are of. Takes workunits both of whose
-results were reported, runs the daemon until each of so many has its canonical result, and prints
-figures. Everything else waits meanwhile.
+SPEC is a JSON file with the spec of the job that produced all the outputs. The script picks
+WORKUNITS workunits whose two results have been reported. It runs the BOINC daemon until each has a
+canonical result, and prints statistics as JSON. All other workunits are postponed.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ def main() -> int:
     options = parser.parse_args()
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "tournament.settings")
     django.setup()
-    from benchmarks.load import validation  # needs the apps
+    from benchmarks.load import validation  # needs `django.setup()`
 
     spec: dict[str, Any] = json.loads(options.spec.read_text("utf-8"))
     now = time.time()

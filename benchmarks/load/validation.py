@@ -1,4 +1,4 @@
-"""How many reported results a second the daemon and its judge confirm, and what that takes."""
+"""Measurement of the throughput and CPU cost of validating reported BOINC results."""
 
 from __future__ import annotations
 
@@ -27,15 +27,16 @@ WARM_UP = 4
 
 
 def measure(spec: dict[str, Any], number: int, *, now: float) -> dict[str, Any]:
-    """Confirm `number` workunits: their results, seconds, CPU seconds of daemon and judge.
+    """Validate `number` workunits and return the count of valid `results`, `seconds` and `cpu`.
 
-    RuntimeError if there are fewer, or if one of them is not confirmed.
+    `cpu` is the CPU seconds of the daemon and the validator process. Raises RuntimeError if too few
+    workunits have both results, or if one of them gets no canonical result.
     """
-    first, chosen = _complete(WARM_UP + number, spec)
+    first, chosen = _pick_workunits(WARM_UP + number, spec)
     checker = Validator()
     try:
         daemon = resources(MatchJudge(checker)).daemon()
-        _confirm(daemon, first, now)  # the judge's process starts with its first output
+        _confirm(daemon, first, now)  # warm-up: the first output starts the validator process
         began, used = monotonic(), cpu_seconds(os.getpid())
         _confirm(daemon, chosen, now)
         used = cpu_seconds(os.getpid()) - used
@@ -46,8 +47,11 @@ def measure(spec: dict[str, Any], number: int, *, now: float) -> dict[str, Any]:
     return {"results": results.count(), "seconds": seconds, "cpu": used}
 
 
-def _complete(number: int, spec: dict[str, Any]) -> tuple[list[int], list[int]]:
-    """So many workunits whose results have all come, with jobs: for the warm-up, and the rest."""
+def _pick_workunits(number: int, spec: dict[str, Any]) -> tuple[list[int], list[int]]:
+    """Pick `number` workunits that have all their results, and create a job for each.
+
+    Return two lists of primary keys: the workunits for the warm-up, and the rest.
+    """
     came = Count("results", filter=Q(results__outcome=Outcome.SUCCESS))
     complete = Workunit.objects.annotate(came=came).filter(came=QUORUM)
     chosen = list(complete.values_list("pk", flat=True)[:number])
@@ -58,20 +62,20 @@ def _complete(number: int, spec: dict[str, Any]) -> tuple[list[int], list[int]]:
 
 
 def _confirm(daemon: Daemon, chosen: list[int], now: float) -> None:
-    """Let the daemon take these workunits to their canonical results; all others wait."""
+    """Run the daemon until the chosen workunits have canonical results. Postpone all others."""
     Workunit.objects.exclude(pk__in=chosen).update(transition_time=now + DAY)
-    mine = Workunit.objects.filter(pk__in=chosen)
-    mine.update(transition_time=now)
+    workunits = Workunit.objects.filter(pk__in=chosen)
+    workunits.update(transition_time=now)
     for _ in chosen:
         daemon.step(now)
-        if not mine.filter(canonical=0).exists():
+        if not workunits.filter(canonical=0).exists():
             return
     raise RuntimeError("the daemon does not come to an end")
 
 
 def _make_jobs(chosen: list[int], spec: dict[str, Any]) -> None:
-    """The jobs of the site that these workunits are for: all with one spec."""
-    teams = make_teams(2 + math.isqrt(2 * len(chosen)))  # enough that each pair plays once
+    """Create a tournament job with the given spec for each workunit, and link them by task key."""
+    teams = make_teams(2 + math.isqrt(2 * len(chosen)))  # enough for one pairing per workunit
     jobs = enter(make_tournament("Load", state="running"), teams)
     Job.objects.update(spec=spec)
     keys = dict(zip(chosen, (job.task_key for job in jobs), strict=False))

@@ -1,7 +1,7 @@
-"""What the pages of a site cost beside its guide page, in a process of its own.
+"""Script that measures the CPU time of the site's pages relative to the guide page.
 
-python -m benchmarks.load.visits fill TEAMS NIGHTS    a term for the site that the environment names
-python -m benchmarks.load.visits pages                prints the ratio of every page
+python -m benchmarks.load.page_costs fill TEAMS NIGHTS    fills the configured site with a term
+python -m benchmarks.load.page_costs pages                prints the ratio for every page
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ def main(what: str, *numbers: str) -> None:
 
 
 def pages(job: int) -> dict[str, tuple[str, str]]:
-    """Who opens which address, by its name in the table."""
+    """Map each page's name to (username, URL). An empty username means an anonymous visitor."""
     from benchmarks.load.term import PLAYER, STAFF
 
     return {
@@ -80,7 +80,9 @@ def pages(job: int) -> dict[str, tuple[str, str]]:
 
 
 def ratio(who: str, url: str) -> float:
-    """The CPU time of the page in times of the guide page's; both are opened in turns."""
+    """Return the page's median CPU time divided by the guide page's, requesting them
+    alternately.
+    """
     from django.conf import settings
     from django.test import Client
 
@@ -91,14 +93,14 @@ def ratio(who: str, url: str) -> float:
         client.force_login(User.objects.get(username=who))
     times: dict[str, list[float]] = {url: [], GUIDE: []}
     for _ in range(ROUNDS):
-        for address, found in times.items():
+        for path, found in times.items():
             begun = process_time()
-            answer = client.get(address)
-            if answer.streaming:
-                answer.getvalue()
+            response = client.get(path)
+            if response.streaming:
+                response.getvalue()
             found.append(process_time() - begun)
-            if answer.status_code != 200:
-                raise RuntimeError(f"{address} answers {answer.status_code}")
+            if response.status_code != 200:
+                raise RuntimeError(f"{path} answers {response.status_code}")
     return median(times[url]) / median(times[GUIDE])
 
 

@@ -1,4 +1,4 @@
-"""One random game, played by the core and by the agent API side by side, then checked again."""
+"""One soak test game, played by the engine core and the agent API in step and then verified."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ MAZE_SIZES = ((12, 6), (20, 10), (32, 16))
 
 @dataclass
 class Figures:
-    """What was played, and what did not fit."""
+    """Counts of the games, moves and events played, and a message for each mismatch found."""
 
     games: int = 0
     moves: int = 0
@@ -33,7 +33,7 @@ class Figures:
     mismatches: list[str] = field(default_factory=list)
 
     def add(self, other: Figures) -> None:
-        """Count another's games too."""
+        """Add the counts and mismatches of `other` to these totals."""
         self.games += other.games
         self.moves += other.moves
         self.events += other.events
@@ -41,22 +41,22 @@ class Figures:
 
 
 def soak_game(seed: int) -> Figures:
-    """Play the game of this seed; its rules, board and players follow from it."""
-    lots, figures = random.Random(seed), Figures(games=1)
-    rules = lots.choice((CLASSIC, MODERN))
-    layout = _board(lots)
+    """Play one game and return its statistics. The seed determines the rules, layout and moves."""
+    rng, stats = random.Random(seed), Figures(games=1)
+    rules = rng.choice((CLASSIC, MODERN))
+    layout = _board(rng)
     core = State.initial(layout, rules, LENGTH)
-    facade, actions, starter = full_state(core), list[str](), lots.randrange(2)
-    walkers = Walkers(lots)
+    facade, actions, starter = full_state(core), list[str](), rng.randrange(2)
+    walkers = Walkers(rng)
     while not core.over and len(actions) < LENGTH:
         agent = (starter + len(actions)) % AGENTS
         problems = list(_problems(core, facade, agent, f"{seed:x}", len(actions)))
-        figures.mismatches += [f"game {seed}, move {len(actions)}: {text}" for text in problems]
+        stats.mismatches += [f"game {seed}, move {len(actions)}: {text}" for text in problems]
         action = walkers.action(core, agent)
         core, facade = successor(core, agent, action), facade.generateSuccessor(agent, action)
         actions.append(action)
-        figures.events.update(events_of(core))
-    figures.moves = len(actions)
+        stats.events.update(events_of(core))
+    stats.moves = len(actions)
     replay = build_replay(
         rules=rules.name,
         layout=layout,
@@ -69,18 +69,18 @@ def soak_game(seed: int) -> Figures:
         score=core.score,
         faults=[],
     )
-    figures.mismatches += [f"game {seed}, replay: {text}" for text in verify(replay)]
-    return figures
+    stats.mismatches += [f"game {seed}, replay: {text}" for text in verify(replay)]
+    return stats
 
 
-def _board(lots: random.Random) -> Layout:
-    if lots.random() < 0.5:
-        return load_layout(lots.choice(layout_names()))
-    return Layout.parse(generate_maze(lots.randrange(10**6), *lots.choice(MAZE_SIZES)), "maze")
+def _board(rng: random.Random) -> Layout:
+    if rng.random() < 0.5:
+        return load_layout(rng.choice(layout_names()))
+    return Layout.parse(generate_maze(rng.randrange(10**6), *rng.choice(MAZE_SIZES)), "maze")
 
 
 def events_of(core: State) -> Iterator[str]:
-    """What happened in the last move."""
+    """Yield the names of the events that the last move caused."""
     if core.food_eaten:
         yield "dots eaten"
     if core.food_added:
@@ -96,7 +96,7 @@ def events_of(core: State) -> Iterator[str]:
 
 
 def _problems(core: State, facade: GameState, agent: int, seed: str, move: int) -> Iterator[str]:
-    """Where core and facade differ, or the core breaks a law of the game."""
+    """Yield a message for each broken game invariant and each difference between core and API."""
     if sum(carried_and_returned(core)) + core.food.bit_count() != core.layout.total_food:
         yield "food was lost or created"
     if any(core.layout.is_wall(player.x, player.y) for player in core.agents):
@@ -107,33 +107,36 @@ def _problems(core: State, facade: GameState, agent: int, seed: str, move: int) 
     if agents_view != known(core):
         yield f"core and facade differ: {known(core)} and {agents_view}"
     seen = observe(core, agent, match_noise(seed, move, agent))
-    told = seen.state.copy()  # as every copy on the original: nothing over, no score just changed
-    told.over, told.score_change = False, 0
-    if shown(observed_state(seen)) != known(told):
+    # As in the original engine, a copied state has no game-over flag and no score change.
+    expected = seen.state.copy()
+    expected.over, expected.score_change = False, 0
+    if shown(observed_state(seen)) != known(expected):
         yield "an observation and what its agent is shown differ"
 
 
 def carried_and_returned(core: State) -> Iterator[int]:
-    """The dots that are not on the board, by agent, as two numbers each."""
+    """Yield, for each agent, the amount of food that it carries and the amount it has returned."""
     for player in core.agents:
         yield player.carrying
         yield player.returned
 
 
 @lru_cache(maxsize=1024)
-def _dots(layout: Layout, food: int) -> tuple[Cell, ...]:
+def _food_cells(layout: Layout, food: int) -> tuple[Cell, ...]:
     return tuple(layout.cells(food))
 
 
 def known(core: State) -> Any:
-    """All that the core says of a position, in the form of `shown`."""
+    """Return the contents of a core state, in the same form as `shown` returns for the
+    agent API.
+    """
     agents = []
     for player in core.agents:
         kind = float if player.is_float else int
-        place = (repr((kind(player.x), kind(player.y))), player.direction)
+        position = (repr((kind(player.x), kind(player.y))), player.direction)
         agents.append(
             (
-                place if player.visible else None,
+                position if player.visible else None,
                 player.is_pacman,
                 player.scared,
                 player.carrying,
@@ -142,7 +145,7 @@ def known(core: State) -> Any:
         )
     return (
         agents,
-        list(_dots(core.layout, core.food)),
+        list(_food_cells(core.layout, core.food)),
         list(core.capsules),
         core.score,
         core.timeleft,
@@ -152,10 +155,11 @@ def known(core: State) -> Any:
 
 
 def shown(facade: GameState, copy: GameState | None = None) -> Any:
-    """All that an agent can read of a position.
+    """Return everything that an agent can read from a `GameState`, in a comparable form.
 
-    With a `copy` the parts are read from that, so that the position itself stays untouched (a
-    copy has forgotten the win and the score change, as on the original).
+    If `copy` is given, the data is read from the copy so that `facade` stays unaccessed. The
+    game-over flag and the score change always come from `facade`, because copies drop them, as in
+    the original engine.
     """
     data = (copy or facade).data
     agents = [

@@ -1,8 +1,9 @@
-"""All our teams against each other in all three hosts: moves, fuel, output and digests are equal.
+"""Soak test that plays all built-in teams against each other in all three sandbox runtimes.
 
     python -m benchmarks.soak.hosts [MATCHES] [BROWSER...]
 
-Exit code 1 if anything differs.
+Moves, fuel, output and digests must be identical in the Python, C and browser runtimes. The exit
+code is 1 if anything differs.
 """
 
 from __future__ import annotations
@@ -24,7 +25,6 @@ from tests.packaging.host import browser_host, native
 
 
 def main(arguments: list[str]) -> int:
-    """Play as many matches as asked for, each in every host."""
     parser = argparse.ArgumentParser("python -m benchmarks.soak.hosts")
     parser.add_argument("matches", type=int, nargs="?", default=500)
     parser.add_argument("browsers", nargs="*", default=["chromium"])
@@ -37,7 +37,7 @@ def main(arguments: list[str]) -> int:
         for number, pair in zip(range(0, options.matches, MATCHES), pairs, strict=False):
             expected = in_python(slot, fill(slot, pair, layout_names(), str(number)))
             counts.update(matches=MATCHES, moves=sum(match["moves"] for match in expected))
-            hosts = {name: browser_host.Host(one, slot, image) for name, one in tabs.items()}
+            hosts = {name: browser_host.Host(tab, slot, image) for name, tab in tabs.items()}
             for name, host in {"native": native.Host(slot, image), **hosts}.items():
                 if in_host(host) != expected:
                     counts["differences"] += 1

@@ -1,10 +1,10 @@
-"""Plays full-length matches in the sandbox again and again, in several processes, and compares.
+"""Soak test that repeats full-length sandboxed matches in several processes and compares them.
 
     python -m benchmarks.soak.repeats [REPEATS]
 
-Every repeat plays each pair to the end; moves, fuel of every move and output must be those of the
-first. Shows how much memory a process holds after its first and after its last match. Exit code 1
-if anything differs.
+Each repeat plays every pair of teams to the end. The moves, the fuel of each move and the output
+must equal those of the first repeat. The report also shows how much the memory of a process grew.
+The exit code is 1 if anything differs.
 """
 
 from __future__ import annotations
@@ -40,7 +40,11 @@ PAIRS = [
 
 
 class PlayedMatch(NamedTuple):
-    """What a match came to: a digest over all that must be equal; process and megabytes it held."""
+    """The outcome of one match, with a digest of its moves, fuel and output.
+
+    `process` is the ID of the process that played it, and `megabytes` is that process's resident
+    memory afterwards.
+    """
 
     pair: int
     digest: str
@@ -50,12 +54,12 @@ class PlayedMatch(NamedTuple):
 
 
 def team(name: str) -> TeamArchive:
-    """A team of the tests of determinism, or one of our own."""
+    """Return the named team from the determinism tests, or else the built-in team of that name."""
     return AGENTS[name] if name in AGENTS else find_team(name)
 
 
 def play(pair: int) -> PlayedMatch:
-    """Play one pair to the end."""
+    """Play a full match between the two teams of `PAIRS[pair]`."""
     image = current_image(build=False)
     red, blue = (Contestant(n, IsolatedOpener(image, team(n)), {}) for n in PAIRS[pair])
     spec = MatchSpec(load_layout("nightgarden"), Rules.named("modern"), "5eed", 0, LENGTH)
@@ -63,17 +67,17 @@ def play(pair: int) -> PlayedMatch:
     printed = [[log["stdout"], log["stderr"]] for log in record.logs.values()]
     content = json.dumps([record.replay["digest"], record.fuel, printed], sort_keys=True)
     digest = hashlib.sha256(content.encode()).hexdigest()
-    return PlayedMatch(pair, digest, len(record.replay["moves"]), os.getpid(), megabytes_held())
+    return PlayedMatch(pair, digest, len(record.replay["moves"]), os.getpid(), resident_megabytes())
 
 
-def megabytes_held() -> float:
-    """Memory of this process that is in use."""
+def resident_megabytes() -> float:
+    """Return the resident memory of this process in megabytes."""
     with open("/proc/self/statm", encoding="ascii") as file:
         return int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE") / 1e6
 
 
 def soak(repeats: int, workers: int | None = None) -> list[PlayedMatch]:
-    """Play every pair so often; shows how far it is on a terminal."""
+    """Play every pair `repeats` times, showing progress on a terminal."""
     current_image(lambda text: print(text, file=sys.stderr))
     jobs = [pair for _ in range(repeats) for pair in range(len(PAIRS))]
     matches = []
@@ -86,7 +90,7 @@ def soak(repeats: int, workers: int | None = None) -> list[PlayedMatch]:
 
 
 def differing(matches: list[PlayedMatch]) -> list[str]:
-    """The pairs that did not always come to the same, as sentences."""
+    """Return a message for each pair of teams whose matches were not all identical."""
     found = []
     for pair, names in enumerate(PAIRS):
         digests = [match.digest for match in matches if match.pair == pair]
@@ -97,7 +101,10 @@ def differing(matches: list[PlayedMatch]) -> list[str]:
 
 
 def growth(matches: list[PlayedMatch]) -> float:
-    """Megabytes by which a process grew, at most, from its first full round to its last match."""
+    """Return the largest memory growth of a process in megabytes.
+
+    Growth is measured from the end of the process's first full round to its last match.
+    """
     by_process: dict[int, list[float]] = {}
     for match in matches:
         by_process.setdefault(match.process, []).append(match.megabytes)
@@ -105,7 +112,7 @@ def growth(matches: list[PlayedMatch]) -> float:
 
 
 def report(matches: list[PlayedMatch], seconds: float) -> str:
-    """The figures, one a line, then what differs."""
+    """Format the totals, one per line, followed by the pairs whose matches differ."""
     rows = {
         "matches in the sandbox": len(matches),
         "moves": sum(match.moves for match in matches),
@@ -120,7 +127,7 @@ def report(matches: list[PlayedMatch], seconds: float) -> str:
 
 
 def count(text: str) -> int:
-    """A number of repeats from the command line."""
+    """Parse a command-line number between 1 and `MAX_REPEATS`."""
     number = int(text)
     if not 1 <= number <= MAX_REPEATS:
         raise argparse.ArgumentTypeError(f"must be from 1 to {MAX_REPEATS}")
@@ -128,7 +135,6 @@ def count(text: str) -> int:
 
 
 def main(arguments: list[str]) -> int:
-    """Play as often as asked for."""
     parser = argparse.ArgumentParser("python -m benchmarks.soak.repeats", description="A soak.")
     parser.add_argument("repeats", type=count, nargs="?", default=REPEATS)
     options = parser.parse_args(arguments)

@@ -1,4 +1,4 @@
-"""Players for the soak test: they make things happen, in no sensible order."""
+"""Semi-random players for the soak test, designed to trigger many game events."""
 
 from __future__ import annotations
 
@@ -9,22 +9,24 @@ from pacman_engine.layout import STEPS, Cell
 from pacman_engine.rules import legal_actions
 from pacman_engine.state import AGENTS, State, is_red_agent
 
-WHIMS = 0.15
-"""The share of moves that go anywhere."""
+RANDOM_MOVE_RATE = 0.15
+"""The fraction of moves that are completely random."""
 
 
 class Walkers:
-    """Four players, each on its way to a dot, a capsule, home or an enemy, by lot."""
+    """Four players that each head for a random goal: food, a capsule, their start or an
+    opponent.
+    """
 
     def __init__(self, lots: random.Random) -> None:
         self.lots = lots
         self._goals: list[Cell | None] = [None] * AGENTS
 
     def action(self, state: State, agent: int) -> str:
-        """A legal action."""
+        """Return a legal action for `agent`, usually a step towards its current goal."""
         legal = legal_actions(state, agent)
         here = state.agents[agent].cell
-        if self.lots.random() < WHIMS:
+        if self.lots.random() < RANDOM_MOVE_RATE:
             return self.lots.choice(legal)
         goal = self._goals[agent]
         if goal is None or goal == here:

@@ -1,4 +1,5 @@
-// Joins parts.js into the one file that the site serves, with the licences of what is in it.
+// Bundles parts.js into the single CodeMirror file that the site serves, and collects the licences of the
+// bundled packages.
 import { readFileSync, writeFileSync } from "node:fs";
 import { buildSync } from "esbuild";
 

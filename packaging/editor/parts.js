@@ -1,4 +1,4 @@
-// What static/js/play/editor.js uses of CodeMirror.
+// The parts of CodeMirror that static/js/play/editor.js uses.
 export { defaultKeymap, history, historyKeymap, indentLess, indentMore, indentWithTab, undo } from "@codemirror/commands";
 export { pythonLanguage } from "@codemirror/lang-python";
 export { bracketMatching, indentOnInput, indentUnit, syntaxHighlighting } from "@codemirror/language";

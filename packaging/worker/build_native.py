@@ -27,13 +27,13 @@ from pymw_bridge.interpreter.constants import WASMTIME  # noqa: E402
 
 NAME = "pyboinc"
 SOURCES = HERE / "host"
-PROGRAM = 0o755
+EXECUTABLE_MODE = 0o755
 FLAGS = ("-std=c11", "-O2", "-Wall", "-Wextra", "-Werror", "-s")
 
 
 @dataclass(frozen=True)
 class System:
-    """What zig calls it, and the wheel of wasmtime for it."""
+    """A target platform: its zig target, and the platform tag and SHA-256 of its wasmtime wheel."""
 
     target: str
     tag: str
@@ -72,45 +72,45 @@ SYSTEMS = {
         "caa082345cef1a9d70d493a105f620e3c881b9e9a515b153b1d4a5e5bc14e5aa",
     ),
 }
-"""By BOINC's names."""
+"""The supported platforms, keyed by BOINC platform name."""
 
 
 class CannotBuild(Exception):
-    """The text says what is missing."""
+    """Raised if the build fails. The message explains why."""
 
 
 def build(folder: Path, platforms: list[str]) -> WorkerFolder:
-    """The worker for these platforms, each in a folder of its own, and the list of them.
+    """Build the volunteer app for each platform in its own subfolder, and write the manifest.
 
-    Only a worker that is whole has the list. What takes minutes stays in the user's cache, so a
-    build that was broken off goes on where it was.
+    The manifest is written last, so only a complete build has one. Slow steps are cached per user,
+    so an interrupted build resumes where it stopped.
     """
     (folder / LIST).unlink(missing_ok=True)
     files = {}
     for number, platform in enumerate(platforms, start=1):
         print(f"Building for {platform} ({number} of {len(platforms)})", flush=True)
-        files[platform] = _files(folder, platform)
+        files[platform] = _build_platform(folder, platform)
     worker = WorkerFolder(folder, WASMTIME, files)
     worker.write()
     return worker
 
 
-def _files(folder: Path, platform: str) -> tuple[WorkerFile, WorkerFile]:
+def _build_platform(folder: Path, platform: str) -> tuple[WorkerFile, WorkerFile]:
     system = SYSTEMS[platform]
     found = library(system.tag, system.sha256)
     suffix = ".exe" if found.suffix == ".dll" else ""
-    program, beside = folder / platform / f"{NAME}{suffix}", folder / platform / found.name
+    program, library_copy = folder / platform / f"{NAME}{suffix}", folder / platform / found.name
     program.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="worker-") as work:
-        made = Path(work, program.name)
-        _compile(system.target, made, found.stat().st_size)
-        if _machine(made) != _machine(found):
+        compiled = Path(work, program.name)
+        _compile(system.target, compiled, found.stat().st_size)
+        if _machine(compiled) != _machine(found):
             raise CannotBuild(
                 f"The wasmtime wheel for {system.tag} contains the wrong platform's library."
             )
-        write_whole(program, made.read_bytes(), PROGRAM)
-        write_whole(beside, found.read_bytes(), PUBLIC)
-    return _listed(folder, program, ""), _listed(folder, beside, "library")
+        write_whole(program, compiled.read_bytes(), EXECUTABLE_MODE)
+        write_whole(library_copy, found.read_bytes(), PUBLIC)
+    return _manifest_entry(folder, program, ""), _manifest_entry(folder, library_copy, "library")
 
 
 def _compile(target: str, program: Path, library_size: int) -> None:
@@ -119,7 +119,7 @@ def _compile(target: str, program: Path, library_size: int) -> None:
         "ZIG_GLOBAL_CACHE_DIR": os.environ.get("ZIG_GLOBAL_CACHE_DIR") or str(CACHE / "compiled"),
         "ZIG_LOCAL_CACHE_DIR": str(program.parent / "cache"),
     }
-    # Named from their folder, since names of files may end up in the program.
+    # Compile with relative paths, because source file names may end up in the executable.
     done = subprocess.run(
         [
             *(compiler(), "cc", "-target", target, *FLAGS, f"-DLIBRARY_SIZE={library_size}"),
@@ -134,7 +134,9 @@ def _compile(target: str, program: Path, library_size: int) -> None:
 
 
 def _machine(path: Path) -> bytes:
-    """What the head of a program or library says of its system and processor."""
+    """Return the header bytes that identify the system and processor of an executable
+    or library.
+    """
     head = path.read_bytes()[:4096]
     if head.startswith(b"\x7fELF"):
         return head[:5] + head[18:20]
@@ -144,13 +146,13 @@ def _machine(path: Path) -> bytes:
     return head[:8]
 
 
-def _listed(folder: Path, path: Path, open_name: str) -> WorkerFile:
+def _manifest_entry(folder: Path, path: Path, open_name: str) -> WorkerFile:
     sha256 = hashlib.sha256(path.read_bytes()).hexdigest()
     return WorkerFile(path.relative_to(folder).as_posix(), open_name, sha256)
 
 
 def main() -> int:
-    """Build it, and say what it is."""
+    """Build the app, and print its size and SHA-256 for each platform."""
     var = Path(os.environ.get("VAR_DIR") or ROOT / "var")
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument(

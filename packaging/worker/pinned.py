@@ -1,6 +1,6 @@
-"""What the native worker is made with: releases from the package index, each by its SHA-256.
+"""Downloads of the compiler and wasmtime library for the volunteer app, pinned by SHA-256.
 
-They are kept in a cache of the user, for all checkouts.
+They come from the Python package index and are stored in a per-user cache that all checkouts share.
 """
 
 from __future__ import annotations
@@ -24,28 +24,30 @@ ZIG_WHEELS = (
 
 
 class CannotGet(Exception):
-    """The text says what is missing."""
+    """Raised if a pinned release cannot be downloaded or unpacked. The message explains why."""
 
 
 def compiler() -> Path:
-    """The C compiler for all systems, which runs on Linux."""
+    """Return the path of zig, which cross-compiles C on Linux. Download it if necessary."""
     folder = CACHE / f"zig-{ZIG}"
     if not folder.exists():
         print(f"Downloading the compiler (zig {ZIG})", flush=True)
-        with _unfinished() as work:
+        with _staging_folder() as work:
             _pip(
                 "install", "--target", f"{work}/whole", release=f"ziglang=={ZIG}", sha256=ZIG_WHEELS
             )
-            _keep(Path(work, "whole"), folder)
+            _move_into_cache(Path(work, "whole"), folder)
     return folder / "ziglang" / "zig"
 
 
 def library(tag: str, sha256: str) -> Path:
-    """Wasmtime's library out of the wheel with this tag of a platform."""
+    """Return the path of the wasmtime library for a wheel platform tag. Download it if
+    necessary.
+    """
     folder = CACHE / f"wasmtime-{WASMTIME}-{sha256[:16]}"
     if not folder.exists():
         print(f"Downloading wasmtime {WASMTIME} for {tag}", flush=True)
-        with _unfinished() as work:
+        with _staging_folder() as work:
             where = ("--only-binary", ":all:", "--platform", tag, "--dest", work)
             _pip("download", *where, release=f"wasmtime=={WASMTIME}", sha256=(sha256,))
             with zipfile.ZipFile(next(Path(work).glob("*.whl"))) as wheel:
@@ -55,10 +57,10 @@ def library(tag: str, sha256: str) -> Path:
                     raise CannotGet(
                         f"Expected exactly one library in the wasmtime wheel for {tag}."
                     )
-                place = Path(work, "whole", names[0].split("/")[-1])
-                place.parent.mkdir()
-                place.write_bytes(wheel.read(names[0]))
-            _keep(place.parent, folder)
+                destination = Path(work, "whole", names[0].split("/")[-1])
+                destination.parent.mkdir()
+                destination.write_bytes(wheel.read(names[0]))
+            _move_into_cache(destination.parent, folder)
     return next(folder.iterdir())
 
 
@@ -81,14 +83,14 @@ def _pip(command: str, *options: str, release: str, sha256: tuple[str, ...]) -> 
         raise CannotGet(f"pip could not download {release} from the package index: {why}")
 
 
-def _unfinished() -> tempfile.TemporaryDirectory[str]:
+def _staging_folder() -> tempfile.TemporaryDirectory[str]:
     CACHE.mkdir(mode=0o700, parents=True, exist_ok=True)
     return tempfile.TemporaryDirectory(prefix="unfinished-", dir=CACHE)
 
 
-def _keep(made: Path, place: Path) -> None:
+def _move_into_cache(staged: Path, destination: Path) -> None:
     try:
-        made.rename(place)
+        staged.rename(destination)
     except OSError:
-        if not place.exists():  # else another build was quicker
+        if not destination.exists():  # otherwise a concurrent build finished first
             raise

@@ -1,5 +1,7 @@
-/* Numbers and words that both hosts have in common, under the names that they have in Python
-   (pymw_bridge/interpreter). A test holds them together. */
+/*
+ * Constants that the C and Python sandbox runtimes share, under their Python names (see
+ * pymw_bridge/interpreter). A test checks that the values match.
+ */
 #pragma once
 
 #define WASMTIME "50.0.1"
@@ -23,8 +25,8 @@
 #define WASM_STACK 67108864
 #define THREAD_STACK 268435456
 
-/* A call is given up after so many times its reference time, and so many seconds. */
-#if !defined(WALL_FACTOR) /* as in tests of it */
+/* A call times out after WALL_FACTOR times its reference time, plus WALL_SPARE seconds. */
+#if !defined(WALL_FACTOR) /* tests override both */
 #define WALL_FACTOR 30
 #define WALL_SPARE 60
 #endif

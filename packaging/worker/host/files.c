@@ -3,24 +3,24 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { FIRST_ROOM = 1 << 16 };
+enum { INITIAL_CAPACITY = 1 << 16 };
 
-bytes file_read(const char *path, size_t most) {
-    bytes whole = {0, NULL};
+bytes file_read(const char *path, size_t max_size) {
+    bytes content = {0, NULL};
     FILE *file = fopen(path, "rb");
-    if (!file) return whole;
-    for (size_t room = FIRST_ROOM; whole.size <= most; room *= 2) {
-        uint8_t *larger = realloc(whole.data, room);
+    if (!file) return content;
+    for (size_t capacity = INITIAL_CAPACITY; content.size <= max_size; capacity *= 2) {
+        uint8_t *larger = realloc(content.data, capacity);
         if (!larger) break;
-        whole.data = larger;
-        whole.size += fread(whole.data + whole.size, 1, room - whole.size, file);
-        if (whole.size == room) continue;
-        if (ferror(file) || whole.size > most) break;
+        content.data = larger;
+        content.size += fread(content.data + content.size, 1, capacity - content.size, file);
+        if (content.size == capacity) continue;
+        if (ferror(file) || content.size > max_size) break;
         fclose(file);
-        return whole;
+        return content;
     }
     fclose(file);
-    free(whole.data);
+    free(content.data);
     return (bytes){0, NULL};
 }
 

@@ -1,16 +1,21 @@
-/* Runtime images: WebAssembly components, whose machine code is made once and kept. */
+/*
+ * Runtime images: WebAssembly components that are compiled to machine code once and then
+ * cached.
+ */
 #pragma once
 #include "wasmtime.h"
 
 enum { LABEL = 100 };
 typedef struct {
     char sha256[65];
-    char label[LABEL + 1]; /* what it says of itself, empty if nothing */
+    char label[LABEL + 1]; /* embedded in the image; empty if it has no label */
     wt_component *component;
 } image;
 
 extern wasm_engine *engine;
-void engine_start(bool few_addresses); /* guests hold few: they are a bit slower then */
-/* The image in a file, NULL with words if there is none. Its machine code lies in `code_folder`,
-   where only this user may write. */
-image *image_load(const char *path, const char *code_folder, char words[WORDS]);
+void engine_start(bool low_address_space); /* true makes guests slightly slower */
+/*
+ * Load the image at `path`. On failure, return NULL and fill in `message`. The machine code is
+ * cached in `code_folder`, which must be writable only by the current user.
+ */
+image *image_load(const char *path, const char *code_folder, char message[WORDS]);

@@ -1,4 +1,7 @@
-/* All that guests are linked to: clocks, randomness and output, as functions of fuel and seed. */
+/*
+ * The host functions that every guest imports: clocks, randomness and output. Their results
+ * depend only on the fuel used and on the seed.
+ */
 #include "digest.h"
 #include "guest.h"
 #include "system.h"
@@ -14,29 +17,32 @@ wt_val text_value(const char *text) {
 
 static wt_val number(uint64_t n) { return (wt_val){.kind = WT_U64, .of.u64 = n}; }
 
-/* Nanoseconds since the guest was born, each a thousand millionth of a reference second. */
-static uint64_t now(guest *one) {
-    charge(one, one->terms.host_call);
-    return one->is_program ? now_ns() : (one->fuel + one->budget - fuel_left(one)) / TICK;
+/*
+ * Return the reference time in nanoseconds since the guest was created. The job program gets
+ * the real monotonic clock instead.
+ */
+static uint64_t now(guest *self) {
+    charge(self, self->limits.host_call);
+    return self->is_program ? now_ns() : (self->fuel + self->budget - fuel_left(self)) / TICK;
 }
 
-static bool host_clock(guest *one, const wt_val *given, wt_val *result) {
-    (void)given;
-    *result = number(now(one));
+static bool host_clock(guest *self, const wt_val *args, wt_val *result) {
+    (void)args;
+    *result = number(now(self));
     return true;
 }
 
-static bool host_resolution(guest *one, const wt_val *given, wt_val *result) {
-    (void)given;
-    charge(one, one->terms.host_call);
+static bool host_resolution(guest *self, const wt_val *args, wt_val *result) {
+    (void)args;
+    charge(self, self->limits.host_call);
     *result = number(RESOLUTION);
     return true;
 }
 
-static bool host_sleep(guest *one, const wt_val *given, wt_val *result) {
+static bool host_sleep(guest *self, const wt_val *args, wt_val *result) {
     (void)result;
-    uint64_t time = given->of.u64, most = (UINT64_MAX - one->terms.host_call) / TICK;
-    charge(one, time > most ? UINT64_MAX : one->terms.host_call + time * TICK);
+    uint64_t time = args->of.u64, max_time = (UINT64_MAX - self->limits.host_call) / TICK;
+    charge(self, time > max_time ? UINT64_MAX : self->limits.host_call + time * TICK);
     return true;
 }
 
@@ -51,42 +57,45 @@ static wt_val date(uint64_t seconds, uint32_t nanoseconds) {
     return value;
 }
 
-static bool host_date(guest *one, const wt_val *given, wt_val *result) {
-    (void)given;
-    uint64_t time = now(one), second = 1000000000;
+static bool host_date(guest *self, const wt_val *args, wt_val *result) {
+    (void)args;
+    uint64_t time = now(self), second = 1000000000;
     *result = date(EPOCH + time / second, (uint32_t)(time % second));
     return true;
 }
 
-static bool host_date_resolution(guest *one, const wt_val *given, wt_val *result) {
-    (void)given;
-    charge(one, one->terms.host_call);
+static bool host_date_resolution(guest *self, const wt_val *args, wt_val *result) {
+    (void)args;
+    charge(self, self->limits.host_call);
     *result = date(0, RESOLUTION);
     return true;
 }
 
-/* Bytes that depend on the seed and on the number of the draw, to be freed; NULL if refused. */
-static uint8_t *draw(guest *one, uint64_t count, uint64_t cost) {
-    if (count > one->terms.random_limit) {
-        char words[WORDS];
-        snprintf(words, sizeof words, "more than %llu random bytes at once",
-                 (unsigned long long)one->terms.random_limit);
-        refuse(one, REFUSED, words);
+/*
+ * Return `count` random bytes, derived from the seed and the number of draws so far. The caller
+ * frees them. Return NULL if the request is rejected or memory runs out.
+ */
+static uint8_t *draw_random(guest *self, uint64_t count, uint64_t cost) {
+    if (count > self->limits.random_limit) {
+        char message[WORDS];
+        snprintf(message, sizeof message, "more than %llu random bytes at once",
+                 (unsigned long long)self->limits.random_limit);
+        fail_host_call(self, REFUSED, message);
         return NULL;
     }
-    charge(one, one->terms.host_call + cost * count);
-    one->draws++;
-    for (size_t i = 0; i < sizeof one->draws; i++)
-        one->seed[one->seed_size + i] = (uint8_t)(one->draws >> 8 * i);
+    charge(self, self->limits.host_call + cost * count);
+    self->draws++;
+    for (size_t i = 0; i < sizeof self->draws; i++)
+        self->seed[self->seed_size + i] = (uint8_t)(self->draws >> 8 * i);
     uint8_t *bytes = malloc(count + 1);
-    if (bytes) shake128(one->seed, one->seed_size + sizeof one->draws, bytes, count);
-    else refuse(one, FAILED, "there is no memory left");
+    if (bytes) shake128(self->seed, self->seed_size + sizeof self->draws, bytes, count);
+    else fail_host_call(self, FAILED, "there is no memory left");
     return bytes;
 }
 
-static bool host_random_bytes(guest *one, const wt_val *given, wt_val *result) {
-    uint64_t count = given->of.u64;
-    uint8_t *bytes = draw(one, count, one->terms.random_byte);
+static bool host_random_bytes(guest *self, const wt_val *args, wt_val *result) {
+    uint64_t count = args->of.u64;
+    uint8_t *bytes = draw_random(self, count, self->limits.random_byte);
     if (!bytes) return false;
     result->kind = WT_LIST;
     wt.wasmtime_component_vallist_new_uninit(&result->of.list, count);
@@ -96,10 +105,10 @@ static bool host_random_bytes(guest *one, const wt_val *given, wt_val *result) {
     return true;
 }
 
-static bool host_random_number(guest *one, const wt_val *given, wt_val *result) {
-    (void)given;
+static bool host_random_number(guest *self, const wt_val *args, wt_val *result) {
+    (void)args;
     uint64_t n = 0;
-    uint8_t *bytes = draw(one, sizeof n, one->terms.random_byte);
+    uint8_t *bytes = draw_random(self, sizeof n, self->limits.random_byte);
     if (!bytes) return false;
     for (size_t i = 0; i < sizeof n; i++) n |= (uint64_t)bytes[i] << 8 * i;
     *result = number(n);
@@ -107,9 +116,9 @@ static bool host_random_number(guest *one, const wt_val *given, wt_val *result) 
     return true;
 }
 
-static bool host_random_text(guest *one, const wt_val *given, wt_val *result) {
-    uint32_t count = given->of.u32;
-    uint8_t *bytes = draw(one, count, one->terms.text_byte);
+static bool host_random_text(guest *self, const wt_val *args, wt_val *result) {
+    uint32_t count = args->of.u32;
+    uint8_t *bytes = draw_random(self, count, self->limits.text_byte);
     if (!bytes) return false;
     *result = (wt_val){.kind = WT_STRING};
     wt.wasm_byte_vec_new_uninitialized(&result->of.string, latin_size(bytes, count));
@@ -118,41 +127,42 @@ static bool host_random_text(guest *one, const wt_val *given, wt_val *result) {
     return true;
 }
 
-static void keep(printed *stream, const uint8_t *data, size_t size) {
+static void append_output(stream_buffer *stream, const uint8_t *data, size_t size) {
     for (size_t i = 0; i < size; i++, stream->size++) {
         if (stream->size < KEPT) stream->head[stream->size] = data[i];
         else stream->tail[stream->size % KEPT] = data[i];
     }
 }
 
-static bool host_write(guest *one, const wt_val *given, wt_val *result) {
+static bool host_write(guest *self, const wt_val *args, wt_val *result) {
     (void)result;
-    uint32_t target = given[0].of.u32;
-    wt_bytes text = given[1].of.string;
+    uint32_t target = args[0].of.u32;
+    wt_bytes text = args[1].of.string;
     uint64_t length = characters(text.data, text.size);
-    if (length > one->terms.text_limit) {
-        char words[WORDS];
-        snprintf(words, sizeof words, "writing more than %llu bytes at once",
-                 (unsigned long long)one->terms.text_limit);
-        return refuse(one, REFUSED, words);
+    if (length > self->limits.text_limit) {
+        char message[WORDS];
+        snprintf(message, sizeof message, "writing more than %llu bytes at once",
+                 (unsigned long long)self->limits.text_limit);
+        return fail_host_call(self, REFUSED, message);
     }
-    charge(one, one->terms.host_call + one->terms.text_byte * length);
+    charge(self, self->limits.host_call + self->limits.text_byte * length);
     uint8_t *bytes = malloc(text.size + 1);
-    if (!bytes) return refuse(one, FAILED, "there is no memory left");
+    if (!bytes) return fail_host_call(self, FAILED, "there is no memory left");
     size_t count = latin_decode(text.data, text.size, bytes);
     if (count != NO_BYTES && target >= 1 && target <= STREAMS) {
-        keep(&one->streams[target - 1], bytes, count);
-        if (one->is_program) fwrite(bytes, 1, count, stderr);
+        append_output(&self->streams[target - 1], bytes, count);
+        if (self->is_program) fwrite(bytes, 1, count, stderr);
     }
     free(bytes);
-    return count != NO_BYTES || refuse(one, REFUSED, "writing characters that are no bytes");
+    return count != NO_BYTES ||
+           fail_host_call(self, REFUSED, "writing characters that are no bytes");
 }
 
-static bool host_environment(guest *one, const wt_val *given, wt_val *result) {
-    (void)given;
+static bool host_environment(guest *self, const wt_val *args, wt_val *result) {
+    (void)args;
     static const char *const variables[][2] = ENVIRONMENT;
     enum { COUNT = sizeof variables / sizeof *variables };
-    charge(one, one->terms.host_call);
+    charge(self, self->limits.host_call);
     result->kind = WT_LIST;
     wt.wasmtime_component_vallist_new_uninit(&result->of.list, COUNT);
     for (size_t i = 0; i < COUNT; i++) {
@@ -164,32 +174,32 @@ static bool host_environment(guest *one, const wt_val *given, wt_val *result) {
     return true;
 }
 
-static bool host_arguments(guest *one, const wt_val *given, wt_val *result) {
-    (void)given;
-    charge(one, one->terms.host_call);
+static bool host_arguments(guest *self, const wt_val *args, wt_val *result) {
+    (void)args;
+    charge(self, self->limits.host_call);
     result->kind = WT_LIST;
     wt.wasmtime_component_vallist_new_uninit(&result->of.list, 1);
     result->of.list.data[0] = text_value("agent");
     return true;
 }
 
-static bool host_no_folders(guest *one, const wt_val *given, wt_val *result) {
-    (void)given;
-    charge(one, one->terms.host_call);
+static bool host_directories(guest *self, const wt_val *args, wt_val *result) {
+    (void)args;
+    charge(self, self->limits.host_call);
     *result = (wt_val){.kind = WT_LIST};
     return true;
 }
 
-static bool host_no_folder(guest *one, const wt_val *given, wt_val *result) {
-    (void)given;
-    charge(one, one->terms.host_call);
+static bool host_initial_cwd(guest *self, const wt_val *args, wt_val *result) {
+    (void)args;
+    charge(self, self->limits.host_call);
     *result = (wt_val){.kind = WT_OPTION};
     return true;
 }
 
-static bool host_no_wait(guest *one, const wt_val *given, wt_val *result) {
-    (void)given, (void)result;
-    return refuse(one, REFUSED, "waiting on a clock of the system");
+static bool host_reject_wait(guest *self, const wt_val *args, wt_val *result) {
+    (void)args, (void)result;
+    return fail_host_call(self, REFUSED, "waiting on a clock of the system");
 }
 
 #define RANDOM "wasi:random/random@" WASI
@@ -208,11 +218,11 @@ const import guest_imports[] = {
     {DATE, "resolution", host_date_resolution},
     {CLOCK, "now", host_clock},
     {CLOCK, "resolution", host_resolution},
-    {CLOCK, "subscribe-instant", host_no_wait},
-    {CLOCK, "subscribe-duration", host_no_wait},
+    {CLOCK, "subscribe-instant", host_reject_wait},
+    {CLOCK, "subscribe-duration", host_reject_wait},
     {PROCESS, "get-environment", host_environment},
     {PROCESS, "get-arguments", host_arguments},
-    {PROCESS, "initial-cwd", host_no_folder},
-    {"wasi:filesystem/preopens@" WASI, "get-directories", host_no_folders},
+    {PROCESS, "initial-cwd", host_initial_cwd},
+    {"wasi:filesystem/preopens@" WASI, "get-directories", host_directories},
     {NULL, NULL, NULL},
 };

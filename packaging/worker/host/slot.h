@@ -1,20 +1,26 @@
-/* The slot: the folder in which a client runs a job. All names in it are those of BOINC's API. */
+/*
+ * The slot: the folder in which the BOINC client runs a job. The file and element names in it
+ * are defined by BOINC's API.
+ */
 #pragma once
 #include <stdbool.h>
 
-enum { PATH = 1200 }; /* room for one */
+enum { PATH = 1200 }; /* buffer size for a path */
 
-/* What the client says of the job and of itself. */
+/* The contents of init_data.xml, in which the client describes the job and itself. */
 typedef struct {
-    bool there; /* whether there is a client at all */
-    char shared[200]; /* the name of the memory that it shares on Windows */
-    long process; /* its number; 0 if it does not say */
-    double cpu_time; /* seconds that earlier runs had used up to the last checkpoint */
+    bool present; /* false if the app runs without a client */
+    char shared[200]; /* name of the shared memory on Windows */
+    long process; /* the client's process ID; 0 if unknown */
+    double cpu_time; /* seconds used by earlier runs, up to the last checkpoint */
     double checkpoint_period;
-    bool counts_addresses; /* as if they were memory */
+    bool counts_address_space; /* the client treats address space as used memory */
     double swap_limit; /* bytes of address space above which such a client stops running a job */
 } init_data;
 void slot_read_init_data(init_data *data);
 
-/* Where the file behind an open name lies; whether it is a link. */
+/*
+ * Resolve a BOINC open name (a logical file name) into `path`. Return true if it is a soft
+ * link.
+ */
 bool slot_path(const char *open_name, char path[PATH]);

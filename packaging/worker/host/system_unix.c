@@ -29,45 +29,49 @@ const char *system_error(void) { return strerror(errno); }
 
 /* ---- libraries ---- */
 
-static const char *damage;
+static const char *load_error;
 
 #if defined(__linux__)
-/* The table at the end of a library lies within the file. The system would load half a library,
-   and end this process as soon as the other half is looked for. */
-static bool is_whole(const char *path) {
+/*
+ * Return true if the library is not truncated, that is, if the section table at its end is
+ * inside the file. Linux would load a truncated library and then kill the process on the first
+ * access to the missing part.
+ */
+static bool is_complete(const char *path) {
     Elf64_Ehdr head;
     struct stat status;
     int file = open(path, O_RDONLY | O_CLOEXEC);
-    if (file < 0) return true; /* whoever opens it next says why */
+    if (file < 0) return true; /* `dlopen` will report the error */
     bool read_all = read(file, &head, sizeof head) == sizeof head && fstat(file, &status) == 0;
     close(file);
     uint64_t end = read_all ? head.e_shoff + (uint64_t)head.e_shentsize * head.e_shnum : 0;
     return read_all && end <= (uint64_t)status.st_size;
 }
 #else
-static bool is_whole(const char *path) { return path != NULL; } /* the system looks itself */
+/* The system checks this itself. */
+static bool is_complete(const char *path) { return path != NULL; }
 #endif
 
 void *library_open(const char *path) {
-    damage = is_whole(path) ? NULL : "it is damaged";
-    return damage ? NULL : dlopen(path, RTLD_NOW | RTLD_LOCAL);
+    load_error = is_complete(path) ? NULL : "it is damaged";
+    return load_error ? NULL : dlopen(path, RTLD_NOW | RTLD_LOCAL);
 }
 void *library_find(void *library, const char *name) { return dlsym(library, name); }
-const char *library_error(void) { return damage ? damage : dlerror(); }
+const char *library_error(void) { return load_error ? load_error : dlerror(); }
 
-/* ---- the thread ---- */
+/* ---- the job thread ---- */
 
 struct thread {
     pthread_t id;
     void (*function)(void *);
     void *argument;
-    int end[2]; /* a pipe that is closed at the end */
-    bool ended, apart;
-    int orders[2]; /* to one that is apart: a pipe for whether it is to stand still */
+    int end[2]; /* a pipe that is closed when the thread finishes */
+    bool ended, forked;
+    int commands[2]; /* a pipe that carries pause and resume commands to a forked thread */
 };
 static volatile sig_atomic_t paused;
 
-static void stand_still(int number) {
+static void wait_while_paused(int number) {
     (void)number;
     int before = errno;
     sigset_t none;
@@ -77,60 +81,61 @@ static void stand_still(int number) {
 }
 
 static void *run(void *data) {
-    thread *one = data;
-    one->function(one->argument);
-    close(one->end[1]);
+    thread *worker = data;
+    worker->function(worker->argument);
+    close(worker->end[1]);
     return NULL;
 }
 
 thread *thread_start(void (*function)(void *), void *argument, size_t stack) {
-    struct sigaction action = {.sa_handler = stand_still, .sa_flags = SA_RESTART};
+    struct sigaction action = {.sa_handler = wait_while_paused, .sa_flags = SA_RESTART};
     pthread_attr_t attributes;
-    thread *one = calloc(1, sizeof *one);
-    if (!one || pipe(one->end) || sigaction(SIGUSR2, &action, NULL)) return NULL;
-    one->function = function;
-    one->argument = argument;
+    thread *worker = calloc(1, sizeof *worker);
+    if (!worker || pipe(worker->end) || sigaction(SIGUSR2, &action, NULL)) return NULL;
+    worker->function = function;
+    worker->argument = argument;
     pthread_attr_init(&attributes);
     pthread_attr_setstacksize(&attributes, stack);
-    return pthread_create(&one->id, &attributes, run, one) == 0 ? one : NULL;
+    return pthread_create(&worker->id, &attributes, run, worker) == 0 ? worker : NULL;
 }
 
-bool thread_ended(thread *one, int milliseconds) {
-    struct pollfd end = {.fd = one->end[0], .events = POLLIN};
-    if (!one->ended) one->ended = poll(&end, 1, milliseconds) > 0;
-    return one->ended;
+bool thread_ended(thread *worker, int milliseconds) {
+    struct pollfd end = {.fd = worker->end[0], .events = POLLIN};
+    if (!worker->ended) worker->ended = poll(&end, 1, milliseconds) > 0;
+    return worker->ended;
 }
 
-static void set_paused(thread *one, bool still) {
-    paused = still;
-    if (thread_ended(one, 0)) return;
-    if (!one->apart) pthread_kill(one->id, SIGUSR2);
-    else if (write(one->orders[1], &still, sizeof still) < 0) one->ended = true;
+static void set_paused(thread *worker, bool suspend) {
+    paused = suspend;
+    if (thread_ended(worker, 0)) return;
+    if (!worker->forked) pthread_kill(worker->id, SIGUSR2);
+    else if (write(worker->commands[1], &suspend, sizeof suspend) < 0) worker->ended = true;
 }
-void thread_pause(thread *one) { set_paused(one, true); }
-void thread_resume(thread *one) { set_paused(one, false); }
+void thread_pause(thread *worker) { set_paused(worker, true); }
+void thread_resume(thread *worker) { set_paused(worker, false); }
 
-/* Until the thread has ended, or whoever gives the orders. */
-static void obey(int orders, thread *one) {
-    struct pollfd news[] = {{.fd = orders, .events = POLLIN}, {.fd = one->end[0], .events = POLLIN}};
-    bool still;
-    while (poll(news, 2, -1) > 0 && !news[1].revents && read(orders, &still, sizeof still) > 0)
-        set_paused(one, still);
+/* Apply pause and resume commands until the thread finishes or the sending process exits. */
+static void relay_commands(int commands, thread *worker) {
+    struct pollfd fds[] = {{.fd = commands, .events = POLLIN},
+                           {.fd = worker->end[0], .events = POLLIN}};
+    bool suspend;
+    while (poll(fds, 2, -1) > 0 && !fds[1].revents && read(commands, &suspend, sizeof suspend) > 0)
+        set_paused(worker, suspend);
 }
 
-thread *thread_apart(void (*function)(void *), size_t stack) {
-    static thread one = {.apart = true};
-    if (pipe(one.end) || pipe(one.orders)) return NULL;
-    pid_t between = fork();
-    if (between == 0) {
-        close(one.orders[1]);
-        thread *there = fork() == 0 ? thread_start(function, NULL, stack) : NULL;
-        if (there) obey(one.orders[0], there);
+thread *thread_start_forked(void (*function)(void *), size_t stack) {
+    static thread worker = {.forked = true};
+    if (pipe(worker.end) || pipe(worker.commands)) return NULL;
+    pid_t intermediate = fork();
+    if (intermediate == 0) {
+        close(worker.commands[1]);
+        thread *child = fork() == 0 ? thread_start(function, NULL, stack) : NULL;
+        if (child) relay_commands(worker.commands[0], child);
         _exit(0);
     }
-    close(one.end[1]);
-    if (between > 0) waitpid(between, NULL, 0);
-    return &one;
+    close(worker.end[1]);
+    if (intermediate > 0) waitpid(intermediate, NULL, 0);
+    return &worker;
 }
 
 /* ---- time, memory, processes ---- */
@@ -161,14 +166,14 @@ uint64_t peak_memory(void) {
 }
 
 void sleep_ms(int milliseconds) { poll(NULL, 0, milliseconds); }
-void leave(int status) { _exit(status); }
+void exit_now(int status) { _exit(status); }
 bool process_exists(long number) { return kill((pid_t)number, 0) == 0 || errno != ESRCH; }
 
 static bool is_limited(int resource) {
     struct rlimit limit;
     return getrlimit(resource, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY;
 }
-const char *memory_limited(void) {
+const char *memory_limit_error(void) {
     char overcommit = 0;
     FILE *file = fopen("/proc/sys/vm/overcommit_memory", "r");
     if (file) {
@@ -184,9 +189,9 @@ const char *memory_limited(void) {
     return NULL;
 }
 
-void addresses_spare(void) {
+void minimise_address_space(void) {
 #if defined(__GLIBC__)
-    mallopt(M_ARENA_MAX, 1); /* else each thread has 64 MB to itself */
+    mallopt(M_ARENA_MAX, 1); /* otherwise each thread reserves 64 MB of its own */
 #endif
 }
 
@@ -204,25 +209,25 @@ virtual_size address_space(void) {
 }
 
 void log_unlocked(const char *text) {
-    if (write(STDERR_FILENO, text, strlen(text)) < 0) return; /* there is nowhere to report that */
+    if (write(STDERR_FILENO, text, strlen(text)) < 0) return; /* the error cannot be reported */
 }
 
 /* ---- files ---- */
 
-void log_open(const char *path) { (void)path; } /* the client has done it */
+void log_open(const char *path) { (void)path; } /* the client has redirected stderr */
 
-enum lock file_lock(const char *path, intptr_t *held) {
+enum lock file_lock(const char *path, intptr_t *handle) {
     struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
     int file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644);
     if (file < 0) return DENIED;
     if (fcntl(file, F_SETLK, &whole) && (errno == EACCES || errno == EAGAIN)) {
         close(file);
-        return TAKEN;
+        return BUSY;
     }
-    *held = file;
+    *handle = file;
     return LOCKED;
 }
-void file_unlock(intptr_t held) { close((int)held); }
+void file_unlock(intptr_t handle) { close((int)handle); }
 
 static bool write_all(int file, const char *data, size_t size) {
     while (size) {
@@ -234,8 +239,8 @@ static bool write_all(int file, const char *data, size_t size) {
     }
     return fsync(file) == 0;
 }
-/* A name that was given to a file stays its own when the power fails. */
-static void keep_names(const char *path) {
+/* Flush the folder that contains `path`, so that a rename survives a power failure. */
+static void sync_parent_folder(const char *path) {
     char folder[1200];
     snprintf(folder, sizeof folder, "%s", path);
     char *end = strrchr(folder, '/');
@@ -250,14 +255,14 @@ bool file_save(const char *path, const void *data, size_t size) {
     snprintf(part, sizeof part, "%s.%ld.part", path, (long)getpid());
     int file = open(part, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
     if (file < 0) return false;
-    bool good = write_all(file, data, size);
+    bool ok = write_all(file, data, size);
     int why = errno;
     close(file);
-    if (good && rename(part, path) == 0) {
-        keep_names(path);
+    if (ok && rename(part, path) == 0) {
+        sync_parent_folder(path);
         return true;
     }
-    if (good) why = errno;
+    if (ok) why = errno;
     unlink(part);
     errno = why;
     return false;
@@ -265,14 +270,14 @@ bool file_save(const char *path, const void *data, size_t size) {
 bool disk_full(void) { return errno == ENOSPC || errno == EDQUOT; }
 void file_touch(const char *path) { utimensat(AT_FDCWD, path, NULL, 0); }
 
-bool folder_private(const char *path) {
+bool folder_ensure_private(const char *path) {
     struct stat status;
     if (mkdir(path, 0700) && errno != EEXIST) return false;
     return lstat(path, &status) == 0 && S_ISDIR(status.st_mode) && status.st_uid == geteuid() &&
            !(status.st_mode & 022) && access(path, W_OK) == 0;
 }
 
-void folder_sweep(const char *path, int days) {
+void folder_remove_old(const char *path, int days) {
     DIR *folder = opendir(path);
     if (!folder) return;
     time_t oldest = time(NULL) - (time_t)days * 86400;
@@ -285,7 +290,7 @@ void folder_sweep(const char *path, int days) {
     closedir(folder);
 }
 
-void *memory_shared(const char *file, const char *name, size_t size) {
+void *shared_memory_open(const char *file, const char *name, size_t size) {
     (void)name;
     struct stat status;
     int descriptor = open(file, O_RDWR | O_CLOEXEC);

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <windows.h>
 
-static const char *words_of(DWORD error) {
+static const char *error_text(DWORD error) {
     static char text[300];
     DWORD flags = FORMAT_MESSAGE_FROM_SYSTEM | FORMAT_MESSAGE_IGNORE_INSERTS;
     DWORD size = FormatMessageA(flags, NULL, error, 0, text, sizeof text - 30, NULL);
@@ -18,14 +18,14 @@ static const char *words_of(DWORD error) {
     snprintf(text + size, sizeof text - size, " (error %lu)", error);
     return text;
 }
-const char *system_error(void) { return words_of(GetLastError()); }
+const char *system_error(void) { return error_text(GetLastError()); }
 
 /* ---- libraries ---- */
 
 static DWORD why_not_loaded;
 
 void *library_open(const char *path) {
-    char own[1200]; /* slashes are no separators here, and a name without a dot gets ".dll" */
+    char own[1200]; /* LoadLibrary needs backslashes, and adds ".dll" to a name without a dot */
     snprintf(own, sizeof own, "%s", path);
     for (char *at = own; *at; at++)
         if (*at == '/') *at = '\\';
@@ -36,9 +36,9 @@ void *library_open(const char *path) {
 void *library_find(void *library, const char *name) {
     return (void *)(uintptr_t)GetProcAddress((HMODULE)library, name);
 }
-const char *library_error(void) { return words_of(why_not_loaded); }
+const char *library_error(void) { return error_text(why_not_loaded); }
 
-/* ---- the thread ---- */
+/* ---- the job thread ---- */
 
 struct thread {
     HANDLE handle;
@@ -47,28 +47,29 @@ struct thread {
 };
 
 static DWORD WINAPI run(void *data) {
-    thread *one = data;
-    one->function(one->argument);
+    thread *worker = data;
+    worker->function(worker->argument);
     return 0;
 }
 
 thread *thread_start(void (*function)(void *), void *argument, size_t stack) {
-    thread *one = calloc(1, sizeof *one);
-    if (!one) return NULL;
-    one->function = function;
-    one->argument = argument;
-    one->handle = CreateThread(NULL, stack, run, one, STACK_SIZE_PARAM_IS_A_RESERVATION, NULL);
-    return one->handle ? one : NULL;
+    thread *worker = calloc(1, sizeof *worker);
+    if (!worker) return NULL;
+    worker->function = function;
+    worker->argument = argument;
+    worker->handle =
+        CreateThread(NULL, stack, run, worker, STACK_SIZE_PARAM_IS_A_RESERVATION, NULL);
+    return worker->handle ? worker : NULL;
 }
-thread *thread_apart(void (*function)(void *), size_t stack) {
+thread *thread_start_forked(void (*function)(void *), size_t stack) {
     (void)function, (void)stack;
     return NULL;
 }
-bool thread_ended(thread *one, int milliseconds) {
-    return WaitForSingleObject(one->handle, (DWORD)milliseconds) == WAIT_OBJECT_0;
+bool thread_ended(thread *worker, int milliseconds) {
+    return WaitForSingleObject(worker->handle, (DWORD)milliseconds) == WAIT_OBJECT_0;
 }
-void thread_pause(thread *one) { SuspendThread(one->handle); }
-void thread_resume(thread *one) { ResumeThread(one->handle); }
+void thread_pause(thread *worker) { SuspendThread(worker->handle); }
+void thread_resume(thread *worker) { ResumeThread(worker->handle); }
 
 /* ---- time, memory, processes ---- */
 
@@ -83,40 +84,40 @@ static double seconds(FILETIME time) {
     return (double)((uint64_t)time.dwHighDateTime << 32 | time.dwLowDateTime) / 1e7;
 }
 double cpu_seconds(void) {
-    FILETIME made, ended, kernel, user;
-    GetProcessTimes(GetCurrentProcess(), &made, &ended, &kernel, &user);
+    FILETIME created, ended, kernel, user;
+    GetProcessTimes(GetCurrentProcess(), &created, &ended, &kernel, &user);
     return seconds(kernel) + seconds(user);
 }
 
 uint64_t peak_memory(void) {
     PROCESS_MEMORY_COUNTERS counters;
-    bool told = K32GetProcessMemoryInfo(GetCurrentProcess(), &counters, sizeof counters);
-    return told ? counters.PeakWorkingSetSize : 0;
+    bool ok = K32GetProcessMemoryInfo(GetCurrentProcess(), &counters, sizeof counters);
+    return ok ? counters.PeakWorkingSetSize : 0;
 }
 
 void sleep_ms(int milliseconds) { Sleep((DWORD)milliseconds); }
-void leave(int status) {
+void exit_now(int status) {
     TerminateProcess(GetCurrentProcess(), (UINT)status);
     for (;;) Sleep(INFINITE);
 }
 
 bool process_exists(long number) {
     HANDLE process = OpenProcess(PROCESS_QUERY_LIMITED_INFORMATION, FALSE, (DWORD)number);
-    if (!process) return GetLastError() == ERROR_ACCESS_DENIED; /* then it is somebody else's */
+    if (!process) return GetLastError() == ERROR_ACCESS_DENIED; /* it belongs to another user */
     DWORD status;
     bool runs = !GetExitCodeProcess(process, &status) || status == STILL_ACTIVE;
     CloseHandle(process);
     return runs;
 }
 
-/* This system promises no memory that it lacks: a program and two teams may need that much. */
-const char *memory_limited(void) {
+/* Windows does not overcommit memory, and the job program and two teams may need 1 GB. */
+const char *memory_limit_error(void) {
     MEMORYSTATUSEX memory = {.dwLength = sizeof memory};
     if (!GlobalMemoryStatusEx(&memory) || memory.ullAvailPageFile >= 1ull << 30) return NULL;
     return "This computer has less than 1 GB of free memory. Close some programs or increase the "
            "size of the Windows page file.";
 }
-void addresses_spare(void) {} /* nobody counts them here */
+void minimise_address_space(void) {} /* no Windows client counts address space */
 virtual_size address_space(void) { return (virtual_size){0, 0}; }
 
 void log_unlocked(const char *text) {
@@ -131,25 +132,25 @@ void log_open(const char *path) {
     if (freopen(path, "a", stderr)) setvbuf(stderr, NULL, _IONBF, 0);
 }
 
-enum lock file_lock(const char *path, intptr_t *held) {
-    /* Opened, it is shared with nobody. */
+enum lock file_lock(const char *path, intptr_t *handle) {
+    /* Opening the file with no sharing allowed acts as the lock. */
     HANDLE file = CreateFileA(path, GENERIC_WRITE, 0, NULL, OPEN_ALWAYS, 0, NULL);
-    *held = (intptr_t)file;
+    *handle = (intptr_t)file;
     if (file != INVALID_HANDLE_VALUE) return LOCKED;
-    return GetLastError() == ERROR_SHARING_VIOLATION ? TAKEN : DENIED;
+    return GetLastError() == ERROR_SHARING_VIOLATION ? BUSY : DENIED;
 }
-void file_unlock(intptr_t held) { CloseHandle((HANDLE)held); }
+void file_unlock(intptr_t handle) { CloseHandle((HANDLE)handle); }
 
 static bool write_all(HANDLE file, const char *data, size_t size) {
     while (size) {
-        DWORD count, most = size < 1u << 30 ? (DWORD)size : 1u << 30;
-        if (!WriteFile(file, data, most, &count, NULL) || !count) return false;
+        DWORD count, chunk = size < 1u << 30 ? (DWORD)size : 1u << 30;
+        if (!WriteFile(file, data, chunk, &count, NULL) || !count) return false;
         data += count;
         size -= count;
     }
     return FlushFileBuffers(file);
 }
-/* Virus scanners open what is new, and nobody can replace it for a moment. */
+/* Rename with retries. Virus scanners open new files, which blocks a rename for a moment. */
 static bool replace(const char *from, const char *to) {
     for (int tries = 0; tries < 20; tries++) {
         if (MoveFileExA(from, to, MOVEFILE_REPLACE_EXISTING | MOVEFILE_WRITE_THROUGH)) return true;
@@ -164,11 +165,11 @@ bool file_save(const char *path, const void *data, size_t size) {
     snprintf(part, sizeof part, "%s.%lu.part", path, GetCurrentProcessId());
     HANDLE file = CreateFileA(part, GENERIC_WRITE, 0, NULL, CREATE_ALWAYS, 0, NULL);
     if (file == INVALID_HANDLE_VALUE) return false;
-    bool good = write_all(file, data, size);
+    bool ok = write_all(file, data, size);
     DWORD why = GetLastError();
     CloseHandle(file);
-    if (good && replace(part, path)) return true;
-    if (good) why = GetLastError();
+    if (ok && replace(part, path)) return true;
+    if (ok) why = GetLastError();
     DeleteFileA(part);
     SetLastError(why);
     return false;
@@ -189,8 +190,8 @@ void file_touch(const char *path) {
     CloseHandle(file);
 }
 
-/* The user of this process; to be freed. */
-static TOKEN_USER *myself(void) {
+/* Return the user that this process runs as. The caller frees the result. */
+static TOKEN_USER *current_user(void) {
     HANDLE token;
     DWORD size = 0;
     TOKEN_USER *user = NULL;
@@ -205,24 +206,30 @@ static TOKEN_USER *myself(void) {
     return user;
 }
 
-/* The group of a client that runs as a service, and as another user; NULL if there is none. */
-static PSID clients_group(void) {
+/*
+ * Return the group of a BOINC client that runs as a service under another user account, or NULL
+ * if that group does not exist.
+ */
+static PSID boinc_admins_group(void) {
     static DWORD group[SECURITY_MAX_SID_SIZE / sizeof(DWORD)];
     char name[MAX_COMPUTERNAME_LENGTH + sizeof "\\boinc_admins"], domain[256];
-    DWORD length = sizeof name, size = sizeof group, room = sizeof domain;
+    DWORD length = sizeof name, size = sizeof group, capacity = sizeof domain;
     SID_NAME_USE kind;
-    if (!GetComputerNameA(name, &length)) return NULL; /* without it a whole domain is asked */
+    if (!GetComputerNameA(name, &length)) return NULL; /* else the whole domain is queried */
     strcat(name, "\\boinc_admins");
-    return LookupAccountNameA(NULL, name, group, &size, domain, &room, &kind) ? group : NULL;
+    return LookupAccountNameA(NULL, name, group, &size, domain, &capacity, &kind) ? group : NULL;
 }
 
-/* Whoever administers this computer can write anywhere, and the client could replace this program. */
-static bool is_trusted(PSID who, PSID user) {
-    PSID client = clients_group();
-    if (client && EqualSid(who, client)) return true;
-    return EqualSid(who, user) || IsWellKnownSid(who, WinLocalSystemSid) ||
-           IsWellKnownSid(who, WinBuiltinAdministratorsSid) ||
-           IsWellKnownSid(who, WinCreatorOwnerRightsSid);
+/*
+ * Administrators are trusted because they can write anywhere. The client is trusted because it
+ * could replace this program.
+ */
+static bool is_trusted(PSID sid, PSID user) {
+    PSID client = boinc_admins_group();
+    if (client && EqualSid(sid, client)) return true;
+    return EqualSid(sid, user) || IsWellKnownSid(sid, WinLocalSystemSid) ||
+           IsWellKnownSid(sid, WinBuiltinAdministratorsSid) ||
+           IsWellKnownSid(sid, WinCreatorOwnerRightsSid);
 }
 
 static bool only_trusted_write(PACL list, PSID user) {
@@ -235,14 +242,14 @@ static bool only_trusted_write(PACL list, PSID user) {
         if (kind == ACCESS_DENIED_ACE_TYPE || !(entry->Mask & writing)) continue;
         if (kind != ACCESS_ALLOWED_ACE_TYPE || !is_trusted(&entry->SidStart, user)) return false;
     }
-    return list != NULL; /* without a list everybody may do everything */
+    return list != NULL; /* without an access list, everybody has full access */
 }
 
 static void make_private(const char *path, PSID user) {
     char *name = NULL, rules[400];
     SECURITY_ATTRIBUTES own = {.nLength = sizeof own};
     if (!ConvertSidToStringSidA(user, &name)) return;
-    /* Nothing is inherited; this user, the system and administrators may do everything. */
+    /* Inherit no permissions. Give full access to this user, the system and administrators. */
     snprintf(rules, sizeof rules, "D:P(A;OICI;FA;;;%s)(A;OICI;FA;;;SY)(A;OICI;FA;;;BA)", name);
     LocalFree(name);
     if (!ConvertStringSecurityDescriptorToSecurityDescriptorA(
@@ -251,12 +258,15 @@ static void make_private(const char *path, PSID user) {
     LocalFree(own.lpSecurityDescriptor);
 }
 
-/* The client removes the folder with its slot or project. Also one that an older worker has made. */
-static void admit_client(const char *path, PACL list) {
+/*
+ * Give the client full access, because it deletes the folder along with the slot or project.
+ * This also covers a folder that an older version of the app created.
+ */
+static void grant_client_access(const char *path, PACL list) {
     EXPLICIT_ACCESS_A right = {.grfAccessPermissions = FILE_ALL_ACCESS,
                                .grfAccessMode = GRANT_ACCESS,
                                .grfInheritance = SUB_CONTAINERS_AND_OBJECTS_INHERIT};
-    PSID client = clients_group();
+    PSID client = boinc_admins_group();
     PACL wider = NULL;
     if (!client) return;
     BuildTrusteeWithSidA(&right.Trustee, client);
@@ -267,8 +277,8 @@ static void admit_client(const char *path, PACL list) {
     LocalFree(wider);
 }
 
-bool folder_private(const char *path) {
-    TOKEN_USER *user = myself();
+bool folder_ensure_private(const char *path) {
+    TOKEN_USER *user = current_user();
     if (!user) return false;
     make_private(path, user->User.Sid);
     DWORD attributes = GetFileAttributesA(path);
@@ -278,18 +288,18 @@ bool folder_private(const char *path) {
     PSID owner = NULL;
     PACL list = NULL;
     PSECURITY_DESCRIPTOR rules = NULL;
-    const SECURITY_INFORMATION asked = OWNER_SECURITY_INFORMATION | DACL_SECURITY_INFORMATION;
-    bool mine = folder &&
-                GetNamedSecurityInfoA(path, SE_FILE_OBJECT, asked, &owner, NULL, &list, NULL,
-                                      &rules) == ERROR_SUCCESS &&
-                is_trusted(owner, user->User.Sid) && only_trusted_write(list, user->User.Sid);
-    if (mine) admit_client(path, list);
+    const SECURITY_INFORMATION wanted = OWNER_SECURITY_INFORMATION | DACL_SECURITY_INFORMATION;
+    bool is_private = folder &&
+                      GetNamedSecurityInfoA(path, SE_FILE_OBJECT, wanted, &owner, NULL, &list, NULL,
+                                            &rules) == ERROR_SUCCESS &&
+                      is_trusted(owner, user->User.Sid) && only_trusted_write(list, user->User.Sid);
+    if (is_private) grant_client_access(path, list);
     if (rules) LocalFree(rules);
     free(user);
-    return mine;
+    return is_private;
 }
 
-void folder_sweep(const char *path, int days) {
+void folder_remove_old(const char *path, int days) {
     char name[1400];
     WIN32_FIND_DATAA found;
     FILETIME now;
@@ -306,11 +316,11 @@ void folder_sweep(const char *path, int days) {
     FindClose(search);
 }
 
-void *memory_shared(const char *file, const char *name, size_t size) {
+void *shared_memory_open(const char *file, const char *name, size_t size) {
     (void)file;
     char full[300];
     if (!*name) return NULL;
-    snprintf(full, sizeof full, "Global\\shm_%s", name); /* if the client is a service */
+    snprintf(full, sizeof full, "Global\\shm_%s", name); /* used if the client is a service */
     HANDLE mapping = OpenFileMappingA(FILE_MAP_ALL_ACCESS, FALSE, full);
     if (!mapping) mapping = OpenFileMappingA(FILE_MAP_ALL_ACCESS, FALSE, full + strlen("Global\\"));
     return mapping ? MapViewOfFile(mapping, FILE_MAP_ALL_ACCESS, 0, 0, size) : NULL;

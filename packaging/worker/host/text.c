@@ -38,16 +38,16 @@ size_t latin_decode(const char *text, size_t size, uint8_t *bytes) {
     return count;
 }
 
-static int is_plain(char c) { return c > ' ' && c < 127; }
+static int is_visible(char c) { return c > ' ' && c < 127; }
 
-void last_line(const char *text, size_t size, char words[WORDS]) {
-    while (size && !is_plain(text[size - 1])) size--;
+void last_line(const char *text, size_t size, char message[WORDS]) {
+    while (size && !is_visible(text[size - 1])) size--;
     size_t start = size, count = 0;
     while (start && text[start - 1] != '\n') start--;
-    while (start < size && !is_plain(text[start])) start++;
+    while (start < size && !is_visible(text[start])) start++;
     while (start < size && count < WORDS - 1) {
         char c = text[start++];
-        words[count++] = is_plain(c) || c == ' ' ? c : '?';
+        message[count++] = is_visible(c) || c == ' ' ? c : '?';
     }
-    words[count] = 0;
+    message[count] = 0;
 }

@@ -1,12 +1,21 @@
-/* The backstop by the wall clock. On a healthy machine, fuel ends a guest's call long before. */
+/*
+ * Wall-clock watchdog for guest calls. It is only a safety net: on a healthy computer, a call
+ * runs out of fuel long before the watchdog fires.
+ */
 #pragma once
 #include <stdbool.h>
 #include <stdint.h>
 
-/* On the thread of the job: a guest's call with so much fuel begins, and is over. */
+/*
+ * Mark the start and the end of a guest call that has a budget of `fuel`. Call these on the job
+ * thread.
+ */
 void watch_begin(uint64_t fuel);
 void watch_end(void);
 
-/* On the thread that waits, several times a second: whether a call takes far too long. Time does
-   not count while the job is paused, or this whole process stands still. */
+/*
+ * Return true if the current call has exceeded its wall-clock limit. Call this several times
+ * per second on the supervising thread. Time does not count while the job is paused or the
+ * whole process is suspended.
+ */
 bool watch_overdue(bool paused);
