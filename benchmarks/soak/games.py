@@ -127,9 +127,7 @@ def _food_cells(layout: Layout, food: int) -> tuple[Cell, ...]:
 
 
 def known(core: State) -> Any:
-    """Return the contents of a core state, in the same form as `shown` returns for the
-    agent API.
-    """
+    """Return the contents of a core state, in the same form that `api_snapshot` returns."""
     agents = []
     for player in core.agents:
         kind = float if player.is_float else int
