@@ -1,5 +1,5 @@
-// A button with data-copy="#id" copies the value or text of that element. The button is hidden
-// in the page and shown by this script, because without it it could do nothing.
+// Copy-to-clipboard buttons. A button with data-copy="#id" copies the value or text of that element. The
+// buttons do not work without JavaScript, so they are hidden until this script shows them.
 async function copy(button) {
   const source = document.querySelector(button.dataset.copy);
   if (!source) return;
@@ -10,12 +10,12 @@ async function copy(button) {
     source.select?.();
     document.execCommand("copy");
   }
-  const said = button.textContent;
+  const label = button.textContent;
   button.textContent = "Copied";
-  setTimeout(() => { button.textContent = said; }, 1500);
+  setTimeout(() => { button.textContent = label; }, 1500);
 }
 
-function show() {
+function showButtons() {
   document.querySelectorAll("[data-copy][hidden]").forEach((button) => { button.hidden = false; });
 }
 
@@ -23,5 +23,5 @@ document.addEventListener("click", (event) => {
   const button = event.target.closest("[data-copy]");
   if (button) { event.preventDefault(); copy(button); }
 });
-document.addEventListener("live:changed", show);
-show();
+document.addEventListener("live:changed", showButtons);
+showButtons();

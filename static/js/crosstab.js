@@ -1,115 +1,116 @@
-// Cells of the cross-table with data-film: the film of the pairing, fetched when it is shown.
-// A mouse that rests on the cell and the keyboard's focus show it; so does the first tap, because a
-// finger cannot rest. The link in the film, Enter and a second tap lead to the job. Escape closes.
-// Without this script a cell is a plain link to its job.
-const REST = 120;
-const LEAVE = 250;
+// Popover that shows a pairing's GIF for a cross-table cell with data-film. The GIF is loaded on demand.
+//
+// The popover opens on mouse hover, on keyboard focus and, because touch screens have no hover, on the first
+// tap. Escape closes the popover. The link inside it, Enter and a second tap open the pairing's page. Without
+// this script, a cell is a plain link to that page.
+const HOVER_DELAY_MS = 120;
+const HIDE_DELAY_MS = 250;
 const GAP = 8;
-let shown = null;
+let activeCell = null;
 let timer = 0;
 let touched = false;
 
-const box = document.createElement("div");
-box.className = "cell-film";
-box.popover = "manual";
+const popover = document.createElement("div");
+popover.className = "cell-film";
+popover.popover = "manual";
 
 function element(name, properties, ...children) {
-  const made = Object.assign(document.createElement(name), properties);
-  made.append(...children);
-  return made;
+  const node = Object.assign(document.createElement(name), properties);
+  node.append(...children);
+  return node;
 }
 
-// The words are there at once, the film as soon as it has come.
+// Fill the popover. The text appears immediately, and the GIF is added once it has loaded.
 function fill(cell) {
-  const words = element("p", { textContent: cell.getAttribute("aria-label") });
+  const caption = element("p", { textContent: cell.getAttribute("aria-label") });
   const link = element("a", { href: cell.href, textContent: "View pairing", tabIndex: -1 });
-  const film = element("div", { className: "cell-film-place" });
-  box.replaceChildren(film, words, element("p", {}, link));
-  fetchFilm(cell, film);
+  const gif = element("div", { className: "cell-film-place" });
+  popover.replaceChildren(gif, caption, element("p", {}, link));
+  loadGif(cell, gif);
 }
 
-async function fetchFilm(cell, film) {
-  const answer = await fetch(`${cell.href}film/`).catch(() => null);
-  if (!answer?.ok || shown !== cell) return;
-  film.innerHTML = await answer.text();
-  if (shown !== cell) return;
-  film.querySelector("img")?.addEventListener("load", () => { if (shown === cell) place(cell); });
-  film.dispatchEvent(new CustomEvent("live:changed", { bubbles: true }));
+async function loadGif(cell, gif) {
+  const response = await fetch(`${cell.href}film/`).catch(() => null);
+  if (!response?.ok || activeCell !== cell) return;
+  gif.innerHTML = await response.text();
+  if (activeCell !== cell) return;
+  gif.querySelector("img")?.addEventListener("load", () => { if (activeCell === cell) positionPopover(cell); });
+  gif.dispatchEvent(new CustomEvent("live:changed", { bubbles: true }));
 }
 
-function place(cell) {
-  const at = cell.getBoundingClientRect();
-  const { offsetWidth: width, offsetHeight: height } = box;
-  const left = at.left + at.width / 2 - width / 2;
-  const above = at.top - height - GAP;
-  const widest = document.documentElement.clientWidth - width - GAP;
-  box.style.left = `${Math.max(GAP, Math.min(left, widest))}px`;
-  box.style.top = `${above >= GAP ? above : at.bottom + GAP}px`;
+function positionPopover(cell) {
+  const rect = cell.getBoundingClientRect();
+  const { offsetWidth: width, offsetHeight: height } = popover;
+  const left = rect.left + rect.width / 2 - width / 2;
+  const above = rect.top - height - GAP;
+  const maxLeft = document.documentElement.clientWidth - width - GAP;
+  popover.style.left = `${Math.max(GAP, Math.min(left, maxLeft))}px`;
+  popover.style.top = `${above >= GAP ? above : rect.bottom + GAP}px`;
 }
 
 function show(cell) {
   clearTimeout(timer);
-  if (shown === cell) return;
-  shown = cell;
-  document.body.append(box);
+  if (activeCell === cell) return;
+  activeCell = cell;
+  document.body.append(popover);
   fill(cell);
-  box.hidePopover();
-  box.showPopover();
-  place(cell);
+  popover.hidePopover();
+  popover.showPopover();
+  positionPopover(cell);
 }
 
 function hide() {
   clearTimeout(timer);
-  shown = null;
-  if (box.isConnected) { box.hidePopover(); box.replaceChildren(); }
+  activeCell = null;
+  if (popover.isConnected) { popover.hidePopover(); popover.replaceChildren(); }
 }
 
-function later(act, wait) {
+function schedule(action, delay) {
   clearTimeout(timer);
-  timer = setTimeout(act, wait);
+  timer = setTimeout(action, delay);
 }
 
-// The table was fetched again: the film stays with the same job's new cell.
-function follow(event) {
-  if (!shown || shown.isConnected) return;
-  const same = [...event.target.querySelectorAll("a[data-film]")].filter((cell) => cell.href === shown.href);
-  const words = shown.getAttribute("aria-label");
-  shown = same.find((cell) => cell.getAttribute("aria-label") === words) ?? null;
-  if (shown) place(shown);
+// After a live update replaces the table, move the popover to the new cell of the same pairing.
+function reattach(event) {
+  if (!activeCell || activeCell.isConnected) return;
+  const candidates = [...event.target.querySelectorAll("a[data-film]")].filter((cell) => cell.href === activeCell.href);
+  const label = activeCell.getAttribute("aria-label");
+  activeCell = candidates.find((cell) => cell.getAttribute("aria-label") === label) ?? null;
+  if (activeCell) positionPopover(activeCell);
   else hide();
 }
 
 const cellOf = (event) => event.target.closest?.("a[data-film]");
-const inside = (event) => box.contains(event.target);
+const isInPopover = (event) => popover.contains(event.target);
 
-if (box.showPopover) {
+if (popover.showPopover) {
   document.addEventListener("pointerdown", (event) => {
     touched = event.pointerType !== "mouse";
-    if (!cellOf(event) && !inside(event)) hide();
+    if (!cellOf(event) && !isInPopover(event)) hide();
   });
   document.addEventListener("click", (event) => {
     const cell = cellOf(event);
-    if (!cell || !touched || event.detail === 0 || cell === shown) return;
+    if (!cell || !touched || event.detail === 0 || cell === activeCell) return;
     event.preventDefault();
     show(cell);
   });
   document.addEventListener("pointerover", (event) => {
     if (event.pointerType !== "mouse") return;
     const cell = cellOf(event);
-    if (cell) later(() => show(cell), REST);
-    else if (inside(event)) clearTimeout(timer);
-    else if (shown && shown !== document.activeElement) later(hide, LEAVE);
+    if (cell) schedule(() => show(cell), HOVER_DELAY_MS);
+    else if (isInPopover(event)) clearTimeout(timer);
+    else if (activeCell && activeCell !== document.activeElement) schedule(hide, HIDE_DELAY_MS);
     else clearTimeout(timer);
   });
   document.addEventListener("focusin", (event) => {
     const cell = cellOf(event);
     if (cell?.matches(":focus-visible") && !touched) show(cell);
-    else if (!cell && !inside(event)) hide();
+    else if (!cell && !isInPopover(event)) hide();
   });
   document.addEventListener("keydown", (event) => {
     touched = false;
     if (event.key === "Escape") hide();
   });
-  document.addEventListener("live:changed", follow);
-  document.addEventListener("scroll", (event) => { if (!inside(event) && shown) place(shown); }, { capture: true, passive: true });
+  document.addEventListener("live:changed", reattach);
+  document.addEventListener("scroll", (event) => { if (!isInPopover(event) && activeCell) positionPopover(activeCell); }, { capture: true, passive: true });
 }

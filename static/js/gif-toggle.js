@@ -1,7 +1,9 @@
-// A button below every film stops it and plays it again: the still is the <source> of the <picture>
-// if there is one, else the first frame. Who asked for less motion sees the still first (the
-// <source> needs no script for that) and a button in its middle.
-const less = window.matchMedia("(prefers-reduced-motion: reduce)");
+// Adds a stop/play button below every GIF. A stopped GIF is replaced by a still image, which is the <source>
+// of its <picture> if there is one, and otherwise its first frame.
+//
+// Users who prefer reduced motion see the still first, with a play button in the centre. A <source> selects
+// the still for them even without JavaScript.
+const reducedMotion = window.matchMedia("(prefers-reduced-motion: reduce)");
 
 function firstFrame(image) {
   const canvas = document.createElement("canvas");
@@ -13,8 +15,8 @@ function firstFrame(image) {
   return canvas;
 }
 
-// rest(true) shows the still, rest(false) the film.
-function switchOf(figure, image) {
+// Return a function that shows the still when called with true, and the GIF when called with false.
+function createToggle(figure, image) {
   const source = figure.querySelector("source");
   if (source) return (still) => { source.media = still ? "all" : "not all"; };
   let canvas = null;
@@ -25,13 +27,13 @@ function switchOf(figure, image) {
   };
 }
 
-function equip(figure, image) {
-  const rest = switchOf(figure, image);
+function addButton(figure, image) {
+  const showStill = createToggle(figure, image);
   const button = document.createElement("button");
   button.type = "button";
-  let still = less.matches;
+  let still = reducedMotion.matches;
   function show() {
-    rest(still);
+    showStill(still);
     button.textContent = still ? "Play" : "Stop";
     button.setAttribute("aria-label", `${button.textContent} the GIF`);
     button.className = still ? "button film-play" : "button button-small button-plain film-stop";
@@ -43,13 +45,13 @@ function equip(figure, image) {
 
 function prepare(figure) {
   const image = figure.querySelector("img");
-  const passing = figure.closest(".cell-film") && !less.matches;
-  if (!image || figure.dataset.held || passing) return;
+  const isTemporary = figure.closest(".cell-film") && !reducedMotion.matches;
+  if (!image || figure.dataset.held || isTemporary) return;
   figure.dataset.held = "yes";
-  if (image.complete && image.naturalWidth) equip(figure, image);
-  else image.addEventListener("load", () => equip(figure, image), { once: true });
+  if (image.complete && image.naturalWidth) addButton(figure, image);
+  else image.addEventListener("load", () => addButton(figure, image), { once: true });
 }
 
-const all = () => document.querySelectorAll(".film").forEach(prepare);
-document.addEventListener("live:changed", all);
-all();
+const prepareAll = () => document.querySelectorAll(".film").forEach(prepare);
+document.addEventListener("live:changed", prepareAll);
+prepareAll();

@@ -1,38 +1,39 @@
-// The form for a new layout: shows how it looks and what is wrong with it while it is being drawn.
-// A chosen file goes into the text at once, where it can be mended. Without this script the site
-// says the same when the form is sent.
-const PAUSE = 300;
+// Live preview for the new-layout form, which shows the layout and its errors while the user types.
+//
+// The contents of a selected file are copied into the text area, where they can be edited. Without this
+// script, the server reports the same errors when the form is submitted.
+const DEBOUNCE_MS = 300;
 
 const form = document.querySelector("form[data-layout]");
 const { file, text, name } = form.elements;
-const place = form.querySelector("[data-looks]");
-let turn = 0;
+const preview = form.querySelector("[data-looks]");
+let latestRequest = 0;
 let timer;
-let given = ""; // the name that came with a file
+let nameFromFile = ""; // The layout name that was filled in from the last selected file.
 
-async function look() {
-  const mine = ++turn;
-  if (file.files.length && name.value === given) name.value = "";
-  let answer;
+async function updatePreview() {
+  const requestId = ++latestRequest;
+  if (file.files.length && name.value === nameFromFile) name.value = "";
+  let response;
   try {
-    answer = await fetch(form.dataset.look, { method: "POST", body: new FormData(form) });
+    response = await fetch(form.dataset.look, { method: "POST", body: new FormData(form) });
   } catch {
-    return; // the site says it when the form is sent
+    return; // The server reports any errors when the form is submitted.
   }
-  const html = await answer.text();
-  if (mine !== turn || !answer.ok || answer.redirected) return;
-  place.innerHTML = html;
-  const { say, text: read, name: called } = place.firstElementChild.dataset;
+  const html = await response.text();
+  if (requestId !== latestRequest || !response.ok || response.redirected) return;
+  preview.innerHTML = html;
+  const { say, text: fileText, name: fileName } = preview.firstElementChild.dataset;
   document.getElementById("live-words").textContent = say;
-  if (read === undefined) return;
-  text.value = read;
-  given = name.value = called;
+  if (fileText === undefined) return;
+  text.value = fileText;
+  nameFromFile = name.value = fileName;
   file.value = "";
 }
 
 text.addEventListener("input", () => {
   clearTimeout(timer);
-  timer = setTimeout(look, PAUSE);
+  timer = setTimeout(updatePreview, DEBOUNCE_MS);
 });
-file.addEventListener("change", () => { if (file.files.length) look(); });
-if (text.value && !place.querySelector("svg")) look(); // the browser brought it back
+file.addEventListener("change", () => { if (file.files.length) updatePreview(); });
+if (text.value && !preview.querySelector("svg")) updatePreview(); // The browser restored the form's text.

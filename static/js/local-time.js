@@ -1,21 +1,24 @@
-// A time that a page tells in the site's zone gets the visitor's own beside it, where that differs:
-// <time datetime="2026-12-24T18:00:00+00:00" data-clock>Thursday 24 December, 18:00 UTC</time>
-// An element with data-left="SECONDS" counts them down, whatever the visitor's clock is set to.
+// Local times and countdowns.
+//
+// If the visitor's time zone differs from the site's, the local time is appended to elements like this:
+//     <time datetime="2026-12-24T18:00:00+00:00" data-clock>Thursday 24 December, 18:00 UTC</time>
+//
+// An element with data-left="SECONDS" shows a countdown, which is correct even if the visitor's clock is not.
 const OFFSET = /([+-])(\d\d):?(\d\d)$/;
-const CLOCK = new Intl.DateTimeFormat("en-GB", { weekday: "long", hour: "2-digit", minute: "2-digit" });
+const TIME_FORMAT = new Intl.DateTimeFormat("en-GB", { weekday: "long", hour: "2-digit", minute: "2-digit" });
 
-function isElsewhere(time) {
+function isInOtherZone(time) {
   const [, sign, hours, minutes] = OFFSET.exec(time.dateTime) ?? ["", "+", 0, 0];
-  const there = (sign === "-" ? -1 : 1) * (60 * Number(hours) + Number(minutes));
-  return there !== -new Date(time.dateTime).getTimezoneOffset();
+  const offsetMinutes = (sign === "-" ? -1 : 1) * (60 * Number(hours) + Number(minutes));
+  return offsetMinutes !== -new Date(time.dateTime).getTimezoneOffset();
 }
 
-// Formats a duration in two units, omitting the smaller one if it is zero: "in 4 days 3 h", "in 4 days".
+// Format a duration in two units, omitting the smaller unit if it is zero: "in 4 days 3 h", "in 4 days".
 function inTwoUnits(large, largeUnit, small, smallUnit) {
   return `in ${large} ${largeUnit}${small ? ` ${small} ${smallUnit}` : ""}`;
 }
 
-function leftWords(seconds) {
+function formatTimeLeft(seconds) {
   const [days, hours, minutes] = [seconds / 86400, seconds / 3600, seconds / 60].map(Math.floor);
   if (seconds <= 0) return "closed";
   if (days >= 2) return inTwoUnits(days, "days", hours % 24, "h");
@@ -25,17 +28,17 @@ function leftWords(seconds) {
 }
 
 function countDown(element, end) {
-  element.textContent = leftWords((end - Date.now()) / 1000);
+  element.textContent = formatTimeLeft((end - Date.now()) / 1000);
   if (element.isConnected && Date.now() < end) setTimeout(countDown, 1000, element, end);
 }
 
-function tell(part) {
-  for (const element of part.querySelectorAll("[data-left]")) countDown(element, Date.now() + 1000 * element.dataset.left);
-  for (const time of part.querySelectorAll("time[data-clock]")) {
+function localiseTimes(root) {
+  for (const element of root.querySelectorAll("[data-left]")) countDown(element, Date.now() + 1000 * element.dataset.left);
+  for (const time of root.querySelectorAll("time[data-clock]")) {
     time.removeAttribute("data-clock");
-    if (isElsewhere(time)) time.append(` (${CLOCK.format(new Date(time.dateTime))} your time)`);
+    if (isInOtherZone(time)) time.append(` (${TIME_FORMAT.format(new Date(time.dateTime))} your time)`);
   }
 }
 
-tell(document);
-document.addEventListener("live:changed", (event) => tell(event.target));
+localiseTimes(document);
+document.addEventListener("live:changed", (event) => localiseTimes(event.target));

@@ -1,7 +1,7 @@
-// <form data-two>: as soon as two of its boxes are ticked, it is sent.
+// Submits a <form data-two> as soon as two of its checkboxes are ticked.
 const form = document.querySelector("form[data-two]");
 form?.addEventListener("change", () => {
   if (form.querySelectorAll(":checked").length === 2) form.submit();
 });
-// The way back from the comparison begins a new one.
+// Clear the checkboxes when the user navigates back from the comparison.
 window.addEventListener("pageshow", () => form?.reset());

@@ -1,5 +1,5 @@
-// Sends a form with one file, and says in a sentence what became of it.
-const WHY = {
+// Submits a form with one file, and turns any failure into an error message for the user.
+const STATUS_MESSAGES = {
   400: "The server could not read the upload. Reload the page, then choose the file again.",
   403: "The server rejected the upload, possibly because you signed in again in another tab. Reload the page, then choose the file again.",
   404: "This upload form is out of date. Reload the page, then choose the file again.",
@@ -8,18 +8,18 @@ const WHY = {
   500: "A server error interrupted the upload. You did nothing wrong. Submit again, and tell your instructor if the error persists.",
   502: "The server is not responding and may be restarting. Submit again in a minute.",
 };
-WHY[408] = WHY[503] = WHY[504] = WHY[502];
-const RELOAD = [400, 403, 404];
+STATUS_MESSAGES[408] = STATUS_MESSAGES[503] = STATUS_MESSAGES[504] = STATUS_MESSAGES[502];
+const RELOAD_STATUSES = [400, 403, 404];
 const SIGNED_OUT = "You have been signed out. Sign in, then come back to this tab and submit again. Your file is still selected.";
-const STRANGER = "The response did not come from this site. Your network may require you to sign in first. Open the site in a new tab, then submit again.";
-const BROKE = "The site is reachable, but the upload did not arrive. Submit again. If the upload keeps failing, the file may be too large for a proxy server between you and the site.";
-const AWAY = "The site cannot be reached right now. Submit again in a minute. If other sites do not load either, check your network connection.";
-const LOST = "The connection was lost. Check your network connection, then submit again.";
+const FOREIGN_RESPONSE = "The response did not come from this site. Your network may require you to sign in first. Open the site in a new tab, then submit again.";
+const UPLOAD_FAILED = "The site is reachable, but the upload did not arrive. Submit again. If the upload keeps failing, the file may be too large for a proxy server between you and the site.";
+const UNREACHABLE = "The site cannot be reached right now. Submit again in a minute. If other sites do not load either, check your network connection.";
+const OFFLINE = "The connection was lost. Check your network connection, then submit again.";
 
-const SIGN_IN = { words: SIGNED_OUT, link: "sign-in" };
+const SIGN_IN = { message: SIGNED_OUT, link: "sign-in" };
 
-// Whether the own page leads to the sign-in page now; null if the site cannot be reached.
-async function signedOut(form) {
+// Return true if the current page now redirects to the sign-in page, or null if the site is unreachable.
+async function isSignedOut(form) {
   try {
     return (await fetch(form.dataset.page, { redirect: "manual", cache: "no-store" })).type === "opaqueredirect";
   } catch {
@@ -27,41 +27,45 @@ async function signedOut(form) {
   }
 }
 
-// What the page should do: { location } to go there, or { words, link } to say; link: "", "reload" or "sign-in".
-async function meaning(request, form) {
-  const { response: answer, status } = request;
-  if (answer?.location) return { location: answer.location };
-  if (answer?.error) return { words: answer.error, link: answer.reload ? "reload" : "", choices: answer.choices };
-  const place = new URL(request.responseURL || form.action, form.action).pathname;
-  if (place === new URL(form.dataset.signIn, form.action).pathname) return SIGN_IN;
-  if (status === 403 && await signedOut(form)) return SIGN_IN;
-  const words = WHY[status] ?? (status >= 500 ? WHY[500] : STRANGER);
-  return { words: status === 200 ? words : `${words} (HTTP ${status})`, link: RELOAD.includes(status) ? "reload" : "" };
+// Convert the server's response into the result of the upload.
+//
+// The result is either { location }, a URL to navigate to, or { message, link }, an error to show. `link`
+// selects the link that follows the message, and is "", "reload" or "sign-in".
+async function interpretResponse(request, form) {
+  const { response, status } = request;
+  if (response?.location) return { location: response.location };
+  if (response?.error) return { message: response.error, link: response.reload ? "reload" : "", choices: response.choices };
+  const path = new URL(request.responseURL || form.action, form.action).pathname;
+  if (path === new URL(form.dataset.signIn, form.action).pathname) return SIGN_IN;
+  if (status === 403 && await isSignedOut(form)) return SIGN_IN;
+  const message = STATUS_MESSAGES[status] ?? (status >= 500 ? STATUS_MESSAGES[500] : FOREIGN_RESPONSE);
+  return { message: status === 200 ? message : `${message} (HTTP ${status})`, link: RELOAD_STATUSES.includes(status) ? "reload" : "" };
 }
 
-// No answer came: that has several causes, and only one of them is the person's own connection.
-async function silence(form) {
-  const out = await signedOut(form);
-  if (out === null) return { words: navigator.onLine ? AWAY : LOST, link: "" };
-  return out ? SIGN_IN : { words: BROKE, link: "" };
+// Return the error to show when no response arrived. The user's connection is only one possible cause.
+async function explainNetworkError(form) {
+  const signedOut = await isSignedOut(form);
+  if (signedOut === null) return { message: navigator.onLine ? UNREACHABLE : OFFLINE, link: "" };
+  return signedOut ? SIGN_IN : { message: UPLOAD_FAILED, link: "" };
 }
 
-// The token of today's sign-in, which may be younger than the page.
-function token() {
+// Return the CSRF token from the cookie. The token in the form is stale if the user has signed in again since
+// the page was loaded.
+function csrfToken() {
   return document.cookie.match(/(?:^|; )csrftoken=([^;]+)/)?.[1];
 }
 
-export function send(form, file, onProgress) {
+export function postFile(form, file, onProgress) {
   const data = new FormData(form);
   data.set("file", file, file.name);
-  if (token()) data.set("csrfmiddlewaretoken", token());
+  if (csrfToken()) data.set("csrfmiddlewaretoken", csrfToken());
   const request = new XMLHttpRequest();
   request.upload.addEventListener("progress", (event) => {
     if (event.lengthComputable) onProgress(event.loaded / event.total);
   });
-  return new Promise((done) => {
-    request.addEventListener("load", () => done(meaning(request, form)));
-    request.addEventListener("error", () => done(silence(form)));
+  return new Promise((resolve) => {
+    request.addEventListener("load", () => resolve(interpretResponse(request, form)));
+    request.addEventListener("error", () => resolve(explainNetworkError(form)));
     request.responseType = "json";
     request.open("POST", form.action);
     request.setRequestHeader("Accept", "application/json");

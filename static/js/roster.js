@@ -1,5 +1,5 @@
-// Importing a roster: a file dropped anywhere on the page is read at once, and the plan follows
-// each choice. Without this script buttons do both.
+// Roster import. A file dropped anywhere on the page is submitted immediately, and the import preview is
+// refreshed whenever an option changes. Without this script, the user presses a button for each step.
 const list = document.querySelector("[data-roster]");
 const review = document.querySelector("[data-review]");
 
@@ -14,19 +14,19 @@ for (const name of list ? ["dragover", "dragleave", "drop"] : []) {
   });
 }
 
-// Refuse an oversized paste here, where the text is not lost.
+// Reject oversized pasted text in the browser, so that the user does not lose the text.
 list?.elements.text.addEventListener("input", ({ target }) => {
   const tooLarge = new Blob([target.value]).size > Number(target.dataset.maxBytes);
   target.setCustomValidity(tooLarge ? target.dataset.error : "");
 });
 
-let turn = 0;
+let latestRequest = 0;
 review?.addEventListener("change", async ({ target }) => {
   if (!target.matches("select, [type=radio], [name=assistants]")) return;
-  const mine = ++turn;
-  const sent = fetch(location.href, { method: "POST", body: new FormData(review) });
-  const html = await sent.then((answer) => answer.text()).catch(() => "");
-  if (mine !== turn) return;
+  const requestId = ++latestRequest;
+  const request = fetch(location.href, { method: "POST", body: new FormData(review) });
+  const html = await request.then((response) => response.text()).catch(() => "");
+  if (requestId !== latestRequest) return;
   const page = new DOMParser().parseFromString(html, "text/html");
   const focused = document.activeElement.id;
   for (const part of page.querySelectorAll("[data-follows]")) {

@@ -1,4 +1,4 @@
-// Keeps the total of a grading scheme up to date while its parts are typed.
+// Updates the total of a grading scheme while the user types the values of its parts.
 const section = document.querySelector("[data-scheme]");
 
 function showTotal() {

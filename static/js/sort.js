@@ -1,8 +1,10 @@
-// <table data-sort>: a head cell with data-kind becomes a button that sorts the rows by its column
-// (data-kind="num" by number, else by text; a cell may say data-value="…"). A live table keeps its order.
-const words = new Intl.Collator(undefined, { numeric: true, sensitivity: "base" });
+// Sortable tables. In a <table data-sort>, each header cell with data-kind becomes a sort button.
+//
+// A column is sorted numerically if it has data-kind="num", and otherwise as text. A cell can override its
+// sort key with data-value. The sort order is preserved across live updates.
+const collator = new Intl.Collator(undefined, { numeric: true, sensitivity: "base" });
 
-function key(row, column, numeric) {
+function sortKey(row, column, numeric) {
   const cell = row.cells[column];
   const text = cell?.dataset.value ?? cell?.textContent.trim() ?? "";
   if (!numeric) return text;
@@ -10,20 +12,20 @@ function key(row, column, numeric) {
   return Number.isNaN(number) ? -Infinity : number;
 }
 
-function sort(table, head, column) {
+function toggleSort(table, head, column) {
   const first = head.dataset.kind === "num" ? "descending" : "ascending";
   const other = first === "ascending" ? "descending" : "ascending";
-  order(table, head, column, head.getAttribute("aria-sort") === first ? other : first);
+  sortRows(table, head, column, head.getAttribute("aria-sort") === first ? other : first);
 }
 
-function order(table, head, column, order) {
+function sortRows(table, head, column, order) {
   const numeric = head.dataset.kind === "num";
   table.querySelectorAll("thead [aria-sort]").forEach((cell) => cell.removeAttribute("aria-sort"));
   head.setAttribute("aria-sort", order);
   const sign = order === "ascending" ? 1 : -1;
   const body = table.tBodies[0];
-  const rows = [...body.rows].map((row) => [key(row, column, numeric), row]);
-  const compare = numeric ? (a, b) => a - b || 0 : words.compare;
+  const rows = [...body.rows].map((row) => [sortKey(row, column, numeric), row]);
+  const compare = numeric ? (a, b) => a - b || 0 : collator.compare;
   rows.sort(([a], [b]) => sign * compare(a, b));
   body.append(...rows.map(([, row]) => row));
 }
@@ -36,7 +38,7 @@ function prepare(table) {
     button.className = "sort";
     button.append(...head.childNodes);
     head.append(button);
-    button.addEventListener("click", () => sort(table, head, column));
+    button.addEventListener("click", () => toggleSort(table, head, column));
   });
 }
 
@@ -46,13 +48,13 @@ function keepOrder(old, fresh) {
     const heads = [...before.tHead.rows[0].cells];
     const column = heads.findIndex((head) => head.hasAttribute("aria-sort"));
     const head = tables[number]?.tHead.rows[0].cells[column];
-    if (head?.dataset.kind) order(tables[number], head, column, heads[column].getAttribute("aria-sort"));
+    if (head?.dataset.kind) sortRows(tables[number], head, column, heads[column].getAttribute("aria-sort"));
   });
 }
 
-const all = () => document.querySelectorAll("table[data-sort]").forEach(prepare);
+const prepareAll = () => document.querySelectorAll("table[data-sort]").forEach(prepare);
 document.addEventListener("live:changed", (event) => {
-  all();
+  prepareAll();
   if (event.detail?.old) keepOrder(event.detail.old, event.target);
 });
-all();
+prepareAll();

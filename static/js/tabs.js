@@ -1,7 +1,7 @@
-// Tabs that do not fit scroll sideways: begin with the current one in sight.
+// Scrolls the current tab into view in tab bars that are too wide for the screen.
 document.querySelectorAll(".tabs [aria-current]").forEach((tab) => {
   const bar = tab.closest(".tabs");
-  const at = tab.getBoundingClientRect();
-  const frame = bar.getBoundingClientRect();
-  if (at.right > frame.right || at.left < frame.left) bar.scrollLeft += at.left - frame.left - (frame.width - at.width) / 2;
+  const tabRect = tab.getBoundingClientRect();
+  const barRect = bar.getBoundingClientRect();
+  if (tabRect.right > barRect.right || tabRect.left < barRect.left) bar.scrollLeft += tabRect.left - barRect.left - (barRect.width - tabRect.width) / 2;
 });

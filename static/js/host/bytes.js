@@ -1,17 +1,18 @@
-// Bytes as WebAssembly's binary format has them, and as the characters that cross a guest's border.
-const names = new TextDecoder();
+// Reading and writing of the WebAssembly binary format, and conversion between bytes and the Latin-1 strings
+// in which bytes are passed to and from a guest.
+const decoder = new TextDecoder();
 
-export const ofAnotherMake = (what) => new Error(`unsupported runtime image: ${what}`);
+export const unsupportedImage = (detail) => new Error(`unsupported runtime image: ${detail}`);
 
 export function latin(bytes) {
   let text = "";
-  for (let at = 0; at < bytes.length; at += 8192) text += String.fromCharCode.apply(null, bytes.subarray(at, at + 8192));
+  for (let index = 0; index < bytes.length; index += 8192) text += String.fromCharCode.apply(null, bytes.subarray(index, index + 8192));
   return text;
 }
 
 export function unlatin(text) {
   const bytes = new Uint8Array(text.length);
-  for (let at = 0; at < text.length; at++) bytes[at] = text.charCodeAt(at);
+  for (let index = 0; index < text.length; index++) bytes[index] = text.charCodeAt(index);
   return bytes;
 }
 
@@ -25,7 +26,7 @@ export class Reader {
   }
 
   byte() {
-    if (this.at >= this.bytes.length) throw ofAnotherMake("it ends too early");
+    if (this.at >= this.bytes.length) throw unsupportedImage("it ends too early");
     return this.bytes[this.at++];
   }
 
@@ -38,10 +39,10 @@ export class Reader {
     return value;
   }
 
-  // As many bytes as the number before them says.
+  // Read a length-prefixed sequence of bytes.
   sized() {
     const size = this.number();
-    if (this.at + size > this.bytes.length) throw ofAnotherMake("it ends too early");
+    if (this.at + size > this.bytes.length) throw unsupportedImage("it ends too early");
     return this.bytes.subarray(this.at, (this.at += size));
   }
 
@@ -50,13 +51,13 @@ export class Reader {
   }
 
   name() {
-    return names.decode(this.sized());
+    return decoder.decode(this.sized());
   }
 
   list(read) {
-    const found = [];
-    for (let left = this.number(); left > 0; left--) found.push(read(found.length));
-    return found;
+    const items = [];
+    for (let left = this.number(); left > 0; left--) items.push(read(items.length));
+    return items;
   }
 }
 
@@ -66,23 +67,23 @@ export class Writer {
     this.at = 0;
   }
 
-  room(more) {
-    if (this.at + more <= this.buffer.length) return;
-    const larger = new Uint8Array(this.buffer.length * 2 + more);
+  reserve(extra) {
+    if (this.at + extra <= this.buffer.length) return;
+    const larger = new Uint8Array(this.buffer.length * 2 + extra);
     larger.set(this.buffer);
     this.buffer = larger;
   }
 
   copy(bytes, from = 0, to = bytes.length) {
-    this.room(to - from);
+    this.reserve(to - from);
     if (to - from > 64) this.buffer.set(bytes.subarray(from, to), this.at);
-    else for (let at = from; at < to; at++) this.buffer[this.at + at - from] = bytes[at];
+    else for (let index = from; index < to; index++) this.buffer[this.at + index - from] = bytes[index];
     this.at += to - from;
     return this;
   }
 
   byte(value) {
-    this.room(1);
+    this.reserve(1);
     this.buffer[this.at++] = value;
     return this;
   }
@@ -92,13 +93,14 @@ export class Writer {
     return this;
   }
 
-  // Constants have a sign, so their last byte holds less.
-  number(value, most = 127) {
-    for (; value > most; value >>>= 7) this.byte((value & 127) | 128);
+  // Write a non-negative LEB128 number. For signed constants, pass 63 as `maxLastByte` to keep the sign bit
+  // clear.
+  number(value, maxLastByte = 127) {
+    for (; value > maxLastByte; value >>>= 7) this.byte((value & 127) | 128);
     return this.byte(value);
   }
 
-  // An instruction with the number that follows it.
+  // Write an opcode followed by its numeric operand.
   with(code, value) {
     return this.byte(code).number(value);
   }
@@ -111,30 +113,30 @@ export class Writer {
     return this.sized(unlatin(text));
   }
 
-  done() {
+  finish() {
     return this.buffer.subarray(0, this.at);
   }
 }
 
-const HEAD = 8;
+const HEADER_SIZE = 8;
 
-// Of a module or a component: [[id, content], …].
+// Split a module or a component into its sections, each as [id, content].
 export function sections(bytes) {
-  const from = new Reader(bytes, HEAD), found = [];
-  while (from.at < bytes.length) found.push([from.byte(), from.sized()]);
-  return found;
+  const reader = new Reader(bytes, HEADER_SIZE), items = [];
+  while (reader.at < bytes.length) items.push([reader.byte(), reader.sized()]);
+  return items;
 }
 
-// A file like `bytes` with other sections, as a Blob.
-export function withSections(bytes, others) {
-  const parts = others.flatMap(([id, content]) => [new Writer(8).with(id, content.length).done(), content]);
-  return new Blob([bytes.subarray(0, HEAD), ...parts], { type: "application/wasm" });
+// Return a Blob that has the header of `bytes`, followed by `newSections`.
+export function withSections(bytes, newSections) {
+  const parts = newSections.flatMap(([id, content]) => [new Writer(8).with(id, content.length).finish(), content]);
+  return new Blob([bytes.subarray(0, HEADER_SIZE), ...parts], { type: "application/wasm" });
 }
 
-// A section that is a list, with more items (Writers) at its end.
-export function longer(section, ...items) {
-  const from = new Reader(section);
-  const out = new Writer().number(from.number() + items.length).copy(from.rest());
-  for (const item of items) out.copy(item.done());
-  return out.done();
+// Return a copy of a list section with `items`, which are Writers, appended.
+export function appendItems(section, ...items) {
+  const reader = new Reader(section);
+  const out = new Writer().number(reader.number() + items.length).copy(reader.rest());
+  for (const item of items) out.copy(item.finish());
+  return out.finish();
 }

@@ -1,96 +1,101 @@
-// Links the core modules of a component, as far as runtime images use the component model.
+// Links the core modules of a WebAssembly component. Only the parts of the component model that runtime
+// images use are supported.
 //
-// A component is a list of steps: make a core instance, take an export, wrap a function. Types are skipped:
-// host functions say themselves what they take and give (border.js).
+// A component is a list of steps, such as creating a core instance, aliasing an export or wrapping a
+// function. Type definitions are skipped, because host functions declare their own signatures (see abi.js).
 import { lift, lower } from "./abi.js";
-import { Reader, ofAnotherMake, sections } from "./bytes.js";
+import { Reader, unsupportedImage, sections } from "./bytes.js";
 
-const CORE = { 0: "func", 1: "table", 2: "memory", 3: "global", 0x10: "type", 0x11: "module", 0x12: "instance" };
-const OUTER = { 1: "function", 2: "value", 3: "kind", 4: "component", 5: "part" };
+const CORE_SORTS = { 0: "func", 1: "table", 2: "memory", 3: "global", 0x10: "type", 0x11: "module", 0x12: "instance" };
+const COMPONENT_SORTS = { 1: "function", 2: "value", 3: "kind", 4: "component", 5: "part" };
 const OPTIONS = { 3: "memory", 4: "realloc", 5: "after" };
-const SKIPPED = [0, 3, 4, 7]; // sections: names, types, and what only the build called
+// IDs of the sections with names, types, and components that only ran during the image build.
+const SKIPPED_SECTIONS = [0, 3, 4, 7];
 
-function sortOf(from) {
-  const sort = from.byte();
-  return sort ? OUTER[sort] : CORE[from.byte()];
+function readSort(reader) {
+  const sort = reader.byte();
+  return sort ? COMPONENT_SORTS[sort] : CORE_SORTS[reader.byte()];
 }
 
-function outerName(from) {
-  const [form, name] = [from.byte(), from.name()];
-  if (form > 1) from.list(() => [from.byte(), from.name()]); // what it was called before
+function readExternName(reader) {
+  const [form, name] = [reader.byte(), reader.name()];
+  if (form > 1) reader.list(() => [reader.byte(), reader.name()]); // Skip the earlier names.
   return name;
 }
 
-// The sort of an import, whose type is skipped; a new resource has none.
-function described(from) {
-  const sort = sortOf(from);
-  if (!(sort === "kind" && from.byte() === 1)) from.number();
+// Read the descriptor of an import or export, and return its sort (function, instance and so on). The type
+// index is skipped. A new resource has no type index.
+function readDescriptor(reader) {
+  const sort = readSort(reader);
+  if (!(sort === "kind" && reader.byte() === 1)) reader.number();
   return sort;
 }
 
-function instance(from, made) {
-  if (from.byte() === 0) {
-    const module = from.number();
-    const given = from.list(() => [from.name(), from.byte(), from.number()]);
-    return made.instance.push(made.start(module, Object.fromEntries(given.map(([name, , place]) => [name, made.instance[place]]))));
+function readCoreInstance(reader, state) {
+  if (reader.byte() === 0) {
+    const module = reader.number();
+    const args = reader.list(() => [reader.name(), reader.byte(), reader.number()]);
+    return state.instance.push(state.start(module, Object.fromEntries(args.map(([name, , index]) => [name, state.instance[index]]))));
   }
-  const exports = from.list(() => [from.name(), CORE[from.byte()], from.number()]);
-  return made.instance.push(Object.fromEntries(exports.map(([name, sort, place]) => [name, made[sort][place]])));
+  const exports = reader.list(() => [reader.name(), CORE_SORTS[reader.byte()], reader.number()]);
+  return state.instance.push(Object.fromEntries(exports.map(([name, sort, index]) => [name, state[sort][index]])));
 }
 
-function alias(from, made) {
-  const [sort, target, place] = [sortOf(from), from.byte(), from.number()];
-  const name = target === 2 ? from.number() : from.name();
-  return made[sort].push(target === 1 ? made.instance[place][name] : `${made.part[place]}#${name}`);
+function readAlias(reader, state) {
+  const [sort, target, index] = [readSort(reader), reader.byte(), reader.number()];
+  const name = target === 2 ? reader.number() : reader.name();
+  return state[sort].push(target === 1 ? state.instance[index][name] : `${state.part[index]}#${name}`);
 }
 
-function imported(from, made) {
-  const [name, sort] = [outerName(from), described(from)];
-  return made[sort].push(name);
+function readImport(reader, state) {
+  const [name, sort] = [readExternName(reader), readDescriptor(reader)];
+  return state[sort].push(name);
 }
 
-function exported(from, made) {
-  const [name, sort, place] = [outerName(from), sortOf(from), from.number()];
-  if (from.byte()) described(from);
-  return made[sort].push((made.exports[name] = made[sort][place]));
+function readExport(reader, state) {
+  const [name, sort, index] = [readExternName(reader), readSort(reader), reader.number()];
+  if (reader.byte()) readDescriptor(reader);
+  return state[sort].push((state.exports[name] = state[sort][index]));
 }
 
-function wrapped(from, made) {
-  const way = from.byte();
-  if (way > 4) throw ofAnotherMake(`function ${way}`);
-  from.number();
-  if (way > 1) return made.func.push(() => { throw new WebAssembly.RuntimeError("there are no handles"); });
-  const place = from.number(), options = {};
-  from.list(() => {
-    const option = from.byte();
-    if (OPTIONS[option]) options[OPTIONS[option]] = from.number();
-    else if (option) throw ofAnotherMake(`option ${option}`);
+function readCanonical(reader, state) {
+  const opcode = reader.byte();
+  if (opcode > 4) throw unsupportedImage(`function ${opcode}`);
+  reader.number();
+  if (opcode > 1) return state.func.push(() => { throw new WebAssembly.RuntimeError("there are no handles"); });
+  const index = reader.number(), options = {};
+  reader.list(() => {
+    const option = reader.byte();
+    if (OPTIONS[option]) options[OPTIONS[option]] = reader.number();
+    else if (option) throw unsupportedImage(`option ${option}`);
   });
-  const own = { memory: made.memory[options.memory], realloc: made.func[options.realloc], after: made.func[options.after] };
-  if (way === 1) return made.func.push(lower(made.function[place], made.given, own));
-  from.number(); // its type
-  return made.function.push(lift(made.func[place], own));
+  const resolved = { memory: state.memory[options.memory], realloc: state.func[options.realloc], after: state.func[options.after] };
+  if (opcode === 1) return state.func.push(lower(state.function[index], state.hostFunctions, resolved));
+  reader.number(); // Skip the function's type index.
+  return state.function.push(lift(state.func[index], resolved));
 }
 
-// What was called once, while the image was built.
-function part(from, made) {
-  if (from.byte()) throw ofAnotherMake("its parts");
-  from.number();
-  from.list(() => [from.name(), sortOf(from), from.number()]);
-  return made.part.push(null);
+// Skip an instance of a nested component, which was only called once, during the image build.
+function skipNestedInstance(reader, state) {
+  if (reader.byte()) throw unsupportedImage("its parts");
+  reader.number();
+  reader.list(() => [reader.name(), readSort(reader), reader.number()]);
+  return state.part.push(null);
 }
 
-const STEPS = { 2: instance, 5: part, 6: alias, 8: wrapped, 10: imported, 11: exported };
+const SECTION_READERS = { 2: readCoreInstance, 5: skipNestedInstance, 6: readAlias, 8: readCanonical, 10: readImport, 11: readExport };
 
-// The exports of a new instance. `linking` is the component without its modules, `given` are the host
-// functions by name, `start(number, imports)` makes an instance of a module.
-export function instantiate(linking, given, start) {
-  const made = { exports: {}, given, start };
-  for (const sort of [...Object.values(CORE), ...Object.values(OUTER)]) made[sort] = [];
+// Instantiate a component and return its exports.
+//
+// `linking` is the component's binary without its core modules. `hostFunctions` maps import names to host
+// functions. `start(index, imports)` must instantiate the core module with that index and return its exports.
+export function instantiate(linking, hostFunctions, start) {
+  const state = { exports: {}, hostFunctions, start };
+  for (const sort of [...Object.values(CORE_SORTS), ...Object.values(COMPONENT_SORTS)]) state[sort] = [];
   for (const [id, content] of sections(linking)) {
-    const from = new Reader(content);
-    if (STEPS[id]) from.list(() => STEPS[id](from, made));
-    else if (!SKIPPED.includes(id)) throw ofAnotherMake(`section ${id}`);
+    const reader = new Reader(content);
+    if (SECTION_READERS[id]) reader.list(() => SECTION_READERS[id](reader, state));
+    else if (!SKIPPED_SECTIONS.includes(id)) throw unsupportedImage(`section ${id}`);
   }
-  return made.exports;
+  return state.exports;
 }

@@ -1,5 +1,5 @@
-// Numbers and words that all hosts have in common, under the names that they have in Python
-// (pymw_bridge/interpreter). A test holds them together.
+// Constants that all implementations of the sandbox runtime share. They have the same names as in
+// pymw_bridge/interpreter, and a test checks that the values match.
 export const WASMTIME = "50.0.1";
 export const WASI = "0.2.9";
 
@@ -18,6 +18,6 @@ export const MEMORY = 268435456;
 export const KEPT = 65536;
 export const ENVIRONMENT = [["HOME", "/home"], ["TMPDIR", "/tmp"], ["TZ", "UTC"], ["LANG", "C.UTF-8"]];
 
-// A call is given up after so many times its reference time, and so many seconds.
+// A call times out after WALL_FACTOR times its fuel budget in reference seconds, plus WALL_SPARE seconds.
 export const WALL_FACTOR = 30;
 export const WALL_SPARE = 60;

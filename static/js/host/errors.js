@@ -1,7 +1,8 @@
-// Why this browser comes to no result, with the way out. None of it is a guest's fault.
+// Errors that prevent this browser from producing a result. None of them is caused by the guest. Each message
+// includes advice for the user.
 import { hasStacks } from "./rewrite/stacks.js";
 
-const SENTENCES = {
+const MESSAGES = {
   old: "This browser cannot run the sandbox because it is too old or WebAssembly is turned off. Use Chrome, Edge or Firefox 114 or later, or Safari 17.4 or later.",
   network: "Cannot reach the site. Check your connection, then try again.",
   crowded: "Too many people are downloading the sandbox right now. Try again in a minute.",
@@ -14,9 +15,9 @@ const SENTENCES = {
   slow: "The match was stopped because this device was running too slowly. The team's code is not the cause. Try again when the device is less busy.",
 };
 
-export class Trouble extends Error {
-  constructor(kind, words = "") {
-    super(SENTENCES[kind] ?? `The sandbox failed in this browser (${words}). Reload the page or try another browser.`);
+export class SandboxError extends Error {
+  constructor(kind, detail = "") {
+    super(MESSAGES[kind] ?? `The sandbox failed in this browser (${detail}). Reload the page or try another browser.`);
     this.kind = kind;
   }
 }

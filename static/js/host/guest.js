@@ -1,25 +1,26 @@
-// Guests: instances of an image, each with a memory of its own, called with text and fuel.
-import { then } from "./abi.js";
+// Sandboxed guests. A guest is an instance of a runtime image with its own memory. Each call passes a request
+// string and a fuel budget, which limits the number of instructions.
+import { andThen } from "./abi.js";
 import { instantiate } from "./component.js";
 import { BIRTH_FUEL, KEPT, TICK } from "./constants.js";
-import { Refused, guestImports } from "./imports.js";
-import { giveStacks } from "./rewrite/stacks.js";
-import { lacking, trapText } from "./traps.js";
+import { RequestRefused, guestImports } from "./imports.js";
+import { linkStacks } from "./rewrite/stacks.js";
+import { exhaustedResource, trapText } from "./traps.js";
 
-const PAGE = 65536;
-export const MOST_FUEL = 1n << 62n;
+const PAGE_SIZE = 65536;
+export const MAX_FUEL = 1n << 62n;
 
-// What a call wrote to a stream: how much, and both of its ends.
-class Printed {
+// The output of one call on one stream. Only the total size, the beginning and the end are kept.
+class CapturedOutput {
   size = 0;
   head = "";
   tail = "";
 
   add(text) {
-    const room = KEPT - this.head.length;
+    const space = KEPT - this.head.length;
     this.size += text.length;
-    this.head += text.slice(0, room);
-    this.tail += text.slice(room);
+    this.head += text.slice(0, space);
+    this.tail += text.slice(space);
     if (this.tail.length > 2 * KEPT) this.tail = this.tail.slice(-KEPT);
   }
 
@@ -29,47 +30,51 @@ class Printed {
 }
 
 export class Guest {
-  used = 0n; // fuel of all calls that came back
-  budget = BIRTH_FUEL; // of the running one
-  printed = [];
+  used = 0n; // Total fuel used by all completed calls.
+  budget = BIRTH_FUEL; // Fuel budget of the current call.
+  outputs = [];
 
-  // `terms`: its memory, and the fields of Metering. `more`: further host functions.
-  constructor(image, seed, terms, more = {}) {
-    const maximum = Math.floor(terms.memory / PAGE);
+  // `limits` contains the memory limit and the fields of the Python class `Metering`. `extraImports` contains
+  // additional host functions.
+  constructor(image, seed, limits, extraImports = {}) {
+    const maximum = Math.floor(limits.memory / PAGE_SIZE);
     this.fuel = new WebAssembly.Global({ value: "i64", mutable: true }, BIRTH_FUEL);
     this.pages = new WebAssembly.Global({ value: "i32", mutable: true }, maximum);
     const host = { fuel: this.fuel, pages: this.pages, memory: new WebAssembly.Memory({ initial: image.pages, maximum }) };
     const start = (number, imports) => {
       const { exports } = new WebAssembly.Instance(image.modules[number], { ...imports, host });
-      giveStacks(exports, imports);
+      linkStacks(exports, imports);
       return exports;
     };
-    this.enter = instantiate(image.linking, { ...guestImports(this, seed, terms), ...more }, start).call;
+    this.entryPoint = instantiate(image.linking, { ...guestImports(this, seed, limits), ...extraImports }, start).call;
   }
 
-  // { reply } or, of a guest that is dead then, { trap, left, cause, words, lacks }; or a promise of it.
+  // Send a request to the guest and return { reply }, or a promise of that object.
+  //
+  // If the call fails, the result is { trap, left, cause, message, exhausted } and the guest cannot be used
+  // again.
   call(fuel, request) {
-    this.printed = [new Printed(), new Printed(), new Printed()];
-    this.fuel.value = this.budget = fuel < MOST_FUEL ? fuel : MOST_FUEL;
-    const replied = (reply) => {
+    this.outputs = [new CapturedOutput(), new CapturedOutput(), new CapturedOutput()];
+    this.fuel.value = this.budget = fuel < MAX_FUEL ? fuel : MAX_FUEL;
+    const onReply = (reply) => {
       this.used += this.budget - this.left;
       return { reply };
     };
     try {
-      return then(this.enter(request), replied, (error) => this.ended(error));
+      return andThen(this.entryPoint(request), onReply, (error) => this.terminate(error));
     } catch (error) {
-      return this.ended(error);
+      return this.terminate(error);
     }
   }
 
-  // Only a trap and what was refused are the guest's doing.
-  ended(error) {
-    this.enter = null;
-    const lacks = this.pages.value ? lacking(error) : "memory";
-    const isTrap = error instanceof WebAssembly.RuntimeError && !lacks;
-    const cause = isTrap ? "none" : error instanceof Refused ? "refused" : "failed";
-    const words = lacks ? `this device has too little ${lacks}` : String(error.message ?? error).split("\n")[0] || "no reason";
-    return { trap: isTrap ? trapText(error) : "", left: this.left, cause, words: isTrap ? "" : words, lacks };
+  // Shut the guest down and describe the error. Only traps and refused requests are blamed on the guest.
+  terminate(error) {
+    this.entryPoint = null;
+    const exhausted = this.pages.value ? exhaustedResource(error) : "memory";
+    const isTrap = error instanceof WebAssembly.RuntimeError && !exhausted;
+    const cause = isTrap ? "none" : error instanceof RequestRefused ? "refused" : "failed";
+    const message = exhausted ? `this device has too little ${exhausted}` : String(error.message ?? error).split("\n")[0] || "no reason";
+    return { trap: isTrap ? trapText(error) : "", left: this.left, cause, message: isTrap ? "" : message, exhausted };
   }
 
   get left() {
@@ -82,7 +87,7 @@ export class Guest {
     this.fuel.value = left > 0n ? left : 0n;
   }
 
-  // Nanoseconds since it was born, each a thousand millionth of a reference second.
+  // Return the guest's clock, which is the fuel used since its creation, in nanoseconds of reference time.
   now() {
     return (this.used + this.budget - this.left) / TICK;
   }

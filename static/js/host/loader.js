@@ -1,74 +1,80 @@
-// A Worker that makes an image ready; all the memory that this takes ends with it.
-// It is told { sha256 }, tells which { share } of the bytes is here, then { image } or { trouble }.
+// Web Worker that downloads, rewrites, caches and compiles a runtime image. The memory that this needs is
+// freed when the Worker is terminated.
+//
+// The Worker receives { sha256 }. It posts { share } with the downloaded fraction, and finally either { image
+// } or the error as { trouble, words }.
 import { Store } from "../indexed-db.js";
 import { hex } from "./bytes.js";
-import { unpacked } from "./rewrite/image.js";
+import { unpackImage } from "./rewrite/image.js";
 import { hasStacks } from "./rewrite/stacks.js";
-import { lacking } from "./traps.js";
-import { Trouble } from "./errors.js";
+import { exhaustedResource } from "./traps.js";
+import { SandboxError } from "./errors.js";
 
-const MAKE = "0e6cef01"; // a digest of rewrite/, which a test knows: what others made is not used
-const MOST_KEPT = 3;
-const SILENCE = 60000; // ms
-const TROUBLES = { 404: "replaced", 503: "crowded" };
+// Digest of bytes.js and rewrite/, which a test checks. The digest is part of the cache key, so images that
+// another version of the rewriter produced are not used.
+const MAKE = "22ab37e9";
+const MAX_CACHED_IMAGES = 3;
+const STALL_TIMEOUT_MS = 60000; // Abort a download after this many milliseconds without data.
+const ERROR_KINDS = { 404: "replaced", 503: "crowded" };
 
-const kept = new Store("images");
-const cutOff = () => { throw new Trouble("network"); };
+const imageCache = new Store("images");
+const throwNetworkError = () => { throw new SandboxError("network"); };
 
-async function fetched(address, cache) {
-  const line = new AbortController();
-  let silent;
-  const heard = () => { clearTimeout(silent); silent = setTimeout(() => line.abort(), SILENCE); };
-  heard();
-  const answer = await fetch(address, { signal: line.signal, cache }).catch(cutOff);
-  const size = Number(answer.headers.get("Image-Length"));
-  if (!answer.ok || !size) throw new Trouble(TROUBLES[answer.status] ?? "network");
-  const bytes = new Uint8Array(size), pieces = answer.body.getReader();
-  for (let at = 0; ;) {
-    const { done, value } = await pieces.read().catch(cutOff);
-    if (done ? at < size : at + value.length > size) throw new Trouble("damaged");
+async function download(url, cache) {
+  const controller = new AbortController();
+  let timer;
+  const resetTimer = () => { clearTimeout(timer); timer = setTimeout(() => controller.abort(), STALL_TIMEOUT_MS); };
+  resetTimer();
+  const response = await fetch(url, { signal: controller.signal, cache }).catch(throwNetworkError);
+  const size = Number(response.headers.get("Image-Length"));
+  if (!response.ok || !size) throw new SandboxError(ERROR_KINDS[response.status] ?? "network");
+  const bytes = new Uint8Array(size), reader = response.body.getReader();
+  for (let offset = 0; ;) {
+    const { done, value } = await reader.read().catch(throwNetworkError);
+    if (done ? offset < size : offset + value.length > size) throw new SandboxError("damaged");
     if (done) return bytes;
-    bytes.set(value, at);
-    at += value.length;
-    heard();
-    postMessage({ share: at / size });
+    bytes.set(value, offset);
+    offset += value.length;
+    resetTimer();
+    postMessage({ share: offset / size });
   }
 }
 
-// Without https browsers have no digests; there this script came the same way as the image.
-const isNamed = async (bytes, sha256) => !crypto.subtle || hex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes))) === sha256;
+// Check the image's digest. Browsers provide `crypto.subtle` only over HTTPS. Over plain HTTP the check is
+// skipped, because this script was delivered just as insecurely as the image.
+const matchesDigest = async (bytes, sha256) => !crypto.subtle || hex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes))) === sha256;
 
-// Not as streams: those keep a second copy.
-async function compiled(image) {
+// Compile the image's modules. Streaming compilation is avoided because it keeps a second copy in memory.
+async function compileImage(image) {
   const modules = await Promise.all(image.modules.map(async (file) => WebAssembly.compile(await file.arrayBuffer())));
   return { ...image, modules, linking: new Uint8Array(await image.linking.arrayBuffer()) };
 }
 
-async function keep(key, image) {
-  const others = (await kept.all()).sort((one, other) => other.at - one.at);
-  for (const old of others.slice(MOST_KEPT - 1)) await kept.delete(old.key);
-  await kept.put({ ...image, key, at: Date.now() });
+async function cacheImage(key, image) {
+  const others = (await imageCache.all()).sort((a, b) => b.at - a.at);
+  for (const old of others.slice(MAX_CACHED_IMAGES - 1)) await imageCache.delete(old.key);
+  await imageCache.put({ ...image, key, at: Date.now() });
 }
 
-// What cannot be kept is made again the next time.
+// Return the compiled image, from the cache if possible. If caching fails, the image is rebuilt next time.
 async function load(sha256) {
   const key = `${sha256} ${MAKE} ${hasStacks}`;
-  const known = await kept.get(key).then(compiled).catch(() => null);
-  if (known) return known;
+  const cached = await imageCache.get(key).then(compileImage).catch(() => null);
+  if (cached) return cached;
   for (const cache of ["default", "reload"]) {
-    const bytes = await fetched(`/images/${sha256}.wasm`, cache);
-    if (!(await isNamed(bytes, sha256))) continue;
-    const image = unpacked(bytes, sha256);
-    const [ready] = await Promise.all([compiled(image), keep(key, image).catch(() => {})]);
+    const bytes = await download(`/images/${sha256}.wasm`, cache);
+    if (!(await matchesDigest(bytes, sha256))) continue;
+    const image = unpackImage(bytes, sha256);
+    const [ready] = await Promise.all([compileImage(image), cacheImage(key, image).catch(() => {})]);
     return ready;
   }
-  throw new Trouble("damaged");
+  throw new SandboxError("damaged");
 }
 
 onmessage = async ({ data: { sha256 } }) => {
   try {
     postMessage({ image: await load(sha256) });
   } catch (error) {
-    postMessage({ trouble: error.kind ?? (lacking(error) || "broken"), words: error.message });
+    postMessage({ trouble: error.kind ?? (exhaustedResource(error) || "broken"), words: error.message });
   }
 };

@@ -1,16 +1,21 @@
-// Runs the program of an image, which opens further guests: pymw_bridge/interpreter/nested/wasm.py.
+// Runs the main program of a runtime image, and provides the host functions through which that program starts
+// further guests. The Python counterpart is pymw_bridge/interpreter/nested/wasm.py.
 //
-// Its slot has `images` (the first is its own) and `files` (bytes by name), and hears of
-// `progress(share)`, of `saved(text)`, and of the fuel that it is `calling(fuel)` a guest with.
-import { then } from "./abi.js";
+// A `slot` describes one run:
+// - images: the available images. The first one contains the program.
+// - files: the input files, as bytes by name.
+// - progress(fraction): called when the program reports progress.
+// - saved(text): called when the program saves a checkpoint.
+// - calling(fuel): called with the fuel budget before each call to a guest.
+import { andThen } from "./abi.js";
 import { isLatin, latin, unlatin } from "./bytes.js";
 import { HOST_CALL, MEMORY, RANDOM_BYTE, RANDOM_LIMIT, TEXT_BYTE, TEXT_LIMIT, WASMTIME } from "./constants.js";
-import { Guest, MOST_FUEL } from "./guest.js";
-import { lacking } from "./traps.js";
+import { Guest, MAX_FUEL } from "./guest.js";
+import { exhaustedResource } from "./traps.js";
 
-const MOST_GUESTS = 16, MOST_SEED = 1000;
-// A program has room for any text that a guest can make.
-const TERMS = { memory: 4 * MEMORY, hostCall: HOST_CALL, randomByte: RANDOM_BYTE, textByte: TEXT_BYTE, randomLimit: RANDOM_LIMIT, textLimit: TEXT_LIMIT };
+const MAX_GUESTS = 16, MAX_SEED_LENGTH = 1000;
+// Limits for the main program. Its memory is large enough for any string that a guest can produce.
+const PROGRAM_LIMITS = { memory: 4 * MEMORY, hostCall: HOST_CALL, randomByte: RANDOM_BYTE, textByte: TEXT_BYTE, randomLimit: RANDOM_LIMIT, textLimit: TEXT_LIMIT };
 
 class Program extends Guest {
   now() {
@@ -18,73 +23,76 @@ class Program extends Guest {
   }
 }
 
-function readTerms(text) {
-  const [version, ...numbers] = text.split(" "), names = Object.keys(TERMS);
+function parseLimits(text) {
+  const [version, ...numbers] = text.split(" "), names = Object.keys(PROGRAM_LIMITS);
   if (numbers.length !== names.length || !numbers.every((each) => /^\d{1,10}$/.test(each))) throw new Error("its terms cannot be read");
   if (version !== WASMTIME) throw new Error(`it needs fuel table ${version.slice(0, 20)}, but this page has ${WASMTIME}`);
-  return Object.fromEntries(names.map((name, place) => [name, Number(numbers[place])]));
+  return Object.fromEntries(names.map((name, index) => [name, Number(numbers[index])]));
 }
 
-// By name, as `lower` takes them. What the device lacks is noted in the slot.
+// Return the main program's host functions by name, in the format that `lower` in abi.js expects. If the
+// device runs out of memory or stack, the name of that resource is stored in `slot.exhausted`.
 export function programImports(slot) {
-  const guests = Array(MOST_GUESTS).fill(null);
-  const named = (sha256) => slot.images.find((image) => image.sha256 === sha256);
+  const guests = Array(MAX_GUESTS).fill(null);
+  const findImage = (sha256) => slot.images.find((image) => image.sha256 === sha256);
 
-  function numbered(number) {
+  function getGuest(number) {
     if (!guests[number]) throw new Error("there is no such guest");
     return guests[number];
   }
 
-  function open(sha256, seed, terms) {
-    const place = guests.indexOf(null);
-    if (place < 0) return "no there are too many already";
-    if (seed.length > MOST_SEED || !isLatin(seed)) return "no its seed is too long";
-    if (!named(sha256)) return "no there is no such image";
+  function open(sha256, seed, limits) {
+    const index = guests.indexOf(null);
+    if (index < 0) return "no there are too many already";
+    if (seed.length > MAX_SEED_LENGTH || !isLatin(seed)) return "no its seed is too long";
+    if (!findImage(sha256)) return "no there is no such image";
     try {
-      guests[place] = new Guest(named(sha256), unlatin(seed), readTerms(terms));
-      return `ok ${place}`;
+      guests[index] = new Guest(findImage(sha256), unlatin(seed), parseLimits(limits));
+      return `ok ${index}`;
     } catch (error) {
-      slot.lacks ||= lacking(error);
+      slot.exhausted ||= exhaustedResource(error);
       return `no ${error.message}`;
     }
   }
 
   function call(number, fuel, request) {
-    const guest = numbered(number);
-    if (!guest.enter) throw new Error("this guest has ended");
+    const guest = getGuest(number);
+    if (!guest.entryPoint) throw new Error("this guest has ended");
     slot.calling?.(fuel);
-    return then(guest.call(fuel, request), ({ reply, trap, left, cause, words, lacks }) => {
-      const streams = `+${guest.printed.map(({ size }, place) => (size ? place + 1 : "")).join("")}`;
-      slot.lacks ||= lacks;
-      return reply === undefined ? `ended ${left} ${streams} ${cause} ${words}\n${trap}` : `ok ${guest.used} ${streams}\n${reply}`;
+    return andThen(guest.call(fuel, request), ({ reply, trap, left, cause, message, exhausted }) => {
+      const streams = `+${guest.outputs.map(({ size }, index) => (size ? index + 1 : "")).join("")}`;
+      slot.exhausted ||= exhausted;
+      return reply === undefined ? `ended ${left} ${streams} ${cause} ${message}\n${trap}` : `ok ${guest.used} ${streams}\n${reply}`;
     });
   }
 
-  function printed(number, stream) {
-    const kept = numbered(number).printed[stream - 1];
-    if (!kept) throw new Error("there is no such stream");
-    return `${kept.size}\n${kept.text}`;
+  function readOutput(number, stream) {
+    const output = getGuest(number).outputs[stream - 1];
+    if (!output) throw new Error("there is no such stream");
+    return `${output.size}\n${output.text}`;
   }
 
   return {
     "guest-open": [["text", "text", "text"], "text", open],
     "guest-call": [["u32", "u64", "text"], "text", call, true],
-    "guest-printed": [["u32", "u32"], "text", printed],
-    "guest-close": [["u32"], "", (number) => { numbered(number); guests[number] = null; }],
-    "image-label": [["text"], "text", (sha256) => named(sha256)?.label ?? ""],
+    "guest-printed": [["u32", "u32"], "text", readOutput],
+    "guest-close": [["u32"], "", (number) => { getGuest(number); guests[number] = null; }],
+    "image-label": [["text"], "text", (sha256) => findImage(sha256)?.label ?? ""],
     "file-read": [["text"], "text", (name) => (Object.hasOwn(slot.files, name) ? `ok\n${latin(slot.files[name])}` : "no")],
-    "job-progress": [["f64"], "", (share) => slot.progress?.(share)],
+    "job-progress": [["f64"], "", (fraction) => slot.progress?.(fraction)],
     "checkpoint-save": [["text"], "", (text) => slot.saved?.(text)],
-    "checkpoint-load": [[], "text", () => ""], // a job that was stopped goes to another host
+    "checkpoint-load": [[], "text", () => ""], // Never resumes: an interrupted job is sent to another host.
   };
 }
 
-// What it answers to a request: { word, rest }; or { trouble, words } if there is no answer that counts.
+// Run the program with `request`, and return its reply as { word, rest }: the first line, which is the
+// status, and the remaining text. Return { trouble, words }, an error kind and a message, if there is no
+// valid reply.
 export async function runProgram(slot, request) {
-  const program = new Program(slot.images[0], unlatin("program"), TERMS, programImports(slot));
-  const { reply, trap, words, lacks } = await program.call(MOST_FUEL, request);
-  if (slot.lacks || lacks) return { trouble: slot.lacks || lacks };
-  if (reply === undefined) return { trouble: "broken", words: words || trap.split("\n").at(-1) };
+  const program = new Program(slot.images[0], unlatin("program"), PROGRAM_LIMITS, programImports(slot));
+  const { reply, trap, message, exhausted } = await program.call(MAX_FUEL, request);
+  if (slot.exhausted || exhausted) return { trouble: slot.exhausted || exhausted };
+  if (reply === undefined) return { trouble: "broken", words: message || trap.split("\n").at(-1) };
   const end = reply.indexOf("\n");
   return { word: reply.slice(0, end), rest: reply.slice(end + 1) };
 }

@@ -1,46 +1,51 @@
-// Runs the program of an image beside the page, and keeps the wall clock behind its fuel.
+// Runs the main program of a runtime image in a Web Worker. A wall-clock timeout backs up the fuel limit.
 import { WALL_SPARE } from "./constants.js";
-import { forgetImages, loadImage } from "./images.js";
-import { Trouble } from "./errors.js";
-import { Asked } from "./worker-client.js";
+import { clearImageCache, loadImage } from "./images.js";
+import { SandboxError } from "./errors.js";
+import { WorkerClient } from "./worker-client.js";
 
-// In Safari's engine modules stay ten times slower for good if a Worker ends while they warm up. So there
-// a Worker runs the next program too, and one that had to be ended takes the modules with it.
-const KEEPS_WORKERS = navigator.vendor.startsWith("Apple");
+// In Safari's engine, modules stay ten times slower permanently if a Worker is terminated while they are
+// warming up. In Safari, Workers are therefore reused, and the compiled modules are discarded whenever a
+// Worker has to be terminated.
+const REUSE_WORKERS = navigator.vendor.startsWith("Apple");
 let idle = [];
 
-// Has the next Worker fetch its scripts now.
-export function standBy() {
-  idle = idle.filter(({ isLost }) => !isLost);
-  if (!idle.length) idle.push(new Asked("worker.js"));
+// Start an idle Worker if there is none, so that its scripts are loaded before the next run.
+export function preloadWorker() {
+  idle = idle.filter(({ hasFailed }) => !hasFailed);
+  if (!idle.length) idle.push(new WorkerClient("worker.js"));
 }
 
-const stopped = (signal) => new Promise((done, fail) => { signal?.addEventListener("abort", () => fail(signal.reason)); });
+const rejectOnAbort = (signal) => new Promise((resolve, reject) => { signal?.addEventListener("abort", () => reject(signal.reason)); });
 
-// `slot`: { images, request, files }, see program.js, with the images by name. `loading(share)` hears of their
-// download. Gives { word, rest }; throws Trouble, or the reason of the signal that stopped it.
+// Run a program and return its reply as { word, rest }.
+//
+// `slot` is { images, request, files }, as described in program.js, except that `images` contains SHA-256
+// digests. `loading(fraction)` is called while the images are downloaded. Throws SandboxError, or the abort
+// reason of `signal`.
 export async function run(slot, { loading, progress, saved, signal } = {}) {
   const images = [];
-  for (const name of new Set(slot.images)) images.push(await Promise.race([loadImage(name, loading), stopped(signal)]));
-  standBy();
+  for (const name of new Set(slot.images)) images.push(await Promise.race([loadImage(name, loading), rejectOnAbort(signal)]));
+  preloadWorker();
   const worker = idle.pop();
-  let answer, left = 2 * WALL_SPARE; // ticks, of which a laptop that sleeps has none
-  const watch = setInterval(() => { if (--left < 0) worker.fail(new Trouble("slow")); }, 1000);
-  const hear = (told) => {
-    if ("seconds" in told) left = told.seconds;
-    if ("share" in told) progress?.(told.share);
-    if ("text" in told) saved?.(told.text);
-    return "word" in told && told;
+  // Count timer ticks instead of reading a clock, so that time in sleep mode does not count.
+  let reply, secondsLeft = 2 * WALL_SPARE;
+  const watchdog = setInterval(() => { if (--secondsLeft < 0) worker.fail(new SandboxError("slow")); }, 1000);
+  const onMessage = (message) => {
+    if ("seconds" in message) secondsLeft = message.seconds;
+    if ("share" in message) progress?.(message.share);
+    if ("text" in message) saved?.(message.text);
+    return "word" in message && message;
   };
   try {
     progress?.(0);
-    answer = await worker.ask({ ...slot, images }, hear, signal);
-    return answer;
+    reply = await worker.request({ ...slot, images }, onMessage, signal);
+    return reply;
   } finally {
-    clearInterval(watch);
-    if (KEEPS_WORKERS && answer) idle.push(worker);
-    else worker.end();
-    if (KEEPS_WORKERS && !answer) forgetImages();
-    standBy();
+    clearInterval(watchdog);
+    if (REUSE_WORKERS && reply) idle.push(worker);
+    else worker.terminate();
+    if (REUSE_WORKERS && !reply) clearImageCache();
+    preloadWorker();
   }
 }

@@ -1,8 +1,8 @@
-// What ends a guest, in the words of wasmtime: from these a program tells whose doing it was
-// (pymw_bridge/interpreter/traps.py). Each engine has words of its own.
+// Translates traps into wasmtime's wording, because each browser engine words them differently. The image's
+// main program reads this text to decide who caused the trap (see pymw_bridge/interpreter/traps.py).
 const NO_FUNCTION = /null function|call to null|null table entry|signature that does not match/;
-// How Chromium, Firefox and Safari write the functions of modules in a stack.
-const FRAMES = [
+// Patterns for WebAssembly frames in the stack traces of Chromium, Firefox and Safari.
+const FRAME_PATTERNS = [
   /^ *at (?:(?<module>\S+?\.(?:so|wasm))\.)?(?<name>.*) \(.*wasm-function\[/,
   /^(?<name>.*)@(?<module>[^:]*):wasm-function\[/,
   /^(?:(?<module>\S+?\.(?:so|wasm))\.)?(?<name>.*)@.*:wasm-function\[/,
@@ -10,17 +10,18 @@ const FRAMES = [
 
 Error.stackTraceLimit = 30;
 
-const frameOf = (line) => FRAMES.map((frame) => frame.exec(line)?.groups).find(Boolean);
+const parseFrame = (line) => FRAME_PATTERNS.map((frame) => frame.exec(line)?.groups).find(Boolean);
 
 export function trapText(error) {
-  const frames = String(error.stack).split("\n").map(frameOf).filter(Boolean);
+  const frames = String(error.stack).split("\n").map(parseFrame).filter(Boolean);
   const last = NO_FUNCTION.test(error.message) ? "wasm trap: uninitialized element" : error.message;
-  return [...frames.map(({ module = "", name }, place) => `${place}: ${module}!${name}`), last].join("\n");
+  return [...frames.map(({ module = "", name }, index) => `${index}: ${module}!${name}`), last].join("\n");
 }
 
-// What this device lacks, as one of troubles.js, if that is what an error means; else "".
-export function lacking(error) {
-  const words = String(error?.message ?? error);
-  if (/call stack|too much recursion|stack overflow/i.test(words)) return "stack";
-  return /out of memory|allocat|failed to reserve/i.test(words) ? "memory" : "";
+// Return "stack" or "memory" if the error means that the device ran out of that resource, and otherwise "".
+// Both names are error kinds in errors.js.
+export function exhaustedResource(error) {
+  const message = String(error?.message ?? error);
+  if (/call stack|too much recursion|stack overflow/i.test(message)) return "stack";
+  return /out of memory|allocat|failed to reserve/i.test(message) ? "memory" : "";
 }

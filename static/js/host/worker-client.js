@@ -1,30 +1,32 @@
-// Workers that are asked one thing at a time. Ending one gives all of its memory back at once.
-import { Trouble } from "./errors.js";
+// Client for a Web Worker that handles one request at a time. Terminating the Worker frees all of its memory
+// immediately.
+import { SandboxError } from "./errors.js";
 
-export class Asked {
+export class WorkerClient {
   constructor(script) {
     this.worker = new Worker(new URL(script, import.meta.url), { type: "module" });
-    this.worker.onmessageerror = () => this.fail(new Trouble("old"));
+    this.worker.onmessageerror = () => this.fail(new SandboxError("old"));
     this.worker.onerror = () => {
-      this.isLost = true;
-      this.fail?.(new Trouble("network"));
+      this.hasFailed = true;
+      this.fail?.(new SandboxError("network"));
     };
   }
 
-  // The first thing that `hear(message)` returns. Throws Trouble, or the reason of the signal.
-  async ask(question, hear, signal) {
+  // Post `request` to the Worker, and pass each of its messages to `onMessage`. Resolve to the first truthy
+  // value that `onMessage` returns. Throws SandboxError, or the abort reason of `signal`.
+  async request(request, onMessage, signal) {
     const stop = () => this.fail(signal.reason);
     try {
       signal?.throwIfAborted();
-      return await new Promise((done, fail) => {
-        this.fail = fail;
+      return await new Promise((resolve, reject) => {
+        this.fail = reject;
         signal?.addEventListener("abort", stop);
         this.worker.onmessage = ({ data }) => {
-          if (data.trouble) return fail(new Trouble(data.trouble, data.words));
-          const answer = hear(data);
-          return answer && done(answer);
+          if (data.trouble) return reject(new SandboxError(data.trouble, data.words));
+          const result = onMessage(data);
+          return result && resolve(result);
         };
-        this.worker.postMessage(question);
+        this.worker.postMessage(request);
       });
     } finally {
       signal?.removeEventListener("abort", stop);
@@ -32,7 +34,7 @@ export class Asked {
     }
   }
 
-  end() {
+  terminate() {
     this.worker.terminate();
   }
 }

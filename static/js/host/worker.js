@@ -1,25 +1,26 @@
-// A Worker that runs one program for run.js. It has neither the page nor, by its policy, the network.
+// Web Worker that runs one program at a time for run.js. The Worker has no access to the page, and its
+// Content Security Policy blocks network access.
 import { FUEL_PER_SECOND, WALL_FACTOR, WALL_SPARE } from "./constants.js";
 import { runProgram } from "./program.js";
-import { lacking } from "./traps.js";
+import { exhaustedResource } from "./traps.js";
 
-const OFTEN = 1000; // ms
-let told = { fuel: 0n, at: 0 };
+const REPORT_INTERVAL_MS = 1000;
+let lastReport = { fuel: 0n, at: 0 };
 
-// Tells how long a call may take, unless what was told a moment ago is enough for it.
+// Post the wall-clock timeout for a guest call, unless a recently posted timeout already covers the call.
 function calling(fuel) {
   const at = performance.now();
-  if (fuel <= told.fuel && at - told.at < OFTEN) return;
-  told = { fuel, at };
+  if (fuel <= lastReport.fuel && at - lastReport.at < REPORT_INTERVAL_MS) return;
+  lastReport = { fuel, at };
   postMessage({ seconds: (WALL_FACTOR * Number(fuel)) / Number(FUEL_PER_SECOND) + WALL_SPARE });
 }
 
-onmessage = async ({ data: { request, ...given } }) => {
-  const slot = { ...given, calling, progress: (share) => postMessage({ share }), saved: (text) => postMessage({ text }) };
+onmessage = async ({ data: { request, ...inputs } }) => {
+  const slot = { ...inputs, calling, progress: (share) => postMessage({ share }), saved: (text) => postMessage({ text }) };
   try {
     postMessage(await runProgram(slot, request));
   } catch (error) {
-    postMessage({ trouble: lacking(error) || "broken", words: error.message });
+    postMessage({ trouble: exhaustedResource(error) || "broken", words: error.message });
   }
 };
 onmessageerror = () => postMessage({ trouble: "old" });

@@ -1,6 +1,7 @@
-// Is the open version better than another one? The dialog that asks, and how the answer stands.
+// Compares the open draft with another version on the Play page. Contains the setup dialog and the result
+// card.
 import { element } from "../viewer/elements.js";
-import { fetched } from "./engine-rpc.js";
+import { fetchBytes } from "./engine-rpc.js";
 import * as game from "./game.js";
 import { STARTER } from "./workspace.js";
 
@@ -12,52 +13,54 @@ export class Comparison {
     this.uploaded = [...this.form.old.querySelectorAll("optgroup")];
   }
 
-  // `begin(choice)` gets what `play` needs. `upload` is the key of an uploaded version to offer first.
-  ask({ all, current }, begin, upload) {
-    const others = [STARTER, ...all].reverse().filter((one) => one !== current);
-    const option = (one, place) => new Option(one.key ? `${nameOf(one)} · ${one.note}` : one.note, place);
+  // Open the setup dialog. On submit, `onStart(choice)` receives the choice to pass to `play`. `upload` is
+  // the key of an uploaded version to preselect.
+  openDialog({ all, current }, onStart, upload) {
+    const others = [STARTER, ...all].reverse().filter((version) => version !== current);
+    const option = (version, index) => new Option(version.key ? `${nameOf(version)} · ${version.note}` : version.note, index);
     this.form.old.replaceChildren(element("optgroup", { label: "Drafts in this browser" }, ...others.map(option)), ...this.uploaded);
     const options = [...this.form.old.options];
-    (options.find(({ dataset, text }) => (upload ? dataset.key === upload : this.isOpen && text === this.last)) ?? options[0] ?? {}).selected = true;
+    (options.find(({ dataset, text }) => (upload ? dataset.key === upload : this.isUndecided && text === this.lastChoice)) ?? options[0] ?? {}).selected = true;
     this.dialog.querySelector("[data-new]").textContent = nameOf(current);
-    const trouble = this.dialog.querySelector("[data-trouble]");
-    trouble.textContent = options.length ? "" : "There is nothing to compare with yet. Edit the code to create a new draft, then try again.";
+    const errorBox = this.dialog.querySelector("[data-trouble]");
+    errorBox.textContent = options.length ? "" : "There is nothing to compare with yet. Edit the code to create a new draft, then try again.";
     this.form.onsubmit = (event) => {
       event.preventDefault();
       const opponents = new FormData(this.form).getAll("opponent"), [{ value, text }] = this.form.old.selectedOptions;
-      if (!opponents.length) return void (trouble.textContent = "Select at least one opponent.");
+      if (!opponents.length) return void (errorBox.textContent = "Select at least one opponent.");
       this.dialog.close();
-      this.last = text;
-      begin({ old: others[value] ?? { source: value, note: text }, opponents });
+      this.lastChoice = text;
+      onStart({ old: others[value] ?? { source: value, note: text }, opponents });
     };
     this.dialog.showModal();
   }
 
-  // Until it is decided; gives how it stands then. Asked the same again, it goes on where it was stopped.
-  async play(version, { old, opponents }, work, told) {
-    const asked = JSON.stringify([nameOf(old), nameOf(version), opponents]);
-    if (asked !== this.asked || !this.isOpen) Object.assign(this, { asked, found: null, seed: Math.random().toString(36).slice(2, 8) });
-    const former = old.files ? old : await game.open(new File([await fetched(old.source, work.signal)], "agent.zip"), "", work);
-    const show = (found) => { this.show(found); told(found); };
-    const question = { names: [nameOf(old), nameOf(version)], seed: this.seed };
+  // Play matches until the comparison is decided, and return the final result. If the same comparison was
+  // stopped earlier, it resumes from that point.
+  async play(version, { old, opponents }, options, onUpdate) {
+    const settings = JSON.stringify([nameOf(old), nameOf(version), opponents]);
+    if (settings !== this.settings || !this.isUndecided) Object.assign(this, { settings, result: null, seed: Math.random().toString(36).slice(2, 8) });
+    const oldTeam = old.files ? old : await game.open(new File([await fetchBytes(old.source, options.signal)], "agent.zip"), "", options);
+    const show = (result) => { this.show(result); onUpdate(result); };
+    const request = { names: [nameOf(old), nameOf(version)], seed: this.seed };
     do {
-      show(await game.compare([former, version], opponents, { ...question, pairs: this.found?.pairs ?? [] }, { ...work, progress: null, told: show }));
-    } while (!this.found.is_over);
-    return this.found;
+      show(await game.compare([oldTeam, version], opponents, { ...request, pairs: this.result?.pairs ?? [] }, { ...options, progress: null, onUpdate: show }));
+    } while (!this.result.is_over);
+    return this.result;
   }
 
-  get isOpen() {
-    return Boolean(this.found) && !this.found.is_over;
+  get isUndecided() {
+    return Boolean(this.result) && !this.result.is_over;
   }
 
-  show(found) {
+  show(result) {
     const part = (name) => this.card.querySelector(`[data-part=${name}]`);
-    this.found = found;
-    for (const name of ["headline", "new", "estimate", "matches"]) part(name).textContent = found[name];
-    part("axis").textContent = found.plot.matches;
-    part("lines").replaceChildren(...found.lines.map((line) => element("li", {}, line)));
-    this.card.querySelector("polygon").setAttribute("points", found.plot.band);
-    this.card.querySelector("polyline").setAttribute("points", found.plot.line);
+    this.result = result;
+    for (const name of ["headline", "new", "estimate", "matches"]) part(name).textContent = result[name];
+    part("axis").textContent = result.plot.matches;
+    part("lines").replaceChildren(...result.lines.map((line) => element("li", {}, line)));
+    this.card.querySelector("polygon").setAttribute("points", result.plot.band);
+    this.card.querySelector("polyline").setAttribute("points", result.plot.line);
     this.card.hidden = false;
   }
 }

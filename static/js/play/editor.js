@@ -1,18 +1,18 @@
-// One file in CodeMirror, with an error below its line.
+// The CodeMirror editor of the Play page. Shows one file at a time, and can show an error below a line.
 import * as cm from "../../vendor/codemirror.js";
 import { element } from "../viewer/elements.js";
 import { INVISIBLE, cleanPaste, indentUnitOf, nextIndent } from "./whitespace.js";
 
 const COMMANDS = { less: cm.indentLess, more: cm.indentMore, undo: cm.undo };
 
-class Message extends cm.WidgetType {
-  constructor(words) {
+class ErrorWidget extends cm.WidgetType {
+  constructor(message) {
     super();
-    this.words = words;
+    this.message = message;
   }
 
   toDOM() {
-    return element("div", { className: "play-error" }, this.words);
+    return element("div", { className: "play-error" }, this.message);
   }
 }
 
@@ -27,7 +27,8 @@ const TAB = cm.Decoration.mark({ class: "play-tab" });
 const visibleTabs = cm.EditorView.decorations.of(({ state, viewport: { from, to } }) =>
   cm.Decoration.set([...state.sliceDoc(from, to).matchAll(/\t/g)].map(({ index }) => TAB.range(from + index, from + index + 1))));
 
-// Continue with the indentation of the current block, even if the rest of the file uses another one.
+// Insert a line break with the indentation of the current block, even if the rest of the file is indented
+// differently.
 function newLine(view) {
   const { state } = view, { from, to } = state.selection.main;
   const indent = nextIndent(state.sliceDoc(0, from));
@@ -50,27 +51,27 @@ const python = [
 ];
 
 export class Editor {
-  // `typed(text)` hears of each change.
-  constructor(parent, typed) {
-    this.always = [
+  // `onChange(text)` is called with the whole text after every edit.
+  constructor(parent, onChange) {
+    this.baseExtensions = [
       cm.EditorView.cspNonce.of(document.getElementById("play-script").nonce),
-      cm.EditorView.updateListener.of(({ docChanged, state }) => docChanged && typed(state.doc.toString())),
+      cm.EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange(state.doc.toString())),
       cm.keymap.of([{ key: "Mod-Enter", run: () => true }, ...cm.defaultKeymap, ...cm.historyKeymap, ...cm.searchKeymap, cm.indentWithTab]),
       cm.history(), cm.lineNumbers(), cm.highlightActiveLineGutter(), cm.highlightSpecialChars({ addSpecialChars: INVISIBLE }), cm.search(),
       cm.bracketMatching(), cm.indentOnInput(), cm.syntaxHighlighting(cm.classHighlighter), marks, visibleTabs,
       cm.indentUnit.compute(["doc"], ({ doc }) => indentUnitOf(doc.toString())),
     ];
-    this.view = new cm.EditorView({ parent, extensions: this.always });
-    this.states = new Map(); // by path: cursor and what can be undone
+    this.view = new cm.EditorView({ parent, extensions: this.baseExtensions });
+    this.states = new Map(); // Editor state by file path, including the cursor and the undo history.
   }
 
-  // `content`: a text, or a Blob, which cannot be changed.
+  // Show a file. `content` is a string, or a Blob for a file that cannot be edited.
   show(path, content) {
     const isText = typeof content === "string";
     const doc = isText ? content.replace(/^\ufeff/, "") : `This data file (${content.size.toLocaleString("en")} bytes) cannot be edited here. It is included unchanged when you run or submit your code.`;
     const extensions = [
-      isText && path.endsWith(".py") ? python : [], // first, so that its Enter key has priority
-      this.always,
+      isText && path.endsWith(".py") ? python : [], // First, so that its Enter binding has priority.
+      this.baseExtensions,
       cm.EditorView.contentAttributes.of({ "aria-label": `Code of ${path}`, "aria-describedby": "editor-keys" }),
       cm.EditorState.readOnly.of(!isText),
     ];
@@ -83,11 +84,11 @@ export class Editor {
     this.unmark();
   }
 
-  // Puts the cursor on a line and marks it, with `words` below. The page itself does not move.
-  mark(number, words) {
+  // Move the cursor to a line, highlight the line and show `message` below it. The page does not scroll.
+  mark(number, message) {
     const { view } = this, { doc } = view.state;
     const { from, to, text } = doc.line(Math.max(1, Math.min(doc.lines, number)));
-    const below = words ? [cm.Decoration.widget({ widget: new Message(words), block: true, side: 1 }).range(to)] : [];
+    const below = message ? [cm.Decoration.widget({ widget: new ErrorWidget(message), block: true, side: 1 }).range(to)] : [];
     const all = cm.Decoration.set([cm.Decoration.line({ class: "play-faulty" }).range(from), ...below]);
     view.dispatch({ selection: { anchor: to - text.trimStart().length }, effects: setMarks.of(all) });
     const { lineHeight } = getComputedStyle(view.scrollDOM);
@@ -104,7 +105,7 @@ export class Editor {
     this.view.dispatch({ effects: cm.EditorView.scrollIntoView(this.view.state.selection.main.head, { yMargin: 80 }) });
   }
 
-  // For keyboards on a screen, which have no keys for these.
+  // Run an indent or undo command. On-screen keyboards have no keys for these commands.
   command(name) {
     COMMANDS[name]?.(this.view);
   }

@@ -1,36 +1,40 @@
-// Questions to the game inside an image (pacman_engine/in_image/browser_api.py), and the files that they need.
+// Sends requests to the game engine inside a runtime image (pacman_engine/in_image/browser_api.py), and
+// downloads the files that these requests need.
 import { run } from "../host/run.js";
-import { Trouble } from "../host/errors.js";
+import { SandboxError } from "../host/errors.js";
 
-// What the visitor can put right. `choices` are files of which one could play.
+// An error that the user can fix. If the team's main file is ambiguous, `choices` lists the candidates.
 export class Refusal extends Error {
-  constructor(sentence, choices = []) {
-    super(sentence);
+  constructor(message, choices = []) {
+    super(message);
     this.choices = choices;
   }
 }
 
-// `work`: { signal, loading, progress, told }; `told` gets the answer so far. Throws Trouble or Refusal.
-export async function ask(images, question, files, { told, ...work }) {
-  const slot = { images, request: "question", files: { ...files, question: new TextEncoder().encode(JSON.stringify(question)) } };
-  const { word, rest } = await run(slot, { ...work, saved: (text) => told?.(JSON.parse(text)) });
-  if (word !== "done") throw new Trouble("broken", rest);
-  const answer = JSON.parse(rest);
-  if (answer.refused) throw new Refusal(answer.refused, answer.choices);
-  return answer;
+// Send a request to the engine and return the parsed response. Throws SandboxError or Refusal.
+//
+// The last argument is { signal, loading, progress, onUpdate }. `onUpdate` receives partial responses, and
+// the other options are passed to `run`.
+export async function callEngine(images, request, files, { onUpdate, ...options }) {
+  const slot = { images, request: "question", files: { ...files, question: new TextEncoder().encode(JSON.stringify(request)) } };
+  const { word, rest } = await run(slot, { ...options, saved: (text) => onUpdate?.(JSON.parse(text)) });
+  if (word !== "done") throw new SandboxError("broken", rest);
+  const response = JSON.parse(rest);
+  if (response.refused) throw new Refusal(response.refused, response.choices);
+  return response;
 }
 
-const known = new Map();
+const cache = new Map();
 
-// The bytes at an address of the site, fetched once.
-export async function fetched(address, signal) {
-  if (known.has(address)) return known.get(address);
-  const cutOff = () => { throw signal?.reason ?? new Trouble("network"); };
-  const answer = await fetch(address, { signal, redirect: "manual" }).catch(cutOff);
-  if (answer.status >= 500) cutOff();
-  if (!answer.ok) throw new Refusal("A file that this page needs is no longer available to you. Reload the page.");
-  known.set(address, new Uint8Array(await answer.arrayBuffer().catch(cutOff)));
-  return known.get(address);
+// Return the bytes at a URL on this site. Successful downloads are cached for the lifetime of the page.
+export async function fetchBytes(url, signal) {
+  if (cache.has(url)) return cache.get(url);
+  const throwNetworkError = () => { throw signal?.reason ?? new SandboxError("network"); };
+  const response = await fetch(url, { signal, redirect: "manual" }).catch(throwNetworkError);
+  if (response.status >= 500) throwNetworkError();
+  if (!response.ok) throw new Refusal("A file that this page needs is no longer available to you. Reload the page.");
+  cache.set(url, new Uint8Array(await response.arrayBuffer().catch(throwNetworkError)));
+  return cache.get(url);
 }
 
-export const loadingWords = (share) => (share < 1 ? "Downloading the sandbox (first time only)…" : "Preparing the sandbox…");
+export const loadingMessage = (fraction) => (fraction < 1 ? "Downloading the sandbox (first time only)…" : "Preparing the sandbox…");

@@ -1,11 +1,14 @@
-// What the page Play has the game do with a team: { files, main }. `files` is a Map of texts and Blobs by path.
+// The engine operations of the Play page: playing, checking, comparing and opening a team.
+//
+// A team is { files, main }. `files` maps each path to a string or a Blob, and `main` is the main file's
+// path.
 import { latin, unlatin } from "../host/bytes.js";
 import { zip } from "../zip.js";
-import { ask, fetched } from "./engine-rpc.js";
+import { callEngine, fetchBytes } from "./engine-rpc.js";
 
-export const given = JSON.parse(document.getElementById("play-given").textContent);
+export const config = JSON.parse(document.getElementById("play-given").textContent);
 
-const LONGEST = 1e6; // bytes of a file that the editor shows
+const MAX_EDITABLE_BYTES = 1e6; // Larger files are not shown in the editor.
 const bytesOf = async (content) => new Uint8Array(await new Blob([content]).arrayBuffer());
 
 export async function zipOf({ files }) {
@@ -13,50 +16,53 @@ export async function zipOf({ files }) {
   return new File([zip(all)], "agent.zip");
 }
 
-// The larger image is fetched only for whoever names numpy, or has data that may be its.
+// Choose the runtime image. The larger numpy image is used only if the code mentions numpy, or if a team has
+// binary data that might need numpy.
 function imageFor(teams, opponents) {
-  const contents = [...teams.flatMap(({ files }) => [...files.values()]), ...opponents.map((one) => latin(one))];
-  const mayUse = contents.some((content) => typeof content !== "string" || content.includes("numpy"));
-  return (mayUse && given.images.numpy) || given.images.plain;
+  const contents = [...teams.flatMap(({ files }) => [...files.values()]), ...opponents.map((opponent) => latin(opponent))];
+  const mayUseNumpy = contents.some((content) => typeof content !== "string" || content.includes("numpy"));
+  return (mayUseNumpy && config.images.numpy) || config.images.plain;
 }
 
-async function against(address, team, question, work) {
-  const opponent = address ? await fetched(address, work.signal) : new Uint8Array();
+async function callWithOpponent(url, team, request, options) {
+  const opponent = url ? await fetchBytes(url, options.signal) : new Uint8Array();
   const image = imageFor([team], [opponent]), file = await zipOf(team);
-  return ask([image], { ...question, image, name: file.name, main: team.main }, { upload: await bytesOf(file), opponent }, work);
+  return callEngine([image], { ...request, image, name: file.name, main: team.main }, { upload: await bytesOf(file), opponent }, options);
 }
 
-// `match`: { board, side, seed, opponent }; `address` is that of the opponent, empty for the team itself.
-export function play(team, address, match, work) {
-  return against(address, team, { do: "play", match: { ...match, layout: given.boards[match.board] } }, work);
+// Play one match. `match` is { board, side, seed, opponent }. `url` is the URL of the opponent's code, or
+// empty if the team plays against itself.
+export function play(team, url, match, options) {
+  return callWithOpponent(url, team, { do: "play", match: { ...match, layout: config.boards[match.board] } }, options);
 }
 
-export function check(team, board, work) {
-  return against(given.baseline, team, { do: "check", layouts: [[board, given.boards[board]]] }, work);
+export function check(team, board, options) {
+  return callWithOpponent(config.baseline, team, { do: "check", layouts: [[board, config.boards[board]]] }, options);
 }
 
-// Some more pairs of matches of two teams, the old one first. `question`: { names, seed, pairs }.
-export async function compare(teams, addresses, question, work) {
-  const opponents = await Promise.all(addresses.map((address) => fetched(address, work.signal)));
+// Play more pairs of matches to compare two teams. `teams` is [old, new], and `request` is { names, seed,
+// pairs }.
+export async function compare(teams, urls, request, options) {
+  const opponents = await Promise.all(urls.map((url) => fetchBytes(url, options.signal)));
   const image = imageFor(teams, opponents), [old, recent] = await Promise.all(teams.map(async (team) => bytesOf(await zipOf(team))));
-  const files = { old, new: recent, ...Object.fromEntries(opponents.map((bytes, place) => [`opponent-${place}`, bytes])) };
+  const files = { old, new: recent, ...Object.fromEntries(opponents.map((bytes, index) => [`opponent-${index}`, bytes])) };
   const versions = teams.map(({ main }) => ({ name: "agent.zip", main }));
-  return ask([image], { ...question, do: "compare", image, conditions: given.conditions, versions, opponents: opponents.length, layouts: Object.entries(given.boards) }, files, work);
+  return callEngine([image], { ...request, do: "compare", image, conditions: config.conditions, versions, opponents: opponents.length, layouts: Object.entries(config.boards) }, files, options);
 }
 
-// The team in a file as the site would read it, with `warnings`.
-export async function open(file, main, work) {
-  const found = await ask([given.images.plain], { do: "open", name: file.name, main }, { upload: await bytesOf(file) }, work);
-  return { ...found, files: new Map(found.files.map(([path, data]) => [path, contentOf(path, unlatin(atob(data)))])) };
+// Read a team from a file in the same way as the server does. The result also includes `warnings`.
+export async function open(file, main, options) {
+  const result = await callEngine([config.images.plain], { do: "open", name: file.name, main }, { upload: await bytesOf(file) }, options);
+  return { ...result, files: new Map(result.files.map(([path, data]) => [path, decodeFile(path, unlatin(atob(data)))])) };
 }
 
-function contentOf(path, bytes) {
-  if (bytes.length > LONGEST || bytes.includes(0)) return new Blob([bytes]);
+function decodeFile(path, bytes) {
+  if (bytes.length > MAX_EDITABLE_BYTES || bytes.includes(0)) return new Blob([bytes]);
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {
     if (!path.endsWith(".py")) return new Blob([bytes]);
-    // Sources stay only in Western encodings that they declare.
+    // A source file that is not UTF-8 at this point declares a Western encoding. Convert it to UTF-8.
     const declared = /(coding[:=][ \t]*)([-\w.]+)/;
     const encoding = /15|latin.?9/i.test(declared.exec(latin(bytes))?.[2]) ? "iso-8859-15" : "windows-1252";
     return new TextDecoder(encoding).decode(bytes).replace(declared, "$1utf-8");

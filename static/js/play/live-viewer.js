@@ -1,60 +1,61 @@
-// A match in the viewer while it is played: each part that comes has all of it so far.
+// Shows a match in the viewer while the match is being played. Each update contains the whole match so far.
 import { Board } from "../viewer/board.js";
 import { element } from "../viewer/elements.js";
 import { Film } from "../viewer/playback.js";
 import { Player } from "../viewer/player.js";
 
-// What stays in sight above the board: the outcome and, beside the editor, the head of the page.
+// Return the pixels to keep visible above the board. They hold the outcome and, when the board is next to the
+// editor, the page header.
 const above = () => (window.matchMedia("(min-width: 1000px)").matches ? 200 : 52);
 
-export class Screen {
+export class LiveViewer {
   speed = 4;
 
-  constructor(place) {
-    this.place = place;
+  constructor(container) {
+    this.container = container;
   }
 
-  // Until the first match there is the board alone.
+  // Show the layout without agents. Does nothing once a match has been shown.
   preview(name, layout) {
     if (this.player) return;
     const board = new Board(Film.empty(layout));
-    board.fit(this.place.clientWidth, this.place.clientWidth);
+    board.fit(this.container.clientWidth, this.container.clientWidth);
     board.draw(0, 0, null);
     board.canvas.setAttribute("aria-label", `Preview of the layout ${name}`);
-    this.place.replaceChildren(board.canvas);
+    this.container.replaceChildren(board.canvas);
   }
 
-  // The next part is of another match.
+  // Prepare for a new match, which starts with the next update.
   clear(side) {
     Object.assign(this, { side, isNew: true });
     this.player?.clock.pause();
   }
 
-  show(part, isOver) {
-    this.part = part;
-    if (this.isNew) this.begin();
-    this.player.grow(part.film, isOver);
-    if (isOver && this.player.film.fault) this.player.jump(this.player.film.fault[0]);
+  show(update, isOver) {
+    this.update = update;
+    if (this.isNew) this.createPlayer();
+    this.player.extend(update.film, isOver);
+    if (isOver && this.player.playback.fault) this.player.jump(this.player.playback.fault[0]);
   }
 
-  // No more comes of a match that is not over.
-  cutOff() {
+  // Mark the current match as stopped early, because no more updates will arrive.
+  markStopped() {
     if (this.isNew) return;
-    const { film } = this.part;
-    this.player.grow({ ...film, end: { ...film.end, headline: ["", "Match stopped early"] } }, true);
+    const { film } = this.update;
+    this.player.extend({ ...film, end: { ...film.end, headline: ["", "Match stopped early"] } }, true);
   }
 
-  begin() {
+  createPlayer() {
     this.isNew = false;
     this.speed = this.player?.clock.speed ?? this.speed;
     this.player?.close();
-    const notes = Object.fromEntries(Object.keys(this.part.notes).map((side) => [side, () => this.part.notes[side]]));
-    this.place.replaceChildren(element("div"));
-    this.player = new Player(this.place.firstChild, this.part.film, { own: [this.side], notes, above });
+    const logLoaders = Object.fromEntries(Object.keys(this.update.notes).map((side) => [side, () => this.update.notes[side]]));
+    this.container.replaceChildren(element("div"));
+    this.player = new Player(this.container.firstChild, this.update.film, { own: [this.side], logLoaders, above });
     this.player.panel.open(this.side);
     const { clock } = this.player;
     clock.setSpeed(this.speed);
-    if (!clock.still) clock.play();
+    if (!clock.reducedMotion) clock.play();
     performance.mark("match-shown");
   }
 }

@@ -1,157 +1,161 @@
-// The page Play: its buttons, and one piece of work at a time.
+// Entry point of the Play page. Connects the buttons to their tasks, and runs one task at a time.
 import { loadImage } from "../host/images.js";
-import { standBy } from "../host/run.js";
-import { chosen, limitOf, oneFile, takeDrops } from "../file-picker.js";
+import { preloadWorker } from "../host/run.js";
+import { pickFiles, uploadLimits, buildUpload, handleDrops } from "../file-picker.js";
 import { element } from "../viewer/elements.js";
-import { fetched, loadingWords } from "./engine-rpc.js";
+import { fetchBytes, loadingMessage } from "./engine-rpc.js";
 import { Comparison } from "./compare.js";
-import { button, faultCard, lacksNumpy, placesOf, toast } from "./report.js";
+import { button, faultCard, lacksNumpy, ownFrames, toast } from "./report.js";
 import * as game from "./game.js";
-import { HandIn } from "./submit.js";
-import { Screen } from "./live-viewer.js";
+import { SubmitDialog } from "./submit.js";
+import { LiveViewer } from "./live-viewer.js";
 import { Workspace } from "./workspace.js";
 
-const part = (id) => document.getElementById(id);
-const page = part("play"), findings = part("findings"), limit = limitOf(page);
-const workspace = new Workspace((words) => say(words, "bad"));
+const byId = (id) => document.getElementById(id);
+const page = byId("play"), findings = byId("findings"), limits = uploadLimits(page);
+const workspace = new Workspace((message) => showStatus(message, "bad"));
 const { versions } = workspace;
-const screen = new Screen(part("screen"));
-const handIn = new HandIn(part("hand-in-dialog"));
-const comparison = new Comparison(part("compare-dialog"), part("comparison"));
+const viewer = new LiveViewer(byId("screen"));
+const submitDialog = new SubmitDialog(byId("hand-in-dialog"));
+const comparison = new Comparison(byId("compare-dialog"), byId("comparison"));
 let running, forfeited;
 
-function say(words, tone = "") {
-  if (part("status").textContent !== words) part("status").textContent = words;
-  part("status").className = tone && `play-outcome tone-${tone}`;
-  if (tone) part("status").scrollIntoView({ block: "nearest" });
+function showStatus(message, tone = "") {
+  if (byId("status").textContent !== message) byId("status").textContent = message;
+  byId("status").className = tone && `play-outcome tone-${tone}`;
+  if (tone) byId("status").scrollIntoView({ block: "nearest" });
 }
 
-function busy(stop) {
-  running = stop;
-  part("bar").hidden = !stop;
-  part("start").classList.toggle("button-main", !stop);
-  part("start").lastChild.textContent = stop ? "Stop" : "Run";
-  part("start").disabled = false;
-  part("hand-in").disabled = part("compare").disabled = Boolean(stop);
+function setBusy(controller) {
+  running = controller;
+  byId("bar").hidden = !controller;
+  byId("start").classList.toggle("button-main", !controller);
+  byId("start").lastChild.textContent = controller ? "Stop" : "Run";
+  byId("start").disabled = false;
+  byId("hand-in").disabled = byId("compare").disabled = Boolean(controller);
 }
 
-// Does `act(work)` in place of whatever runs; `work` is for `ask`. What goes wrong becomes a sentence.
-async function doing(words, act) {
+// Abort the running task, if any, and run `action(options)` instead. `options` is meant for `callEngine`.
+// Errors are shown in the status line.
+async function runTask(message, action) {
   running?.abort();
-  const stop = new AbortController();
-  const tell = (said, share) => {
-    if (running !== stop) return;
-    say(said);
-    part("bar").value = share;
+  const controller = new AbortController();
+  const showProgress = (text, fraction) => {
+    if (running !== controller) return;
+    showStatus(text);
+    byId("bar").value = fraction;
   };
-  busy(stop);
+  setBusy(controller);
   findings.replaceChildren();
-  part("comparison").hidden = true;
+  byId("comparison").hidden = true;
   workspace.editor.unmark();
-  tell(words, 0);
-  part("status").parentElement.scrollIntoView({ block: "nearest" });
+  showProgress(message, 0);
+  byId("status").parentElement.scrollIntoView({ block: "nearest" });
   try {
-    await act({ signal: stop.signal, loading: (share) => tell(loadingWords(share), share), progress: (share) => tell(words, share) });
+    await action({ signal: controller.signal, loading: (fraction) => showProgress(loadingMessage(fraction), fraction), progress: (fraction) => showProgress(message, fraction) });
   } catch (error) {
-    if (running === stop) say(...(stop.signal.aborted ? ["Stopped."] : [error.message, "bad"]));
+    if (running === controller) showStatus(...(controller.signal.aborted ? ["Stopped."] : [error.message, "bad"]));
   }
-  if (running === stop) busy(null);
+  if (running === controller) setBusy(null);
 }
 
-// Lines are marked by themselves only in the version that they are of.
-function report(team, { fault, warnings }) {
-  const go = (frame) => { workspace.mark(frame, fault.message); workspace.editor.focus(); };
-  findings.replaceChildren(...(fault ? [faultCard(fault, go)] : []), ...warnings.map((words) => toast(words)));
-  const [place] = fault ? placesOf(fault) : [];
-  if (place && team === versions.current) workspace.mark(place, fault.message);
+// Show an agent's error and any warnings. The failing line is highlighted automatically only if the draft
+// that failed is still open.
+function showReport(team, { fault, warnings }) {
+  const goToLine = (frame) => { workspace.mark(frame, fault.message); workspace.editor.focus(); };
+  findings.replaceChildren(...(fault ? [faultCard(fault, goToLine)] : []), ...warnings.map((message) => toast(message)));
+  const [location] = fault ? ownFrames(fault) : [];
+  if (location && team === versions.current) workspace.mark(location, fault.message);
 }
 
 function outcomeOf({ film: { end }, replay }, side) {
-  const by = replay.faults.length ? "forfeit" : Math.abs(end.score);
+  const margin = replay.faults.length ? "forfeit" : Math.abs(end.score);
   if (!end.winner) return [replay.faults.length ? "could not start" : "drew", "warn"];
-  return end.winner === side ? [`won by ${by}`, "good"] : [`lost by ${by}`, "bad"];
+  return end.winner === side ? [`won by ${margin}`, "good"] : [`lost by ${margin}`, "bad"];
 }
 
-const play = () => doing("Playing…", async (work) => {
-  const team = versions.sealed(), [{ value: address, text: opponent }] = part("opponent").selectedOptions;
-  const match = { opponent, board: part("board").value, side: part("side").value, seed: part("seed").value.trim() || "1" };
-  const told = (soFar) => { screen.show(soFar, false); work.progress(soFar.film.moves / soFar.film.length); };
-  screen.clear(match.side);
-  const played = await game.play(team, address, match, { ...work, told }).catch((error) => { screen.cutOff(); throw error; });
-  const [outcome, tone] = outcomeOf(played, match.side), against = `against ${address ? opponent : "itself"}`;
+const play = () => runTask("Playing…", async (options) => {
+  const team = versions.seal(), [{ value: url, text: opponent }] = byId("opponent").selectedOptions;
+  const match = { opponent, board: byId("board").value, side: byId("side").value, seed: byId("seed").value.trim() || "1" };
+  const onUpdate = (update) => { viewer.show(update, false); options.progress(update.film.moves / update.film.length); };
+  viewer.clear(match.side);
+  const played = await game.play(team, url, match, { ...options, onUpdate }).catch((error) => { viewer.markStopped(); throw error; });
+  const [outcome, tone] = outcomeOf(played, match.side), against = `against ${url ? opponent : "itself"}`;
   forfeited = played.fault && team;
-  report(team, played);
-  screen.show(played, true);
-  say(`${outcome[0].toUpperCase()}${outcome.slice(1)} ${against}.`, tone);
+  showReport(team, played);
+  viewer.show(played, true);
+  showStatus(`${outcome[0].toUpperCase()}${outcome.slice(1)} ${against}.`, tone);
   versions.note(team, `${outcome} ${against}`);
 });
 
-const compare = (choice) => doing("Comparing…", async (work) => {
-  const told = ({ share }) => work.progress(share);
-  const { verdict, headline } = await comparison.play(versions.sealed(), choice, work, told);
-  say(headline, { better: "good", worse: "bad" }[verdict] ?? "warn");
+const compare = (choice) => runTask("Comparing…", async (options) => {
+  const onUpdate = ({ share }) => options.progress(share);
+  const { verdict, headline } = await comparison.play(versions.seal(), choice, options, onUpdate);
+  showStatus(headline, { better: "good", worse: "bad" }[verdict] ?? "warn");
 });
 
-// The site checks it again, and decides: so what cannot be checked here can be sent all the same.
-const check = () => doing("Checking…", async (work) => {
-  const team = versions.sealed(), { steps } = game.given;
-  const sent = (address) => { versions.unsaved.delete(team); window.location.assign(address); };
-  const anyway = (verdict) => findings.append(element("p", {}, button("Submit anyway", () => handIn.open(team, verdict, sent))));
-  const told = (soFar) => {
-    const place = soFar.steps.findIndex(({ state }) => state === "running");
-    if (place < 0) return;
-    say(`Checking: ${steps[soFar.steps[place].name].toLowerCase()}…`);
-    part("bar").value = place / soFar.steps.length;
+// Check the open draft, then offer to submit it. The server repeats the check and makes the final decision,
+// so the user can submit even if the check fails or cannot run in this browser.
+const check = () => runTask("Checking…", async (options) => {
+  const team = versions.seal(), { steps } = game.config;
+  const onSubmitted = (url) => { versions.unsaved.delete(team); window.location.assign(url); };
+  const offerSubmitAnyway = (verdict) => findings.append(element("p", {}, button("Submit anyway", () => submitDialog.open(team, verdict, onSubmitted))));
+  const onUpdate = (update) => {
+    const index = update.steps.findIndex(({ state }) => state === "running");
+    if (index < 0) return;
+    showStatus(`Checking: ${steps[update.steps[index].name].toLowerCase()}…`);
+    byId("bar").value = index / update.steps.length;
   };
-  const found = await game.check(team, part("board").value, { ...work, told }).catch((error) => { anyway("Your code was not checked in this browser."); throw error; });
-  report(team, lacksNumpy(found.fault) ? { ...found, warnings: [] } : found);
-  if (found.verdict !== "ready") {
-    say("Your code failed the check and was not submitted.", "bad");
-    return anyway("Your code failed the check in this browser.");
+  const result = await game.check(team, byId("board").value, { ...options, onUpdate }).catch((error) => { offerSubmitAnyway("Your code was not checked in this browser."); throw error; });
+  showReport(team, lacksNumpy(result.fault) ? { ...result, warnings: [] } : result);
+  if (result.verdict !== "ready") {
+    showStatus("Your code failed the check and was not submitted.", "bad");
+    return offerSubmitAnyway("Your code failed the check in this browser.");
   }
-  if (found.layout_fault) {
-    report(team, { ...found, fault: found.layout_fault });
-    say("Your code was not submitted because it failed on every real layout that was tried.", "bad");
-    return anyway("Your code failed on every real layout that was tried. It passed only on a test layout with no inner walls.");
+  if (result.layout_fault) {
+    showReport(team, { ...result, fault: result.layout_fault });
+    showStatus("Your code was not submitted because it failed on every real layout that was tried.", "bad");
+    return offerSubmitAnyway("Your code failed on every real layout that was tried. It passed only on a test layout with no inner walls.");
   }
-  say("Your code passed the check.", "good");
-  handIn.open(team, `Your code passed the check${team === forfeited ? ", but it forfeited its last match because of an error" : ""}.`, sent);
+  showStatus("Your code passed the check.", "good");
+  submitDialog.open(team, `Your code passed the check${team === forfeited ? ", but it forfeited its last match because of an error" : ""}.`, onSubmitted);
 });
 
-const open = (picked, main = "") => doing("Opening…", async (work) => {
-  const file = await oneFile(await picked, limit);
-  const team = await game.open(file, main, work).catch((error) => {
+const open = (picked, main = "") => runTask("Opening…", async (options) => {
+  const file = await buildUpload(await picked, limits);
+  const team = await game.open(file, main, options).catch((error) => {
     const choices = (error.choices ?? []).map((path) => button(path, () => open(picked, path)));
     if (choices.length) findings.append(element("p", { className: "row" }, ...choices));
     throw error;
   });
   workspace.add(team, file.name);
-  report(team, team);
-  say(`Opened ${file.name}. Press Run to play a match.`);
+  showReport(team, team);
+  showStatus(`Opened ${file.name}. Press Run to play a match.`);
 });
 
-const openUploaded = ({ source, name }) => doing(`Opening ${name}…`, async (work) => {
-  const team = await game.open(new File([await fetched(source, work.signal)], "agent.zip"), "", work);
-  const asked = new URLSearchParams(window.location.search);
+const openUploaded = ({ source, name }) => runTask(`Opening ${name}…`, async (options) => {
+  const team = await game.open(new File([await fetchBytes(source, options.signal)], "agent.zip"), "", options);
+  const query = new URLSearchParams(window.location.search);
   workspace.show({ ...team, note: name });
   workspace.hasUpload = true;
-  workspace.mark({ file: asked.get("file"), line: parseInt(asked.get("line"), 10) || 1 }, "");
-  say(`Opened ${name}. Your changes stay in this browser until you submit them.`);
-  if (asked.has("old")) comparison.ask(versions, compare, asked.get("old"));
+  workspace.mark({ file: query.get("file"), line: parseInt(query.get("line"), 10) || 1 }, "");
+  showStatus(`Opened ${name}. Your changes stay in this browser until you submit them.`);
+  if (query.has("old")) comparison.openDialog(versions, compare, query.get("old"));
 });
 
-loadImage(game.given.images.plain).then(standBy, (trouble) => running || say(trouble.message, "bad"));
-fetched(game.given.baseline).catch(() => {}); // it is asked for again when it is needed
-const preview = () => screen.preview(part("board").value, game.given.boards[part("board").value]);
+loadImage(game.config.images.plain).then(preloadWorker, (error) => running || showStatus(error.message, "bad"));
+// Prefetch only. A failed download is retried when the file is needed.
+fetchBytes(game.config.baseline).catch(() => {});
+const preview = () => viewer.preview(byId("board").value, game.config.boards[byId("board").value]);
 
 preview();
 await workspace.load();
-busy(null);
-part("setup").addEventListener("submit", (event) => { event.preventDefault(); if (running) running.abort(); else play(); });
-part("board").addEventListener("change", preview);
-part("hand-in").addEventListener("click", check);
-part("compare").addEventListener("click", () => comparison.ask(versions, compare));
-part("chosen").addEventListener("change", ({ target }) => { open(chosen(target.files)); target.value = ""; });
+setBusy(null);
+byId("setup").addEventListener("submit", (event) => { event.preventDefault(); if (running) running.abort(); else play(); });
+byId("board").addEventListener("change", preview);
+byId("hand-in").addEventListener("click", check);
+byId("compare").addEventListener("click", () => comparison.openDialog(versions, compare));
+byId("chosen").addEventListener("change", ({ target }) => { open(pickFiles(target.files)); target.value = ""; });
 page.addEventListener("keydown", ({ key, ctrlKey, metaKey }) => { if (key === "Enter" && (ctrlKey || metaKey)) play(); });
-takeDrops(page, limit, (picked) => open(picked));
+handleDrops(page, limits, (picked) => open(picked));
 if (page.dataset.source) openUploaded(page.dataset);

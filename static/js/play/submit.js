@@ -1,36 +1,40 @@
-// Sends a version without leaving the page. On the way to My team the site asks for what is missing: an
-// account, a team. What its pages mark with data-step is shown here, so each of these forms is there once.
-import { send } from "../post-file.js";
+// Dialog that submits a draft without leaving the Play page.
+//
+// The dialog requests the My team page, and the server first asks for whatever is missing: an account or a
+// team. The dialog shows the elements marked with data-step from each response, so that these forms do not
+// have to be duplicated.
+import { postFile } from "../post-file.js";
 import { zipOf } from "./game.js";
 
-const AWAY = "Cannot reach the site. Your code is still in this browser. Please try again.";
-const LOST = "The site did not accept the request. Close this dialog and press Submit again.";
+const UNREACHABLE = "Cannot reach the site. Your code is still in this browser. Please try again.";
+const REJECTED = "The site did not accept the request. Close this dialog and press Submit again.";
 
-export class HandIn {
+export class SubmitDialog {
   constructor(dialog) {
     this.dialog = dialog;
-    [this.lead, this.steps, this.trouble] = ["lead", "steps", "trouble"].map((name) => dialog.querySelector(`[data-${name}]`));
+    [this.lead, this.steps, this.errorBox] = ["lead", "steps", "trouble"].map((name) => dialog.querySelector(`[data-${name}]`));
     this.steps.addEventListener("submit", (event) => { event.preventDefault(); this.submit(event.target, event.submitter); });
     this.steps.addEventListener("click", (event) => this.follow(event));
   }
 
-  // `verdict` is a sentence on the check; `sent(address)` gets that of the site's report.
-  async open(team, verdict, sent) {
-    Object.assign(this, { team, verdict, sent });
-    const { team: goal, signUp } = this.dialog.dataset;
+  // Open the dialog. `verdict` is a message with the result of the check. After the upload,
+  // `onSubmitted(url)` receives the URL of the server's report.
+  async open(team, verdict, onSubmitted) {
+    Object.assign(this, { team, verdict, onSubmitted });
+    const { team: teamUrl, signUp } = this.dialog.dataset;
     this.steps.replaceChildren();
     this.lead.textContent = verdict;
     this.dialog.showModal();
-    await this.visit(`${signUp}?next=${goal}`);
+    await this.visit(`${signUp}?next=${teamUrl}`);
   }
 
-  async visit(address, options) {
-    const answer = await fetch(address, { cache: "no-store", ...options }).catch(() => null);
-    const page = new DOMParser().parseFromString((await answer?.text().catch(() => "")) ?? "", "text/html");
+  async visit(url, options) {
+    const response = await fetch(url, { cache: "no-store", ...options }).catch(() => null);
+    const page = new DOMParser().parseFromString((await response?.text().catch(() => "")) ?? "", "text/html");
     const steps = [...page.querySelectorAll("[data-step]")];
-    this.trouble.textContent = steps.length ? "" : answer?.status < 500 ? LOST : AWAY;
+    this.errorBox.textContent = steps.length ? "" : response?.status < 500 ? REJECTED : UNREACHABLE;
     if (!steps.length) return;
-    this.address = answer.url;
+    this.url = response.url;
     this.lead.textContent = `${this.verdict} ${steps[0].dataset.step}`;
     page.querySelector("[data-drop]")?.remove();
     page.querySelector("[data-upload] button")?.replaceChildren("Submit");
@@ -51,7 +55,7 @@ export class HandIn {
     const body = new FormData(form, button);
     button.disabled = true;
     if (form.matches("[data-upload]")) await this.upload(form);
-    else await this.visit(form.getAttribute("action") ?? this.address, { method: "POST", body });
+    else await this.visit(form.getAttribute("action") ?? this.url, { method: "POST", body });
     button.disabled = false;
   }
 
@@ -59,10 +63,10 @@ export class HandIn {
     const bar = form.querySelector("[data-upload-bar]");
     form.elements.main.replaceChildren(new Option(this.team.main, this.team.main));
     bar.hidden = false;
-    const { location, words, link } = await send(form, await zipOf(this.team), (share) => { bar.value = share; });
+    const { location, message, link } = await postFile(form, await zipOf(this.team), (fraction) => { bar.value = fraction; });
     bar.hidden = true;
-    if (location) return this.sent(location);
+    if (location) return this.onSubmitted(location);
     if (link) await this.visit(this.dialog.dataset.team);
-    this.trouble.textContent = link ? "Your code was not submitted because your sign-in session or your team has changed since you opened this page. Please try again." : words;
+    this.errorBox.textContent = link ? "Your code was not submitted because your sign-in session or your team has changed since you opened this page. Please try again." : message;
   }
 }

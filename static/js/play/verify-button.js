@@ -1,6 +1,6 @@
-// The button of templates/play/_prove.html. What it needs is fetched only for whoever presses it.
-const place = document.querySelector("[data-proof]");
-const away = () => { place.querySelector("[role=status]").textContent = "Cannot reach the site. Check your connection, then reload the page."; };
+// The Verify button in templates/play/_prove.html. The verification code is loaded only when it is pressed.
+const container = document.querySelector("[data-proof]");
+const showNetworkError = () => { container.querySelector("[role=status]").textContent = "Cannot reach the site. Check your connection, then reload the page."; };
 
-place.hidden = false;
-place.querySelector("button").addEventListener("click", () => import("./verify.js").then(({ pressed }) => pressed(place), away));
+container.hidden = false;
+container.querySelector("button").addEventListener("click", () => import("./verify.js").then(({ toggleVerification }) => toggleVerification(container), showNetworkError));

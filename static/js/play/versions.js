@@ -1,5 +1,7 @@
-// What was written in this browser. A version that was played, or that this page did not begin, never
-// changes: typing in it begins the next one. So two tabs never write over each other.
+// The drafts of the Play page, which are stored in the browser.
+//
+// A draft is immutable once it has been run, or if it was not created in this tab. Editing such a draft
+// creates a new one, so two tabs never overwrite each other's changes.
 import { Store } from "../indexed-db.js";
 
 const FORMAT = "pacman-draft/1";
@@ -7,29 +9,31 @@ const FORMAT = "pacman-draft/1";
 export class Versions {
   all = []; // { format, key, number, at, note, files, main }
   current = null;
-  draft = null; // the one that typing changes
+  draft = null; // The draft that edits are applied to, or null if the next edit creates a new one.
   unsaved = new Set();
   loaded = new Set();
   store = new Store("play");
 
-  // `changed()` hears of another list or current one, `kept(yes)` whether storage works.
-  constructor(changed, kept) {
-    Object.assign(this, { changed, kept });
+  // `onChange()` is called when the list of drafts or the current draft changes. `onSaved(ok)` reports
+  // whether the browser's storage works.
+  constructor(onChange, onSaved) {
+    Object.assign(this, { onChange, onSaved });
   }
 
-  // The one that was used last, if there is any.
+  // Load the stored drafts. Return the most recently used draft, or null if there are none.
   async load() {
-    const found = await this.store.all().catch(() => { this.kept(false); return []; });
-    this.all = found.filter(({ format }) => format === FORMAT).sort((one, other) => one.number - other.number);
+    const stored = await this.store.all().catch(() => { this.onSaved(false); return []; });
+    this.all = stored.filter(({ format }) => format === FORMAT).sort((version, next) => version.number - next.number);
     this.loaded = new Set(this.all);
-    return this.all.reduce((last, one) => (last?.at > one.at ? last : one), null);
+    return this.all.reduce((last, version) => (last?.at > version.at ? last : version), null);
   }
 
-  // Goes to a version, or to a team that is kept elsewhere and here only once it is changed.
+  // Switch to a draft, or to a team from elsewhere, such as an upload. Such a team is stored in the browser
+  // only once it is edited.
   show(version) {
     Object.assign(this, { current: version, draft: null });
     this.save(version);
-    this.changed();
+    this.onChange();
   }
 
   add({ files, main }, note) {
@@ -38,7 +42,7 @@ export class Versions {
     this.show(this.all.at(-1));
   }
 
-  // `change(version)` gets one that may be changed.
+  // Call `change(version)` with an editable draft, creating a new draft if necessary, and save the result.
   edit(change) {
     if (!this.draft) this.add(this.current, "not run yet");
     this.draft = this.current;
@@ -46,8 +50,8 @@ export class Versions {
     this.save(this.draft);
   }
 
-  // The current one, which stays as it is from now on.
-  sealed() {
+  // Make the current draft immutable and return it.
+  seal() {
     this.draft = null;
     return this.current;
   }
@@ -56,28 +60,29 @@ export class Versions {
     if (!version.key) return;
     version.note = note;
     this.save(version, version.at);
-    this.changed();
+    this.onChange();
   }
 
   async prune() {
-    const others = this.all.filter((one) => one !== this.current);
-    this.all = this.all.filter((one) => one === this.current);
-    for (const one of others) this.unsaved.delete(one);
+    const others = this.all.filter((version) => version !== this.current);
+    this.all = this.all.filter((version) => version === this.current);
+    for (const version of others) this.unsaved.delete(version);
     await Promise.allSettled(others.map(({ key }) => this.store.delete(key)));
     this.show(this.current);
   }
 
-  get isSafe() {
+  get isSaved() {
     return !this.saving && !this.unsaved.size;
   }
 
-  // The tab that began a version may have typed on in it since it was loaded here.
+  // Store a draft. A draft that was loaded from storage keeps its stored files, because the tab that created
+  // it may have edited it since.
   async write(version) {
     const { files, main } = (this.loaded.has(version) && await this.store.get(version.key)) || version;
     await this.store.put({ ...version, files, main });
   }
 
-  // What cannot be written now is tried again with the next change.
+  // Save a draft and any other unsaved drafts. A failed write is retried on the next change.
   async save(version, at = Date.now()) {
     if (!this.all.includes(version)) return;
     version.at = at;
@@ -93,6 +98,6 @@ export class Versions {
       }
     }
     this.saving = null;
-    this.kept(this.isSafe);
+    this.onSaved(this.isSaved);
   }
 }

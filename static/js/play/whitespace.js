@@ -1,8 +1,8 @@
-// Indentation and pasted whitespace in Python source. The contents of strings are never changed.
+// Auto-indentation and clean-up of pasted whitespace in Python code. String literals are never changed.
 
 const SPACES = "    ";
 const TAB_WIDTHS = [4, 8, 2];
-const SAMPLE = 10_000; // characters from which a file's indentation is detected
+const SAMPLE_LENGTH = 10_000; // Number of characters used to detect a file's indentation.
 const ODD_SPACE = /[\u00a0\u1680\u2000-\u200a\u202f\u205f\u3000]/g;
 const ZERO_WIDTH = /[\u00ad\u200b-\u200f\u2060\ufeff]/g;
 const LITERAL = /#.*|"""(?:[^\\]|\\[^]?)*?(?:"""|$)|'''(?:[^\\]|\\[^]?)*?(?:'''|$)|"(?:[^"\\\n]|\\[^])*"?|'(?:[^'\\\n]|\\[^])*'?/g;
@@ -12,18 +12,19 @@ export const INVISIBLE = /[\u00a0\u1680\u2000-\u200a\u200c\u202f\u205f\u2060\u30
 
 const indentOf = (line) => /^[ \t]*/.exec(line)[0];
 const count = (text, pattern) => text.match(pattern)?.length ?? 0;
-const widthOf = (indent, tab) => [...indent].reduce((width, one) => width + (one === "\t" ? tab - (width % tab) : 1), 0);
+const widthOf = (indent, tab) => [...indent].reduce((width, character) => width + (character === "\t" ? tab - (width % tab) : 1), 0);
 
-// Overwrite strings with quotes and comments with #. Positions and line breaks stay the same, and the
-// line after a line break in a string starts with a backtick.
-const masked = (text) => text.replace(LITERAL, (literal) =>
+// Overwrite string literals with quotes, and comments with #. Offsets and line breaks stay the same. Each
+// continuation line of a multi-line string starts with a backtick.
+const maskLiterals = (text) => text.replace(LITERAL, (literal) =>
   literal.replace(/[^\n]/g, literal[0] === "#" ? "#" : '"').replaceAll('\n"', "\n`"));
 
-// The statements in a text: the `indent` of each one, and whether it `opens` a block or is `unfinished`.
-function statements(text) {
+// Return the statements in a text as { indent, opens, unfinished }. `opens` is true if the statement opens a
+// block, and `unfinished` is true if it continues past the end of the text.
+function parseStatements(text) {
   const found = [];
   let depth = 0;
-  for (const line of masked(text).split("\n")) {
+  for (const line of maskLiterals(text).split("\n")) {
     const code = line.replace(/#+/, "").trim();
     if (!code) continue;
     if (!found.at(-1)?.unfinished && code[0] !== "`") found.push({ indent: indentOf(line) });
@@ -33,31 +34,32 @@ function statements(text) {
   return found;
 }
 
-// The indentation that each block adds to that of its header.
-const stepsOf = (all) => all.flatMap(({ indent }, index) => {
+// Return the indentation that each block adds to the indentation of its header line.
+const indentSteps = (all) => all.flatMap(({ indent }, index) => {
   const header = all[index - 1];
   const step = header?.opens && indent.startsWith(header.indent) ? indent.slice(header.indent.length) : "";
   return /^(\t| {1,8})$/.test(step) ? [step] : [];
 });
 
-// The most common indentation step in a text, or undefined if the text has no block.
+// Return the most common indentation step in a text, or undefined if the text contains no block.
 function commonStep(text) {
   const counts = new Map();
-  for (const step of stepsOf(statements(text.slice(0, SAMPLE)))) counts.set(step, (counts.get(step) ?? 0) + 1);
+  for (const step of indentSteps(parseStatements(text.slice(0, SAMPLE_LENGTH)))) counts.set(step, (counts.get(step) ?? 0) + 1);
   return [...counts].sort((a, b) => b[1] - a[1])[0]?.[0];
 }
 
 export const indentUnitOf = (text) => commonStep(text) ?? SPACES;
 
-// The indentation for a new line after `before`, or undefined in the middle of a statement.
+// Return the indentation for a new line after the text `before`, or undefined in the middle of a statement.
 export function nextIndent(before) {
-  const line = before.slice(before.lastIndexOf("\n") + 1), all = statements(before), last = all.at(-1);
+  const line = before.slice(before.lastIndexOf("\n") + 1), all = parseStatements(before), last = all.at(-1);
   if (last?.unfinished) return undefined;
-  if (!last || /^\s*(#|$)/.test(line) || masked(`${before}\nx`).endsWith("`")) return indentOf(line);
-  return last.indent + (last.opens ? stepsOf(all).at(-1) ?? (last.indent.includes("\t") ? "\t" : SPACES) : "");
+  if (!last || /^\s*(#|$)/.test(line) || maskLiterals(`${before}\nx`).endsWith("`")) return indentOf(line);
+  return last.indent + (last.opens ? indentSteps(all).at(-1) ?? (last.indent.includes("\t") ? "\t" : SPACES) : "");
 }
 
-// Whether the blocks line up if a tab is this wide. The first line may have been copied without its indentation.
+// Return true if the blocks line up when a tab is `tab` columns wide. The first line is allowed to have been
+// copied without its indentation.
 function linesUp(all, tab) {
   const levels = [];
   return all.every(({ indent }, index) => {
@@ -70,17 +72,18 @@ function linesUp(all, tab) {
   });
 }
 
-// A function that converts the indentation of pasted code to the file's `unit`, which may be undefined.
-function converter(code, unit) {
-  const all = statements(code), indents = all.map(({ indent }) => indent).join("");
+// Return a function that converts the indentation of pasted code to `unit`, the file's indentation step.
+// `unit` is undefined if the step is unknown.
+function indentConverter(code, unit) {
+  const all = parseStatements(code), indents = all.map(({ indent }) => indent).join("");
   const hasTabs = indents.includes("\t"), isMixed = hasTabs && indents.includes(" ");
-  // Tabs of unknown width stay as they are: a wrong guess could move a line into another block.
+  // Leave tabs of unknown width unchanged, because a wrong guess could move a line into another block.
   const tab = isMixed ? TAB_WIDTHS.find((width) => linesUp(all, width)) : unit?.length;
   if (!tab) return (indent) => indent;
   if (unit !== "\t") return (indent) => " ".repeat(widthOf(indent, tab));
   if (hasTabs && !isMixed) return (indent) => indent;
   const widths = all.map(({ indent }) => widthOf(indent, tab));
-  const step = [4, 3, 2].find((one) => widths.every((width) => width % one === 0));
+  const step = [4, 3, 2].find((size) => widths.every((width) => width % size === 0));
   if (!step) return (indent) => indent;
   return (indent) => "\t".repeat(widthOf(indent, tab) / step) + " ".repeat(widthOf(indent, tab) % step);
 }
@@ -88,13 +91,13 @@ function converter(code, unit) {
 // Prepare text that is pasted between `before` and `after`: replace no-break and similar spaces, remove
 // zero-width characters, and indent with tabs or spaces as the file does.
 export function cleanPaste(pasted, before, after) {
-  const maskOf = (text) => masked(before + text).slice(before.length);
+  const maskOf = (text) => maskLiterals(before + text).slice(before.length);
   const raw = pasted.replace(/\r\n?/g, "\n"), rawMask = maskOf(raw);
-  const outsideStrings = (replacement) => (found, at) => (rawMask[at] === found || rawMask[at] === "#" ? replacement : found);
+  const outsideStrings = (replacement) => (found, offset) => (rawMask[offset] === found || rawMask[offset] === "#" ? replacement : found);
   const text = raw.replace(ODD_SPACE, outsideStrings(" ")).replace(ZERO_WIDTH, outsideStrings(""));
   const mask = maskOf(text), startsLine = /^[ \t]*$/.test(before.slice(before.lastIndexOf("\n") + 1));
-  const around = /^[ \t]/m.exec(masked(before + after))?.[0];
+  const around = /^[ \t]/m.exec(maskLiterals(before + after))?.[0];
   const unit = commonStep(before + after) ?? (around === " " ? SPACES : around);
-  const convert = converter(mask.replaceAll('"', "s"), unit);
-  return text.replace(/^[ \t]+/gm, (indent, at) => (mask[at] === indent[0] && (at || startsLine) ? convert(indent) : indent));
+  const convert = indentConverter(mask.replaceAll('"', "s"), unit);
+  return text.replace(/^[ \t]+/gm, (indent, offset) => (mask[offset] === indent[0] && (offset || startsLine) ? convert(indent) : indent));
 }

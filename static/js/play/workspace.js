@@ -1,25 +1,26 @@
-// The side of the page with the code: editor, files, versions, and the menu.
+// The code pane of the Play page: the editor, the file and draft selectors, and the menu.
 import { element } from "../viewer/elements.js";
 import { Editor } from "./editor.js";
-import { given, zipOf } from "./game.js";
+import { config, zipOf } from "./game.js";
 import { Versions } from "./versions.js";
 
-export const STARTER = { files: new Map([["myTeam.py", given.starter]]), main: "myTeam.py", note: "Starter" };
-const NAME = /^(?:[\p{L}\p{N}_][\p{L}\p{M}\p{N}_ .-]*(?:\/(?!$)|$))+$/u;
-const part = (id) => document.getElementById(id);
+export const STARTER = { files: new Map([["myTeam.py", config.starter]]), main: "myTeam.py", note: "Starter" };
+const VALID_PATH = /^(?:[\p{L}\p{N}_][\p{L}\p{M}\p{N}_ .-]*(?:\/(?!$)|$))+$/u;
+const byId = (id) => document.getElementById(id);
 
 export class Workspace {
-  // `complain(sentence)` tells the visitor what cannot be done.
-  constructor(complain) {
-    this.complain = complain;
-    this.versions = new Versions(() => this.list(), (yes) => { part("unkept").hidden = yes; });
-    this.editor = new Editor(part("editor"), (text) => this.versions.edit(({ files }) => files.set(this.editor.path, text)));
-    part("file").addEventListener("change", ({ target }) => this.showFile(target.value));
-    part("version").addEventListener("change", ({ target }) => this.show(this.versions.all.find(({ key }) => key === target.value)));
-    part("thumb").addEventListener("mousedown", (event) => event.preventDefault()); // the keyboard stays
-    part("thumb").addEventListener("click", ({ target }) => this.editor.command(target.value));
-    this.menu(part("menu"));
-    window.addEventListener("beforeunload", (event) => { if (!this.versions.isSafe) event.preventDefault(); });
+  // `showError(message)` is called to show an error message to the user.
+  constructor(showError) {
+    this.showError = showError;
+    this.versions = new Versions(() => this.renderVersions(), (ok) => { byId("unkept").hidden = ok; });
+    this.editor = new Editor(byId("editor"), (text) => this.versions.edit(({ files }) => files.set(this.editor.path, text)));
+    byId("file").addEventListener("change", ({ target }) => this.showFile(target.value));
+    byId("version").addEventListener("change", ({ target }) => this.show(this.versions.all.find(({ key }) => key === target.value)));
+    // Keep the focus in the editor, so that the on-screen keyboard stays open.
+    byId("thumb").addEventListener("mousedown", (event) => event.preventDefault());
+    byId("thumb").addEventListener("click", ({ target }) => this.editor.command(target.value));
+    this.setUpMenu(byId("menu"));
+    window.addEventListener("beforeunload", (event) => { if (!this.versions.isSaved) event.preventDefault(); });
   }
 
   async load() {
@@ -40,28 +41,28 @@ export class Workspace {
     const { files, main } = this.versions.current;
     this.editor.show(path, files.get(path));
     const option = (name) => new Option(name === main && files.size > 1 ? `${name} (main file)` : name, name, false, name === path);
-    part("file").replaceChildren(...[...files.keys()].sort().map(option));
-    part("menu").querySelector("[value=remove]").disabled = path === main;
-    part("menu").querySelector("[value=main]").disabled = path === main || !path.endsWith(".py");
+    byId("file").replaceChildren(...[...files.keys()].sort().map(option));
+    byId("menu").querySelector("[value=remove]").disabled = path === main;
+    byId("menu").querySelector("[value=main]").disabled = path === main || !path.endsWith(".py");
   }
 
-  // Marks a line of a traceback, if its file is here.
-  mark({ file, line }, words) {
+  // Highlight a line from a traceback, if the current draft contains that file.
+  mark({ file, line }, message) {
     if (!this.versions.current.files.has(file)) return;
     this.showFile(file);
-    this.editor.mark(line, words);
+    this.editor.mark(line, message);
   }
 
-  list() {
+  renderVersions() {
     const { all, current } = this.versions;
-    const option = (one) => new Option(one.key ? `${one.number} · ${one.note}` : one.note, one.key, false, one === current);
-    part("version").replaceChildren(...(current.key ? all : [...all, current]).map(option).reverse());
-    if (this.hasUpload && current.key) window.history.replaceState(null, "", part("play").dataset.address);
+    const option = (version) => new Option(version.key ? `${version.number} · ${version.note}` : version.note, version.key, false, version === current);
+    byId("version").replaceChildren(...(current.key ? all : [...all, current]).map(option).reverse());
+    if (this.hasUpload && current.key) window.history.replaceState(null, "", byId("play").dataset.address);
   }
 
-  menu(menu) {
+  setUpMenu(menu) {
     const actions = {
-      open: () => part("chosen").click(),
+      open: () => byId("chosen").click(),
       download: () => this.download(),
       add: () => this.addFile(),
       main: () => this.rearrange((version) => { version.main = this.editor.path; }),
@@ -77,9 +78,9 @@ export class Workspace {
     });
   }
 
-  // In a version of its own, so that it can be taken back.
+  // Apply a change in a new draft, so that the user can undo it by returning to the previous draft.
   rearrange(change) {
-    this.versions.sealed();
+    this.versions.seal();
     this.versions.edit(change);
     this.showFile(this.versions.current.main);
   }
@@ -87,7 +88,7 @@ export class Workspace {
   addFile() {
     const typed = window.prompt("Name of the new file", "helpers.py")?.trim().normalize();
     if (!typed) return;
-    if (!NAME.test(typed)) return this.complain("A file name can contain only letters, digits, spaces, dots, hyphens and underscores. Use / to separate folders.");
+    if (!VALID_PATH.test(typed)) return this.showError("A file name can contain only letters, digits, spaces, dots, hyphens and underscores. Use / to separate folders.");
     const path = typed.includes(".") ? typed : `${typed}.py`;
     if (!this.versions.current.files.has(path)) this.versions.edit(({ files }) => files.set(path, ""));
     this.showFile(path);

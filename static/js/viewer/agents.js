@@ -1,10 +1,10 @@
-// The agents on the board: they glide from cell to cell.
-import { lookOf, sprite } from "./sprites.js";
+// Draws the agents on the board, and animates their movement from cell to cell.
+import { appearanceOf, sprite } from "./sprites.js";
 
-// An agent is on its way while the others move; so long it takes, in moves.
-export const GLIDE = 4;
-// Where the agents of one cell stand, and how large, by how many they are.
-const PLACES = [
+// Duration of the animation of one step, in moves. An agent keeps gliding while the other agents move.
+export const GLIDE_MOVES = 4;
+// [x offset, y offset, scale] for each agent in a cell, indexed by the number of agents in that cell.
+const CELL_OFFSETS = [
   [],
   [[0, 0, 1]],
   [[-0.15, -0.12, 0.7], [0.15, 0.12, 0.7]],
@@ -12,42 +12,42 @@ const PLACES = [
   [[-0.19, -0.19, 0.58], [0.19, -0.19, 0.58], [-0.19, 0.19, 0.58], [0.19, 0.19, 0.58]],
 ];
 
-export class Figures {
+export class AgentRenderer {
   drawn = [];
 
-  // Draws the agents of a film on a canvas whose cells are `size` pixels wide.
-  draw(to, film, size, frame, since, hidden) {
-    const agents = film.agents.map((_, number) => film.agent(number, frame)).filter(({ number }) => !hidden.includes(number));
+  // Draw the agents on a canvas whose cells are `size` pixels wide. Agents listed in `hidden` are skipped.
+  draw(context, playback, size, frame, elapsed, hidden) {
+    const agents = playback.agents.map((_, number) => playback.agent(number, frame)).filter(({ number }) => !hidden.includes(number));
     this.drawn = agents.map((agent) => {
-      const here = agents.filter(({ x, y }) => x === agent.x && y === agent.y);
-      const [left, top, scale] = PLACES[here.length][here.indexOf(agent)];
-      const [x, y] = on(film, agent, frame, since);
-      const picture = sprite(Math.round(size * scale), lookOf(agent));
-      const place = (cells) => (cells + 0.5) * size - picture.width / 2;
-      const at = [place(x + left), place(film.height - 1 - y + top)];
-      if (since >= GLIDE) at.forEach((pixel, way) => { at[way] = Math.round(pixel); });
-      to.drawImage(picture, ...at);
-      return [Math.floor(at[0]), Math.floor(at[1]), picture.width + 1];
+      const inSameCell = agents.filter(({ x, y }) => x === agent.x && y === agent.y);
+      const [left, top, scale] = CELL_OFFSETS[inSameCell.length][inSameCell.indexOf(agent)];
+      const [x, y] = glidePosition(playback, agent, frame, elapsed);
+      const image = sprite(Math.round(size * scale), appearanceOf(agent));
+      const toPixels = (cells) => (cells + 0.5) * size - image.width / 2;
+      const position = [toPixels(x + left), toPixels(playback.height - 1 - y + top)];
+      if (elapsed >= GLIDE_MOVES) position.forEach((pixel, axis) => { position[axis] = Math.round(pixel); });
+      context.drawImage(image, ...position);
+      return [Math.floor(position[0]), Math.floor(position[1]), image.width + 1];
     });
   }
 
-  // Puts back what lies under the agents that were drawn last.
-  wipe(to, ground) {
+  // Erase the agents that were drawn last by restoring the background under them.
+  erase(context, background) {
     for (const [x, y, side] of this.drawn) {
       const [left, top] = [Math.max(0, x), Math.max(0, y)];
-      to.drawImage(ground, left, top, side, side, left, top, side, side);
+      context.drawImage(background, left, top, side, side, left, top, side, side);
     }
   }
 }
 
-// Where an agent is on its way, `since` moves after the frame began.
-function on(film, agent, frame, since) {
-  for (let move = frame; move > Math.max(0, frame - GLIDE); move -= 1) {
-    const before = film.agent(agent.number, move - 1);
-    const way = Math.abs(before.x - agent.x) + Math.abs(before.y - agent.y);
-    if (way > 1) break;
-    const done = Math.min(1, (frame - move + since) / GLIDE);
-    if (way === 1) return [before.x + (agent.x - before.x) * done, before.y + (agent.y - before.y) * done];
+// Return an agent's interpolated [x, y] position, `elapsed` moves after the start of the frame.
+function glidePosition(playback, agent, frame, elapsed) {
+  for (let move = frame; move > Math.max(0, frame - GLIDE_MOVES); move -= 1) {
+    const before = playback.agent(agent.number, move - 1);
+    const distance = Math.abs(before.x - agent.x) + Math.abs(before.y - agent.y);
+    if (distance > 1) break;
+    const fraction = Math.min(1, (frame - move + elapsed) / GLIDE_MOVES);
+    if (distance === 1) return [before.x + (agent.x - before.x) * fraction, before.y + (agent.y - before.y) * fraction];
   }
   return [agent.x, agent.y];
 }

@@ -1,136 +1,137 @@
-// The board of a match on one canvas. Beneath the agents lies a ground that is drawn only when it
-// changes: so little is painted for each picture that a browser without a graphics card keeps up.
-// Cells are a whole number of the screen's pixels wide, so that edges are sharp.
+// Draws the board of a match on a canvas.
+//
+// The background under the agents is redrawn only when it changes, which keeps the animation smooth without a
+// GPU. Cells are a whole number of device pixels wide, so that their edges are sharp.
 import { element } from "./elements.js";
-import { Figures, GLIDE } from "./agents.js";
+import { AgentRenderer, GLIDE_MOVES } from "./agents.js";
 import { DOT, colourOf } from "./palette.js";
-import { turned } from "./rotate.js";
+import { rotatePlayback } from "./rotate.js";
 import { drawWalls } from "./walls.js";
 
-const LEAST = 6;
-const WORTH_TURNING = 1.15; // times larger must cells become
-const PUFF = 8;
+const MIN_CELL_SIZE = 6;
+const MIN_ROTATION_GAIN = 1.15; // Rotate the board only if its cells grow by at least this factor.
+const DEATH_RING_MOVES = 8;
 const OPAQUE = { alpha: false };
 
 export class Board {
-  constructor(film) {
-    this.ways = [film, turned(film)];
-    this.film = film;
-    this.figures = new Figures();
-    [this.walls, this.ground, this.canvas] = [0, 1, 2].map(() => element("canvas"));
+  constructor(playback) {
+    this.orientations = [playback, rotatePlayback(playback)];
+    this.playback = playback;
+    this.agentRenderer = new AgentRenderer();
+    [this.walls, this.background, this.canvas] = [0, 1, 2].map(() => element("canvas"));
     this.canvas.setAttribute("role", "img");
     this.element = element("div", { className: "viewer-board" }, this.canvas);
     this.size = 0;
   }
 
-  // Fits the board into so many pixels of the page, upright if its cells are larger then; true if it
-  // has another size now.
+  // Fit the board into `width` by `height` CSS pixels, rotating it if that makes the cells larger. Return
+  // true if the size or the orientation changed.
   fit(width, height, ratio = window.devicePixelRatio) {
-    const sizeOf = (film) => Math.max(LEAST, Math.floor(Math.min((width * ratio) / film.width, (height * ratio) / film.height)));
-    const [lying, upright] = this.ways.map(sizeOf);
-    const isUpright = upright >= lying * WORTH_TURNING;
-    const [film, size] = [this.ways[Number(isUpright)], isUpright ? upright : lying];
-    if (size === this.size && ratio === this.ratio && film === this.film) return false;
-    Object.assign(this, { film, size, ratio, floor: null });
-    for (const canvas of [this.walls, this.ground, this.canvas]) {
-      canvas.width = film.width * size;
-      canvas.height = film.height * size;
+    const sizeOf = (playback) => Math.max(MIN_CELL_SIZE, Math.floor(Math.min((width * ratio) / playback.width, (height * ratio) / playback.height)));
+    const [landscape, upright] = this.orientations.map(sizeOf);
+    const isUpright = upright >= landscape * MIN_ROTATION_GAIN;
+    const [playback, size] = [this.orientations[Number(isUpright)], isUpright ? upright : landscape];
+    if (size === this.size && ratio === this.ratio && playback === this.playback) return false;
+    Object.assign(this, { playback, size, ratio, floor: null });
+    for (const canvas of [this.walls, this.background, this.canvas]) {
+      canvas.width = playback.width * size;
+      canvas.height = playback.height * size;
     }
     this.canvas.style.width = `${this.canvas.width / ratio}px`;
-    drawWalls(this.walls.getContext("2d", OPAQUE), film, size);
+    drawWalls(this.walls.getContext("2d", OPAQUE), playback, size);
     return true;
   }
 
-  // A frame, `since` moves after it began; `layer` has what a team knows (notes-panel.js).
-  draw(frame, since, layer) {
-    const to = this.canvas.getContext("2d", OPAQUE);
-    if (this.lay(frame, since, layer)) to.drawImage(this.ground, 0, 0);
-    else this.figures.wipe(to, this.ground);
-    this.figures.draw(to, this.film, this.size, frame, since, layer?.hidden ?? []);
+  // Draw a frame, `elapsed` moves after its start. `layer` is a team's debug overlay (see debug-panel.js).
+  draw(frame, elapsed, layer) {
+    const context = this.canvas.getContext("2d", OPAQUE);
+    if (this.updateBackground(frame, elapsed, layer)) context.drawImage(this.background, 0, 0);
+    else this.agentRenderer.erase(context, this.background);
+    this.agentRenderer.draw(context, this.playback, this.size, frame, elapsed, layer?.hidden ?? []);
   }
 
-  // Draws the ground if it is another one now, and tells. What an agent eats is seen for some moves
-  // more, until the agent gets there.
-  lay(frame, since, layer) {
-    const late = since < GLIDE / 2 ? GLIDE / 2 : 0;
-    const isThere = ([, from, until]) => from <= frame && frame < until + late;
-    const [dots, capsules] = [this.film.dots.filter(isThere), this.film.capsules.filter(isThere)];
-    const deaths = this.film.moments.filter(([move, kind]) => kind === "death" && move <= frame && frame < move + PUFF);
+  // Redraw the background if it has changed, and return true if it was redrawn. Eaten food stays visible for
+  // a few more moves, until the gliding agent reaches it.
+  updateBackground(frame, elapsed, layer) {
+    const late = elapsed < GLIDE_MOVES / 2 ? GLIDE_MOVES / 2 : 0;
+    const isVisible = ([, from, until]) => from <= frame && frame < until + late;
+    const [dots, capsules] = [this.playback.dots.filter(isVisible), this.playback.capsules.filter(isVisible)];
+    const deaths = this.playback.moments.filter(([move, kind]) => kind === "death" && move <= frame && frame < move + DEATH_RING_MOVES);
     const floor = [dots, capsules, deaths, deaths.length ? frame : 0].join(" ");
     if (floor === this.floor && layer === this.layer) return false;
     Object.assign(this, { floor, layer });
-    const to = this.ground.getContext("2d", OPAQUE);
-    to.setTransform(1, 0, 0, 1, 0, 0);
-    to.drawImage(this.walls, 0, 0);
-    to.setTransform(this.size, 0, 0, this.size, this.size / 2, (this.film.height - 0.5) * this.size);
-    if (layer) this.drawLayer(to, layer);
-    this.drawDots(to, dots);
-    this.drawCapsules(to, capsules);
-    for (const death of deaths) this.drawDeath(to, death, (frame - death[0]) / PUFF);
-    if (layer) this.drawRings(to, layer.rings);
+    const context = this.background.getContext("2d", OPAQUE);
+    context.setTransform(1, 0, 0, 1, 0, 0);
+    context.drawImage(this.walls, 0, 0);
+    context.setTransform(this.size, 0, 0, this.size, this.size / 2, (this.playback.height - 0.5) * this.size);
+    if (layer) this.drawLayer(context, layer);
+    this.drawDots(context, dots);
+    this.drawCapsules(context, capsules);
+    for (const death of deaths) this.drawDeath(context, death, (frame - death[0]) / DEATH_RING_MOVES);
+    if (layer) this.drawRings(context, layer.rings);
     return true;
   }
 
-  drawDots(to, dots) {
-    to.fillStyle = DOT;
-    to.beginPath();
+  drawDots(context, dots) {
+    context.fillStyle = DOT;
+    context.beginPath();
     for (const [cell] of dots) {
-      const { x, y } = this.film.place(cell);
-      to.moveTo(x + 0.125, -y);
-      to.arc(x, -y, 0.125, 0, 2 * Math.PI);
+      const { x, y } = this.playback.position(cell);
+      context.moveTo(x + 0.125, -y);
+      context.arc(x, -y, 0.125, 0, 2 * Math.PI);
     }
-    to.fill();
+    context.fill();
   }
 
-  drawCapsules(to, capsules) {
+  drawCapsules(context, capsules) {
     for (const [cell] of capsules) {
-      const { x, y } = this.film.place(cell);
-      to.fillStyle = DOT;
-      to.beginPath();
-      to.arc(x, -y, 0.22, 0, 2 * Math.PI);
-      to.fill();
-      this.circle(to, x, y, 0.325, DOT, 0.07, 0.45);
+      const { x, y } = this.playback.position(cell);
+      context.fillStyle = DOT;
+      context.beginPath();
+      context.arc(x, -y, 0.22, 0, 2 * Math.PI);
+      context.fill();
+      this.circle(context, x, y, 0.325, DOT, 0.07, 0.45);
     }
   }
 
-  circle(to, x, y, radius, colour, width, share) {
-    to.globalAlpha = share;
-    to.strokeStyle = colour;
-    to.lineWidth = width;
-    to.beginPath();
-    to.arc(x, -y, radius, 0, 2 * Math.PI);
-    to.stroke();
-    to.globalAlpha = 1;
+  circle(context, x, y, radius, colour, width, opacity) {
+    context.globalAlpha = opacity;
+    context.strokeStyle = colour;
+    context.lineWidth = width;
+    context.beginPath();
+    context.arc(x, -y, radius, 0, 2 * Math.PI);
+    context.stroke();
+    context.globalAlpha = 1;
   }
 
-  // A ring that opens where somebody was eaten.
-  drawDeath(to, [move, , agent], age) {
-    const { x, y } = this.film.agent(agent, move - 1);
-    this.circle(to, x, y, 0.4 + age, colourOf(agent), 0.12, 1 - age);
+  // Draw an expanding ring where an agent was eaten.
+  drawDeath(context, [move, , agent], age) {
+    const { x, y } = this.playback.agent(agent, move - 1);
+    this.circle(context, x, y, 0.4 + age, colourOf(agent), 0.12, 1 - age);
   }
 
-  drawLayer(to, { coloured, maybe }) {
-    for (const [cell, colour, share] of [...coloured, ...maybe]) {
-      const { x, y } = this.film.place(cell);
-      to.globalAlpha = share;
-      to.fillStyle = colour;
-      to.fillRect(x - 0.46, -y - 0.46, 0.92, 0.92);
+  drawLayer(context, { coloured, maybe }) {
+    for (const [cell, colour, opacity] of [...coloured, ...maybe]) {
+      const { x, y } = this.playback.position(cell);
+      context.globalAlpha = opacity;
+      context.fillStyle = colour;
+      context.fillRect(x - 0.46, -y - 0.46, 0.92, 0.92);
     }
-    to.globalAlpha = 1;
+    context.globalAlpha = 1;
   }
 
-  // All cells that are so many steps away, walls aside: a noisy distance.
-  drawRings(to, rings) {
-    to.lineWidth = 0.12;
-    to.setLineDash([0.3, 0.2]);
+  // Draw each noisy distance reading as a ring through all cells at that Manhattan distance.
+  drawRings(context, rings) {
+    context.lineWidth = 0.12;
+    context.setLineDash([0.3, 0.2]);
     for (const { cell, distance, agent } of rings) {
-      const { x, y } = this.film.place(cell);
-      to.strokeStyle = colourOf(agent);
-      to.beginPath();
-      for (const [dx, dy] of [[1, 0], [0, 1], [-1, 0], [0, -1]]) to.lineTo(x + dx * distance, -y + dy * distance);
-      to.closePath();
-      to.stroke();
+      const { x, y } = this.playback.position(cell);
+      context.strokeStyle = colourOf(agent);
+      context.beginPath();
+      for (const [dx, dy] of [[1, 0], [0, 1], [-1, 0], [0, -1]]) context.lineTo(x + dx * distance, -y + dy * distance);
+      context.closePath();
+      context.stroke();
     }
-    to.setLineDash([]);
+    context.setLineDash([]);
   }
 }

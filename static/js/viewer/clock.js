@@ -1,24 +1,26 @@
-// Which frame is shown, and how long already: plays, pauses, steps and jumps.
-import { GLIDE } from "./agents.js";
+// The playback clock, which plays, pauses, steps and jumps. The clock tracks the current frame and the time
+// since that frame started, measured in moves.
+import { GLIDE_MOVES } from "./agents.js";
 
 export const SPEEDS = [0.25, 0.5, 1, 2, 4, 8, 16];
-const MOVES_A_SECOND = 12;
-// What a page that was hidden or busy does not catch up with: so no move is left out up to 1x.
-const LONGEST = 1000 / MOVES_A_SECOND;
+const MOVES_PER_SECOND = 12;
+// Maximum time that one tick advances. A hidden or busy page does not catch up on the rest, so no move is
+// skipped at speeds up to 1x.
+const MAX_TICK_MS = 1000 / MOVES_PER_SECOND;
 
 export class Clock {
-  // `show(frame, since)` is called whenever there is something new to see, `changed()` when it
-  // begins or ends to play or has another speed.
-  constructor(last, show, changed) {
-    Object.assign(this, { last, show, changed, frame: 0, since: GLIDE, speed: 1, playing: false });
-    this.still = window.matchMedia("(prefers-reduced-motion: reduce)").matches;
+  // `show(frame, elapsed)` is called whenever the board must be redrawn. `onChange()` is called when playback
+  // starts, stops or changes speed.
+  constructor(lastFrame, show, onChange) {
+    Object.assign(this, { lastFrame, show, onChange, frame: 0, elapsed: GLIDE_MOVES, speed: 1, playing: false });
+    this.reducedMotion = window.matchMedia("(prefers-reduced-motion: reduce)").matches;
     this.tick = this.tick.bind(this);
   }
 
   jump(frame) {
-    this.frame = Math.max(0, Math.min(this.last, Math.round(frame)));
-    this.since = GLIDE;
-    this.show(this.frame, this.since);
+    this.frame = Math.max(0, Math.min(this.lastFrame, Math.round(frame)));
+    this.elapsed = GLIDE_MOVES;
+    this.show(this.frame, this.elapsed);
   }
 
   step(moves) {
@@ -33,48 +35,48 @@ export class Clock {
 
   play() {
     if (this.playing) return;
-    if (this.frame === this.last && !this.expectsMore) this.jump(0);
-    this.since = 0;
+    if (this.frame === this.lastFrame && !this.expectsMore) this.jump(0);
+    this.elapsed = 0;
     this.playing = true;
-    this.changed();
+    this.onChange();
     this.run();
   }
 
-  // Whoever is on the way to a cell still gets there.
+  // Pause the playback. Agents that are between two cells still finish their step.
   pause() {
     if (!this.playing) return;
     this.playing = false;
-    this.changed();
+    this.onChange();
   }
 
   setSpeed(speed) {
     this.speed = speed;
-    this.changed();
+    this.onChange();
   }
 
   run() {
-    if (this.asked) return;
-    this.before = performance.now();
-    this.asked = requestAnimationFrame(this.tick);
+    if (this.frameRequest) return;
+    this.lastTick = performance.now();
+    this.frameRequest = requestAnimationFrame(this.tick);
   }
 
   tick(now) {
-    this.asked = 0;
-    const moves = (Math.min(LONGEST, Math.max(0, now - this.before)) / 1000) * MOVES_A_SECOND * this.speed;
-    this.before = now;
+    this.frameRequest = 0;
+    const moves = (Math.min(MAX_TICK_MS, Math.max(0, now - this.lastTick)) / 1000) * MOVES_PER_SECOND * this.speed;
+    this.lastTick = now;
     this.advance(moves);
-    this.show(this.frame, this.still ? GLIDE : this.since);
-    if (this.playing || this.since < GLIDE) this.asked = requestAnimationFrame(this.tick);
+    this.show(this.frame, this.reducedMotion ? GLIDE_MOVES : this.elapsed);
+    if (this.playing || this.elapsed < GLIDE_MOVES) this.frameRequest = requestAnimationFrame(this.tick);
   }
 
   advance(moves) {
-    this.since += moves;
+    this.elapsed += moves;
     if (!this.playing) return;
-    const whole = Math.min(Math.floor(this.since), this.last - this.frame);
+    const whole = Math.min(Math.floor(this.elapsed), this.lastFrame - this.frame);
     this.frame += whole;
-    this.since -= whole;
-    if (this.frame < this.last) return;
-    if (this.expectsMore) this.since = Math.min(this.since, GLIDE);
+    this.elapsed -= whole;
+    if (this.frame < this.lastFrame) return;
+    if (this.expectsMore) this.elapsed = Math.min(this.elapsed, GLIDE_MOVES);
     else this.pause();
   }
 }

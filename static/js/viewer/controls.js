@@ -1,12 +1,12 @@
-// The buttons below the board, and the keys that do the same while the focus is in the viewer.
+// The viewer's playback buttons, and the keyboard shortcuts that work while the viewer has the focus.
 import { SPEEDS } from "./clock.js";
 import { element, icon } from "./elements.js";
 
-function button(name, words, act, more = "") {
-  const made = element("button", { type: "button", className: `viewer-button ${more}`, title: words }, icon(name));
-  made.setAttribute("aria-label", words.replace(/ \(.*/, ""));
-  made.addEventListener("click", act);
-  return made;
+function button(name, label, action, extraClass = "") {
+  const node = element("button", { type: "button", className: `viewer-button ${extraClass}`, title: label }, icon(name));
+  node.setAttribute("aria-label", label.replace(/ \(.*/, ""));
+  node.addEventListener("click", action);
+  return node;
 }
 
 const HINTS = [
@@ -26,22 +26,22 @@ export class Controls {
     this.speed = element("select", { className: "viewer-choice" }, ...SPEEDS.map((speed) => element("option", { value: speed }, `${speed}×`)));
     this.speed.setAttribute("aria-label", "Speed");
     this.speed.addEventListener("change", () => clock().setSpeed(Number(this.speed.value)));
-    this.copy = button("link", "Copy link to this move", () => this.copied());
-    const large = button("large", "Full screen (f)", () => player.large());
+    this.copy = button("link", "Copy link to this move", () => this.copyLink());
+    const fullscreen = button("large", "Full screen (f)", () => player.toggleFullscreen());
     this.element = element(
       "div",
       { className: "viewer-controls" },
       button("previous", "Previous move (←)", () => clock().step(-1)),
       this.play,
       button("next", "Next move (→)", () => clock().step(1)),
-      button("mine", "My team's next move (.)", () => player.turn(1)),
+      button("mine", "My team's next move (.)", () => player.jumpToTurn(1)),
       this.move,
       element("span", { className: "viewer-gap" }),
       this.speed,
-      ...(player.address ? [this.copy] : []),
-      ...(document.fullscreenEnabled ? [large] : []),
+      ...(player.useUrlHash ? [this.copy] : []),
+      ...(document.fullscreenEnabled ? [fullscreen] : []),
     );
-    this.keys = element("p", { className: "viewer-keys" }, ...HINTS.flatMap(([keys, words]) => element("span", {}, ...keys.map((key) => element("kbd", {}, key)), ` ${words}`)));
+    this.keys = element("p", { className: "viewer-keys" }, ...HINTS.flatMap(([keys, label]) => element("span", {}, ...keys.map((key) => element("kbd", {}, key)), ` ${label}`)));
     this.update();
   }
 
@@ -53,16 +53,16 @@ export class Controls {
   }
 
   show(frame) {
-    this.move.textContent = `${frame} / ${this.player.film.moves}`;
+    this.move.textContent = `${frame} / ${this.player.playback.moves}`;
   }
 
-  async copied() {
+  async copyLink() {
     const link = this.player.link();
     try {
       await navigator.clipboard.writeText(link);
-      this.player.say("Link to this move copied.");
+      this.player.showStatus("Link to this move copied.");
     } catch {
-      this.player.say(`Copy the link to this move from the address bar: ${link}`);
+      this.player.showStatus(`Copy the link to this move from the address bar: ${link}`);
     }
   }
 }
@@ -71,40 +71,41 @@ const KEYS = {
   " ": ({ clock }) => clock.toggle(),
   ArrowLeft: ({ clock }) => clock.step(-1),
   ArrowRight: ({ clock }) => clock.step(1),
-  ArrowUp: (player) => player.moment(-1),
-  ArrowDown: (player) => player.moment(1),
+  ArrowUp: (player) => player.jumpToEvent(-1),
+  ArrowDown: (player) => player.jumpToEvent(1),
   Home: ({ clock }) => clock.step(-Infinity),
   End: ({ clock }) => clock.step(Infinity),
-  ",": (player) => player.turn(-1),
-  ".": (player) => player.turn(1),
-  f: (player) => player.large(),
+  ",": (player) => player.jumpToTurn(-1),
+  ".": (player) => player.jumpToTurn(1),
+  f: (player) => player.toggleFullscreen(),
 };
 
-// A key means what it always means on a button, in a list and in text that scrolls.
-const OWN = { " ": "button, select, summary, input", default: "select, input, pre" };
+// Selectors, by key, of the elements in which the key keeps its normal function: buttons, form fields and
+// scrollable text.
+const NATIVE_KEY_TARGETS = { " ": "button, select, summary, input", default: "select, input, pre" };
 
-// Whoever points at a button or picks a speed goes on with the keys of the viewer: the focus does not
-// stay there, as it does for those who came by the keyboard.
-function keepKeys(element) {
-  let pointed = false;
-  const back = () => element.focus({ preventScroll: true });
+// Return the focus to the viewer after the user clicks a button or picks a speed with the mouse, so that the
+// shortcuts keep working. For keyboard users, the focus stays on the control.
+function keepFocusOnViewer(element) {
+  let usedMouse = false;
+  const refocus = () => element.focus({ preventScroll: true });
   element.addEventListener("mousedown", (event) => {
-    pointed = true;
+    usedMouse = true;
     if (!event.target.closest("button")) return;
     event.preventDefault();
-    back();
+    refocus();
   });
-  element.addEventListener("keydown", () => { pointed = false; }, { capture: true });
-  element.addEventListener("change", () => { if (pointed) back(); });
+  element.addEventListener("keydown", () => { usedMouse = false; }, { capture: true });
+  element.addEventListener("change", () => { if (usedMouse) refocus(); });
 }
 
-export function listen(player) {
-  keepKeys(player.element);
+export function bindKeys(player) {
+  keepFocusOnViewer(player.element);
   player.element.addEventListener("keydown", (event) => {
-    const act = KEYS[event.key];
-    if (!act || event.ctrlKey || event.metaKey || event.altKey) return;
-    if (event.target.closest(OWN[event.key] ?? OWN.default)) return;
+    const action = KEYS[event.key];
+    if (!action || event.ctrlKey || event.metaKey || event.altKey) return;
+    if (event.target.closest(NATIVE_KEY_TARGETS[event.key] ?? NATIVE_KEY_TARGETS.default)) return;
     event.preventDefault();
-    act(player);
+    action(player);
   });
 }

@@ -1,19 +1,19 @@
-// Reads the notes of one team on a match (pacman_engine/playback/debug_log.py).
-import { checked, unpacked } from "./playback.js";
+// Reads one team's debug log for a match (see pacman_engine/playback/debug_log.py).
+import { requireFormat, expandRuns } from "./playback.js";
 import { colourOf } from "./palette.js";
 
 const FORMAT = "pacman-notes/1";
-const LATEST = 6;
+const MAX_RECENT_CALLS = 6;
 
-export class Notes {
-  constructor(document, film) {
-    Object.assign(this, checked(document, FORMAT));
-    this.film = film;
+export class DebugLog {
+  constructor(document, playback) {
+    Object.assign(this, requireFormat(document, FORMAT));
+    this.playback = playback;
     this.numbers = Object.keys(this.agents).map(Number);
-    this.seen = Object.entries(this.seen).map(([enemy, runs]) => [Number(enemy), unpacked(runs)]);
+    this.seen = Object.entries(this.seen).map(([enemy, runs]) => [Number(enemy), expandRuns(runs)]);
   }
 
-  // The last turn of an agent up to a frame: its number among the agent's turns, -1 before the first.
+  // Return the index of an agent's last turn at or before `frame`, or -1 before the agent's first turn.
   turn(agent, frame) {
     const { turns } = this.agents[agent];
     let [low, high] = [0, turns.length];
@@ -25,18 +25,18 @@ export class Notes {
     return low - 1;
   }
 
-  // What an agent has told up to a frame, the latest first.
-  told(agent, frame) {
+  // Return an agent's most recent calls that printed output, up to `frame`, newest first.
+  recentOutput(agent, frame) {
     const found = [];
-    for (let at = this.before(frame); at >= 0 && found.length < LATEST; at -= 1) {
-      const call = this.calls[at];
+    for (let index = this.lastCallIndex(frame); index >= 0 && found.length < MAX_RECENT_CALLS; index -= 1) {
+      const call = this.calls[index];
       if (call.agent === agent && (call.stdout || call.stderr)) found.push(call);
     }
     return found;
   }
 
-  // The last call up to a frame.
-  before(frame) {
+  // Return the index of the last call at or before `frame`, or -1 if there is none.
+  lastCallIndex(frame) {
     let [low, high] = [0, this.calls.length];
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -46,13 +46,14 @@ export class Notes {
     return low - 1;
   }
 
-  // What the team had drawn on the board: cells with colour and strength.
+  // Return the team's debug drawings at `frame`. `coloured` contains the painted cells and `maybe` the
+  // probability distributions, both as lists of [cell, colour, opacity].
   drawing(frame) {
     const coloured = new Map();
     let maybe = null;
     let open = true;
-    for (let at = this.before(frame); at >= 0 && (open || !maybe); at -= 1) {
-      const call = this.calls[at];
+    for (let index = this.lastCallIndex(frame); index >= 0 && (open || !maybe); index -= 1) {
+      const call = this.calls[index];
       maybe ??= call.maybe ?? null;
       if (!open) continue;
       for (const [colour, cells] of Object.entries(call.coloured ?? {})) {
@@ -62,24 +63,26 @@ export class Notes {
     }
     return {
       coloured: [...coloured].map(([cell, colour]) => [cell, colour, 0.55]),
-      maybe: (maybe ?? []).flatMap((places, agent) => shaded(places, colourOf(agent))),
+      maybe: (maybe ?? []).flatMap((distribution, agent) => shadeCells(distribution, colourOf(agent))),
     };
   }
 
-  // What the eyes of an agent met: enemies out of sight, and how far away it was told they were.
-  sight(agent, frame) {
+  // Return an agent's view at `frame`. `hidden` lists the enemies that are out of sight, and `rings` contains
+  // the agent's noisy distance reading for each of them.
+  agentView(agent, frame) {
     const hidden = this.seen.filter(([, seen]) => !seen[frame]).map(([enemy]) => enemy);
     const turn = this.turn(agent, frame);
     if (turn < 0) return { hidden, rings: [] };
-    const { turns, told } = this.agents[agent];
-    const cell = this.film.agents[agent].cell[turns[turn]];
-    return { hidden, rings: hidden.map((enemy) => ({ cell, agent: enemy, distance: Math.max(0, told[enemy][turn]) })) };
+    const { turns, told: readings } = this.agents[agent];
+    const cell = this.playback.agents[agent].cell[turns[turn]];
+    return { hidden, rings: hidden.map((enemy) => ({ cell, agent: enemy, distance: Math.max(0, readings[enemy][turn]) })) };
   }
 }
 
-// Places come in pairs: a cell, and its probability in ten thousandths.
-function shaded(places, colour) {
+// Convert a distribution to a list of [cell, colour, opacity]. `distribution` is a flat list of pairs: a
+// cell, and its probability in ten-thousandths.
+function shadeCells(distribution, colour) {
   const found = [];
-  for (let at = 0; at < places.length; at += 2) found.push([places[at], colour, 0.1 + 0.5 * Math.sqrt(places[at + 1] / 10000)]);
+  for (let index = 0; index < distribution.length; index += 2) found.push([distribution[index], colour, 0.1 + 0.5 * Math.sqrt(distribution[index + 1] / 10000)]);
   return found;
 }

@@ -1,25 +1,25 @@
-// Makes elements, and the drawings of buttons and marks. Text is only ever set as text.
+// Helpers that create HTML elements, SVG elements and icons. Strings are never parsed as HTML.
 const SVG = "http://www.w3.org/2000/svg";
 
 export function element(name, properties = {}, ...children) {
-  const made = document.createElement(name);
+  const node = document.createElement(name);
   for (const [property, value] of Object.entries(properties)) {
-    if (property in made) made[property] = value;
-    else made.setAttribute(property, value);
+    if (property in node) node[property] = value;
+    else node.setAttribute(property, value);
   }
-  made.append(...children);
-  return made;
+  node.append(...children);
+  return node;
 }
 
-export function drawn(name, attributes = {}, ...children) {
-  const made = document.createElementNS(SVG, name);
-  for (const [attribute, value] of Object.entries(attributes)) made.setAttribute(attribute, value);
-  made.append(...children);
-  return made;
+export function svgElement(name, attributes = {}, ...children) {
+  const node = document.createElementNS(SVG, name);
+  for (const [attribute, value] of Object.entries(attributes)) node.setAttribute(attribute, value);
+  node.append(...children);
+  return node;
 }
 
-// Lines on a square of 24 by 24; those of FILLED are areas.
-const LINES = {
+// SVG paths of the icons, on a 24 by 24 grid. Icons listed in FILLED are filled, and the rest are outlines.
+const ICON_PATHS = {
   play: "M7 4.5v15l12-7.5z",
   pause: "M7 5h3.5v14H7zM13.5 5H17v14h-3.5z",
   next: "M6 5v14l9-7zM17 5h2v14h-2z",
@@ -40,5 +40,5 @@ const FILLED = new Set(["play", "pause", "next", "previous", "mine", "home", "le
 
 export function icon(name) {
   const kind = FILLED.has(name) ? "viewer-icon viewer-icon-filled" : "viewer-icon";
-  return drawn("svg", { viewBox: "0 0 24 24", class: kind, "aria-hidden": "true" }, drawn("path", { d: LINES[name] }));
+  return svgElement("svg", { viewBox: "0 0 24 24", class: kind, "aria-hidden": "true" }, svgElement("path", { d: ICON_PATHS[name] }));
 }

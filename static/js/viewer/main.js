@@ -1,49 +1,55 @@
-// Every element with data-viewer="URL" (of a film) becomes a viewer; what stood in it is what people
-// without scripts see. data-notes-red and data-notes-blue="URL" are given to those who may read them,
-// data-own="red" says which side is the visitor's, data-open="red" whose notes are shown at once, unless
-// those of the other side tell of the fault that decided the match.
-// Two of them in an element with data-compare move together.
-// An address that begins with # is that of an element of this page with the document in it.
-import { together } from "./compare.js";
+// Entry point of the match viewer. Turns every element with data-viewer="URL" into a viewer for the playback
+// document at that URL. The element's original content is the fallback for visitors without JavaScript.
+//
+// Optional attributes:
+// - data-notes-red, data-notes-blue: the URL of a team's debug log. Set only if the visitor may read the log.
+// - data-own: the visitor's side, such as "red".
+// - data-open: the side whose debug log is opened first. If an agent's error decided the match and that
+//   team's log is available, that log is opened instead.
+//
+// Two viewers inside an element with data-compare play in sync. A URL that starts with # refers to an element
+// on this page that contains the JSON document.
+import { synchronise } from "./compare.js";
 import { Player } from "./player.js";
 
-async function brought(address) {
-  if (address.startsWith("#")) return JSON.parse(document.querySelector(address).textContent);
-  const answer = await fetch(address);
-  if (!answer.ok) throw new Error(`The server returned error ${answer.status}. Reload the page.`);
-  return answer.json();
+async function loadDocument(url) {
+  if (url.startsWith("#")) return JSON.parse(document.querySelector(url).textContent);
+  const response = await fetch(url);
+  if (!response.ok) throw new Error(`The server returned error ${response.status}. Reload the page.`);
+  return response.json();
 }
 
-function words(error) {
+function errorElement(error) {
   const line = document.createElement("p");
   line.className = "viewer-words";
   line.textContent = `The replay could not be loaded. ${error.message}`;
   return line;
 }
 
-async function start(place) {
-  const { viewer, own = "", open = "" } = place.dataset;
-  const sources = ["red", "blue"].map((side) => [side, place.getAttribute(`data-notes-${side}`)]).filter(([, address]) => address);
-  const notes = Object.fromEntries(sources.map(([side, address]) => [side, () => brought(address)]));
+async function start(container) {
+  const { viewer, own = "", open = "" } = container.dataset;
+  const sources = ["red", "blue"].map((side) => [side, container.getAttribute(`data-notes-${side}`)]).filter(([, url]) => url);
+  const logLoaders = Object.fromEntries(sources.map(([side, url]) => [side, () => loadDocument(url)]));
   try {
-    const player = new Player(place, await brought(viewer), { own: own.split(" ").filter(Boolean), notes, address: true });
-    place.player = player;
-    requestAnimationFrame(() => setTimeout(() => performance.mark("match-shown"))); // it is painted
-    if (document.activeElement === document.body) place.focus({ preventScroll: true });
-    const first = [player.film.faulty, open].find((side) => notes[side]);
+    const player = new Player(container, await loadDocument(viewer), { own: own.split(" ").filter(Boolean), logLoaders, useUrlHash: true });
+    container.player = player;
+    // Runs after the first paint.
+    requestAnimationFrame(() => setTimeout(() => performance.mark("match-shown")));
+    if (document.activeElement === document.body) container.focus({ preventScroll: true });
+    const first = [player.playback.forfeitingSide, open].find((side) => logLoaders[side]);
     if (first) await player.panel.open(first);
-    const isUntouched = window.scrollY === 0 && !place.closest("[data-compare]");
-    if (player.clock.frame && isUntouched) player.bring();
+    const isUntouched = window.scrollY === 0 && !container.closest("[data-compare]");
+    if (player.clock.frame && isUntouched) player.revealBoard();
     return player;
   } catch (error) {
-    place.append(words(error));
+    container.append(errorElement(error));
     return null;
   }
 }
 
-async function compare(place) {
-  const players = await Promise.all([...place.querySelectorAll("[data-viewer]")].map(start));
-  if (players.every(Boolean)) together(place, players);
+async function compare(container) {
+  const players = await Promise.all([...container.querySelectorAll("[data-viewer]")].map(start));
+  if (players.every(Boolean)) synchronise(container, players);
 }
 
 document.querySelectorAll("[data-compare]").forEach(compare);

@@ -1,51 +1,52 @@
-// A match on the page: board, clock, timeline, controls, and the notes of teams.
+// The viewer for one match, which combines the board, clock, timeline, controls and debug panel.
 //
-//   const player = new Player(element, film, { own: ["red"], notes: { red: async () => document } });
+//     const player = new Player(element, playback, { own: ["red"], logLoaders: { red: async () => log } });
 //
-// `film` is a film document. `own` are the sides whose loss the viewer opens at. `notes` has for each
-// side that the visitor may read a function that brings its notes; it is called when they are asked
-// for. `address: true` lets #move=236 in the page's address say where to begin. `above()` may say how many
-// pixels of the screen the page needs above it.
-import { moveInAddress, withMove } from "./url-hash.js";
+// `playback` is a playback document. The options are:
+// - own: the visitor's sides. If one of them lost, the viewer opens shortly before the deciding moment.
+// - logLoaders: for each side whose debug log the visitor may read, a function that loads it on demand.
+// - useUrlHash: if true, #move=236 in the page's URL selects the move to show.
+// - above: a function that returns the number of pixels to keep free above the viewer.
+import { moveFromHash, urlWithMove } from "./url-hash.js";
 import { Board } from "./board.js";
 import { Clock } from "./clock.js";
-import { Controls, listen } from "./controls.js";
+import { Controls, bindKeys } from "./controls.js";
 import { element } from "./elements.js";
 import { Film } from "./playback.js";
-import { NotesPanel } from "./debug-panel.js";
+import { DebugPanel } from "./debug-panel.js";
 import { Summary } from "./summary.js";
-import { Teller } from "./screen-reader.js";
+import { Announcer } from "./screen-reader.js";
 import { Timeline } from "./timeline.js";
 
-const A_FEW_MOVES = 16;
-const READABLE = 300; // ms
-const SMALL = 600; // px: a screen that the board and what plays it need for themselves
-const LOWEST = 200; // px
+const LEAD_IN_MOVES = 16;
+const TEXT_INTERVAL_MS = 300;
+const SMALL_SCREEN = 600; // Pixels. On smaller screens, the board and its controls fill the whole screen.
+const MIN_BOARD_HEIGHT = 200; // Pixels.
 
 export class Player {
-  constructor(place, film, { own = [], notes = {}, address = false, above = () => null } = {}) {
-    this.element = place;
-    this.film = new Film(film);
+  constructor(container, playback, { own = [], logLoaders = {}, useUrlHash = false, above = () => null } = {}) {
+    this.element = container;
+    this.playback = new Film(playback);
     this.own = own;
     this.above = above;
-    this.address = address;
-    this.board = new Board(this.film);
-    this.teller = new Teller(this.film, this.board.canvas);
-    this.clock = new Clock(this.film.moves, (frame, since) => this.show(frame, since), () => this.changed());
-    this.timeline = new Timeline(this.film, (move) => this.jump(move));
+    this.useUrlHash = useUrlHash;
+    this.board = new Board(this.playback);
+    this.announcer = new Announcer(this.playback, this.board.canvas);
+    this.clock = new Clock(this.playback.moves, (frame, elapsed) => this.show(frame, elapsed), () => this.onClockChange());
+    this.timeline = new Timeline(this.playback, (move) => this.jump(move));
     this.controls = new Controls(this);
-    this.summary = new Summary(this.film, (move) => this.jump(move));
-    this.panel = new NotesPanel(this, notes);
-    this.words = element("p", { className: "viewer-words", role: "status" });
+    this.summary = new Summary(this.playback, (move) => this.jump(move));
+    this.panel = new DebugPanel(this, logLoaders);
+    this.status = element("p", { className: "viewer-words", role: "status" });
     this.stage = element("div", { className: "viewer-stage" }, this.summary.line, ...[this.summary.fault ?? []].flat(), this.board.element);
     this.deck = element("div", { className: "viewer-deck" }, this.timeline.element, this.controls.element, this.controls.keys);
     this.whole = element("div", { className: "viewer-whole" }, this.stage, this.deck);
-    const below = element("div", { className: "viewer-below" }, this.words, this.summary.element, this.teller.description, this.teller.news);
+    const below = element("div", { className: "viewer-below" }, this.status, this.summary.element, this.announcer.description, this.announcer.liveRegion);
     this.main = element("div", { className: "viewer-main" }, this.whole, below);
-    place.classList.add("viewer");
-    place.tabIndex = -1;
-    place.replaceChildren(element("div", { className: "viewer-frame" }, this.main, this.panel.element));
-    listen(this);
+    container.classList.add("viewer");
+    container.tabIndex = -1;
+    container.replaceChildren(element("div", { className: "viewer-frame" }, this.main, this.panel.element));
+    bindKeys(this);
     this.open();
   }
 
@@ -54,99 +55,101 @@ export class Player {
     for (const part of [this.stage, this.deck]) observer.observe(part);
     const fit = () => this.fit();
     window.addEventListener("resize", fit);
-    this.close = () => { // for a page that goes on without it
+    this.close = () => { // For pages that remove the player but stay open.
       this.clock.pause();
       observer.disconnect();
       window.removeEventListener("resize", fit);
     };
-    if (this.address) window.addEventListener("hashchange", () => this.jump(this.addressed() ?? this.clock.frame));
+    if (this.useUrlHash) window.addEventListener("hashchange", () => this.jump(this.moveFromUrl() ?? this.clock.frame));
     this.fit();
-    this.jump(this.addressed() ?? this.begin());
+    this.jump(this.moveFromUrl() ?? this.initialFrame());
   }
 
-  // More of a match that is being played: its film so far. Notes are asked for again.
-  grow(film, isOver) {
-    Object.assign(this.film, new Film(film));
-    Object.assign(this.clock, { last: this.film.moves, expectsMore: !isOver });
+  // Replace the playback with a longer one, for a match that is still running. The debug logs are reloaded.
+  extend(playback, isOver) {
+    Object.assign(this.playback, new Film(playback));
+    Object.assign(this.clock, { lastFrame: this.playback.moves, expectsMore: !isOver });
     const old = this.summary;
-    this.summary = new Summary(this.film, (move) => this.jump(move));
+    this.summary = new Summary(this.playback, (move) => this.jump(move));
     old.fault?.remove();
     old.line.replaceWith(this.summary.line, ...[this.summary.fault ?? []].flat());
     old.element.replaceWith(this.summary.element);
     this.timeline.fill([]);
-    this.panel.notes = {};
+    this.panel.logs = {};
     this.panel.open(this.panel.side);
   }
 
-  // The move that the address of the page names, if it is for this player.
-  addressed() {
-    return this.address ? moveInAddress() : null;
+  // Return the move given in the page's URL, or null if there is none or this player ignores the URL.
+  moveFromUrl() {
+    return this.useUrlHash ? moveFromHash() : null;
   }
 
-  // A match that a fault decided begins there, a lost one a little before what decided it.
-  begin() {
-    const { decided, end, fault } = this.film;
+  // Return the frame to open at. A forfeited match opens at the agent's error, and a match that the visitor
+  // lost opens shortly before the deciding moment.
+  initialFrame() {
+    const { decided, end, fault } = this.playback;
     if (fault) return fault[0];
     const isLost = end.winner && this.own.some((side) => side !== end.winner);
-    return isLost && decided ? Math.max(0, decided.move - A_FEW_MOVES) : 0;
+    return isLost && decided ? Math.max(0, decided.move - LEAD_IN_MOVES) : 0;
   }
 
   fit() {
     const { clientWidth, clientHeight } = this.board.element;
-    const isLarge = document.fullscreenElement === this.element;
-    if (this.board.fit(clientWidth, isLarge ? clientHeight : this.room())) this.show(this.clock.frame, this.clock.since);
+    const isFullscreen = document.fullscreenElement === this.element;
+    if (this.board.fit(clientWidth, isFullscreen ? clientHeight : this.maxBoardHeight())) this.show(this.clock.frame, this.clock.elapsed);
   }
 
-  // How high the board may be, so that it and all that plays it are on the screen at once: below the
-  // head of the page, or instead of it on a phone.
-  room() {
+  // Return the maximum board height at which the board and its controls fit on the screen together. The page
+  // header stays visible above them, except on phones.
+  maxBoardHeight() {
     const page = document.documentElement;
-    const isSmall = Math.min(page.clientWidth, page.clientHeight) < SMALL;
+    const isSmall = Math.min(page.clientWidth, page.clientHeight) < SMALL_SCREEN;
     const above = this.above() ?? (isSmall ? 0 : this.whole.getBoundingClientRect().top + window.scrollY);
     const covered = parseFloat(getComputedStyle(page).scrollPaddingBottom) || 0;
     const others = this.whole.offsetHeight - this.board.element.offsetHeight;
-    return Math.max(LOWEST, page.clientHeight - above - covered - others);
+    return Math.max(MIN_BOARD_HEIGHT, page.clientHeight - above - covered - others);
   }
 
-  // The match begins to play or stops, or has another speed.
-  changed() {
+  // Update the controls after playback starts, stops or changes speed.
+  onClockChange() {
     this.controls.update();
-    if (this.clock.playing) this.bring(this.clock.still ? "auto" : "smooth");
+    if (this.clock.playing) this.revealBoard(this.clock.reducedMotion ? "auto" : "smooth");
   }
 
-  // The page goes to where the board and all that plays it are seen.
-  bring(behavior = "auto") {
+  // Scroll the page so that the board and its controls are visible.
+  revealBoard(behavior = "auto") {
     this.fit();
     this.whole.scrollIntoView({ block: "nearest", behavior });
   }
 
-  // The clock of two matches may be beyond the end of this one.
-  show(asked, since) {
-    const frame = Math.min(asked, this.film.moves);
-    const isNew = frame !== this.shown;
+  // Show a frame. A clock that is shared by two matches may request a frame beyond the end of this match.
+  show(requested, elapsed) {
+    const frame = Math.min(requested, this.playback.moves);
+    const isNew = frame !== this.shownFrame;
     if (isNew) this.layer = this.panel.layer(frame);
-    this.board.draw(frame, since, this.layer);
-    this.tell(frame);
+    this.board.draw(frame, elapsed, this.layer);
+    this.updateText(frame);
     if (!isNew) return;
-    this.shown = frame;
+    this.shownFrame = frame;
     this.timeline.show(frame);
     this.controls.show(frame);
     this.summary.show(frame);
   }
 
-  // Text that changes with every move cannot be read: while the match plays, some of it is enough.
-  tell(frame) {
+  // Update the debug panel and the screen reader text. Updates are throttled during playback, because text
+  // that changes with every move is unreadable.
+  updateText(frame) {
     const now = performance.now();
-    if (frame === this.told || (this.clock.playing && now - this.toldAt < READABLE)) return;
-    Object.assign(this, { told: frame, toldAt: now });
+    if (frame === this.textFrame || (this.clock.playing && now - this.textUpdatedAt < TEXT_INTERVAL_MS)) return;
+    Object.assign(this, { textFrame: frame, textUpdatedAt: now });
     this.panel.show(frame);
-    this.teller.show(frame, this.clock.playing);
+    this.announcer.show(frame, this.clock.playing);
   }
 
-  // Everything again, because something else than the frame changed.
+  // Redraw everything, after something other than the frame has changed.
   refresh() {
-    this.shown = this.told = null;
-    this.show(this.clock.frame, this.clock.since);
+    this.shownFrame = this.textFrame = null;
+    this.show(this.clock.frame, this.clock.elapsed);
   }
 
   jump(move) {
@@ -154,30 +157,30 @@ export class Player {
     this.clock.jump(move);
   }
 
-  // The next (or last) time that one of my agents chooses.
-  turn(way) {
-    const mine = this.panel.followed();
-    let frame = this.clock.frame + way;
-    while (frame > 0 && frame < this.film.moves && !mine.includes(this.film.turnAt(frame))) frame += way;
+  // Jump to the next (`direction` 1) or previous (-1) turn of the followed team.
+  jumpToTurn(direction) {
+    const followed = this.panel.followed();
+    let frame = this.clock.frame + direction;
+    while (frame > 0 && frame < this.playback.moves && !followed.includes(this.playback.turnAt(frame))) frame += direction;
     this.jump(frame);
   }
 
-  moment(way) {
-    this.jump(this.timeline.beside(this.clock.frame, way) ?? this.clock.frame);
+  jumpToEvent(direction) {
+    this.jump(this.timeline.adjacentEvent(this.clock.frame, direction) ?? this.clock.frame);
   }
 
   link() {
-    const link = withMove(this.clock.frame);
-    if (this.address) window.history.replaceState(null, "", link);
+    const link = urlWithMove(this.clock.frame);
+    if (this.useUrlHash) window.history.replaceState(null, "", link);
     return link;
   }
 
-  large() {
+  toggleFullscreen() {
     if (document.fullscreenElement) document.exitFullscreen();
     else this.element.requestFullscreen?.();
   }
 
-  say(words) {
-    this.words.textContent = words;
+  showStatus(message) {
+    this.status.textContent = message;
   }
 }

@@ -1,19 +1,19 @@
-// The board of a film set upright, with red's side below: for screens that are higher than wide.
-const TURNED = { N: "W", W: "S", S: "E", E: "N" };
+// Rotates a playback by 90 degrees for portrait screens, so that the red side is at the bottom.
+const ROTATED_DIRECTIONS = { N: "W", W: "S", S: "E", E: "N" };
 
-export function turned(film) {
-  const { width: height, height: width } = film;
-  const place = ({ x, y }) => ({ x: width - 1 - y, y: x });
-  return Object.assign(Object.create(film), {
+export function rotatePlayback(playback) {
+  const { width: height, height: width } = playback;
+  const rotate = ({ x, y }) => ({ x: width - 1 - y, y: x });
+  return Object.assign(Object.create(playback), {
     width,
     height,
     isUpright: true,
-    place: (cell) => place(film.place(cell)),
-    isWall: (x, y) => film.isWall(y, width - 1 - x),
-    isRedSide: (x, y) => film.isRedSide(y),
+    position: (cell) => rotate(playback.position(cell)),
+    isWall: (x, y) => playback.isWall(y, width - 1 - x),
+    isRedSide: (x, y) => playback.isRedSide(y),
     agent(number, frame) {
-      const agent = film.agent(number, frame);
-      return { ...agent, ...place(agent), faces: TURNED[agent.faces] ?? agent.faces };
+      const agent = playback.agent(number, frame);
+      return { ...agent, ...rotate(agent), faces: ROTATED_DIRECTIONS[agent.faces] ?? agent.faces };
     },
   });
 }

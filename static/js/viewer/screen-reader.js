@@ -1,52 +1,52 @@
-// For people who hear the match: a description of the board that is true at every move, and a polite
-// word on what happens. While the match plays, that is the latest of the last seconds.
+// Screen reader support: a description of the board that is kept up to date, and a polite live region that
+// announces events. During playback, only the latest event is announced, once every few seconds.
 import { element } from "./elements.js";
-import { spoken } from "./summary.js";
+import { formatSentence } from "./summary.js";
 
-const REST = 4000; // ms between two words while the match plays
-const SETTLED = 400; // ms without a move, after which a match stands still
+const ANNOUNCE_INTERVAL_MS = 4000; // Minimum time between two announcements during playback.
+const SETTLE_DELAY_MS = 400; // A paused match is announced after this long without a move.
 
 let boards = 0;
 
-export class Teller {
-  constructor(film, canvas) {
-    this.film = film;
+export class Announcer {
+  constructor(playback, canvas) {
+    this.playback = playback;
     boards += 1;
     this.description = element("p", { className: "unseen", id: `viewer-told-${boards}` });
-    this.news = element("p", { className: "unseen", role: "status" });
-    canvas.setAttribute("aria-label", `${film.team("red")} (red) vs ${film.team("blue")} (blue) on the layout ${film.layout_name}`);
+    this.liveRegion = element("p", { className: "unseen", role: "status" });
+    canvas.setAttribute("aria-label", `${playback.team("red")} (red) vs ${playback.team("blue")} (blue) on the layout ${playback.layout_name}`);
     canvas.setAttribute("aria-describedby", this.description.id);
   }
 
   show(frame, isPlaying) {
-    const { film, heard = frame } = this;
-    const isNew = this.heard !== undefined && frame !== heard;
-    const happened = film.moments.filter(([move]) => move <= frame);
+    const { playback, announcedFrame = frame } = this;
+    const isNew = this.announcedFrame !== undefined && frame !== announcedFrame;
+    const happened = playback.moments.filter(([move]) => move <= frame);
     const latest = happened.length ? ` Latest event, at move ${happened.at(-1)[0]}: ${happened.at(-1)[3]}.` : "";
-    this.description.textContent = `Move ${frame} of ${film.moves}. ${this.standing(frame)}${latest}`;
-    clearTimeout(this.waits);
-    this.heard = heard;
+    this.description.textContent = `Move ${frame} of ${playback.moves}. ${this.describeScore(frame)}${latest}`;
+    clearTimeout(this.timer);
+    this.announcedFrame = announcedFrame;
     if (!isNew) return;
-    if (!isPlaying) this.waits = setTimeout(() => this.say(frame, this.still(frame)), SETTLED);
-    else if (happened.at(-1)?.[0] > heard && performance.now() - this.saidAt > REST) this.say(frame, `${happened.at(-1)[3]}.`);
+    if (!isPlaying) this.timer = setTimeout(() => this.announce(frame, this.describePaused(frame)), SETTLE_DELAY_MS);
+    else if (happened.at(-1)?.[0] > announcedFrame && performance.now() - this.announcedAt > ANNOUNCE_INTERVAL_MS) this.announce(frame, `${happened.at(-1)[3]}.`);
   }
 
-  say(frame, words) {
-    Object.assign(this, { heard: frame, saidAt: performance.now() });
-    this.news.textContent = words;
+  announce(frame, message) {
+    Object.assign(this, { announcedFrame: frame, announcedAt: performance.now() });
+    this.liveRegion.textContent = message;
   }
 
-  // What is said of a match that stands still: what happens there, and who leads if that is news.
-  still(frame) {
-    const { film } = this;
-    const here = film.moments.filter(([move]) => move === frame).map(([, , , text]) => ` ${text}.`);
-    if (frame === film.moves) here.push(` ${spoken(film, film.end.headline)}.`);
-    else if (film.score[frame] !== film.score[this.heard]) here.push(` ${this.standing(frame)}`);
-    return `Move ${frame}.${here.join("")}`;
+  // Return the announcement for a paused match: the events in this frame, and the score if it has changed.
+  describePaused(frame) {
+    const { playback } = this;
+    const sentences = playback.moments.filter(([move]) => move === frame).map(([, , , text]) => ` ${text}.`);
+    if (frame === playback.moves) sentences.push(` ${formatSentence(playback, playback.end.headline)}.`);
+    else if (playback.score[frame] !== playback.score[this.announcedFrame]) sentences.push(` ${this.describeScore(frame)}`);
+    return `Move ${frame}.${sentences.join("")}`;
   }
 
-  standing(frame) {
-    const score = this.film.score[frame];
-    return score ? `${this.film.team(score > 0 ? "red" : "blue")} leads by ${Math.abs(score)}.` : "The score is tied.";
+  describeScore(frame) {
+    const score = this.playback.score[frame];
+    return score ? `${this.playback.team(score > 0 ? "red" : "blue")} leads by ${Math.abs(score)}.` : "The score is tied.";
   }
 }

@@ -1,55 +1,58 @@
-// Who plays, who leads, how it ended and what decided it; above the board by which fault, if it was one.
+// The match summary: the teams, the current score, the result and the deciding moment. If an agent's error
+// decided the match, the error is shown above the board.
 import { element, icon } from "./elements.js";
 
-const LONGEST = 40;
+const MAX_NAME_LENGTH = 40;
 
 const mark = (side) => element("span", { className: `viewer-dot viewer-${side} ${side === "red" ? "viewer-round" : ""}` });
-const short = (text) => (text.length > LONGEST ? `${text.slice(0, LONGEST - 1)}…` : text);
+const truncate = (text) => (text.length > MAX_NAME_LENGTH ? `${text.slice(0, MAX_NAME_LENGTH - 1)}…` : text);
 
-// A sentence of a film: the side with whose team it begins, and the rest.
-export const spoken = (film, [side, rest]) => (side ? short(film.team(side)) : "") + rest;
+// Format a sentence from a playback document. The sentence is stored as [side, rest], and starts with the
+// team name of that side.
+export const formatSentence = (playback, [side, rest]) => (side ? truncate(playback.team(side)) : "") + rest;
 
 export class Summary {
-  constructor(film, jump) {
-    this.film = film;
+  constructor(playback, jump) {
+    this.playback = playback;
     this.lead = element("span", { className: "viewer-lead" });
-    const team = (side, ...parts) => element("span", { className: `viewer-team viewer-team-${side}`, title: film.team(side) }, ...parts);
-    const names = ["red", "blue"].map((side) => element("span", { className: "viewer-name" }, film.team(side)));
+    const team = (side, ...parts) => element("span", { className: `viewer-team viewer-team-${side}`, title: playback.team(side) }, ...parts);
+    const names = ["red", "blue"].map((side) => element("span", { className: "viewer-name" }, playback.team(side)));
     this.line = element("div", { className: "viewer-line" }, team("red", mark("red"), names[0]), this.lead, team("blue", names[1], mark("blue")));
-    const { headline, reason } = film.end;
-    const decided = film.decided && this.decided(jump);
-    const isReason = film.decided?.text.join() === reason.join();
-    const ended = element("p", {}, element("strong", {}, `${spoken(film, headline)}.`));
+    const { headline, reason } = playback.end;
+    const decided = playback.decided && this.decided(jump);
+    const isReason = playback.decided?.text.join() === reason.join();
+    const ended = element("p", {}, element("strong", {}, `${formatSentence(playback, headline)}.`));
     this.element = element("div", { className: "viewer-summary" }, ended);
-    if (film.fault) this.faultLine(decided);
+    if (playback.fault) this.faultLine(decided);
     else if (isReason) ended.append(" ", decided);
-    else if (reason[1]) ended.append(` ${spoken(film, reason)}.`);
+    else if (reason[1]) ended.append(` ${formatSentence(playback, reason)}.`);
     if (decided && !isReason) this.element.append(element("p", {}, "Deciding moment: ", decided));
-    if (film.remark) this.element.append(element("p", { className: "viewer-soft" }, `This match is shown using the current rules. ${film.remark}`));
+    if (playback.remark) this.element.append(element("p", { className: "viewer-soft" }, `This match is shown using the current rules. ${playback.remark}`));
   }
 
   decided(jump) {
-    const { move, text } = this.film.decided;
-    const button = element("button", { type: "button", className: "viewer-decided" }, `${spoken(this.film, text)}.`);
+    const { move, text } = this.playback.decided;
+    const button = element("button", { type: "button", className: "viewer-decided" }, `${formatSentence(this.playback, text)}.`);
     button.addEventListener("click", () => jump(move));
     return button;
   }
 
-  // The fault that decided the match, with room for its error and line.
+  // Create the line about the error that decided the match. `showError` adds the message and source line
+  // later.
   faultLine(decided) {
     this.error = element("span");
     this.fault = element("p", { className: "viewer-verdict" }, icon("fault"), element("span", {}, decided, this.error));
   }
 
-  // Those who may read the notes of the team that failed see what went wrong, and where.
-  explain({ fault }) {
-    if (!fault || !this.error || fault.move !== this.film.fault[0] || fault.agent !== this.film.fault[2]) return;
-    const own = fault.where.findLast((place) => place.includes("\n")) ?? fault.where.at(-1);
+  // Show the error message and source line from the failing team's debug log, for visitors who may read it.
+  showError({ fault }) {
+    if (!fault || !this.error || fault.move !== this.playback.fault[0] || fault.agent !== this.playback.fault[2]) return;
+    const own = fault.where.findLast((frame) => frame.includes("\n")) ?? fault.where.at(-1);
     this.error.replaceChildren(` ${fault.message} `, ...(own ? [element("code", {}, own.split("\n")[0].replace(/ in \S+$/, ""))] : []));
   }
 
   show(frame) {
-    const score = this.film.score[frame];
+    const score = this.playback.score[frame];
     if (score === this.score) return;
     this.score = score;
     const side = score > 0 ? "red" : "blue";

@@ -1,13 +1,13 @@
-// The axis of the match: marks to click, curves, and where the film is. Dragging moves it.
+// The timeline of a match, with clickable event markers, charts and a draggable playhead.
 import { carriedLane, scoreLane, timeLane } from "./charts.js";
 import { element, icon } from "./elements.js";
 import { isRed } from "./palette.js";
 
-const NEAR = 24; // px: how far from a mark a finger may be
+const MAX_TAP_DISTANCE = 24; // Maximum distance in pixels between a tap and the marker that it selects.
 
 export class Timeline {
-  constructor(film, jump) {
-    Object.assign(this, { film, jump, notes: [], more: [] });
+  constructor(playback, jump) {
+    Object.assign(this, { playback, jump, logs: [], extraMoments: [] });
     this.marks = element("div", { className: "viewer-marks" });
     this.head = element("div", { className: "viewer-head" });
     this.lanes = element("div", { className: "viewer-lanes" });
@@ -20,62 +20,62 @@ export class Timeline {
     this.fill([]);
   }
 
-  // With the notes of teams there are more marks, and the times of their moves.
-  fill(notes) {
-    this.notes = notes;
-    this.axis.setAttribute("aria-valuemax", String(this.film.moves));
-    const all = [...this.film.moments, ...this.more, ...notes.flatMap((one) => one.moments)];
-    this.moments = all.sort(([one], [other]) => one - other);
+  // Rebuild the markers and charts. Debug logs add further markers and the chart of the time per move.
+  fill(logs) {
+    this.logs = logs;
+    this.axis.setAttribute("aria-valuemax", String(this.playback.moves));
+    const all = [...this.playback.moments, ...this.extraMoments, ...logs.flatMap((a) => a.moments)];
+    this.moments = all.sort(([a], [b]) => a - b);
     this.marks.replaceChildren(...this.moments.map((moment) => this.mark(moment)));
-    const lanes = [scoreLane(this.film), carriedLane(this.film), notes.length ? timeLane(this.film, notes) : null];
+    const lanes = [scoreLane(this.playback), carriedLane(this.playback), logs.length ? timeLane(this.playback, logs) : null];
     this.lanes.replaceChildren(...lanes.filter(Boolean));
   }
 
-  // A moment of another origin.
+  // Add a marker for an event that is in neither the playback nor a debug log.
   add(moment) {
-    this.more.push(moment);
-    this.fill(this.notes);
+    this.extraMoments.push(moment);
+    this.fill(this.logs);
   }
 
   mark([move, kind, agent, text]) {
     const side = isRed(agent) ? "red" : "blue";
-    const words = `Move ${move}: ${text}`;
-    const button = element("button", { type: "button", className: `viewer-mark viewer-mark-${kind} viewer-${side}`, title: words, tabIndex: -1 }, icon(kind));
-    button.setAttribute("aria-label", words);
+    const label = `Move ${move}: ${text}`;
+    const button = element("button", { type: "button", className: `viewer-mark viewer-mark-${kind} viewer-${side}`, title: label, tabIndex: -1 }, icon(kind));
+    button.setAttribute("aria-label", label);
     button.dataset.move = move;
-    button.style.left = `${this.share(move) * 100}%`;
+    button.style.left = `${this.fractionOf(move) * 100}%`;
     return button;
   }
 
-  share(move) {
-    return move / Math.max(1, this.film.moves);
+  fractionOf(move) {
+    return move / Math.max(1, this.playback.moves);
   }
 
   pick(event) {
     const hit = event.target.closest("button");
     if (hit) return this.jump(Number(hit.dataset.move));
     const { left, width } = this.marks.getBoundingClientRect();
-    const away = ([move]) => Math.abs(left + this.share(move) * width - event.clientX);
-    const [nearest] = [...this.moments].sort((one, other) => away(one) - away(other));
-    return nearest && away(nearest) < NEAR ? this.jump(nearest[0]) : undefined;
+    const distance = ([move]) => Math.abs(left + this.fractionOf(move) * width - event.clientX);
+    const [nearest] = [...this.moments].sort((a, b) => distance(a) - distance(b));
+    return nearest && distance(nearest) < MAX_TAP_DISTANCE ? this.jump(nearest[0]) : undefined;
   }
 
   drag(event) {
     if (event.type === "pointerdown" && event.button === 0) this.axis.setPointerCapture(event.pointerId);
     if (!this.axis.hasPointerCapture(event.pointerId)) return;
     const { left, width } = this.axis.getBoundingClientRect();
-    this.jump(((event.clientX - left) / width) * this.film.moves);
+    this.jump(((event.clientX - left) / width) * this.playback.moves);
   }
 
-  // The first moment after a frame (or the last before it).
-  beside(frame, way) {
-    const moves = this.moments.map(([move]) => move).filter((move) => (move - frame) * way > 0);
-    return way > 0 ? moves[0] : moves.at(-1);
+  // Return the move of the first event after `frame` (`direction` 1) or the last event before it (-1).
+  adjacentEvent(frame, direction) {
+    const moves = this.moments.map(([move]) => move).filter((move) => (move - frame) * direction > 0);
+    return direction > 0 ? moves[0] : moves.at(-1);
   }
 
   show(frame) {
-    this.head.style.transform = `translateX(${this.share(frame) * 100}%)`;
+    this.head.style.transform = `translateX(${this.fractionOf(frame) * 100}%)`;
     this.axis.setAttribute("aria-valuenow", String(frame));
-    this.axis.setAttribute("aria-valuetext", `${frame} of ${this.film.moves}`);
+    this.axis.setAttribute("aria-valuetext", `${frame} of ${this.playback.moves}`);
   }
 }

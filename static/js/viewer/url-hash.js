@@ -1,13 +1,13 @@
-// #move=236 in the address of the page.
-const SHAPE = /^\d{1,6}$/;
+// Reads and writes the move number in the URL fragment, as in #move=236.
+const MOVE_PATTERN = /^\d{1,6}$/;
 
-export function moveInAddress() {
+export function moveFromHash() {
   const move = new URLSearchParams(window.location.hash.slice(1)).get("move");
-  return SHAPE.test(move ?? "") ? Number(move) : null;
+  return MOVE_PATTERN.test(move ?? "") ? Number(move) : null;
 }
 
-export function withMove(move) {
-  const address = new URL(window.location.href);
-  address.hash = `move=${move}`;
-  return address.href;
+export function urlWithMove(move) {
+  const url = new URL(window.location.href);
+  url.hash = `move=${move}`;
+  return url.href;
 }

@@ -1,36 +1,38 @@
-// Requests to the project, over a line that may be away for hours.
-import { Trouble } from "../host/errors.js";
+// HTTP requests to the BOINC project, with retries for a connection that may be down for hours.
+import { SandboxError } from "../host/errors.js";
 
-const PATIENCE = 120000; // ms for one request
-const LONGEST_REST = 60; // seconds
+const REQUEST_TIMEOUT_MS = 120000;
+const MAX_BACKOFF_SECONDS = 60;
 
-// Waits so long, until the signal, or until the network is back.
-export function rest(seconds, signal) {
-  return new Promise((done) => {
-    const over = new AbortController();
-    const end = () => { over.abort(); clearTimeout(timer); done(); };
+// Wait for `seconds`. Return early if `signal` is aborted or the browser comes back online.
+export function sleep(seconds, signal) {
+  return new Promise((resolve) => {
+    const listeners = new AbortController();
+    const end = () => { listeners.abort(); clearTimeout(timer); resolve(); };
     const timer = setTimeout(end, signal?.aborted ? 0 : 1000 * seconds);
-    signal?.addEventListener("abort", end, { signal: over.signal });
-    window.addEventListener("online", end, { signal: over.signal });
+    signal?.addEventListener("abort", end, { signal: listeners.signal });
+    window.addEventListener("online", end, { signal: listeners.signal });
   });
 }
 
-export const restAfter = (failures) => Math.min(LONGEST_REST, 2 ** failures) * (0.5 + Math.random() / 2);
+export const backoffSeconds = (failures) => Math.min(MAX_BACKOFF_SECONDS, 2 ** failures) * (0.5 + Math.random() / 2);
 
-// What `read(response)` makes of the answer; null if there is nothing at the path. Else throws Trouble.
-export async function asked(path, read, options = {}) {
+// Fetch `path` and return the result of `read(response)`, or null for a 404 response. Throws SandboxError for
+// any other failure.
+export async function sendRequest(path, read, options = {}) {
   try {
-    const answer = await fetch(path, { ...options, credentials: "omit", signal: AbortSignal.timeout(PATIENCE) });
-    if (answer.status === 404) return null;
-    if (answer.ok) return await read(answer);
+    const response = await fetch(path, { ...options, credentials: "omit", signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+    if (response.status === 404) return null;
+    if (response.ok) return await read(response);
   } catch {
-    // the same as an error of the server
+    // Treated in the same way as a server error.
   }
-  throw new Trouble("network");
+  throw new SandboxError("network");
 }
 
-// Tries until the line lets it through, or until the signal.
-export async function patiently(attempt, signal) {
+// Call `attempt` until it succeeds or `signal` is aborted. Only network and server-busy errors are retried,
+// with exponential backoff.
+export async function withRetries(attempt, signal) {
   for (let failures = 1; ; failures++) {
     signal.throwIfAborted();
     try {
@@ -38,6 +40,6 @@ export async function patiently(attempt, signal) {
     } catch (error) {
       if (!["network", "crowded"].includes(error.kind)) throw error;
     }
-    await rest(restAfter(failures), signal);
+    await sleep(backoffSeconds(failures), signal);
   }
 }

@@ -1,57 +1,60 @@
-// One result in a tab: its inputs are fetched, the program of its image runs, its output is sent.
+// One BOINC result in a browser tab. A job downloads its inputs, runs the main program of its runtime image
+// and uploads the output.
 import { unlatin } from "../host/bytes.js";
 import { run } from "../host/run.js";
-import { Trouble } from "../host/errors.js";
-import { asked, patiently } from "./http.js";
+import { SandboxError } from "../host/errors.js";
+import { sendRequest, withRetries } from "./http.js";
 import { md5 } from "./md5.js";
-import { ABORTED_BY_PROJECT, DONE, FAILED, readUploadReply, upload } from "./protocol.js";
+import { ABORTED_BY_PROJECT, DONE, FAILED, readUploadReply, uploadRequest } from "./protocol.js";
 
-const TASK = "task", IMAGE = "image"; // pymw_bridge/boinc/documents.py
-const LONGEST_STEP = 60; // seconds; what took longer is taken for a laptop's sleep
+const TASK = "task", IMAGE = "image"; // File names from pymw_bridge/boinc/documents.py.
+const MAX_STEP_SECONDS = 60; // A longer gap between progress reports is assumed to be sleep mode.
 
 export class Job {
-  isBegun = false;
-  ending = null;
-  words = "";
-  share = 0;
+  isStarted = false;
+  outcome = null;
+  message = "";
+  progress = 0;
   seconds = 0;
   stop = new AbortController();
 
-  // `sent`: see protocol.js.
-  constructor(sent) {
-    Object.assign(this, sent);
+  // `assignment` is the object that `parseJob` in protocol.js returns.
+  constructor(assignment) {
+    Object.assign(this, assignment);
   }
 
   get remaining() {
-    return this.share ? (this.seconds / this.share) * (1 - this.share) : this.estimate;
+    return this.progress ? (this.seconds / this.progress) * (1 - this.progress) : this.estimate;
   }
 
-  // The first ending counts.
-  end(ending, words = "") {
-    if (!this.ending) Object.assign(this, { ending, words });
+  // Stop the job and record its outcome. An outcome that was already recorded is kept.
+  end(outcome, message = "") {
+    if (!this.outcome) Object.assign(this, { outcome, message });
     this.stop.abort();
   }
 
-  // Never throws: `trouble` is what went wrong. `changed()` hears of progress.
-  async compute(changed) {
-    this.isBegun = true;
+  // Download, run and upload the job, and call `onChange()` on progress. Never throws. An error is stored in
+  // `this.error`.
+  async compute(onChange) {
+    this.isStarted = true;
     const { signal } = this.stop;
     try {
-      const files = await patiently(() => this.fetch(), signal);
-      const bytes = await patiently(() => this.run(files, changed), signal);
-      await patiently(() => this.send(bytes), signal);
+      const files = await withRetries(() => this.fetch(), signal);
+      const bytes = await withRetries(() => this.run(files, onChange), signal);
+      await withRetries(() => this.send(bytes), signal);
       this.end(DONE);
     } catch (error) {
-      if (!this.ending) this.trouble = error;
+      if (!this.outcome) this.error = error;
       this.end(FAILED, error.message);
     }
   }
 
-  // The image comes by its name, as for all pages: so a browser has it once.
+  // Download the input files, except for the runtime image. The image is loaded by its digest, as on the
+  // site's other pages, so that the browser caches only one copy.
   async fetch() {
     const files = {};
     for (const input of this.inputs.filter(({ name }) => name !== IMAGE)) {
-      const bytes = await asked(input.path, async (answer) => new Uint8Array(await answer.arrayBuffer()));
+      const bytes = await sendRequest(input.path, async (response) => new Uint8Array(await response.arrayBuffer()));
       if (!bytes) return this.end(ABORTED_BY_PROJECT);
       if (md5(bytes) !== input.md5) throw new Error("One of the job’s files was damaged during download.");
       files[input.name] = bytes;
@@ -59,14 +62,14 @@ export class Job {
     return files;
   }
 
-  async run(files, changed) {
+  async run(files, onChange) {
     const { image } = JSON.parse(new TextDecoder().decode(files[TASK]));
     let before;
-    const progress = (share) => {
+    const progress = (fraction) => {
       const now = performance.now() / 1000;
-      this.seconds += Math.min(LONGEST_STEP, now - (before ?? now));
-      [before, this.share] = [now, share];
-      changed();
+      this.seconds += Math.min(MAX_STEP_SECONDS, now - (before ?? now));
+      [before, this.progress] = [now, fraction];
+      onChange();
     };
     const { word, rest } = await run({ images: [image], request: TASK, files }, { progress, signal: this.stop.signal });
     if (word !== "done") throw new Error(rest);
@@ -76,8 +79,8 @@ export class Job {
 
   async send(bytes) {
     Object.assign(this.output, { nbytes: bytes.length, md5: md5(bytes) });
-    const reply = await asked(this.output.path, async (answer) => readUploadReply(await answer.text()), { method: "POST", body: upload(this.output, bytes) });
-    if (reply?.status > 0) throw new Trouble("crowded");
-    if (reply?.status !== 0) this.end(ABORTED_BY_PROJECT, reply?.words);
+    const reply = await sendRequest(this.output.path, async (response) => readUploadReply(await response.text()), { method: "POST", body: uploadRequest(this.output, bytes) });
+    if (reply?.status > 0) throw new SandboxError("crowded");
+    if (reply?.status !== 0) this.end(ABORTED_BY_PROJECT, reply?.message);
   }
 }

@@ -1,5 +1,5 @@
-// WebAssembly's instructions: the numbers of some, and how long each one is.
-import { Reader, ofAnotherMake } from "../bytes.js";
+// WebAssembly opcodes that the rewriter needs, and a decoder for the length of an instruction.
+import { Reader, unsupportedImage } from "../bytes.js";
 
 export const I32 = 0x7f, I64 = 0x7e, F32 = 0x7d, F64 = 0x7c, NOTHING = 0x40;
 export const op = {
@@ -12,10 +12,10 @@ export const op = {
   i32Add: 0x6a, i32Sub: 0x6b, i32And: 0x71, i64Sub: 0x7d, i64ExtendI32U: 0xad, more: 0xfc, vector: 0xfd,
 };
 
-// What follows the first byte.
+// The kinds of operands that can follow an opcode.
 const UNKNOWN = 0, NONE = 1, NUMBER = 2, TWO = 3, FOUR = 4, EIGHT = 5, TARGETS = 6, MORE = 7, VECTOR = 8;
 const SHAPE = new Uint8Array(256).fill(UNKNOWN);
-const shape = (what, from, to = from) => SHAPE.fill(what, from, to + 1);
+const shape = (kind, from, to = from) => SHAPE.fill(kind, from, to + 1);
 shape(NONE, op.unreachable, op.nop);
 shape(NUMBER, op.block, op.if);
 shape(NONE, op.else);
@@ -28,9 +28,9 @@ shape(TWO, op.callIndirect);
 shape(NUMBER, op.returnCall);
 shape(TWO, op.returnCallIndirect);
 shape(NONE, op.drop, op.select);
-shape(TWO, 0x1c); // select with its one type
+shape(TWO, 0x1c); // `select` with a single result type
 shape(NUMBER, op.localGet, 0x26); // locals, globals, tables
-shape(TWO, 0x28, 0x3e); // loads and stores, in the one memory that there is
+shape(TWO, 0x28, 0x3e); // loads and stores (there is only one memory)
 shape(NUMBER, op.memorySize, op.i64Const);
 shape(FOUR, op.f32Const);
 shape(EIGHT, op.f64Const);
@@ -40,38 +40,38 @@ shape(NONE, 0xd1); // ref.is_null
 shape(NUMBER, 0xd2); // ref.func
 shape(MORE, op.more);
 shape(VECTOR, op.vector);
-const NUMBERS_OF_MORE = [0, 0, 0, 0, 0, 0, 0, 0, 2, 1, 2, 1, 2, 1, 2, 1, 1, 1];
-// Vectors whose NaNs differ between machines. So do the relaxed ones, above 255.
-const FLOATS = new Set([94, 95, 103, 104, 105, 106, 116, 117, 122, 148, 227, 228, 229, 230, 231, 232, 233, 239, 240, 241, 242, 243, 244, 245]);
+const PREFIXED_OPERAND_COUNTS = [0, 0, 0, 0, 0, 0, 0, 0, 2, 1, 2, 1, 2, 1, 2, 1, 1, 1];
+// Vector opcodes whose NaN results differ between machines. So do those of the relaxed opcodes above 255.
+const NONDETERMINISTIC_VECTORS = new Set([94, 95, 103, 104, 105, 106, 116, 117, 122, 148, 227, 228, 229, 230, 231, 232, 233, 239, 240, 241, 242, 243, 244, 245]);
 
-export const numberAt = (bytes, at) => (bytes[at] < 128 ? bytes[at] : new Reader(bytes, at).number());
+export const numberAt = (bytes, offset) => (bytes[offset] < 128 ? bytes[offset] : new Reader(bytes, offset).number());
 
-// Where so many numbers end.
-function after(bytes, at, count) {
-  while (count > 0) if (!(bytes[at++] > 127)) count--;
-  return at;
+// Return the offset after `count` LEB128 numbers.
+function skipNumbers(bytes, offset, count) {
+  while (count > 0) if (!(bytes[offset++] > 127)) count--;
+  return offset;
 }
 
-// Where the instruction at `at` ends.
-export function next(bytes, at) {
-  const code = bytes[at++];
+// Return the offset after the instruction that starts at `offset`.
+export function instructionEnd(bytes, offset) {
+  const code = bytes[offset++];
   switch (SHAPE[code]) {
-    case NONE: return at;
-    case NUMBER: return after(bytes, at, 1);
-    case TWO: return after(bytes, at, 2);
-    case FOUR: return at + 4;
-    case EIGHT: return at + 8;
-    case TARGETS: return after(bytes, at, numberAt(bytes, at) + 2);
-    case VECTOR: return vector(bytes, numberAt(bytes, at), after(bytes, at, 1));
-    case MORE: if (bytes[at] < NUMBERS_OF_MORE.length) return after(bytes, at + 1, NUMBERS_OF_MORE[bytes[at]]);
+    case NONE: return offset;
+    case NUMBER: return skipNumbers(bytes, offset, 1);
+    case TWO: return skipNumbers(bytes, offset, 2);
+    case FOUR: return offset + 4;
+    case EIGHT: return offset + 8;
+    case TARGETS: return skipNumbers(bytes, offset, numberAt(bytes, offset) + 2);
+    case VECTOR: return vectorInstructionEnd(bytes, numberAt(bytes, offset), skipNumbers(bytes, offset, 1));
+    case MORE: if (bytes[offset] < PREFIXED_OPERAND_COUNTS.length) return skipNumbers(bytes, offset + 1, PREFIXED_OPERAND_COUNTS[bytes[offset]]);
   }
-  throw ofAnotherMake(`instruction ${code}`);
+  throw unsupportedImage(`instruction ${code}`);
 }
 
-function vector(bytes, code, at) {
-  if (code > 255 || FLOATS.has(code)) throw ofAnotherMake(`instruction ${code} for vectors`);
-  if (code <= 11 || code === 92 || code === 93) return after(bytes, at, 2); // loads and stores
-  if (code <= 13) return at + 16; // constant, shuffle
-  if (code >= 21 && code <= 34) return at + 1; // a lane
-  return code >= 84 && code <= 91 ? after(bytes, at, 2) + 1 : at; // a lane in memory
+function vectorInstructionEnd(bytes, code, offset) {
+  if (code > 255 || NONDETERMINISTIC_VECTORS.has(code)) throw unsupportedImage(`instruction ${code} for vectors`);
+  if (code <= 11 || code === 92 || code === 93) return skipNumbers(bytes, offset, 2); // loads and stores
+  if (code <= 13) return offset + 16; // constant, shuffle
+  if (code >= 21 && code <= 34) return offset + 1; // extract or replace a lane
+  return code >= 84 && code <= 91 ? skipNumbers(bytes, offset, 2) + 1 : offset; // load or store a lane
 }
