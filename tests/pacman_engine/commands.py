@@ -1,4 +1,4 @@
-"""The command line of the engine, run in this process."""
+"""Helper that runs the engine's command line in the test process."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from pacman_engine.cli import main
 
 
 def run(*arguments: str) -> int | str | None:
-    """The exit code of a command."""
+    """Run an engine command and return its exit code."""
     try:
         return main(arguments)
     except SystemExit as ended:

@@ -1,4 +1,4 @@
-"""Teams whose fuel is counted without a sandbox: played in this process, by a made-up tariff."""
+"""Fake fuel metering: teams that run in the test process and report made-up fuel usage."""
 
 from __future__ import annotations
 
@@ -12,9 +12,10 @@ STARTUP, MOVE = 10**9, 10**8
 
 
 class MeteredTeam(InProcessTeam):
-    """It uses a tenth of a second for every step of its start-up, a hundredth and more for a move.
+    """An in-process team that reports a fixed amount of fuel for each request.
 
-    Its seconds are those of this fuel, so a match is the same on every machine.
+    Each start-up step costs about 0.1 reference seconds, and each move about 0.01. The reported
+    time is derived from that fuel, so a match is the same on every machine.
     """
 
     def __init__(self, archive, setup):
@@ -35,7 +36,7 @@ class MeteredTeam(InProcessTeam):
 
 
 def metered(patch):
-    """Let jobs in `wasm` be played by such teams; ``patch`` is pytest's MonkeyPatch."""
+    """Make jobs for the `wasm` backend use `MeteredTeam`. `patch` is a pytest `MonkeyPatch`."""
     patch.setattr("pacman_engine.job.image_for", lambda backend, version, runtime: None)
     patch.setattr(
         "pacman_engine.job.opener",
@@ -45,5 +46,5 @@ def metered(patch):
 
 
 def metered_spec(spec):
-    """A spec for backend `none` as one for `wasm`."""
+    """Return a copy of a job spec that uses the `wasm` backend and the fake runtime."""
     return {**spec, "backend": "wasm", "runtime": dict(RUNTIME)}

@@ -1,4 +1,4 @@
-"""Random legal games for tests: deterministic by seed."""
+"""Helpers that generate random legal games and their replays from a seed."""
 
 from __future__ import annotations
 
@@ -22,14 +22,17 @@ CORRIDOR = """
 
 
 def corridor() -> Layout:
-    """A small fair board with dots, capsules and a fast way across."""
+    """Return a small symmetric layout with food, capsules and a short path between the halves."""
     return Layout.parse(CORRIDOR, "corridor")
 
 
 def random_actions(
     layout: Layout, rules: Rules, seed: int, length: int, starter: int = 0
 ) -> tuple[list[str], State]:
-    """The actions of a random game, which keeps moving on, and its last state."""
+    """Play a random game and return its actions and its final state.
+
+    Agents tend to keep their direction.
+    """
     source = random.Random(seed)
     state = State.initial(layout, rules, length)
     actions: list[str] = []
@@ -46,7 +49,7 @@ def random_actions(
 def random_replay(
     seed: int, rules: Rules, length: int = 300, layout: Layout | None = None
 ) -> Replay:
-    """The replay of a random game."""
+    """Play a random game and return its replay."""
     board = layout or corridor()
     actions, state = random_actions(board, rules, seed, length, starter=seed % 2)
     return recorded(state, actions, seed=f"{seed:x}", starter=seed % 2)
@@ -60,7 +63,7 @@ def recorded(
     starter: int = 0,
     names: tuple[str, str] = ("Reds", "Blues"),
 ) -> Replay:
-    """The replay of a game that these actions brought to this state."""
+    """Build the replay of a game from its actions and its final state."""
     return build_replay(
         rules=state.rules.name,
         layout=state.layout,

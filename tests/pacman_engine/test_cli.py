@@ -1,4 +1,4 @@
-"""The command line: what it prints, writes and returns, and how it answers bad input."""
+"""Tests for the engine's command line: output, written files, exit codes and bad input."""
 
 from __future__ import annotations
 
@@ -28,8 +28,8 @@ def _allowed(monkeypatch, tmp_path):
     monkeypatch.chdir(tmp_path)
 
 
-def refused(capsys, *arguments):
-    """stderr of a command that must end with exit code 2, without a traceback."""
+def run_rejected(capsys, *arguments):
+    """Assert that a command exits with code 2 and no traceback, and return its stderr."""
     assert run(*arguments) == 2
     error = capsys.readouterr().err
     assert error.strip()
@@ -37,20 +37,20 @@ def refused(capsys, *arguments):
     return error
 
 
-def test_a_match_is_played_and_its_result_said(capsys):
+def test_play_prints_the_result(capsys):
     assert run("play", "--red", "wanderer", "--blue", "baseline", *SHORT) == 0
     out = capsys.readouterr().out
     assert "wanderer (red) vs baseline (blue) on glowworm" in out
     assert "60 moves" in out
 
 
-def test_a_board_of_ones_own_is_played_with_a_note_of_what_is_wrong_with_it(capsys, tmp_path):
+def test_a_flawed_custom_layout_is_accepted_with_a_note(capsys, tmp_path):
     (tmp_path / "own.lay").write_text(SMALL.replace("%1 .", "%1  "), "utf-8-sig")
     assert find_layout("own.lay").total_food == 5
     assert "Note: The two halves are not symmetric: line 4, column 4" in capsys.readouterr().err
 
 
-def test_a_match_in_processes_gives_the_same_digest(tmp_path):
+def test_the_process_backend_gives_the_same_digest(tmp_path):
     for sandbox in ("none", "process"):
         arguments = [*SHORT[:-1], sandbox]
         assert run("play", "--red", "wanderer", "--blue", "greedy", *arguments,
@@ -76,7 +76,7 @@ class Learner(CaptureAgent):
 
 
 @pytest.mark.parametrize("team", ["mine", "mine/myTeam.py"])
-def test_what_a_team_has_learnt_stays_at_home(capsys, tmp_path, team):
+def test_files_written_by_a_team_can_be_kept_locally(capsys, tmp_path, team):
     (tmp_path / "mine").mkdir()
     (tmp_path / "mine/myTeam.py").write_text(LEARNER)
     arguments = ["--red", team, "--blue", "wanderer", *SHORT[:-1]]
@@ -89,11 +89,11 @@ def test_what_a_team_has_learnt_stays_at_home(capsys, tmp_path, team):
     assert sorted(path.name for path in (tmp_path / "mine").iterdir()) == ["learnt", "myTeam.py"]
 
 
-def test_files_can_come_back_only_to_a_folder(capsys):
-    assert "unpack it" in refused(capsys, "play", *BOTH, *SHORT, "--keep-files")
+def test_keep_files_requires_a_team_folder(capsys):
+    assert "unpack it" in run_rejected(capsys, "play", *BOTH, *SHORT, "--keep-files")
 
 
-def test_the_json_has_what_scripts_rely_on(capsys):
+def test_json_output_has_the_keys_that_scripts_rely_on(capsys):
     assert run("play", "--red", "wanderer", "--blue", "crasher", *SHORT, "--json", "-") == 0
     result = json.loads(capsys.readouterr().out)
     wanted = {"score", "winner", "moves", "end", "faults", "digest", "evidence_digest",
@@ -101,7 +101,7 @@ def test_the_json_has_what_scripts_rely_on(capsys):
     assert wanted <= set(result)
 
 
-def test_replay_and_film_are_written_and_the_replay_holds(capsys, tmp_path):
+def test_play_writes_a_gif_and_a_replay_that_verifies(capsys, tmp_path):
     files = ["--replay", "r.json", "--gif", "g.gif"]
     assert run("play", "--red", "greedy", "--blue", "baseline", *SHORT, *files) == 0
     replay = parse_replay((tmp_path / "r.json").read_bytes())
@@ -113,7 +113,7 @@ def test_replay_and_film_are_written_and_the_replay_holds(capsys, tmp_path):
     assert (tmp_path / "again.gif").read_bytes() == (tmp_path / "g.gif").read_bytes()
 
 
-def test_a_forged_replay_does_not_hold(capsys, tmp_path):
+def test_a_forged_replay_fails_verification(capsys, tmp_path):
     run("play", "--red", "greedy", "--blue", "baseline", *SHORT, "--replay", "r.json")
     replay = json.loads((tmp_path / "r.json").read_text())
     replay["score"] += 1
@@ -159,7 +159,7 @@ def test_a_forfeit_before_the_first_move_names_no_move(capsys, tmp_path):
     assert "The team forfeits: its code could not be loaded.\n" in capsys.readouterr().out
 
 
-def test_a_document_that_is_no_replay_is_named(capsys, tmp_path):
+def test_verify_names_a_file_that_is_not_a_replay(capsys, tmp_path):
     (tmp_path / "empty.json").write_text("{}")
     assert run("verify", "empty.json") == 2
     assert "empty.json: This is not a replay" in capsys.readouterr().err
@@ -179,7 +179,7 @@ def test_a_forfeit_is_explained_with_the_students_lines(capsys, tmp_path):
     assert "myTeam.py, line 5 in chooseAction" in out
 
 
-def test_what_a_team_wrote_cannot_steer_the_terminal(capsys, tmp_path):
+def test_terminal_escape_codes_in_team_output_are_escaped(capsys, tmp_path):
     source = "print('\\x1b[2J')\nraise ValueError('\\x1b[31m \\ud800')\n"
     (tmp_path / "odd.py").write_text(f"{source}def createTeam(a, b, c): pass\n")
     assert run("check", "odd.py", "--sandbox", "process") == 1
@@ -189,7 +189,7 @@ def test_what_a_team_wrote_cannot_steer_the_terminal(capsys, tmp_path):
     assert "\x1b" not in out
 
 
-def test_the_shared_generator_follows_the_original(capsys):
+def test_shared_rng_matches_are_reproducible(capsys):
     arguments = ["play", "--red", "baseline", "--blue", "baseline", "--sandbox", "none", "--rng",
                  "shared", "--seed", "8", "--layout", "glowworm", "--length", "80",
                  "--json", "-"]  # fmt: skip
@@ -210,14 +210,14 @@ def test_a_good_team_passes_the_check(capsys, tmp_path):
     assert json.loads((tmp_path / "report.json").read_text())["verdict"] == "ready"
 
 
-def two_teams_in(folder):
+def write_two_teams(folder):
     for name in ("first", "second"):
         (folder / name).mkdir(parents=True)
         (folder / name / "myTeam.py").write_bytes(team_path("greedy").read_bytes())
 
 
-def test_of_several_teams_the_one_that_is_named_plays(capsys, tmp_path):
-    two_teams_in(tmp_path / "two")
+def test_the_main_option_selects_one_of_several_teams(capsys, tmp_path):
+    write_two_teams(tmp_path / "two")
     arguments = ["two", "--main", "second/myTeam.py", "--sandbox", "none", "--quick"]
     assert run("check", *arguments, "--json", "report.json") == 0
     assert "Main file: second/myTeam.py" in capsys.readouterr().out
@@ -234,7 +234,7 @@ def test_a_bad_team_is_rejected_with_exit_code_one(capsys, tmp_path):
     assert out.endswith("Verdict: rejected\n")
 
 
-def test_who_needs_numpy_is_told_how_to_check_with_it(capsys, tmp_path):
+def test_check_explains_how_to_build_the_numpy_image(capsys, tmp_path):
     (tmp_path / "net.py").write_text("import numpy\nnumpy.e\ndef createTeam(a, b, c): pass\n")
     assert run("check", "net.py") == 1
     out = capsys.readouterr().out
@@ -242,7 +242,7 @@ def test_who_needs_numpy_is_told_how_to_check_with_it(capsys, tmp_path):
     assert "image build --numpy" in out.partition("Verdict: rejected")[2]
 
 
-def test_recordings_are_compared(capsys, request):
+def test_conform_accepts_a_matching_recording(capsys, request):
     golden = request.config.rootpath / "tests" / "data" / "golden"
     recording = str(golden / "scenarios_rmit.json.gz")
     assert run("conform", recording) == 0
@@ -260,7 +260,7 @@ def test_a_recording_that_differs_gives_exit_code_one(capsys, tmp_path, request)
     assert "0 mismatches" not in capsys.readouterr().out
 
 
-def test_files_with_layouts_are_looked_at(capsys, tmp_path):
+def test_the_layouts_command_validates_layout_files(capsys, tmp_path):
     (tmp_path / "good.lay").write_text(SMALL)
     (tmp_path / "bare.lay").write_text(SMALL.replace(".", " "))
     (tmp_path / "bad.lay").write_text(SMALL.replace(".", ":"))
@@ -270,7 +270,7 @@ def test_files_with_layouts_are_looked_at(capsys, tmp_path):
     out = capsys.readouterr().out
     assert "no food in the left half" in out
     assert "Line 2, column 4 of the layout contains the character ':'" in out
-    assert "nowhere.lay" in refused(capsys, "layouts", "nowhere.lay")
+    assert "nowhere.lay" in run_rejected(capsys, "layouts", "nowhere.lay")
 
 
 def test_layouts_and_teams_are_listed(capsys):
@@ -281,7 +281,7 @@ def test_layouts_and_teams_are_listed(capsys):
 
 
 @pytest.mark.parametrize(
-    ("arguments", "said"),
+    ("arguments", "expected"),
     [
         ([], "required"),
         (["dance"], "invalid choice"),
@@ -326,19 +326,20 @@ def test_layouts_and_teams_are_listed(capsys):
         (["play", "--red", "greedy", "--blue", "greedy", "--layout", "zip"], "plain text"),
     ],
 )
-def test_bad_input_ends_with_two_and_says_what_to_do(capsys, tmp_path, arguments, said):
-    two_teams_in(tmp_path / "two")
+def test_bad_input_exits_with_code_two_and_a_helpful_message(capsys, tmp_path, arguments, expected):
+    write_two_teams(tmp_path / "two")
     (tmp_path / "text.txt").write_text("hello\n")
     (tmp_path / "binary").write_bytes(b"\xff\x00")
     (tmp_path / "zip").write_bytes(b"PK\x03\x04")
     (tmp_path / "full").mkdir()
     for name in ("large.zip", "full/myTeam.py"):
         (tmp_path / name).touch()
-        os.truncate(tmp_path / name, 10**11)  # takes no room, but would take all memory
-    assert said in refused(capsys, *arguments)
+        # A sparse file, which uses no disk space but would exhaust memory if read.
+        os.truncate(tmp_path / name, 10**11)
+    assert expected in run_rejected(capsys, *arguments)
 
 
-def test_names_that_the_terminal_cannot_show_are_spelled_out(request):
+def test_names_that_the_terminal_cannot_encode_are_escaped(request):
     command = [sys.executable, "-m", "pacman_engine", "play", "--red", "baseline"]
     command += ["--blue", "baseline", "--red-name", "Über\u200dfuchs", *SHORT[:-2]]
     command += ["--sandbox", "none"]
@@ -348,10 +349,10 @@ def test_names_that_the_terminal_cannot_show_are_spelled_out(request):
     assert rb"\xdcber\u200dfuchs (red)" in done.stdout
 
 
-def test_without_permission_the_light_isolation_is_refused(capsys, monkeypatch):
+def test_light_isolation_requires_an_explicit_opt_in(capsys, monkeypatch):
     monkeypatch.delenv("ALLOW_LIGHT_ISOLATION")
     for command in (["check", "greedy"], ["play", *BOTH]):
-        error = refused(capsys, *command, "--sandbox", "process")
+        error = run_rejected(capsys, *command, "--sandbox", "process")
         assert "ALLOW_LIGHT_ISOLATION=1" in error
 
 
@@ -359,7 +360,7 @@ def test_without_permission_the_light_isolation_is_refused(capsys, monkeypatch):
     "change",
     [{"moves": "X"}, {"layout": "%"}, {"rules": "chess"}, {"length": 10**9}, {"format": "x"}],
 )
-def test_a_damaged_replay_is_bad_input_or_does_not_hold(capsys, tmp_path, change):
+def test_a_damaged_replay_is_rejected_or_fails_verification(capsys, tmp_path, change):
     run("play", "--red", "greedy", "--blue", "baseline", *SHORT, "--replay", "r.json")
     replay = json.loads((tmp_path / "r.json").read_text())
     (tmp_path / "odd.json").write_text(json.dumps({**replay, **change}))
@@ -375,7 +376,7 @@ def test_help_of_every_command_is_complete(capsys):
         assert "usage" in capsys.readouterr().out
 
 
-def test_it_runs_as_a_module_and_a_closed_pipe_is_no_error(request):
+def test_a_closed_pipe_is_not_an_error(request):
     program = f"{sys.executable} -m pacman_engine layouts | head -n 1"
     done = subprocess.run(
         ["bash", "-o", "pipefail", "-c", program],
@@ -388,7 +389,7 @@ def test_it_runs_as_a_module_and_a_closed_pipe_is_no_error(request):
     assert done.stderr == ""
 
 
-def test_a_breakpoint_opens_the_debugger_where_the_team_runs_in_this_process(tmp_path, request):
+def test_a_breakpoint_in_an_in_process_team_opens_the_debugger(tmp_path, request):
     (tmp_path / "mine.py").write_text(
         "from baselineTeam import OffensiveReflexAgent\n"
         "def createTeam(a, b, isRed): return [Mine(a), Mine(b)]\n"
@@ -413,7 +414,7 @@ def test_a_breakpoint_opens_the_debugger_where_the_team_runs_in_this_process(tmp
     assert "wins" in done.stdout or "Draw" in done.stdout
 
 
-def test_an_interrupt_shows_the_line_in_which_an_agent_of_this_process_hangs(tmp_path, request):
+def test_an_interrupt_shows_the_line_where_an_in_process_agent_hangs(tmp_path, request):
     (tmp_path / "mine.py").write_text(
         "import sys\n"
         "print('ready', file=sys.__stdout__, flush=True)\n"
@@ -438,7 +439,7 @@ def test_an_interrupt_shows_the_line_in_which_an_agent_of_this_process_hangs(tmp
     assert "KeyboardInterrupt" in out
 
 
-def test_a_match_starts_without_what_only_other_commands_need(request):
+def test_play_does_not_import_the_modules_of_other_commands(request):
     code = "import sys, pacman_engine.cli.play; print(*sys.modules)"
     command, root = [sys.executable, "-c", code], request.config.rootpath
     done = subprocess.run(command, cwd=root, capture_output=True, text=True, check=True)

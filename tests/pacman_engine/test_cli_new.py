@@ -1,4 +1,4 @@
-"""`new`: a starter team that plays, in both spellings, and never over anything of the user's."""
+"""Tests for the `new` command, which creates a starter team without overwriting any files."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def test_the_starter_passes_the_check_in_the_sandbox(capsys, style):
     assert report["stdout"] == report["stderr"] == ""
 
 
-def test_both_spellings_play_the_same_match(capsys):
+def test_both_naming_styles_play_the_same_match(capsys):
     digests = set()
     for style in STYLES:
         assert main(["new", style, "--style", style]) == 0
@@ -48,7 +48,7 @@ def test_the_starter_beats_a_simple_team_on_either_side(capsys, seat):
     assert f"mine ({seat}) wins" in capsys.readouterr().out
 
 
-def test_it_says_what_to_do_next_with_names_that_can_be_pasted(capsys):
+def test_next_steps_are_printed_as_commands_that_can_be_pasted(capsys):
     assert main(["new", "my team"]) == 0
     out = capsys.readouterr().out
     assert "python -m pacman_engine check 'my team'" in out

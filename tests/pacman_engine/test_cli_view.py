@@ -1,4 +1,4 @@
-"""`view` and `play --view`: a match as a page, with what its teams told."""
+"""Tests for `view` and `play --view`, which show a match and its team output as a web page."""
 
 from __future__ import annotations
 
@@ -44,43 +44,46 @@ def played(capsys):
     capsys.readouterr()
 
 
-def documents(html):
-    """The documents in a page, by their names."""
+def embedded_documents(html):
+    """Return the JSON documents embedded in an HTML page, keyed by element ID."""
     found = re.findall(r'<script type="application/json" id="([\w-]+)">(.*?)</script>', html)
     return {name: json.loads(text) for name, text in found}
 
 
 def test_a_page_has_the_match_and_what_its_teams_printed(played, tmp_path):
     assert main(["view", "match.json", "--output", "match.html"]) == 0
-    told = documents((tmp_path / "match.html").read_text("utf-8"))
-    assert set(told) == {"film", "notes-red", "notes-blue"}
-    assert told["film"]["moves"] == 40
-    assert {call["stdout"] for call in told["notes-red"]["calls"]} == {"</script><b>I stay</b>\n"}
+    embedded = embedded_documents((tmp_path / "match.html").read_text("utf-8"))
+    assert set(embedded) == {"film", "notes-red", "notes-blue"}
+    assert embedded["film"]["moves"] == 40
+    assert {call["stdout"] for call in embedded["notes-red"]["calls"]} == {
+        "</script><b>I stay</b>\n"
+    }
 
 
 def test_two_matches_are_shown_on_one_page(played, tmp_path):
     assert main(["view", "match.json", "match.json", "--output", "both.html"]) == 0
-    told = documents((tmp_path / "both.html").read_text("utf-8"))
-    assert told["match1-film"] == told["match2-film"]
-    assert len(told) == 6
+    embedded = embedded_documents((tmp_path / "both.html").read_text("utf-8"))
+    assert embedded["match1-film"] == embedded["match2-film"]
+    assert len(embedded) == 6
 
 
-def test_without_its_logs_or_with_those_of_another_match_a_replay_shows_the_board(
-    played, tmp_path, capsys
-):
+def test_a_replay_with_missing_or_mismatched_logs_is_still_shown(played, tmp_path, capsys):
     logs = tmp_path / "match.logs.json"
     other = json.loads(logs.read_text()) | {"digest": "0" * 64}
-    for text, said in ((json.dumps(other), "a different match"), ("[1", "Cannot read the logs")):
+    for text, expected in (
+        (json.dumps(other), "a different match"),
+        ("[1", "Cannot read the logs"),
+    ):
         logs.write_text(text)
         assert main(["view", "match.json", "--output", "match.html"]) == 0
-        assert said in capsys.readouterr().err
+        assert expected in capsys.readouterr().err
     logs.unlink()
     assert main(["view", "match.json", "--output", "match.html"]) == 0
-    assert set(documents((tmp_path / "match.html").read_text("utf-8"))) == {"film"}
+    assert set(embedded_documents((tmp_path / "match.html").read_text("utf-8"))) == {"film"}
 
 
 @pytest.mark.parametrize(
-    ("text", "said"),
+    ("text", "expected"),
     [
         ('{"format": "pacman-replay/7"}', "has the format pacman-replay/7"),
         ('{"format": "pacman-repl', "not valid JSON"),
@@ -88,31 +91,29 @@ def test_without_its_logs_or_with_those_of_another_match_a_replay_shows_the_boar
         ('{"actions_md5": "0"}', "play --replay"),
     ],
 )
-def test_what_is_no_replay_is_refused_in_a_sentence(tmp_path, capsys, text, said):
+def test_an_invalid_replay_is_rejected_with_a_one_line_message(tmp_path, capsys, text, expected):
     (tmp_path / "odd.json").write_text(text)
     assert main(["view", "odd.json"]) == 2
     error = capsys.readouterr().err
-    assert said in error
+    assert expected in error
     assert len(error.splitlines()) == 1
 
 
-def test_the_page_is_served_to_this_computer_after_the_match_until_ctrl_c(tmp_path, request):
+def test_the_page_is_served_locally_until_ctrl_c(tmp_path, request):
     match = [str(tmp_path / word) if word == "talker.py" else word for word in MATCH]
     command, root = (
         [sys.executable, "-m", "pacman_engine", *match, "--view"],
         request.config.rootpath,
     )
     with subprocess.Popen(command, cwd=root, stdout=subprocess.PIPE, text=True) as server:
-        address = next(
-            found[0] for line in server.stdout if (found := re.search(r"http://\S+/", line))
-        )
-        assert "data-viewer" in urlopen(address, timeout=PLENTY).read().decode()
+        url = next(found[0] for line in server.stdout if (found := re.search(r"http://\S+/", line)))
+        assert "data-viewer" in urlopen(url, timeout=PLENTY).read().decode()
         with pytest.raises(HTTPError, match="404"):
-            urlopen(Request(address, headers={"Host": "elsewhere.example"}), timeout=PLENTY)
+            urlopen(Request(url, headers={"Host": "elsewhere.example"}), timeout=PLENTY)
         server.send_signal(signal.SIGINT)
         assert server.wait(PLENTY) == 0
 
 
-def test_view_and_json_on_stdout_do_not_go_together(capsys):
+def test_view_cannot_be_combined_with_json_on_stdout(capsys):
     assert main([*MATCH, "--view", "--json", "-"]) == 2
     assert "both write to stdout" in capsys.readouterr().err

@@ -1,4 +1,4 @@
-"""`play --watch` and `watch`: the match in a terminal, and in a file."""
+"""Tests for `play --watch` and `watch`, which draw a match as text in a terminal or a file."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def _somewhere(monkeypatch, tmp_path):
 
 
 def state(**agents):
-    """The first position on the small board, with changes to agents: a0={"x": 3}."""
+    """Return the initial state of the small layout, with agent overrides such as `a0={"x": 3}`."""
     first = State.initial(Layout.parse(BOARD, "small"), MODERN, 100)
     for name, changes in agents.items():
         number = int(name[1:])
@@ -45,15 +45,15 @@ def state(**agents):
     return first
 
 
-def drawn(position, *, colours=False, columns=80, names=("red team", "blue team")):
+def render(position, *, colours=False, columns=80, names=("red team", "blue team")):
     return BoardText(names, 100, colours=colours, columns=columns).lines(position)
 
 
-def test_a_frame_shows_board_score_move_and_what_the_agents_are():
+def test_a_frame_shows_board_score_move_and_agent_status():
     position = state(a0={"x": 7, "is_pacman": True, "carrying": 3, "direction": "East"},
                      a1={"scared": 12})  # fmt: skip
     position.score, position.timeleft, position.agent_moved = -4, 58, 0
-    assert drawn(position) == [
+    assert render(position) == [
         "Score -4 (blue leads)   Move 42 of 100   agent 0 (red) moved",
         "####################",
         "##G2  . o   .   G3##",
@@ -66,7 +66,7 @@ def test_a_frame_shows_board_score_move_and_what_the_agents_are():
 
 
 def test_with_fewer_columns_each_cell_is_one_character():
-    assert drawn(state(), columns=19)[1:6] == [
+    assert render(state(), columns=19)[1:6] == [
         "##########",
         "#2 .o . 3#",
         "#  .  .  #",
@@ -75,13 +75,13 @@ def test_with_fewer_columns_each_cell_is_one_character():
     ]
 
 
-def test_agents_in_one_cell_are_both_named():
-    assert "02" in drawn(state(a2={"x": 1, "y": 1}))[4]
+def test_two_agents_in_one_cell_are_both_shown():
+    assert "02" in render(state(a2={"x": 1, "y": 1}))[4]
 
 
-def test_colours_only_add_to_what_is_there_without_them():
+def test_colours_do_not_change_the_text():
     position = state(a0={"scared": 3})
-    plain, coloured = drawn(position), drawn(position, colours=True)
+    plain, coloured = render(position), render(position, colours=True)
     assert [COLOUR.sub("", line) for line in coloured] == plain
     assert not any("\x1b" in line for line in plain)
     assert all(line.endswith("\x1b[0m") for line in coloured[1:])
@@ -92,12 +92,12 @@ def test_no_line_is_wider_than_the_terminal(columns):
     crowded = {"is_pacman": True, "carrying": 120, "scared": 40}
     position = state(a0=crowded, a1=crowded, a2=crowded, a3=crowded)
     position.score, position.agent_moved = -120, 3
-    for line in drawn(position, columns=columns, names=("x" * 200, "y" * 200)):
+    for line in render(position, columns=columns, names=("x" * 200, "y" * 200)):
         assert len(line) <= columns
 
 
-def test_a_name_can_do_nothing_to_the_terminal():
-    assert "\x1b" not in "".join(drawn(state(), names=("\x1b[2J", "a\nb\r\u202e")))
+def test_escape_codes_in_team_names_are_not_printed():
+    assert "\x1b" not in "".join(render(state(), names=("\x1b[2J", "a\nb\r\u202e")))
 
 
 def test_every_shipped_board_fits_a_terminal_of_80_by_24():
@@ -107,7 +107,7 @@ def test_every_shipped_board_fits_a_terminal_of_80_by_24():
         assert board.height + LINES_AROUND < 24, name
 
 
-def test_a_forged_name_can_do_nothing_to_the_terminal_in_the_summary(capsys, tmp_path):
+def test_escape_codes_in_replay_names_are_not_printed_in_the_summary(capsys, tmp_path):
     main([*MATCH, "--replay", "r.json"])
     replay = json.loads((tmp_path / "r.json").read_text())
     (tmp_path / "r.json").write_text(json.dumps({**replay, "red": "\x1b[2Jme", "blue": "\x1b[2J"}))
@@ -121,7 +121,7 @@ def test_a_forged_name_can_do_nothing_to_the_terminal_in_the_summary(capsys, tmp
 # Without a terminal.
 
 
-def test_in_a_file_every_position_is_written_plainly(capsys):
+def test_without_a_terminal_every_frame_is_written_as_plain_text(capsys):
     assert main([*MATCH, "--watch"]) == 0
     out = capsys.readouterr().out
     assert "\x1b" not in out
@@ -129,14 +129,14 @@ def test_in_a_file_every_position_is_written_plainly(capsys):
     assert "greedy (red) vs baseline (blue)" in out
 
 
-def test_a_replay_is_shown_as_the_match_was(capsys):
+def test_a_replay_looks_the_same_as_the_live_match(capsys):
     main([*MATCH, "--watch", "--replay", "r.json"])
     live = capsys.readouterr().out
     assert main(["watch", "r.json"]) == 0
     assert capsys.readouterr().out == live
 
 
-def test_a_replay_can_be_shown_from_a_move_on(capsys):
+def test_a_replay_can_start_at_a_given_move(capsys):
     main([*MATCH, "--replay", "r.json"])
     capsys.readouterr()
     assert main(["watch", "r.json", "--from", "38"]) == 0
@@ -145,7 +145,7 @@ def test_a_replay_can_be_shown_from_a_move_on(capsys):
     assert "at most 40" in capsys.readouterr().err
 
 
-def test_a_forfeit_is_said_after_the_replay(capsys):
+def test_a_forfeit_is_reported_after_the_replay(capsys):
     main(["play", "--red", "crasher", "--blue", "greedy", *MATCH[5:-1], "400", "--replay",
           "r.json"])  # fmt: skip
     capsys.readouterr()
@@ -153,7 +153,7 @@ def test_a_forfeit_is_said_after_the_replay(capsys):
     assert "red team forfeits: crash (agent" in capsys.readouterr().out
 
 
-def test_a_forged_replay_is_shown_and_said_to_be_so(capsys, tmp_path):
+def test_a_forged_replay_is_shown_with_a_warning(capsys, tmp_path):
     main([*MATCH, "--replay", "r.json"])
     text = (tmp_path / "r.json").read_text()
     (tmp_path / "r.json").write_text(re.sub(r'"score": -?\d+', '"score": 9', text))
@@ -162,14 +162,14 @@ def test_a_forged_replay_is_shown_and_said_to_be_so(capsys, tmp_path):
     assert "failed verification" in capsys.readouterr().out
 
 
-def test_the_shared_generators_match_can_be_watched(capsys):
+def test_a_shared_rng_match_can_be_watched(capsys):
     arguments = [*MATCH, "--rng", "shared", "--watch"]
     assert main(arguments) == 0
     assert "Move 40 of 40" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(
-    ("arguments", "said"),
+    ("arguments", "expected"),
     [
         ([*MATCH, "--watch", "--json", "-"], "stdout"),
         ([*MATCH, "--fps", "5"], "--watch"),
@@ -179,12 +179,12 @@ def test_the_shared_generators_match_can_be_watched(capsys):
         (["watch", "r.json", "--from", "-1"], "0 to"),
     ],
 )
-def test_bad_input_ends_with_two(capsys, arguments, said):
+def test_bad_input_exits_with_code_two(capsys, arguments, expected):
     assert run(*arguments) == 2
-    assert said in capsys.readouterr().err
+    assert expected in capsys.readouterr().err
 
 
-def test_logs_say_what_was_printed_and_how_long_the_moves_took(capsys, tmp_path):
+def test_logs_show_team_output_and_move_times(capsys, tmp_path):
     (tmp_path / "talker.py").write_text("from baselineTeam import createTeam\nprint('I am here')\n")
     assert main(["play", "--red", "talker.py", "--blue", "greedy", *MATCH[5:], "--logs"]) == 0
     out = capsys.readouterr().out
@@ -196,7 +196,7 @@ def test_logs_say_what_was_printed_and_how_long_the_moves_took(capsys, tmp_path)
 
 
 class Terminal:
-    """A pseudo terminal with a command in it; `text` is all that it has shown."""
+    """A pseudo-terminal that runs an engine command. `text` holds the output read so far."""
 
     def __init__(self, root, arguments, columns=80, lines=24, **environment):
         self.ours, theirs = pty.openpty()
@@ -215,13 +215,16 @@ class Terminal:
         self.text = ""
 
     def read_until(self, wanted=None, seconds=PLENTY):
-        """Read until ``wanted`` was shown, or to the end; fails when that takes too long."""
+        """Read until `wanted` appears or the output ends, and return all output so far.
+
+        Fail if no output arrives for `seconds`.
+        """
         while wanted is None or wanted not in self.text:
             ready, _, _ = select.select([self.ours], [], [], seconds)
             assert ready, f"nothing was shown for {seconds} s"
             try:
                 piece = os.read(self.ours, 65_536)
-            except OSError:  # the other side is closed
+            except OSError:  # The command has closed the terminal.
                 break
             if not piece:
                 break
@@ -229,7 +232,7 @@ class Terminal:
         return self.text
 
     def ended(self):
-        """The exit code, after all was shown."""
+        """Read the remaining output and return the command's exit code."""
         self.read_until()
         return self.process.wait(timeout=PLENTY)
 
@@ -255,43 +258,43 @@ def terminal(request, tmp_path):
         one.close()
 
 
-def test_a_terminal_gets_one_moving_picture_in_colours(terminal):
-    shown = terminal("--fps", "1000")
-    assert shown.ended() == 0
-    assert shown.text.count("\x1b[2J") == 1
-    assert shown.text.count("\x1b[H") == 41
-    assert COLOUR.search(shown.text)
-    assert "(red) vs" in shown.text.rpartition("\x1b")[2]
+def test_a_terminal_gets_a_coloured_animation(terminal):
+    session = terminal("--fps", "1000")
+    assert session.ended() == 0
+    assert session.text.count("\x1b[2J") == 1
+    assert session.text.count("\x1b[H") == 41
+    assert COLOUR.search(session.text)
+    assert "(red) vs" in session.text.rpartition("\x1b")[2]
 
 
 def test_no_color_is_respected(terminal):
-    shown = terminal("--fps", "1000", NO_COLOR="1")
-    assert shown.ended() == 0
-    assert not COLOUR.search(shown.text)
-    assert "Move 40 of 40" in shown.text
+    session = terminal("--fps", "1000", NO_COLOR="1")
+    assert session.ended() == 0
+    assert not COLOUR.search(session.text)
+    assert "Move 40 of 40" in session.text
 
 
 def test_a_dumb_terminal_gets_plain_frames(terminal):
-    shown = terminal("--fps", "1000", TERM="dumb")
-    assert shown.ended() == 0
-    assert "\x1b" not in shown.text
+    session = terminal("--fps", "1000", TERM="dumb")
+    assert session.ended() == 0
+    assert "\x1b" not in session.text
 
 
-def test_a_terminal_that_is_too_small_is_told_what_is_needed(terminal):
-    shown = terminal(columns=18, lines=24)
-    assert shown.ended() == 2
-    assert "with 20 columns" in " ".join(shown.text.split())
-    shown = terminal(columns=80, lines=9)
-    assert shown.ended() == 2
-    assert "Enlarge" in " ".join(shown.text.split())
+def test_a_terminal_that_is_too_small_gets_the_required_size(terminal):
+    session = terminal(columns=18, lines=24)
+    assert session.ended() == 2
+    assert "with 20 columns" in " ".join(session.text.split())
+    session = terminal(columns=80, lines=9)
+    assert session.ended() == 2
+    assert "Enlarge" in " ".join(session.text.split())
 
 
-def test_an_interrupt_ends_it_without_a_traceback(terminal):
-    shown = terminal("--fps", "0.1")
-    shown.read_until("Blue baseline")
-    shown.process.send_signal(signal.SIGINT)
-    assert shown.ended() == 130
-    assert "Traceback" not in shown.text
+def test_an_interrupt_exits_without_a_traceback(terminal):
+    session = terminal("--fps", "0.1")
+    session.read_until("Blue baseline")
+    session.process.send_signal(signal.SIGINT)
+    assert session.ended() == 130
+    assert "Traceback" not in session.text
 
 
 def test_a_team_without_moves_has_no_slowest_move(capsys):

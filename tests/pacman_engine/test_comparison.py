@@ -1,4 +1,4 @@
-"""Is the new version better? The test, the plan, and the command."""
+"""Tests for comparing two team versions: the statistical test, the match plan and `compare`."""
 
 import json
 import multiprocessing
@@ -26,12 +26,12 @@ SHORT = ["--length", "8", "--seed", "s", "--cores", "1"]
         ((0, 70), (0, 0, 0, 0, 10), 1.813479),
     ],
 )
-def test_the_likelihood_ratio_is_that_of_fishtest(elos, counts, ratio):
+def test_the_likelihood_ratio_matches_fishtest(elos, counts, ratio):
     means = [1 / (1 + 10 ** (-elo / 400)) for elo in elos]
     assert log_likelihood_ratio(counts, *means) == pytest.approx(ratio, abs=1e-6)
 
 
-def test_a_few_pairs_decide_nothing_however_they_end():
+def test_a_few_pairs_never_give_a_verdict():
     assert (
         verdict_of([0] * 5) is verdict_of([0, 0, 0, 0, 10]) is verdict_of([0, 0, 10, 0, 0]) is None
     )
@@ -39,9 +39,9 @@ def test_a_few_pairs_decide_nothing_however_they_end():
 
 @pytest.mark.slow
 def test_equal_versions_are_seldom_called_different_and_a_better_one_is_found():
-    lot = random.Random(1)
-    equal = Counter(comparison(lot, (1, 1, 1), (1, 1, 1))[0] for _ in range(60))
-    better = Counter(comparison(lot, (1, 1, 1), (8, 5, 2))[0] for _ in range(20))
+    rng = random.Random(1)
+    equal = Counter(comparison(rng, (1, 1, 1), (1, 1, 1))[0] for _ in range(60))
+    better = Counter(comparison(rng, (1, 1, 1), (8, 5, 2))[0] for _ in range(20))
     assert equal["better"] + equal["worse"] <= 6, (
         "3 % of 60, and the luck of so few; the benchmark has more"
     )
@@ -55,21 +55,21 @@ def test_a_cycle_has_every_opponent_on_every_board_and_side(opponents, boards):
     assert plan[0].seed == plan[1].seed != plan[2].seed
 
 
-def until_over(pair_of):
+def run_comparison(pair_of):
     found = Comparison(Plan(1, 1, "s"), ("v6", "v7"))
     while not found.is_over:
         found.add(pair_of(str(len(found.pairs))))
     return found.document()
 
 
-def test_matches_that_are_always_the_same_count_once_and_decide_nothing():
-    found = until_over(lambda _: (Result(-1, False, "a"), Result(1, False, "b")))
+def test_identical_matches_count_once_and_give_no_verdict():
+    found = run_comparison(lambda _: (Result(-1, False, "a"), Result(1, False, "b")))
     assert (found["verdict"], found["matches"]) == (None, 28)
     assert "identical matches" in found["headline"]
 
 
-def test_whoever_beats_weak_opponents_with_both_versions_is_told_so():
-    found = until_over(lambda moves: (Result(1, False, moves), Result(9, False, moves)))
+def test_stronger_opponents_are_suggested_if_both_versions_always_win():
+    found = run_comparison(lambda moves: (Result(1, False, moves), Result(9, False, moves)))
     assert "no meaningful difference between v7 and v6" in found["headline"]
     assert any(
         "Both versions won" in line and "stronger opponents" in line for line in found["lines"]
@@ -78,20 +78,20 @@ def test_whoever_beats_weak_opponents_with_both_versions_is_told_so():
 
 
 @pytest.mark.slow
-def test_the_command_decides_and_shows_the_way_to_a_lost_match(tmp_path, monkeypatch, capsys):
+def test_compare_gives_a_verdict_and_a_command_to_rerun_a_lost_match(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "v 7.py").write_text("def createTeam(*_): raise SystemExit")
     against = ["--against", " wanderer, greedy,", "--json", "found.json"]
     assert run("compare", "wanderer", "v 7.py", *against, *SHORT[:-1], "2") == 0
-    said = capsys.readouterr().out
-    assert "v 7.py is worse than wanderer on these layouts." in said
+    output = capsys.readouterr().out
+    assert "v 7.py is worse than wanderer on these layouts." in output
     assert json.loads((tmp_path / "found.json").read_text())["counts"][2:] == [0, 0, 0]
     assert multiprocessing.active_children() == []
-    assert run(*shlex.split(said[said.rindex("play --") :])[:-1]) == 0
+    assert run(*shlex.split(output[output.rindex("play --") :])[:-1]) == 0
     assert "SystemExit" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize("odd", [["--against", ","], ["--against", "nobody"], ["--layout", "none"]])
-def test_what_cannot_be_compared_is_a_sentence(odd, capsys):
+def test_invalid_arguments_give_a_one_line_error(odd, capsys):
     assert run("compare", "greedy", "baseline", *odd, *SHORT) == 2
     assert capsys.readouterr().err.count("\n") == 1

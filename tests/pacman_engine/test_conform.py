@@ -1,4 +1,4 @@
-"""The engine agrees with recordings of the original engines, and a disagreement is seen."""
+"""Tests that the engine matches recordings of the original engines and reports mismatches."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def test_a_recording_that_differs_is_reported(tmp_path, field, value):
     "content",
     [b"", b"no json", b'{"format": 1}', b"\x1f\x8bbroken", b'{"starter": 0}', b"[" * 9999],
 )
-def test_a_file_that_is_no_recording_is_refused(tmp_path, content):
+def test_a_file_that_is_not_a_recording_is_rejected(tmp_path, content):
     path = tmp_path / "file.json"
     path.write_bytes(content)
     with pytest.raises(ConformError):

@@ -1,4 +1,4 @@
-"""Maze distances on any board, in any order of asking: those of a plain search."""
+"""Tests that maze distances match a breadth-first search, for any layout and query order."""
 
 from __future__ import annotations
 
@@ -15,8 +15,11 @@ from pacman_engine.mazes import generate_maze
 from tests.pacman_engine.playouts import corridor
 
 
-def scattered(seed: int, width: int = 13, height: int = 9, wall_share: float = 0.35) -> int:
-    """Walls by lot inside a closed border: rooms, pockets and single cells."""
+def random_walls(seed: int, width: int = 13, height: int = 9, wall_share: float = 0.35) -> int:
+    """Return a bit mask of random walls inside a closed border.
+
+    The walls form open areas, enclosed pockets and isolated cells.
+    """
     source = random.Random(seed)
     border = {0, width - 1}, {0, height - 1}
     cells = [(x, y) for x in range(width) for y in range(height)]
@@ -24,7 +27,7 @@ def scattered(seed: int, width: int = 13, height: int = 9, wall_share: float = 0
     return sum(1 << number for number, wall in enumerate(walls) if wall)
 
 
-def plain_search(floor: set[Cell], start: Cell) -> dict[Cell, int]:
+def breadth_first_search(floor: set[Cell], start: Cell) -> dict[Cell, int]:
     steps, queue = {start: 0}, deque([start])
     while queue:
         x, y = queue.popleft()
@@ -37,25 +40,25 @@ def plain_search(floor: set[Cell], start: Cell) -> dict[Cell, int]:
 
 @given(seed=st.integers(0, 10**6), share=st.sampled_from([0.0, 0.2, 0.35, 0.5]))
 @settings(max_examples=25)
-def test_rows_are_those_of_a_plain_search_in_whatever_order_they_are_asked_for(seed, share):
-    distances = MazeDistances(scattered(seed, wall_share=share), 13, 9)
+def test_rows_match_breadth_first_search_in_any_query_order(seed, share):
+    distances = MazeDistances(random_walls(seed, wall_share=share), 13, 9)
     order = distances.floor[:]
     random.Random(seed).shuffle(order)
     for cell in order:
-        assert distances[cell] == plain_search(set(distances.floor), cell)
+        assert distances[cell] == breadth_first_search(set(distances.floor), cell)
 
 
 @pytest.mark.parametrize("size", [(32, 16), (46, 26)])
-def test_a_complete_maze_has_the_rows_of_a_plain_search(size):
+def test_a_complete_table_matches_breadth_first_search(size):
     layout = Layout.parse(generate_maze(1, *size))
     distances = MazeDistances(layout.walls, *size).complete()
     assert len(distances) == len(distances.floor)
     for cell in distances.floor[::7]:
-        assert distances[cell] == plain_search(set(distances.floor), cell)
+        assert distances[cell] == breadth_first_search(set(distances.floor), cell)
 
 
 @pytest.mark.parametrize("length", [126, 127, 128, 129, 254, 255, 256, 300])
-def test_long_corridors_are_measured_where_lanes_grow_wider(length):
+def test_distances_are_correct_around_the_limits_of_one_byte(length):
     floor = ((1 << length + 1) - 1) << 1
     board = (1 << length + 3) - 1
     distances = MazeDistances(floor ^ board, 1, length + 3)
@@ -65,7 +68,7 @@ def test_long_corridors_are_measured_where_lanes_grow_wider(length):
         assert distances[0, y] == {(0, other): abs(other - y) for _, other in distances.floor}
 
 
-def test_asking_for_one_row_makes_one_row():
+def test_rows_are_computed_on_demand():
     layout = corridor()
     distances = MazeDistances(layout.walls, layout.width, layout.height)
     distances[layout.starts[0]]

@@ -1,4 +1,4 @@
-"""Evidence in a replay: what is refused as malformed, and what does not hold."""
+"""Tests for parsing and verifying a replay's evidence, the data that reproduces the match."""
 
 from __future__ import annotations
 
@@ -38,29 +38,29 @@ def with_evidence(seed=4, *, backend="wasm", pinned=PINNED, counted=True, limits
     return {**replay, "evidence": evidence}
 
 
-def place(document, path):
+def parent_of(document, path):
     for step in path[:-1]:
         document = document[step]
     return document
 
 
-def paths(document, path=()):
+def leaf_paths(document, path=()):
     items = document.items() if isinstance(document, dict) else enumerate(document)
     for key, value in items:
         if isinstance(value, dict | list) and value:
-            yield from paths(value, (*path, key))
+            yield from leaf_paths(value, (*path, key))
         else:
             yield (*path, key)
 
 
-def changed(replay, path, value):
+def with_value(replay, path, value):
     forged = copy.deepcopy(replay)
-    place(forged["evidence"], path)[path[-1]] = value
+    parent_of(forged["evidence"], path)[path[-1]] = value
     return forged
 
 
 def problems_of(replay):
-    """What parsing or verifying says; nothing if the replay holds."""
+    """Return the error messages from parsing and verifying a replay, or an empty list."""
     try:
         return verify(parse_replay(json.dumps(replay)))
     except ReplayError as error:
@@ -69,14 +69,14 @@ def problems_of(replay):
 
 @settings(max_examples=25)
 @given(seed=st.integers(0, 10**6))
-def test_a_replay_with_evidence_survives_the_round_trip_and_holds(seed):
+def test_a_replay_with_evidence_survives_a_round_trip_and_verifies(seed):
     replay = with_evidence(seed)
     again = parse_replay(json.dumps(replay))
     assert again == replay
     assert verify(again) == []
 
 
-def test_a_replay_holds_with_and_without_evidence_and_has_the_same_digest():
+def test_a_replay_verifies_with_the_same_digest_without_its_evidence():
     replay = with_evidence()
     bare = {key: value for key, value in replay.items() if key != "evidence"}
     assert verify(bare) == verify(replay) == []
@@ -84,27 +84,27 @@ def test_a_replay_holds_with_and_without_evidence_and_has_the_same_digest():
 
 
 @pytest.mark.parametrize("backend", ["native", "process", "none"])
-def test_without_counted_fuel_there_is_neither_image_nor_fuel(backend):
+def test_unmetered_backends_have_neither_image_nor_fuel(backend):
     assert problems_of(with_evidence(backend=backend, pinned=NONE, counted=False)) == []
     assert problems_of(with_evidence(backend=backend, pinned=NONE))
     assert problems_of(with_evidence(backend=backend, counted=False))
 
 
-def test_the_sandbox_that_counts_has_both():
+def test_the_wasm_backend_requires_both_runtime_and_fuel():
     assert problems_of(with_evidence(counted=False))
     assert problems_of(with_evidence(pinned=NONE))
     assert problems_of(with_evidence(pinned={**PINNED, "wasmtime": ""}))
 
 
-# The digest has neither options nor limits: only playing again shows that these are true.
-COVERED = [p for p in paths(with_evidence()["evidence"]) if p[0] not in ("options", "limits")]
+# The digest does not cover options or limits. Only re-running the match can confirm them.
+COVERED = [p for p in leaf_paths(with_evidence()["evidence"]) if p[0] not in ("options", "limits")]
 
 
 @pytest.mark.parametrize("value", [None, 7, -1, True, 1.5, "x", "c" * 64, [], {}, 10**16])
 def test_no_field_that_the_digest_covers_can_be_replaced(value):
     replay = with_evidence()
     for path in COVERED:
-        forged = changed(replay, path, value)
+        forged = with_value(replay, path, value)
         assert problems_of(forged), path
 
 
@@ -113,24 +113,24 @@ def test_no_field_that_the_digest_covers_can_be_replaced(value):
 def test_no_small_change_of_a_number_or_text_passes(data):
     replay = with_evidence()
     path = data.draw(st.sampled_from(COVERED))
-    old = place(replay["evidence"], path)[path[-1]]
+    old = parent_of(replay["evidence"], path)[path[-1]]
     if isinstance(old, int):
         new = old + data.draw(st.sampled_from([-1, 1, 10**5]))
     else:
         new = ("0" if old[:1] != "0" else "1") + old[1:]
-    assert problems_of(changed(replay, path, new))
+    assert problems_of(with_value(replay, path, new))
 
 
 def test_no_field_can_be_left_out_or_added():
     replay = with_evidence()
-    for path in paths(replay["evidence"]):
-        if path[0] == "options":  # any names are options
+    for path in leaf_paths(replay["evidence"]):
+        if path[0] == "options":  # Any name is a valid option.
             continue
         forged = copy.deepcopy(replay)
-        del place(forged["evidence"], path)[path[-1]]
+        del parent_of(forged["evidence"], path)[path[-1]]
         assert problems_of(forged), path
         forged = copy.deepcopy(replay)
-        within = place(forged["evidence"], path)
+        within = parent_of(forged["evidence"], path)
         if isinstance(within, dict):
             within["more"] = 1
             assert problems_of(forged), path
@@ -139,7 +139,7 @@ def test_no_field_can_be_left_out_or_added():
 @pytest.mark.parametrize(
     "evidence", [None, 5, "x", [], {}, {"runtime": {}}, True, [[]] * 100], ids=str
 )
-def test_what_is_no_evidence_is_refused(evidence):
+def test_evidence_of_the_wrong_shape_is_rejected(evidence):
     with pytest.raises(ReplayError, match="evidence"):
         parse_replay({**random_replay(4, MODERN), "evidence": evidence})
 
@@ -160,12 +160,12 @@ def test_what_is_no_evidence_is_refused(evidence):
         (("runtime", "image"), "1A" * 32),
     ],
 )
-def test_evidence_that_no_match_can_have_is_malformed(path, value):
+def test_evidence_with_impossible_values_is_rejected(path, value):
     with pytest.raises(ReplayError, match="evidence"):
-        parse_replay(changed(with_evidence(), path, value))
+        parse_replay(with_value(with_evidence(), path, value))
 
 
-def test_fuel_beyond_its_own_limits_does_not_hold():
+def test_fuel_above_the_recorded_limits_fails_verification():
     limits = TimeLimits(move=0.0001)
     (problem,) = verify(with_evidence(limits=limits))
     assert "move 1 used more fuel" in problem
@@ -184,7 +184,7 @@ def test_fuel_beyond_its_own_limits_does_not_hold():
         ({"": "1"}, False),
     ],
 )
-def test_options_are_texts_or_the_number_one_by_names(options, fit):
+def test_options_map_identifiers_to_strings_or_the_number_one(options, fit):
     assert are_options(options) is fit
 
 
@@ -209,7 +209,7 @@ def test_the_longest_match_with_the_largest_fuel_still_fits_into_a_replay_file()
         (("runtime", "backend"), 5, 2),
     ],
 )
-def test_verify_tells_what_does_not_hold_from_what_is_malformed(tmp_path, path, value, code):
+def test_verify_exit_code_separates_wrong_from_malformed_evidence(tmp_path, path, value, code):
     file = tmp_path / "r.json"
-    file.write_text(json.dumps(changed(with_evidence(), path, value)))
+    file.write_text(json.dumps(with_value(with_evidence(), path, value)))
     assert main(["verify", str(file)]) == code

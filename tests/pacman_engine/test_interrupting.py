@@ -1,4 +1,4 @@
-"""Ctrl-C ends a command at once, whatever a team is doing in the sandbox."""
+"""Tests that Ctrl-C stops a command promptly while a team is running in the sandbox."""
 
 from __future__ import annotations
 
@@ -17,12 +17,15 @@ from pymw_bridge.interpreter.wasm import prepare
 from tests.timeouts import PLENTY
 
 ENDLESS = "def createTeam(first, second, isRed):\n    while True:\n        pass\n"
-AT_ONCE = 8.0  # of the processor, with the start: less than the fuel that the team has is worth
+MAX_CPU_SECONDS = 8.0  # Includes start-up. Less than the team's fuel would last.
 TICKS = os.sysconf("SC_CLK_TCK")
 
 
-def computes(process):
-    """Whether a thread beside the first has used half a second: a guest is running."""
+def is_guest_running(process):
+    """Return True if a sandboxed guest is running in the process.
+
+    A guest counts as running once a thread other than the main thread has used 0.5 s of CPU time.
+    """
     used = []
     for task in Path(f"/proc/{process.pid}/task").iterdir():
         fields = (task / "stat").read_text().rpartition(")")[2].split()
@@ -31,22 +34,22 @@ def computes(process):
     return max(used, default=0.0) > 0.5
 
 
-def used_by_children():
-    """Processor seconds of all processes that this one has waited for."""
+def child_cpu_seconds():
+    """Return the total CPU seconds used by child processes that have been waited for."""
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     return used.ru_utime + used.ru_stime
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", [["play", "--blue", "baseline", "--red"], ["check"]])
-def test_it_does_not_wait_until_the_fuel_of_a_team_is_used_up(tmp_path, command):
+def test_ctrl_c_does_not_wait_for_the_team_to_run_out_of_fuel(tmp_path, command):
     (tmp_path / "myTeam.py").write_text(ENDLESS)
     prepare(current_image())
     arguments = [sys.executable, "-m", "pacman_engine", *command, str(tmp_path)]
-    before = used_by_children()
+    before = child_cpu_seconds()
     with subprocess.Popen(arguments, stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
         end = time.monotonic() + PLENTY
-        while not computes(process):
+        while not is_guest_running(process):
             assert process.poll() is None
             assert time.monotonic() < end, "it never played"
             time.sleep(0.05)
@@ -55,4 +58,4 @@ def test_it_does_not_wait_until_the_fuel_of_a_team_is_used_up(tmp_path, command)
             assert process.wait(PLENTY) == 130
         finally:
             process.kill()
-    assert used_by_children() - before < AT_ONCE
+    assert child_cpu_seconds() - before < MAX_CPU_SECONDS

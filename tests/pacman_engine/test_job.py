@@ -1,4 +1,4 @@
-"""Jobs: what is fixed in the spec, what a result says, and that no field of it can be forged."""
+"""Tests for job specs, job results and the detection of forged results."""
 
 from __future__ import annotations
 
@@ -86,7 +86,7 @@ def play_metered(folder, spec):
 
 @pytest.fixture(scope="module")
 def unmetered(folder):
-    """A job in the backend `none`, so without fuel: its spec and its result."""
+    """Return the spec and result of a job played on the `none` backend, without fuel."""
     with pytest.MonkeyPatch.context() as patch:
         patch.chdir(folder)
         spec = spec_of()
@@ -95,9 +95,9 @@ def unmetered(folder):
 
 @pytest.fixture(scope="module")
 def counted(folder):
-    """A short job whose fuel was counted."""
+    """Return the spec and result of a short job played with fake fuel metering."""
     spec = metered_spec(spec_of(length=20))
-    spec["teams"][1]["options"]["after"] = "3"  # moves until it crashes
+    spec["teams"][1]["options"]["after"] = "3"  # Number of moves before the team crashes.
     return spec, play_metered(folder, spec)
 
 
@@ -106,7 +106,7 @@ def played(request):
     return request.getfixturevalue(request.param)
 
 
-def test_matches_one_and_two_swap_sides_on_one_board_and_three_is_on_another():
+def test_matches_one_and_two_swap_sides_and_three_uses_another_layout():
     first, second, third = spec_of()["matches"]
     assert (first["red"], second["red"]) == (0, 1)
     assert first["layout"] == second["layout"] != third["layout"]
@@ -128,7 +128,7 @@ def test_the_spec_is_a_function_of_secret_tournament_and_job():
     assert len(seeds) == 4
 
 
-def test_over_many_jobs_the_lots_fall_both_ways():
+def test_random_choices_vary_between_jobs():
     specs = [spec_of(job=str(n)) for n in range(40)]
     assert {s["matches"][2]["red"] for s in specs} == {0, 1}
     assert {s["matches"][0]["layout_name"] for s in specs} == {"small", "other"}
@@ -136,7 +136,7 @@ def test_over_many_jobs_the_lots_fall_both_ways():
         assert {s["matches"][place]["starter"] for s in specs} == {0, 1}
 
 
-def test_the_spec_holds_its_boards_as_text_and_survives_json():
+def test_the_spec_contains_its_layouts_as_text_and_survives_json():
     spec = spec_of(layouts=["RANDOM", "glowworm"])
     assert json.loads(json.dumps(spec)) == spec
     for match in spec["matches"]:
@@ -170,7 +170,7 @@ def test_a_spec_that_cannot_be_played_is_refused(changes):
         spec_of(**changes)
 
 
-def test_a_job_is_played_and_holds_against_its_spec(played):
+def test_a_played_job_is_valid_for_its_spec(played):
     spec, result = played
     assert check_result(spec, result) == []
     assert json.loads(json.dumps(result)) == result
@@ -178,7 +178,7 @@ def test_a_job_is_played_and_holds_against_its_spec(played):
     assert result["outcome"] == job_outcome(result["matches"])
 
 
-def test_playing_it_again_gives_the_same_digests(unmetered, here):
+def test_rerunning_a_job_gives_the_same_digests(unmetered, here):
     spec, result = unmetered
     again = play_job(spec)
     assert [m["evidence_digest"] for m in again["matches"]] == [
@@ -190,14 +190,12 @@ def without_wall_time(result):
     return {**result, "matches": [{**match, "seconds": 0} for match in result["matches"]]}
 
 
-def test_where_fuel_is_the_clock_all_of_a_result_but_its_wall_time_is_a_function_of_the_spec(
-    counted, folder
-):
+def test_a_metered_result_is_deterministic_except_for_wall_time(counted, folder):
     spec, result = counted
     assert without_wall_time(play_metered(folder, spec)) == without_wall_time(result)
 
 
-def test_in_the_sandbox_too_it_is_a_function_of_the_spec_and_holds(here):
+def test_a_sandboxed_result_is_deterministic_and_valid(here):
     spec = spec_of(length=40, backend="wasm", image=current_image().sha256)
     results = [play_job(spec) for _ in range(2)]
     assert without_wall_time(results[0]) == without_wall_time(results[1])
@@ -205,7 +203,7 @@ def test_in_the_sandbox_too_it_is_a_function_of_the_spec_and_holds(here):
     assert all(sum(match["fuel"]["moves"]) > 0 for match in results[0]["matches"])
 
 
-def test_result_and_replays_name_what_the_job_was_played_in(counted):
+def test_result_and_replays_record_the_runtime(counted):
     spec, result = counted
     assert result["runtime"] == RUNTIME
     for match_spec, match in zip(spec["matches"], result["matches"], strict=True):
@@ -220,8 +218,8 @@ def test_result_and_replays_name_what_the_job_was_played_in(counted):
         assert verify(match["replay"]) == []
 
 
-def test_a_result_holds_whichever_way_the_limits_of_its_job_are_written(counted, folder):
-    """A store of documents may give 3 back for 3.0, and lists of names in another order."""
+def test_validation_ignores_number_format_and_key_order_of_limits(counted, folder):
+    """A JSON store may return 3 for 3.0 and may reorder the keys."""
     spec, result = counted
     limits = {name: int(value) for name, value in spec["limits"].items()}
     other = {**spec, "limits": dict(reversed(limits.items()))}
@@ -230,7 +228,7 @@ def test_a_result_holds_whichever_way_the_limits_of_its_job_are_written(counted,
     assert check_result(spec, play_metered(folder, other)) == []
 
 
-def test_there_is_one_number_of_fuel_for_each_move_where_fuel_is_counted(counted, unmetered):
+def test_metered_matches_record_fuel_for_every_move(counted, unmetered):
     for match in counted[1]["matches"]:
         assert len(match["fuel"]["moves"]) == match["moves"]
         assert match["fuel"] == match["replay"]["evidence"]["fuel"]
@@ -239,7 +237,7 @@ def test_there_is_one_number_of_fuel_for_each_move_where_fuel_is_counted(counted
 
 
 @pytest.mark.parametrize(
-    ("runtime", "said"),
+    ("runtime", "expected"),
     [
         ({"image": IMAGE, "wasmtime": "1.2.3"}, "1.2.3"),
         ({"image": IMAGE, "wasmtime": ""}, "fuel table"),
@@ -249,13 +247,13 @@ def test_there_is_one_number_of_fuel_for_each_move_where_fuel_is_counted(counted
         ({"image": "f" * 64, "wasmtime": "here"}, "f" * 64),
     ],
 )
-def test_a_job_for_another_runtime_is_refused_and_the_one_it_needs_named(
-    here, tmp_path, monkeypatch, runtime, said
+def test_a_job_for_another_runtime_is_rejected_with_an_explanation(
+    here, tmp_path, monkeypatch, runtime, expected
 ):
     monkeypatch.setenv("IMAGES_DIR", str(tmp_path))
     if runtime["wasmtime"] == "here":
         runtime = {**runtime, "wasmtime": WASMTIME_VERSION}
-    with pytest.raises(JobError, match=said):
+    with pytest.raises(JobError, match=expected):
         play_job({**spec_of(), "backend": "wasm", "runtime": runtime})
 
 
@@ -306,7 +304,7 @@ def test_an_archive_with_other_content_is_not_played(tmp_path, monkeypatch):
         ("backend", "magic", BackendUnavailable),
     ],
 )
-def test_a_spec_for_another_engine_or_with_nonsense_is_not_played(here, field, value, error):
+def test_an_invalid_or_incompatible_spec_is_not_played(here, field, value, error):
     with pytest.raises(error):
         play_job({**spec_of(), field: value})
 
@@ -316,7 +314,7 @@ def test_a_spec_for_another_engine_or_with_nonsense_is_not_played(here, field, v
     [("red", 2), ("red", -1), ("starter", 5), ("number", 3), ("seed", "\ud800"), ("seed", ""),
      ("layout", "%")],
 )  # fmt: skip
-def test_a_match_that_makes_no_sense_is_not_played(here, field, value):
+def test_an_invalid_match_spec_is_not_played(here, field, value):
     spec = spec_of()
     spec["matches"][1][field] = value
     with pytest.raises(JobError):
@@ -324,7 +322,7 @@ def test_a_match_that_makes_no_sense_is_not_played(here, field, value):
 
 
 @pytest.mark.parametrize("options", [{"depth": 3}, {"not a name": "1"}, {"a": ["b"]}])
-def test_options_that_no_factory_can_take_are_not_played(here, options):
+def test_invalid_team_options_are_rejected(here, options):
     spec = spec_of()
     spec["teams"][0]["options"] = options
     with pytest.raises(JobError, match="options"):
@@ -340,12 +338,12 @@ def test_an_archive_outside_the_folder_is_not_opened(here):
 
 # --- forging ---------------------------------------------------------------------------------
 
-# What no score depends on, and nobody but the players themselves could know.
+# Fields that do not affect the score and cannot be verified without running the agents.
 METADATA = {"seconds", "stdout", "stderr", "truncated", "message", "traceback", "hint", "warnings"}
 
 
 def fields(document, path=()):
-    """The paths of all plain values that a forger could change."""
+    """Yield the path of every scalar value in a result, except for unverifiable metadata."""
     if isinstance(document, dict):
         for key, value in document.items():
             if key not in METADATA or "evidence" in path:
@@ -368,7 +366,7 @@ def changed(result, path, value):
     return forged
 
 
-def test_there_is_a_fault_in_the_result_that_is_forged(played):
+def test_the_result_used_for_forgery_tests_contains_a_fault(played):
     assert any(m["faults"] for m in played[1]["matches"])
 
 
@@ -383,7 +381,7 @@ def test_no_field_can_be_replaced(played, value):
 
 @settings(max_examples=60, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(data=st.data())
-def test_no_small_change_of_a_field_holds(played, data):
+def test_every_small_change_to_a_field_is_detected(played, data):
     spec, result = played
     path = data.draw(st.sampled_from(sorted(fields(result), key=str)))
     old = result
@@ -426,7 +424,7 @@ def test_text_that_cannot_be_stored_or_shown_is_refused(played, field, text):
 
 
 @pytest.mark.parametrize("seconds", [float("nan"), float("inf"), -0.1, 10**400, True])
-def test_no_time_is_taken_that_is_no_time(played, seconds):
+def test_invalid_durations_are_rejected(played, seconds):
     spec, result = played
     forged = copy.deepcopy(result)
     forged["matches"][0]["seconds"] = seconds
@@ -435,8 +433,8 @@ def test_no_time_is_taken_that_is_no_time(played, seconds):
 
 @settings(max_examples=60, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(data=st.data())
-def test_no_fuel_can_be_changed_even_if_all_sums_are(counted, data):
-    """Whoever claims other fuel for a move must also claim another evidence digest."""
+def test_changed_fuel_is_detected_even_with_consistent_totals(counted, data):
+    """Changing the fuel of a move also requires a different evidence digest."""
     spec, result = counted
     forged = copy.deepcopy(result)
     match = forged["matches"][data.draw(st.integers(0, 2))]
@@ -450,9 +448,9 @@ def test_no_fuel_can_be_changed_even_if_all_sums_are(counted, data):
     assert check_result(spec, forged)
 
 
-def test_fuel_beyond_the_limits_of_the_job_is_noticed_however_consistent(counted):
+def test_fuel_above_the_limits_is_detected_even_with_valid_digests(counted):
     spec, result = counted
-    for part, number, said in (("startup", 1, "agent 1"), ("moves", 3, "move 3")):
+    for part, number, expected in (("startup", 1, "agent 1"), ("moves", 3, "move 3")):
         forged = copy.deepcopy(result)
         for match_spec, match in zip(spec["matches"], forged["matches"], strict=True):
             changed = copy.deepcopy(match["fuel"])
@@ -463,21 +461,21 @@ def test_fuel_beyond_the_limits_of_the_job_is_noticed_however_consistent(counted
             evidence = evidence_of(spec, match_spec, match["replay"], match["fuel"])
             match["replay"]["evidence"] = evidence
             match["evidence_digest"] = evidence["evidence_digest"]
-        told = check_result(spec, forged)
-        assert len(told) == 3
-        assert all(said in sentence for sentence in told)
+        problems = check_result(spec, forged)
+        assert len(problems) == 3
+        assert all(expected in problem for problem in problems)
 
 
 @pytest.mark.parametrize("field", ["image", "wasmtime"])
 def test_a_result_from_another_runtime_is_rejected(counted, field):
     spec, result = counted
     other = {**spec, "runtime": {**RUNTIME, field: "2b" * 32}}
-    told = check_result(other, result)
-    assert "The result's runtime does not match the job." in told
-    assert len(told) > 3  # the evidence digests depend on it too
+    problems = check_result(other, result)
+    assert "The result's runtime does not match the job." in problems
+    assert len(problems) > 3  # The evidence digests also depend on the runtime.
 
 
-def test_a_result_with_fuel_does_not_pass_for_one_without(counted, unmetered):
+def test_metered_and_unmetered_results_are_not_interchangeable(counted, unmetered):
     spec, result = copy.deepcopy(unmetered)
     for match in result["matches"]:
         match["fuel"] = fuel_document([0] * 4, [0] * match["moves"], match["replay"]["starter"])
@@ -488,8 +486,8 @@ def test_a_result_with_fuel_does_not_pass_for_one_without(counted, unmetered):
     assert check_result(spec, result)
 
 
-def test_a_move_changed_together_with_all_that_follows_is_still_not_the_jobs(played):
-    """A forger who recomputes all digests can only make a legal match; the seed stays the job's."""
+def test_a_changed_seed_is_detected_even_with_recomputed_digests(played):
+    """Recomputing the digests can produce a legal match, but its seed must still match the spec."""
     spec, result = played
     forged = copy.deepcopy(result)
     replay = forged["matches"][0]["replay"]
@@ -499,7 +497,7 @@ def test_a_move_changed_together_with_all_that_follows_is_still_not_the_jobs(pla
 
 
 @pytest.mark.parametrize("junk", [None, 5, "x", [], {}, {"format": "pacman-result/2"}])
-def test_what_is_no_result_is_rejected(junk):
+def test_a_result_of_the_wrong_shape_is_rejected(junk):
     assert check_result(spec_of(), junk)
 
 
@@ -509,8 +507,8 @@ def test_the_result_of_another_job_is_rejected(played):
     assert check_result({**spec, "teams": spec["teams"][::-1]}, result)
 
 
-def test_a_job_of_engine_version_1_comes_to_a_result_as_the_programs_of_then_give_it(folder):
-    """Both may compute it, and must agree."""
+def test_a_job_for_engine_version_1_gives_the_old_result_format(folder):
+    """Old and new workers may both compute the job, so their results must agree."""
     spec = metered_spec(spec_of(length=8)) | {"engine_version": "1"}
     result = play_metered(folder, spec)
     assert check_result(spec, result) == []
@@ -520,7 +518,7 @@ def test_a_job_of_engine_version_1_comes_to_a_result_as_the_programs_of_then_giv
 
 
 @pytest.mark.parametrize("seconds", [float("nan"), float("inf"), -1.0, "1", None, True, 10**400])
-def test_seconds_must_be_seconds(played, seconds):
+def test_seconds_must_be_a_finite_non_negative_number(played, seconds):
     spec, result = played
     forged = copy.deepcopy(result)
     forged["matches"][0]["seconds"] = seconds
@@ -531,7 +529,10 @@ def test_seconds_must_be_seconds(played, seconds):
 
 
 def matches_of(*results):
-    """Three matches by their results in team 0's view; the sides as in a job."""
+    """Return three match results with the given scores, from team 0's point of view.
+
+    The teams alternate sides, as in a real job.
+    """
     reds = (0, 1, 0)
     made = []
     for number, (red, score) in enumerate(zip(reds, results, strict=True), start=1):
@@ -566,13 +567,13 @@ def test_more_wins_then_the_total_score_decide(results, winner, score, shown):
     assert representative(matches, outcome) == shown
 
 
-def test_a_played_match_stands_for_the_job_rather_than_a_forfeit():
+def test_a_played_match_is_preferred_to_a_forfeit_as_representative():
     matches = matches_of(2, 9, 1)
     matches[1]["faults"] = [{}]
     assert representative(matches, job_outcome(matches)) == 1
 
 
-def test_a_void_match_is_a_draw_and_the_last_to_stand_for_one():
+def test_a_void_match_is_a_draw_and_the_last_choice_as_representative():
     matches = matches_of(0, 0, 0)
     matches[0]["end"] = "void"
     outcome = job_outcome(matches)

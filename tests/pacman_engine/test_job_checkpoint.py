@@ -1,4 +1,4 @@
-"""A job that is interrupted goes on after its last whole match, and comes to the same evidence."""
+"""Tests that an interrupted job resumes after its last finished match, with the same result."""
 
 from __future__ import annotations
 
@@ -12,11 +12,14 @@ from pacman_engine.job import check_result, play_job
 from .metered import metered, metered_spec
 from .test_job import folder, spec_of
 
-__all__ = ["folder"]  # the teams' archives
+__all__ = ["folder"]  # Fixture that provides the teams' archives.
 
 
-class Kept:
-    """A checkpoint in memory, as text like on a disk; `stop_after` saves the process is gone."""
+class MemoryCheckpoint:
+    """An in-memory checkpoint, serialised as JSON like a checkpoint file.
+
+    To simulate a killed process, save number `stop_after` raises `KeyboardInterrupt`.
+    """
 
     def __init__(self, value=None, stop_after=None):
         self.text = json.dumps(value)
@@ -36,7 +39,7 @@ class Kept:
 @pytest.fixture(scope="module")
 def spec():
     spec = metered_spec(spec_of(length=20))
-    spec["teams"][1]["options"]["after"] = "3"  # moves until it crashes
+    spec["teams"][1]["options"]["after"] = "3"  # Number of moves before the team crashes.
     return spec
 
 
@@ -58,26 +61,26 @@ def digests(result):
 
 
 @pytest.mark.parametrize("after", [1, 2, 3])
-def test_a_restarted_job_goes_on_where_it_was_and_comes_to_equal_digests(whole, spec, after):
-    kept = Kept(stop_after=after)
+def test_a_restarted_job_resumes_and_gives_the_same_digests(whole, spec, after):
+    checkpoint = MemoryCheckpoint(stop_after=after)
     with pytest.raises(KeyboardInterrupt):
-        play_job(spec, checkpoint=kept)
-    rest = Kept(kept.load())
+        play_job(spec, checkpoint=checkpoint)
+    rest = MemoryCheckpoint(checkpoint.load())
     shares = []
     result = play_job(spec, checkpoint=rest, progress=shares.append)
-    assert rest.saves == 3 - after  # what was played is not played again
+    assert rest.saves == 3 - after  # Finished matches are not played again.
     assert all(share >= after / 3 for share in shares)
     assert digests(result) == digests(whole)
     assert check_result(spec, result) == []
 
 
-def test_the_matches_of_a_checkpoint_are_those_of_the_result(whole, spec):
-    kept = Kept()
-    result = play_job(spec, checkpoint=kept)
-    assert kept.load()["matches"] == result["matches"]
+def test_a_checkpoint_contains_the_same_matches_as_the_result(whole, spec):
+    checkpoint = MemoryCheckpoint()
+    result = play_job(spec, checkpoint=checkpoint)
+    assert checkpoint.load()["matches"] == result["matches"]
 
 
-def damages():
+def corruptions():
     def other_spec(value):
         value["spec"] = "0" * 64
 
@@ -105,29 +108,29 @@ def damages():
     return [other_spec, no_list, too_many, forged, moved, odd_match, other_format, more]
 
 
-@pytest.mark.parametrize("damage", damages())
-def test_a_damaged_or_foreign_checkpoint_is_as_good_as_none(whole, spec, damage):
-    kept = Kept()
-    play_job(spec, checkpoint=kept)
-    value = copy.deepcopy(kept.load())
+@pytest.mark.parametrize("damage", corruptions())
+def test_a_damaged_or_foreign_checkpoint_is_ignored(whole, spec, damage):
+    checkpoint = MemoryCheckpoint()
+    play_job(spec, checkpoint=checkpoint)
+    value = copy.deepcopy(checkpoint.load())
     value["matches"] = value["matches"][:2]
     damage(value)
-    again = Kept(value)
+    again = MemoryCheckpoint(value)
     assert digests(play_job(spec, checkpoint=again)) == digests(whole)
     assert again.saves == 3
 
 
 @pytest.mark.parametrize("value", [None, [], "text", 7, {"matches": []}])
-def test_what_is_no_checkpoint_is_as_good_as_none(whole, spec, value):
-    again = Kept(value)
+def test_a_checkpoint_of_the_wrong_shape_is_ignored(whole, spec, value):
+    again = MemoryCheckpoint(value)
     assert digests(play_job(spec, checkpoint=again)) == digests(whole)
     assert again.saves == 3
 
 
 def test_a_checkpoint_of_another_job_is_not_used(spec, playing):
-    kept = Kept()
-    play_job(spec, checkpoint=kept)
+    checkpoint = MemoryCheckpoint()
+    play_job(spec, checkpoint=checkpoint)
     other = {**spec, "length": 19}
-    again = Kept(kept.load())
+    again = MemoryCheckpoint(checkpoint.load())
     assert all(match["moves"] <= 19 for match in play_job(other, checkpoint=again)["matches"])
     assert again.saves == 3

@@ -1,4 +1,4 @@
-"""Reading board texts, and the refusal of those that cannot be played."""
+"""Tests for parsing layouts and rejecting unplayable ones."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from pacman_engine.layout import Layout, LayoutError, bit_numbers, load_layout
 from tests.pacman_engine.playouts import CORRIDOR, corridor
 
 
-def test_a_board_knows_its_size_dots_capsules_and_starts():
+def test_a_layout_has_size_food_capsules_and_start_positions():
     layout = corridor()
     assert (layout.width, layout.height) == (14, 8)
     assert layout.starts == ((1, 6), (12, 6), (1, 1), (12, 1))
@@ -20,7 +20,7 @@ def test_a_board_knows_its_size_dots_capsules_and_starts():
     assert layout.red_cells.bit_count() == layout.blue_cells.bit_count() == 7 * 8
 
 
-def test_cells_come_x_first_and_y_inside_it():
+def test_cells_are_sorted_by_x_then_y():
     cells = corridor().cells(corridor().food)
     assert cells == sorted(cells)
 
@@ -30,7 +30,7 @@ def test_bit_numbers_are_the_set_bits_ascending(bits):
     assert list(bit_numbers(bits)) == [n for n in range(201) if bits >> n & 1]
 
 
-def test_legal_actions_are_those_that_lead_to_no_wall_in_the_fixed_order():
+def test_legal_actions_avoid_walls_and_have_a_fixed_order():
     layout = corridor()
     for number, actions in enumerate(layout.legal):
         x, y = layout.cell(number)
@@ -44,7 +44,7 @@ def test_legal_actions_are_those_that_lead_to_no_wall_in_the_fixed_order():
 
 
 @pytest.mark.parametrize(
-    ("text", "sentence"),
+    ("text", "expected"),
     [
         ("", "empty"),
         ("%%%%\n%%%", "Line 2"),
@@ -66,8 +66,8 @@ def test_legal_actions_are_those_that_lead_to_no_wall_in_the_fixed_order():
         (CORRIDOR.replace(".", "*"), r"Line 2, column 4 .* '\*'. Use % for walls, . for food"),
     ],
 )
-def test_a_board_that_cannot_be_played_is_refused_with_what_to_change(text, sentence):
-    with pytest.raises(LayoutError, match=sentence):
+def test_an_unplayable_layout_is_rejected_with_a_suggested_fix(text, expected):
+    with pytest.raises(LayoutError, match=expected):
         Layout.parse(text)
 
 
@@ -75,14 +75,14 @@ def test_a_capital_letter_is_a_capsule_too():
     assert Layout.parse(CORRIDOR.replace("o", "O")) == corridor()
 
 
-def test_a_stored_board_means_what_it_meant_when_every_other_character_was_floor():
+def test_stored_layouts_still_treat_unknown_characters_as_floor():
     old = Layout.stored(CORRIDOR.replace("o", "O").replace("5", "x"))
     assert old.capsules == ()
     assert "O" in old.text
     assert Layout.stored(corridor().text) == corridor()
 
 
-def test_a_byte_order_mark_is_no_part_of_a_board():
+def test_a_byte_order_mark_is_ignored():
     assert Layout.parse("\ufeff" + CORRIDOR) == Layout.parse(CORRIDOR)
 
 
@@ -92,7 +92,7 @@ def test_an_agent_reads_a_board_with_a_byte_order_mark(tmp_path):
 
 
 @pytest.mark.parametrize("name", ["nowhere", "../secret", "RANDOM", "RANDOMx", "RANDOM" + "9" * 30])
-def test_an_unknown_layout_is_refused_with_what_there_is(name):
+def test_an_unknown_layout_name_is_rejected(name):
     with pytest.raises(LayoutError):
         load_layout(name)
 

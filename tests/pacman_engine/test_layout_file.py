@@ -1,4 +1,4 @@
-"""Boards are read as editors, shells and web pages leave them."""
+"""Tests for reading layout files in the encodings that editors, shells and web pages produce."""
 
 from __future__ import annotations
 
@@ -12,13 +12,13 @@ from tests.pacman_engine.playouts import CORRIDOR, corridor
 @pytest.mark.parametrize(
     "encoding", ["ascii", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "cp1252"]
 )
-def test_a_board_is_read_in_the_encoding_in_which_an_editor_saved_it(encoding, tmp_path):
+def test_layout_files_are_read_in_common_encodings(encoding, tmp_path):
     (tmp_path / "own.lay").write_text(CORRIDOR.strip(), encoding, newline="\r\n")
     assert layout_file(tmp_path / "own.lay") == corridor()
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "cp1252"])
-def test_characters_that_an_editor_made_nicer_mean_what_was_typed(encoding):
+def test_typographic_characters_are_converted_back_to_ascii(encoding):
     nice = CORRIDOR.replace(" ", "\N{NO-BREAK SPACE}")
     assert read_layout(nice.encode(encoding)) == corridor()
     dots = "%%%%%%%%%%\n%3...   4%\n%1   ...2%\n%%%%%%%%%%"
@@ -27,7 +27,7 @@ def test_characters_that_an_editor_made_nicer_mean_what_was_typed(encoding):
 
 
 @pytest.mark.parametrize(
-    ("data", "sentence"),
+    ("data", "expected"),
     [
         (b"%" * (MAX_BYTES + 1), "too large"),
         (b"PK\3\4 a document", "must be plain text"),
@@ -35,6 +35,6 @@ def test_characters_that_an_editor_made_nicer_mean_what_was_typed(encoding):
         (b"", "is empty"),
     ],
 )
-def test_what_is_no_text_is_refused(data, sentence):
-    with pytest.raises(LayoutError, match=sentence):
+def test_binary_empty_and_oversized_files_are_rejected(data, expected):
+    with pytest.raises(LayoutError, match=expected):
         read_layout(data)

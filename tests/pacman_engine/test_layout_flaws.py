@@ -1,4 +1,4 @@
-"""What is said of boards that can be read and are no good to play on."""
+"""Tests for detecting layouts that parse but are unwinnable or unfair."""
 
 from __future__ import annotations
 
@@ -17,18 +17,18 @@ FAIR = """
 
 
 @pytest.mark.parametrize("name", [*layout_names(), "RANDOM7"])
-def test_nothing_speaks_against_our_own_boards(name):
+def test_built_in_layouts_have_no_flaws(name):
     assert list(flaws(load_layout(name))) == []
 
 
-def test_starts_may_be_mirrored_or_turned():
+def test_start_positions_may_be_mirrored_or_rotated():
     assert list(flaws(Layout.parse(FAIR))) == []
     turned = FAIR.replace("4", "x").replace("2", "4").replace("x", "2")
     assert list(flaws(Layout.parse(turned))) == []
 
 
 @pytest.mark.parametrize(
-    ("text", "sentence"),
+    ("text", "expected"),
     [
         (FAIR.replace(" .  . ", "    . "), "There is no food in the left half."),
         (
@@ -42,12 +42,12 @@ def test_starts_may_be_mirrored_or_turned():
         ),
     ],
 )
-def test_a_board_on_which_a_side_cannot_win_is_useless(text, sentence):
-    assert any(flaw.startswith(sentence) for flaw in flaws(Layout.parse(text)).useless)
+def test_a_board_on_which_a_side_cannot_win_is_useless(text, expected):
+    assert any(flaw.startswith(expected) for flaw in flaws(Layout.parse(text)).useless)
 
 
 @pytest.mark.parametrize(
-    ("text", "sentence"),
+    ("text", "expected"),
     [
         (
             FAIR.replace("%1 .", "%1 o"),
@@ -70,7 +70,7 @@ def test_a_board_on_which_a_side_cannot_win_is_useless(text, sentence):
         ("%%%%%%%\n%1. .2%\n%3   4%\n%%%%%%%", "The layout has 7 columns, so one half is wider"),
     ],
 )
-def test_a_board_that_is_unfair_can_be_played_on(text, sentence):
+def test_an_unfair_layout_is_reported_but_playable(text, expected):
     found = flaws(Layout.parse(text))
     assert found.useless == []
-    assert any(flaw.startswith(sentence) for flaw in found.unfair)
+    assert any(flaw.startswith(expected) for flaw in found.unfair)

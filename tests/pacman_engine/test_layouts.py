@@ -1,4 +1,4 @@
-"""The shipped boards: each is fair, connected and worth playing on."""
+"""Tests that the built-in layouts are fair, connected and varied."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def layout(request) -> Layout:
 
 
 def reachable(layout: Layout) -> int:
-    """The bitboard of all cells one can walk to from agent 0's start."""
+    """Return the bitboard of all cells that are reachable from agent 0's start position."""
     seen, todo = layout.bit(*layout.starts[0]), [layout.starts[0]]
     while todo:
         x, y = todo.pop()
@@ -27,7 +27,7 @@ def reachable(layout: Layout) -> int:
     return seen
 
 
-def steps(layout: Layout, source: tuple[int, int]) -> dict[tuple[int, int], int]:
+def distances_from(layout: Layout, source: tuple[int, int]) -> dict[tuple[int, int], int]:
     found, queue = {source: 0}, [source]
     for x, y in queue:
         for cell in ((x + 1, y), (x - 1, y), (x, y + 1), (x, y - 1)):
@@ -48,14 +48,14 @@ def test_no_two_boards_are_the_same():
     assert len({load_layout(name).text for name in NAMES}) == len(NAMES)
 
 
-def test_some_boards_have_no_capsule_few_dots_or_many():
+def test_layouts_vary_in_capsules_and_amount_of_food():
     boards = [load_layout(name) for name in NAMES]
     assert {len(board.capsules) for board in boards} >= {0, 2, 4}
     assert min(board.total_food for board in boards) < 30
     assert max(board.total_food for board in boards) >= 100
 
 
-def test_the_right_half_is_the_left_half_turned_or_mirrored(layout):
+def test_the_right_half_is_the_left_half_rotated_or_mirrored(layout):
     rows = layout.text.split("\n")
     turned = [row[::-1].translate(SWAPPED) for row in reversed(rows)]
     mirrored = [row[::-1].translate(SWAPPED) for row in rows]
@@ -87,18 +87,18 @@ def test_both_sides_have_the_same_number_of_dots_and_capsules(layout):
     assert 20 <= layout.total_food <= 120
 
 
-def test_both_teams_have_equally_far_to_every_kind_of_goal(layout):
-    red, blue = (steps(layout, start) for start in layout.starts[:2])
+def test_both_teams_are_equally_far_from_their_food(layout):
+    red, blue = (distances_from(layout, start) for start in layout.starts[:2])
     enemy_of_red = [red[c] for c in layout.cells(layout.food & layout.blue_cells)]
     enemy_of_blue = [blue[c] for c in layout.cells(layout.food & layout.red_cells)]
     assert sorted(enemy_of_red) == sorted(enemy_of_blue)
 
 
-def test_no_single_cell_decides_the_way_across(layout):
+def test_the_middle_line_has_at_least_two_crossings(layout):
     middle = layout.width // 2
-    ways = [
+    crossings = [
         y
         for y in range(layout.height)
         if not layout.is_wall(middle - 1, y) and not layout.is_wall(middle, y)
     ]
-    assert len(ways) >= 2
+    assert len(crossings) >= 2

@@ -1,4 +1,4 @@
-"""Mazes: the same everywhere, fair, and connected."""
+"""Tests that generated mazes are reproducible, fair and connected."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ SIDES = {
     "seed": st.integers(0, 2**63 - 1),
 }
 PINNED = {(7, 32, 16): "c6c91e578d3899fab8938f3df48b1e0f923277ff63c0d2fb61296b75b7f046cf"}
-TWINS = str.maketrans("1234", "2143")
+SWAP_STARTS = str.maketrans("1234", "2143")
 
 
 def reachable(rows: list[str]) -> set[tuple[int, int]]:
-    """The floor spots (row, column) one can walk to from start 1."""
+    """Return the (row, column) cells that are reachable from start position 1."""
     start = next((y, x) for y, row in enumerate(rows) for x, c in enumerate(row) if c == "1")
     seen, todo = {start}, [start]
     while todo:
@@ -33,7 +33,7 @@ def reachable(rows: list[str]) -> set[tuple[int, int]]:
     return seen
 
 
-def test_a_seed_means_one_board_for_ever():
+def test_the_maze_for_a_known_seed_never_changes():
     text = generate_maze(7)
     assert hashlib.sha256(text.encode()).hexdigest() == PINNED[(7, 32, 16)]
 
@@ -55,7 +55,7 @@ def test_every_maze_is_fair_and_connected(seed, width, height):
     text = generate_maze(seed, width, height)
     rows = text.split("\n")
     assert (len(rows), {len(row) for row in rows}) == (height, {width})
-    assert [row[::-1].translate(TWINS) for row in reversed(rows)] == rows
+    assert [row[::-1].translate(SWAP_STARTS) for row in reversed(rows)] == rows
     floor = {(y, x) for y, row in enumerate(rows) for x, c in enumerate(row) if c != "%"}
     assert reachable(rows) == floor
     assert text.count("o") in (2, 4)
@@ -66,12 +66,12 @@ def test_every_maze_is_fair_and_connected(seed, width, height):
 @given(**SIDES)
 def test_every_maze_is_a_layout_with_two_ways_across(seed, width, height):
     layout = Layout.parse(generate_maze(seed, width, height))
-    ways = [
+    crossings = [
         y
         for y in range(height)
         if not layout.is_wall(width // 2 - 1, y) and not layout.is_wall(width // 2, y)
     ]
-    assert len(ways) >= 2
+    assert len(crossings) >= 2
     assert (layout.food & layout.red_cells).bit_count() * 2 == layout.total_food
 
 

@@ -1,4 +1,4 @@
-"""Students have Windows too: their part of the engine asks the system for nothing of Unix."""
+"""Tests that the commands for students need no Unix-only features, so they work on Windows."""
 
 from __future__ import annotations
 
@@ -10,8 +10,9 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
-# What others need of the system is loaded first; then everything that only a Unix has is gone.
-ANOTHER_SYSTEM = """
+# A script that imports third-party dependencies, removes everything Unix-only, and then runs the
+# engine commands that it reads from stdin.
+NON_UNIX_SCRIPT = """
 import ctypes, os, pathlib, platform, select, shutil, signal, socket, subprocess, sys, tempfile
 import PIL.Image, PIL.ImageDraw, platformdirs, wasmtime
 modules = "fcntl grp posix pty pwd resource syslog termios tty".split()
@@ -35,7 +36,7 @@ for line in sys.stdin.read().splitlines():
 
 
 @pytest.mark.slow
-def test_a_student_can_make_check_play_and_prove_a_team_without_unix(tmp_path, runtime_image):
+def test_student_commands_work_without_unix_features(tmp_path, runtime_image):
     commands = [
         "new my_team",
         "check my_team",
@@ -46,13 +47,13 @@ def test_a_student_can_make_check_play_and_prove_a_team_without_unix(tmp_path, r
         "play --red my_team --blue greedy --length 8 --sandbox none",
     ]
     done = subprocess.run(
-        [sys.executable, "-c", ANOTHER_SYSTEM],
+        [sys.executable, "-c", NON_UNIX_SCRIPT],
         input="\n".join(commands),
         cwd=tmp_path,
         env={
             "PYTHONPATH": str(ROOT),
             "IMAGES_DIR": str(runtime_image.path.parent),
-            "HOME": str(runtime_image.path.parents[2]),  # where the compiled code may be trusted
+            "HOME": str(runtime_image.path.parents[2]),  # Compiled code is trusted under HOME.
         },
         capture_output=True,
         text=True,
@@ -62,7 +63,7 @@ def test_a_student_can_make_check_play_and_prove_a_team_without_unix(tmp_path, r
 
 
 @pytest.mark.parametrize(("backend", "system"), [("native", "Linux"), ("process", "a Unix")])
-def test_what_needs_another_system_says_so(backend, system, monkeypatch):
+def test_an_unavailable_backend_names_the_system_it_needs(backend, system, monkeypatch):
     from pacman_engine.teams.backends import BackendUnavailable, require_backend
 
     monkeypatch.setattr(sys, "platform", "win32")

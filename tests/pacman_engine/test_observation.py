@@ -1,4 +1,4 @@
-"""What an agent may see, and the noise of the match."""
+"""Tests for observations: hidden opponents and the noise added to distances."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def test_the_original_state_is_untouched_by_an_observation():
 
 
 def test_noise_is_a_fixed_function_of_seed_move_and_agent():
-    """Golden values: another stream would be another match under the same seed."""
+    """The values are pinned, because different noise would give a different match for a seed."""
     assert match_noise("7", 0, 0) == match_noise("7", 0, 0)
     assert [match_noise("7", 0, 0), match_noise("7", 1, 1), match_noise("ab", 0, 0)] == GOLDEN
 

@@ -1,4 +1,4 @@
-"""A replay of another version says which release it needs, and is still a match to look at."""
+"""Tests for replays that use another format or rules version."""
 
 from __future__ import annotations
 
@@ -13,18 +13,18 @@ from pacman_engine.rules import MODERN
 from tests.pacman_engine.playouts import random_replay
 
 
-def test_a_later_format_is_told_by_its_name_whatever_its_fields_are():
+def test_a_newer_format_is_reported_by_name():
     with pytest.raises(ReplayError, match=r"pacman-replay/2.* reads pacman-replay/1"):
         parse_replay({"format": "pacman-replay/2", "boards": []})
 
 
-def test_another_document_is_no_replay():
+def test_another_document_type_is_rejected():
     with pytest.raises(ReplayError, match="not a replay"):
         parse_replay({"format": "pacman-check/2"})
 
 
-def test_a_match_under_other_rules_has_its_film_and_is_neither_proved_nor_denied(tmp_path, capsys):
-    # These moves are illegal today: the agent ran into a wall, and on after the match was won.
+def test_a_replay_with_other_rules_can_be_viewed_but_not_verified(tmp_path, capsys):
+    # The current rules forbid these moves: agents run into walls and move after the match is won.
     replay = random_replay(3, MODERN, 40) | {"rules_version": "0", "moves": "N" * 40}
     assert render_gif(replay).startswith(b"GIF89a")
     assert "rules version '0'" in verify(replay)[0]

@@ -1,4 +1,4 @@
-"""Replays: the document, its digest, and the refusal of everything that cannot have happened."""
+"""Tests for the replay format, its digest and the rejection of impossible matches."""
 
 from __future__ import annotations
 
@@ -37,7 +37,10 @@ GOLDEN_DIGESTS = [
 
 
 def forfeited(kind: FaultKind, moves: int, agent: int) -> Replay:
-    """A random game (agent 1 starts) that agent's fault ended after so many moves."""
+    """Return the replay of a random game that ends with a fault by `agent` after `moves` moves.
+
+    Agent 1 moves first.
+    """
     game = random_replay(3, MODERN, 200)
     state = list(play_through(game))[moves]
     fault = Fault(Side.of(agent), agent, moves, kind)
@@ -85,8 +88,8 @@ def test_names_and_versions_are_not_in_the_digest():
     )
 
 
-def test_the_digest_of_a_known_game_is_what_it_was():
-    """Golden: a change here breaks every replay that exists and needs a new rules version."""
+def test_the_digests_of_known_games_never_change():
+    """Changing these digests breaks every existing replay and requires a new rules version."""
     digests = [
         random_replay(seed, rules)["digest"] for seed in (1, 2) for rules in (CLASSIC, MODERN)
     ]
@@ -124,7 +127,7 @@ def test_a_changed_move_never_passes_unnoticed(data, seed):
 
 
 @pytest.mark.parametrize(
-    ("change", "sentence"),
+    ("change", "expected"),
     [
         ({"format": "pacman-replay/9"}, "format"),
         ({"length": 0}, "length"),
@@ -146,19 +149,19 @@ def test_a_changed_move_never_passes_unnoticed(data, seed):
         ({"score": 10**7}, "score"),
     ],
 )
-def test_a_malformed_replay_is_refused_with_the_reason(change, sentence):
+def test_a_malformed_replay_is_refused_with_the_reason(change, expected):
     problems = verify(random_replay(1, MODERN) | change)
     assert len(problems) == 1
-    assert sentence in problems[0]
+    assert expected in problems[0]
 
 
 @pytest.mark.parametrize("data", [b"", b"[]", b"{", b"\xff\xfe", b"[" * 100_000, b"0" * 300_000])
-def test_bytes_that_are_no_replay_are_refused(data):
+def test_bytes_that_are_not_a_replay_are_rejected(data):
     with pytest.raises(ReplayError):
         parse_replay(data)
 
 
-def test_a_match_that_was_won_cannot_go_on():
+def test_a_match_cannot_continue_after_it_is_won():
     replay = next(
         r for s in range(200) if (r := random_replay(s, MODERN, 400))["end"] == "returned"
     )
@@ -180,7 +183,7 @@ def test_crashing_is_never_better_than_losing():
     assert score_after_faults(5, []) == 5
 
 
-def test_a_forfeit_holds_at_the_agent_whose_turn_it_was_only():
+def test_only_the_agent_whose_turn_it_was_can_forfeit():
     replay = forfeited(FaultKind.CRASH, 10, agent=(1 + 10) % 4)
     assert verify(replay) == []
     for agent in {0, 1, 2}:
@@ -188,14 +191,14 @@ def test_a_forfeit_holds_at_the_agent_whose_turn_it_was_only():
         assert "cannot occur" in verify(replay | {"faults": [fault.document()]})[0]
 
 
-def test_before_the_first_move_only_its_agent_can_fail_in_a_move():
+def test_only_the_starting_agent_can_make_an_illegal_first_move():
     assert verify(forfeited(FaultKind.ILLEGAL, 0, agent=1)) == []
     assert "cannot occur" in verify(forfeited(FaultKind.ILLEGAL, 0, agent=2))[0]
     assert verify(forfeited(FaultKind.EXIT, 0, agent=2)) == []
 
 
 @pytest.mark.parametrize("kind", [FaultKind.LOAD, FaultKind.CREATE_TEAM, FaultKind.START])
-def test_a_fault_before_the_game_cannot_stand_in_it(kind):
+def test_a_start_up_fault_cannot_occur_after_the_first_move(kind):
     assert verify(forfeited(kind, 0, agent=2)) == []
     assert "cannot occur" in verify(forfeited(kind, 10, agent=3))[0]
 

@@ -1,4 +1,4 @@
-"""`verify --replay-agents`: whether these agents, in this runtime, really played that match."""
+"""Tests for `verify --replay-agents`, which re-runs the agents to confirm a recorded match."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ def _here(monkeypatch, tmp_path):
     monkeypatch.chdir(tmp_path)
 
 
-def played(folder, sandbox="none", *, teams=TEAMS, name="r.json"):
-    """The replay of a match in that sandbox, also in a file of that name."""
+def play_and_save(folder, sandbox="none", *, teams=TEAMS, name="r.json"):
+    """Play a match in `sandbox`, save the replay under `name` and return the replay."""
     assert run("play", *teams, *SHORT, "--sandbox", sandbox, "--replay", name) == 0
     return json.loads((folder / name).read_text())
 
 
-def sealed(replay):
-    """The replay with both digests made to fit, as a forger would."""
+def with_valid_digests(replay):
+    """Recompute both digests of a replay, as a forger would, and return the replay."""
     evidence = replay["evidence"]
     replay["digest"] = digest(replay)
     evidence["evidence_digest"] = evidence_digest(
@@ -47,13 +47,13 @@ def sealed(replay):
     return replay
 
 
-def written(folder, replay, name="forged.json"):
+def write_replay(folder, replay, name="forged.json"):
     (folder / name).write_text(json.dumps(replay))
     return name
 
 
 def with_another_last_move(replay):
-    """A legal match that differs in its last move only, with a score that follows from it."""
+    """Return a forged but legal replay with a different last move and a matching score."""
     *_, state, _ = play_through(replay)
     agent = (replay["starter"] + len(replay["moves"]) - 1) % 4
     for action in legal_actions(state, agent):
@@ -63,17 +63,17 @@ def with_another_last_move(replay):
             continue
         try:
             forged["score"] = resimulate(forged).score
-        except ReplayError:  # it would have ended otherwise
+        except ReplayError:  # This move would change how the match ends.
             continue
-        return sealed(forged)
+        return with_valid_digests(forged)
     raise AssertionError("There is no other legal last move.")
 
 
-def again(*arguments):
+def rerun(*arguments):
     return run("verify", "--replay-agents", *arguments)
 
 
-def sandbox_named(sandbox):
+def sandbox_options(sandbox):
     return ["--sandbox", "none"] if sandbox == "none" else []
 
 
@@ -81,20 +81,20 @@ SANDBOXES = pytest.mark.parametrize("sandbox", ["none", "process", "wasm"])
 
 
 @SANDBOXES
-def test_a_match_that_was_played_so_holds(tmp_path, capsys, sandbox):
-    replay = played(tmp_path, sandbox)
-    assert again(*sandbox_named(sandbox), "r.json") == 0
+def test_a_genuine_match_is_verified(tmp_path, capsys, sandbox):
+    replay = play_and_save(tmp_path, sandbox)
+    assert rerun(*sandbox_options(sandbox), "r.json") == 0
     out = capsys.readouterr().out
     assert "verified by re-running the agents" in out
     assert replay["evidence"]["evidence_digest"] in out
 
 
 @SANDBOXES
-def test_the_first_move_that_the_agents_did_not_make_is_named(tmp_path, capsys, sandbox):
-    replay = played(tmp_path, sandbox)
-    forged = written(tmp_path, with_another_last_move(replay))
-    assert run("verify", forged) == 0  # it is a legal match: only the agents can tell
-    assert again(*sandbox_named(sandbox), forged) == 1
+def test_the_first_differing_move_is_reported(tmp_path, capsys, sandbox):
+    replay = play_and_save(tmp_path, sandbox)
+    forged = write_replay(tmp_path, with_another_last_move(replay))
+    assert run("verify", forged) == 0  # The match is legal, so only a re-run detects the forgery.
+    assert rerun(*sandbox_options(sandbox), forged) == 1
     agent = (replay["starter"] + 39) % 4
     assert f"Move 39 (agent {agent}) is {replay['moves'][-1]} in the re-run, but the replay" in (
         capsys.readouterr().out
@@ -102,16 +102,16 @@ def test_the_first_move_that_the_agents_did_not_make_is_named(tmp_path, capsys, 
 
 
 def test_another_team_is_refused_with_both_digests(tmp_path, capsys):
-    replay = played(tmp_path)
-    assert again("--sandbox", "none", "--red", "baseline", "r.json") == 1
+    replay = play_and_save(tmp_path)
+    assert rerun("--sandbox", "none", "--red", "baseline", "r.json") == 1
     out = capsys.readouterr().out
     assert find_team("baseline").sha256 in out
     assert replay["evidence"]["archives"][0] in out
 
 
 def test_the_right_teams_can_be_given(tmp_path):
-    played(tmp_path)
-    assert again("--sandbox", "none", *TEAMS, "r.json") == 0
+    play_and_save(tmp_path)
+    assert rerun("--sandbox", "none", *TEAMS, "r.json") == 0
 
 
 @pytest.mark.parametrize("canonical", [True, False], ids=["as kept", "as uploaded"])
@@ -119,8 +119,8 @@ def test_archives_are_found_in_a_folder_by_their_digest(tmp_path, canonical):
     home = tmp_path / "mine"
     home.mkdir()
     shutil.copy(team_path("wanderer"), home / "myTeam.py")
-    played(tmp_path, teams=["--red", str(home), "--blue", "greedy"])
-    assert again("--sandbox", "none", "r.json") == 2
+    play_and_save(tmp_path, teams=["--red", str(home), "--blue", "greedy"])
+    assert rerun("--sandbox", "none", "r.json") == 2
     store = tmp_path / "store"
     store.mkdir()
     (store / "broken.zip").write_bytes(b"PK\x03\x04 no zip")
@@ -128,14 +128,14 @@ def test_archives_are_found_in_a_folder_by_their_digest(tmp_path, canonical):
         (store / "x.zip").write_bytes(find_team(str(home)).to_zip())
     else:
         shutil.make_archive(str(store / "x"), "zip", home)
-    assert again("--sandbox", "none", "--archives", str(store), "r.json") == 0
+    assert rerun("--sandbox", "none", "--archives", str(store), "r.json") == 0
 
 
-def test_an_archive_that_is_nowhere_is_named(tmp_path, capsys):
-    replay = played(tmp_path)
+def test_a_missing_archive_is_reported_with_its_digest(tmp_path, capsys):
+    replay = play_and_save(tmp_path)
     replay["evidence"]["archives"][1] = "f" * 64
-    forged = written(tmp_path, sealed(replay))
-    assert again("--sandbox", "none", "--archives", str(tmp_path), forged) == 2
+    forged = write_replay(tmp_path, with_valid_digests(replay))
+    assert rerun("--sandbox", "none", "--archives", str(tmp_path), forged) == 2
     assert "blue team's archive (SHA-256 " + "f" * 64 in capsys.readouterr().err
 
 
@@ -143,10 +143,10 @@ def test_a_built_in_team_of_an_earlier_release_is_still_found(tmp_path):
     earlier = next(team for team in earlier_teams() if team.sha256.startswith("a305818e"))
     assert earlier.sha256 != find_team("wanderer").sha256
     (tmp_path / "old.zip").write_bytes(earlier.to_zip())
-    played(tmp_path, teams=["--red", "old.zip", "--blue", "greedy"])
-    assert again("--sandbox", "none", "r.json") == 0
-    assert again("--sandbox", "none", "--red", "wanderer", "r.json") == 0
-    assert again("--sandbox", "none", "--red", "baseline", "r.json") == 1
+    play_and_save(tmp_path, teams=["--red", "old.zip", "--blue", "greedy"])
+    assert rerun("--sandbox", "none", "r.json") == 0
+    assert rerun("--sandbox", "none", "--red", "wanderer", "r.json") == 0
+    assert rerun("--sandbox", "none", "--red", "baseline", "r.json") == 1
 
 
 RELEASED = {
@@ -171,61 +171,61 @@ def test_every_released_version_of_a_built_in_team_is_still_available():
         assert known == set(RELEASED[name].split()), name
 
 
-def test_the_options_of_the_teams_count(tmp_path):
+def test_team_options_are_used_in_the_rerun(tmp_path):
     teams = ["--red", "crasher", "--blue", "greedy", "--red-opts", "after=2"]
-    replay = played(tmp_path, teams=teams)
+    replay = play_and_save(tmp_path, teams=teams)
     assert replay["evidence"]["options"] == [{"after": "2"}, {}]
-    assert again("--sandbox", "none", "r.json") == 0
+    assert rerun("--sandbox", "none", "r.json") == 0
     replay["evidence"]["options"][0]["after"] = "3"
-    assert again("--sandbox", "none", written(tmp_path, replay)) == 1
+    assert rerun("--sandbox", "none", write_replay(tmp_path, replay)) == 1
 
 
-def test_a_fault_that_no_agent_made_is_noticed(tmp_path, capsys):
-    forged = played(tmp_path)
+def test_a_forged_fault_is_detected(tmp_path, capsys):
+    forged = play_and_save(tmp_path)
     agent = (forged["starter"] + 20) % 4
     guilty = {"team": ("red", "blue")[agent % 2], "agent": agent, "move": 20, "kind": "crash"}
     forged |= {"moves": forged["moves"][:20], "end": "fault", "faults": [guilty]}
     forged["score"] = resimulate(forged).score
-    name = written(tmp_path, sealed(forged))
+    name = write_replay(tmp_path, with_valid_digests(forged))
     assert run("verify", name) == 0
-    assert again("--sandbox", "none", name) == 1
+    assert rerun("--sandbox", "none", name) == 1
     assert "after 40 moves, but the replay has 20." in capsys.readouterr().out
 
 
-def test_a_replay_from_elsewhere_cannot_have_agents_run_without_a_sandbox(tmp_path, capsys):
+def test_a_replay_cannot_disable_the_sandbox_by_itself(tmp_path, capsys):
     (tmp_path / "mine.py").write_text(
         f"open({str(tmp_path / 'ran')!r}, 'w').close()\nfrom baselineTeam import createTeam\n"
     )
-    played(tmp_path, teams=["--red", "mine.py", "--blue", "greedy"])
+    play_and_save(tmp_path, teams=["--red", "mine.py", "--blue", "greedy"])
     (tmp_path / "ran").unlink()
-    assert again("--red", "mine.py", "r.json") == 2
+    assert rerun("--red", "mine.py", "r.json") == 2
     assert "--sandbox none" in capsys.readouterr().err
     assert not (tmp_path / "ran").exists()
 
 
-def test_a_replay_without_evidence_says_nothing_to_play_again_with(tmp_path, capsys):
-    replay = played(tmp_path)
+def test_a_replay_without_evidence_cannot_be_rerun(tmp_path, capsys):
+    replay = play_and_save(tmp_path)
     del replay["evidence"]
-    name = written(tmp_path, replay)
+    name = write_replay(tmp_path, replay)
     assert run("verify", name) == 0
-    assert again(name) == 2
+    assert rerun(name) == 2
     assert "has no evidence" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize("option", ["--red", "--blue", "--archives", "--image", "--sandbox"])
-def test_options_of_a_match_are_refused_where_none_is_played(tmp_path, capsys, option):
+def test_rerun_options_require_the_replay_agents_flag(tmp_path, capsys, option):
     assert run("verify", option, "none", "r.json") == 2
     assert "--replay-agents" in capsys.readouterr().err
 
 
 def test_a_match_of_another_engine_names_the_version_it_needs(tmp_path, capsys):
-    replay = played(tmp_path)
+    replay = play_and_save(tmp_path)
     replay["engine_version"] = replay["evidence"]["runtime"]["engine_version"] = "77"
-    assert again("--sandbox", "none", written(tmp_path, sealed(replay))) == 1
+    assert rerun("--sandbox", "none", write_replay(tmp_path, with_valid_digests(replay))) == 1
     assert "needs engine version '77'" in capsys.readouterr().out
 
 
-# --- in the sandbox whose clock is fuel ----------------------------------------------------------
+# --- In the wasm sandbox, where time is measured in fuel ---
 
 
 @pytest.fixture(scope="module")
@@ -235,7 +235,7 @@ def image():
 
 @pytest.fixture
 def replay(tmp_path, image):
-    return played(tmp_path, "wasm")
+    return play_and_save(tmp_path, "wasm")
 
 
 def test_the_result_of_play_names_image_wasmtime_and_fuel(capsys, image):
@@ -257,27 +257,27 @@ def test_an_image_can_be_a_file_that_is_not_in_the_store(tmp_path, capsys, monke
     assert json.loads(capsys.readouterr().out)["image"] == image.sha256
 
 
-def test_fuel_that_no_agent_used_is_found_at_its_move(tmp_path, capsys, replay):
+def test_forged_fuel_is_reported_with_its_move(tmp_path, capsys, replay):
     fuel = replay["evidence"]["fuel"]
-    was = fuel["moves"][17]
+    actual = fuel["moves"][17]
     fuel["moves"][17] += 1
     replay["evidence"]["fuel"] = fuel_document(fuel["startup"], fuel["moves"], replay["starter"])
-    forged = written(tmp_path, sealed(replay))
+    forged = write_replay(tmp_path, with_valid_digests(replay))
     assert run("verify", forged) == 0
-    assert again(forged) == 1
+    assert rerun(forged) == 1
     agent = (replay["starter"] + 17) % 4
-    said = (
-        f"Move 17 (agent {agent}) used {was} units of fuel in the re-run, "
-        f"but the replay records {was + 1}."
+    expected = (
+        f"Move 17 (agent {agent}) used {actual} units of fuel in the re-run, "
+        f"but the replay records {actual + 1}."
     )
-    assert said in capsys.readouterr().out
+    assert expected in capsys.readouterr().out
 
 
-def test_a_start_up_that_took_other_fuel_is_found_though_no_digest_has_it(tmp_path, capsys, replay):
+def test_forged_start_up_fuel_is_detected_although_no_digest_covers_it(tmp_path, capsys, replay):
     fuel = replay["evidence"]["fuel"]
     fuel["startup"][2] -= 1
     replay["evidence"]["fuel"] = fuel_document(fuel["startup"], fuel["moves"], replay["starter"])
-    assert again(written(tmp_path, replay)) == 1
+    assert rerun(write_replay(tmp_path, replay)) == 1
     assert "Agent 2 used" in capsys.readouterr().out
 
 
@@ -286,20 +286,20 @@ def test_a_start_up_that_took_other_fuel_is_found_though_no_digest_has_it(tmp_pa
 )
 def test_the_runtime_that_a_match_needs_is_named(tmp_path, capsys, replay, field, value):
     replay["evidence"]["runtime"][field] = value
-    assert again(written(tmp_path, sealed(replay))) == 1
+    assert rerun(write_replay(tmp_path, with_valid_digests(replay))) == 1
     assert value in capsys.readouterr().out
 
 
-def test_another_image_than_that_of_the_match_is_refused(tmp_path, capsys, replay, image):
+def test_a_different_image_is_rejected(tmp_path, capsys, replay, image):
     other = tmp_path / "other.wasm"
-    # Another custom section at the end: the same program under another name.
+    # An extra custom section changes the image's digest but not the program.
     other.write_bytes(image.path.read_bytes() + b"\x00\x02\x01x")
     arguments = ["--image", str(other), "r.json"]
-    assert again(*arguments) == 1
+    assert rerun(*arguments) == 1
     assert image.sha256 in capsys.readouterr().out
-    assert again("--image", str(image.path), "r.json") == 0
+    assert rerun("--image", str(image.path), "r.json") == 0
 
 
-def test_another_sandbox_than_that_of_the_match_is_refused(capsys, replay):
-    assert again("--sandbox", "none", "r.json") == 2
+def test_a_different_sandbox_is_rejected(capsys, replay):
+    assert rerun("--sandbox", "none", "r.json") == 2
     assert "--sandbox wasm" in capsys.readouterr().err

@@ -1,4 +1,4 @@
-"""The rules of one move, held by properties over random games in both families."""
+"""Property tests for the move rules, using random games under the classic and modern rules."""
 
 from __future__ import annotations
 
@@ -21,9 +21,9 @@ from pacman_engine.rules import (
 from pacman_engine.state import State
 from tests.pacman_engine.playouts import corridor, random_actions
 
-FAMILIES = pytest.mark.parametrize("rules", [CLASSIC, MODERN], ids=lambda r: r.name)
-games = given(seed=st.integers(0, 10**6))
-few = settings(max_examples=25)
+BOTH_RULE_SETS = pytest.mark.parametrize("rules", [CLASSIC, MODERN], ids=lambda r: r.name)
+given_seed = given(seed=st.integers(0, 10**6))
+few_examples = settings(max_examples=25)
 
 
 def states_of(rules: Rules, seed: int, length: int = 300) -> list[State]:
@@ -34,19 +34,19 @@ def states_of(rules: Rules, seed: int, length: int = 300) -> list[State]:
     return states
 
 
-@FAMILIES
-@games
-@few
-def test_no_dot_is_ever_lost_or_made(rules, seed):
+@BOTH_RULE_SETS
+@given_seed
+@few_examples
+def test_the_amount_of_food_is_conserved(rules, seed):
     for state in states_of(rules, seed):
         carried = sum(a.carrying for a in state.agents)
         returned = sum(a.returned for a in state.agents)
         assert state.food.bit_count() + carried + returned == state.layout.total_food
 
 
-@FAMILIES
-@games
-@few
+@BOTH_RULE_SETS
+@given_seed
+@few_examples
 def test_agents_stand_on_floor_and_are_pacmen_exactly_on_the_other_half(rules, seed):
     for state in states_of(rules, seed):
         for index, agent in enumerate(state.agents):
@@ -54,21 +54,19 @@ def test_agents_stand_on_floor_and_are_pacmen_exactly_on_the_other_half(rules, s
             assert agent.is_pacman == (state.layout.is_red(agent.x) != (index % 2 == 0))
 
 
-@FAMILIES
-@games
-@few
-def test_dots_never_lie_on_walls_and_timers_stay_in_range(rules, seed):
+@BOTH_RULE_SETS
+@given_seed
+@few_examples
+def test_food_is_never_on_walls_and_timers_stay_in_range(rules, seed):
     for state in states_of(rules, seed):
         assert state.food & state.layout.walls == 0
         assert all(0 <= agent.scared <= rules.scared_time for agent in state.agents)
 
 
-@FAMILIES
-@games
-@few
-def test_a_timer_runs_on_its_own_agents_moves_and_changes_otherwise_by_capsules_and_deaths(
-    rules, seed
-):
+@BOTH_RULE_SETS
+@given_seed
+@few_examples
+def test_scared_timers_change_only_by_own_moves_capsules_and_deaths(rules, seed):
     states = states_of(rules, seed)
     for before, after in pairwise(states):
         for index, (old, new) in enumerate(zip(before.agents, after.agents, strict=True)):
@@ -81,9 +79,9 @@ def test_a_timer_runs_on_its_own_agents_moves_and_changes_otherwise_by_capsules_
             assert new.scared in expected
 
 
-@FAMILIES
-@games
-@few
+@BOTH_RULE_SETS
+@given_seed
+@few_examples
 def test_positions_are_floats_exactly_until_a_respawn_or_the_end_of_a_timer(rules, seed):
     for before, after in pairwise(states_of(rules, seed)):
         mover = after.agents[after.agent_moved]
@@ -95,18 +93,18 @@ def test_positions_are_floats_exactly_until_a_respawn_or_the_end_of_a_timer(rule
         assert not (ends and mover.is_float and after.capsule_eaten is None)
 
 
-@FAMILIES
-@games
-@few
-def test_the_score_is_what_red_returned_less_what_blue_returned(rules, seed):
+@BOTH_RULE_SETS
+@given_seed
+@few_examples
+def test_the_score_is_red_returned_food_minus_blue_returned_food(rules, seed):
     state = states_of(rules, seed)[-1]
     red, blue = (sum(state.agents[i].returned for i in team) for team in ((0, 2), (1, 3)))
     assert state.score == red - blue
 
 
-@FAMILIES
-@games
-@few
+@BOTH_RULE_SETS
+@given_seed
+@few_examples
 def test_a_successor_never_changes_its_parent(rules, seed):
     for state in states_of(rules, seed, length=60):
         before = (state.food, state.capsules, list(state.agents), state.score, state.timeleft)
@@ -118,7 +116,7 @@ def test_a_successor_never_changes_its_parent(rules, seed):
 
 
 def test_random_games_reach_every_kind_of_event():
-    """Otherwise the properties above would hold for want of deaths, returns and capsules."""
+    """The property tests would pass trivially without deaths, returned food and capsules."""
     seen = set()
     for seed in range(40):
         for state in states_of(MODERN, seed):
@@ -137,7 +135,7 @@ def test_an_action_outside_the_legal_list_is_refused_by_name(action):
         successor(state, 0, action)
 
 
-def test_the_legal_list_is_fresh_each_time():
+def test_legal_actions_returns_a_new_list_each_time():
     state = State.initial(corridor(), MODERN, 10)
     legal_actions(state, 0).clear()
     assert legal_actions(state, 0) == ["South", "East", "Stop"]
@@ -161,7 +159,7 @@ def test_dispersal_ends_when_the_half_is_full():
     assert 0 < len(after.food_added) < 500
 
 
-def test_unknown_rules_are_refused_with_what_there_is():
+def test_unknown_rules_are_rejected_with_the_valid_choices():
     assert Rules.named("classic") is CLASSIC
     with pytest.raises(UnknownRules, match="Choose classic or modern"):
         Rules.named("berlin")

@@ -1,4 +1,4 @@
-"""Numbers that results depend on are part of the rules' version."""
+"""Test that the constants which affect results change only with a new rules version."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pacman_engine.teams.limits import TimeLimits
 from pymw_bridge.interpreter import constants
 from pymw_bridge.interpreter.guest import files, open_files
 
-OF_VERSION = {
+CONSTANTS_BY_VERSION = {
     "1": {
         "FUEL_PER_SECOND": 10**10,
         "HOST_CALL": 10**5,
@@ -36,9 +36,9 @@ OF_VERSION = {
 }
 
 
-def now():
-    found = {name: getattr(constants, name) for name in OF_VERSION["1"] if name.isupper()}
-    rules = {r.name: tuple(asdict(r)[name] for name in RULES) for r in (CLASSIC, MODERN)}
+def current_constants():
+    found = {name: getattr(constants, name) for name in CONSTANTS_BY_VERSION["1"] if name.isupper()}
+    rules = {r.name: tuple(asdict(r)[name] for name in RULE_FIELDS) for r in (CLASSIC, MODERN)}
     return {
         **found,
         **rules,
@@ -48,7 +48,7 @@ def now():
     }
 
 
-RULES = (
+RULE_FIELDS = (
     "scared_time",
     "min_food",
     "sight_range",
@@ -59,5 +59,5 @@ RULES = (
 )
 
 
-def test_who_changes_a_number_that_results_depend_on_gives_the_rules_a_new_version():
-    assert now() == OF_VERSION[RULES_VERSION]
+def test_changing_a_result_constant_requires_a_new_rules_version():
+    assert current_constants() == CONSTANTS_BY_VERSION[RULES_VERSION]

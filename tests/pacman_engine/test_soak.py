@@ -1,4 +1,4 @@
-"""The soak test itself: a few of its games, and that it would notice."""
+"""Tests that the soak test passes on a few games and detects injected bugs."""
 
 from __future__ import annotations
 
@@ -20,11 +20,11 @@ def test_core_and_agent_api_agree_in_games_on_all_kinds_of_boards():
     assert {"dots eaten", "dispersals", "capsules", "returns"} <= set(total.events)
 
 
-def test_a_game_is_the_same_whenever_its_seed_is_played():
+def test_a_soak_game_is_reproducible_from_its_seed():
     assert soak_game(5) == soak_game(5)
 
 
-def test_a_core_that_plays_other_rules_is_noticed(monkeypatch):
+def test_an_engine_core_with_wrong_rules_is_detected(monkeypatch):
     def generous(state, agent, action):
         after = successor(state, agent, action)
         after.score += bool(after.food_eaten)
@@ -34,7 +34,7 @@ def test_a_core_that_plays_other_rules_is_noticed(monkeypatch):
     assert any("core and facade differ" in text for text in soak_game(0).mismatches)
 
 
-def test_a_dot_that_vanishes_is_noticed(monkeypatch):
+def test_vanishing_food_is_detected(monkeypatch):
     def greedy(state, agent, action):
         after = successor(state, agent, action)
         after.food &= after.food - 1
@@ -51,7 +51,7 @@ def test_an_agent_api_that_allows_other_actions_is_noticed(monkeypatch):
     assert any("allow different actions" in text for text in soak_game(0).mismatches)
 
 
-def test_the_report_has_the_figures_and_the_first_mismatches():
+def test_the_report_has_statistics_and_the_first_mismatches():
     text = report(Figures(games=2, moves=600, mismatches=["game 1, move 3: it burns"]), 2.0)
     assert "moves/s" in text
     assert "300" in text

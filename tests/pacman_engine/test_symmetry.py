@@ -1,6 +1,8 @@
-"""Symmetry of family F: a board turned or mirrored, with colours swapped, gives the same game so.
+"""Tests that the modern rules are symmetric.
 
-It holds up to the first dispersal of carried dots, whose search has an order of its own.
+Rotating or mirroring a layout and swapping the colours gives the correspondingly transformed game.
+The symmetry ends when a dying Pacman first drops food, because the search for free cells has a
+fixed order.
 """
 
 from __future__ import annotations
@@ -19,12 +21,14 @@ from pacman_engine.state import State
 from tests.pacman_engine.playouts import corridor, random_actions
 
 SWAPPED = str.maketrans("1234", "2143")
-few = settings(max_examples=25)
+few_examples = settings(max_examples=25)
 
 
 @dataclass(frozen=True)
-class Image:
-    """How a board is turned, and what becomes of cells and directions."""
+class Transform:
+    """A mirroring or 180-degree rotation of layouts, cells and actions that also swaps
+    the teams.
+    """
 
     name: str
     upside_down: bool
@@ -46,7 +50,7 @@ class Image:
         return turned.get(action, action)
 
     def seen_from_there(self, state: State) -> object:
-        """All of a position, with every agent, cell and sign turned."""
+        """Return a comparable tuple of the state, with agents, cells and scores transformed."""
         layout = state.layout
 
         def cells(found) -> list[Cell | None]:
@@ -68,12 +72,12 @@ class Image:
         )
 
 
-IMAGES = [Image("mirrored", False), Image("turned", True)]
+TRANSFORMS = [Transform("mirrored", False), Transform("turned", True)]
 BOARDS = [corridor(), Layout.parse(generate_maze(4, 20, 10), "maze")]
 
 
-def plainly(state: State) -> object:
-    """A position in the form of `seen_from_there`, not turned."""
+def state_tuple(state: State) -> object:
+    """Return the untransformed state as a tuple that is comparable to a transformed state."""
     return (
         [(agent.cell, agent.direction, *agent[3:]) for agent in state.agents],
         sorted(state.layout.cells(state.food)),
@@ -87,40 +91,40 @@ def plainly(state: State) -> object:
     )
 
 
-@pytest.mark.parametrize("image", IMAGES, ids=lambda image: image.name)
+@pytest.mark.parametrize("image", TRANSFORMS, ids=lambda image: image.name)
 @pytest.mark.parametrize("layout", BOARDS, ids=lambda layout: layout.name)
 @given(seed=st.integers(0, 10**6))
-@few
-def test_the_image_of_a_game_is_the_game_of_the_image(image, layout, seed):
+@few_examples
+def test_a_transformed_layout_gives_the_transformed_game(image, layout, seed):
     actions, _ = random_actions(layout, MODERN, seed, 300)
-    here = State.initial(layout, MODERN, 300)
-    there = State.initial(image.board(layout), MODERN, 300)
+    original = State.initial(layout, MODERN, 300)
+    transformed = State.initial(image.board(layout), MODERN, 300)
     for number, action in enumerate(actions):
         agent = number % 4
-        legal = {image.action(option) for option in legal_actions(here, agent)}
-        assert set(legal_actions(there, agent ^ 1)) == legal
-        here = successor(here, agent, action)
-        there = successor(there, agent ^ 1, image.action(action))
-        if here.food_added:
-            assert len(there.food_added) == len(here.food_added)
+        legal = {image.action(option) for option in legal_actions(original, agent)}
+        assert set(legal_actions(transformed, agent ^ 1)) == legal
+        original = successor(original, agent, action)
+        transformed = successor(transformed, agent ^ 1, image.action(action))
+        if original.food_added:
+            assert len(transformed.food_added) == len(original.food_added)
             return
-        assert plainly(there) == image.seen_from_there(here)
+        assert state_tuple(transformed) == image.seen_from_there(original)
 
 
-@pytest.mark.parametrize("image", IMAGES, ids=lambda image: image.name)
+@pytest.mark.parametrize("image", TRANSFORMS, ids=lambda image: image.name)
 @given(seed=st.integers(0, 10**6), agent=st.integers(0, 3))
-@few
-def test_the_image_of_an_agent_sees_the_image_of_what_it_sees(image, seed, agent):
+@few_examples
+def test_a_transformed_game_gives_transformed_observations(image, seed, agent):
     actions, _ = random_actions(corridor(), MODERN, seed, 60)
-    here = State.initial(corridor(), MODERN, 300)
-    there = State.initial(image.board(corridor()), MODERN, 300)
+    original = State.initial(corridor(), MODERN, 300)
+    transformed = State.initial(image.board(corridor()), MODERN, 300)
     for number, action in enumerate(actions):
-        here = successor(here, number % 4, action)
-        there = successor(there, number % 4 ^ 1, image.action(action))
-        if here.food_added:
+        original = successor(original, number % 4, action)
+        transformed = successor(transformed, number % 4 ^ 1, image.action(action))
+        if original.food_added:
             return
-        ours = observe(here, agent, (1, 2, 3, 4))
-        theirs = observe(there, agent ^ 1, (2, 1, 4, 3))
+        ours = observe(original, agent, (1, 2, 3, 4))
+        theirs = observe(transformed, agent ^ 1, (2, 1, 4, 3))
         assert [a.visible for a in theirs.state.agents] == [
             ours.state.agents[index ^ 1].visible for index in range(4)
         ]
@@ -128,7 +132,7 @@ def test_the_image_of_an_agent_sees_the_image_of_what_it_sees(image, seed, agent
 
 
 def test_most_moves_are_compared():
-    """Otherwise the properties above would hold for want of games without a dispersal."""
+    """The property tests would pass trivially if food were dropped early in every game."""
     compared = 0
     for seed in range(20):
         state = State.initial(corridor(), MODERN, 300)

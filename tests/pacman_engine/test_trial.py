@@ -1,4 +1,7 @@
-"""The whole matches after a check: what shows only late, or only on one board, is a warning."""
+"""Tests for trial matches, the full-length matches that follow an upload's check.
+
+Problems that appear only late in a match or on one layout are reported as warnings.
+"""
 
 from __future__ import annotations
 
@@ -18,12 +21,12 @@ from pacman_engine.trial_text import again, ordinal, outcome, title, told
 from tests.pacman_engine.teams.conftest import archive_of, attacker
 from tests.timeouts import PATIENT
 
-# Its own 60th move is not planned.
-LATE = """
+# Agent code that raises KeyError on the agent's 60th move.
+LATE_CRASH = """
     agent.moves = getattr(agent, 'moves', 0) + 1
     return {n: 'Stop' for n in range(1, 60)}[agent.moves]
 """
-AT_WORK = "import random; return random.choice(state.getLegalActions(agent.index))"
+RANDOM_MOVES = "import random; return random.choice(state.getLegalActions(agent.index))"
 
 
 def match(opponent="baseline", board="glowworm"):
@@ -34,12 +37,12 @@ def match(opponent="baseline", board="glowworm"):
     )
 
 
-def played(body, opponent="baseline", board="glowworm", **options):
+def play_trial(body, opponent="baseline", board="glowworm", **options):
     team = body if not isinstance(body, str) else attacker(body)
     return play(match(opponent, board), team, backend="none", limits=PATIENT, **options)
 
 
-def test_a_trial_has_whole_matches_on_several_boards_against_the_baseline_and_itself():
+def test_a_trial_plays_the_baseline_and_itself_on_several_layouts():
     planned = new_trial()["matches"]
     assert {one["opponent"] for one in planned} == {"baseline", "self"}
     assert len({one["board"] for one in planned}) >= 2
@@ -47,8 +50,8 @@ def test_a_trial_has_whole_matches_on_several_boards_against_the_baseline_and_it
     assert waiting({"matches": planned}) == list(range(len(planned)))
 
 
-def test_a_crash_at_the_sixtieth_move_is_told_with_its_move_line_and_error():
-    found = played(LATE, "self")
+def test_a_late_crash_is_reported_with_move_line_and_error():
+    found = play_trial(LATE_CRASH, "self")
     assert (found["state"], found["end"], found["fault"]["own_move"]) == ("played", "fault", 60)
     line = found["fault"]["traceback"][-1]["line"]
     assert found["warnings"] == [
@@ -59,7 +62,7 @@ def test_a_crash_at_the_sixtieth_move_is_told_with_its_move_line_and_error():
 
 
 @pytest.mark.parametrize("opponent", ["baseline", "self"])
-def test_the_command_that_is_named_plays_the_same_match(opponent, capsys):
+def test_the_suggested_command_plays_the_same_match(opponent, capsys):
     planned = match(opponent)
     found = play(planned, find_team("greedy"), backend="none")
     arguments = [word for word in again(planned, "greedy") if word != "--watch"]
@@ -70,7 +73,7 @@ def test_the_command_that_is_named_plays_the_same_match(opponent, capsys):
     assert found["end"] == result["end"]
 
 
-def test_a_trial_in_the_sandbox_comes_out_the_same_again(runtime_image):
+def test_a_trial_in_the_sandbox_is_reproducible(runtime_image):
     found = [
         play(match(), find_team("wanderer"), backend="wasm", image=runtime_image, nice=5)
         for _ in range(2)
@@ -80,49 +83,51 @@ def test_a_trial_in_the_sandbox_comes_out_the_same_again(runtime_image):
     assert found[0]["seconds"] > 0
 
 
-def test_a_team_that_thinks_long_is_stopped_after_a_fixed_sum(monkeypatch):
+def test_a_slow_team_is_stopped_when_the_time_budget_is_used_up(monkeypatch):
     monkeypatch.setattr(trial, "MOST_SECONDS", 0.0)
-    found = played(AT_WORK)
+    found = play_trial(RANDOM_MOVES)
     assert (found["end"], found["moves"], found["fault"]) == ("stopped", 1, None)
     assert outcome(found).startswith("stopped after 1 move because")
 
 
-def test_a_machine_that_is_too_busy_blames_nobody(monkeypatch):
+def test_a_wall_clock_timeout_is_not_blamed_on_the_team(monkeypatch):
     monkeypatch.setattr(trial, "MOST_WALL_SECONDS", 0.0)
     monkeypatch.setattr(trial, "_LOOK", 0.0)
-    found = played(AT_WORK)
+    found = play_trial(RANDOM_MOVES)
     assert "trial" not in [thread.name for thread in threading.enumerate()]
     assert (found["end"], found["fault"], found["warnings"]) == ("given up", None, [])
     assert "too busy" in outcome(found)
 
 
-def test_whoever_waits_for_a_match_may_end_it(monkeypatch):
+def test_the_progress_callback_can_cancel_a_match(monkeypatch):
     monkeypatch.setattr(trial, "_LOOK", 0.001)
 
-    class Enough(Exception):
+    class Cancelled(Exception):
         pass
 
     def watch(share):
         assert 0 <= share < 1
         assert threading.current_thread() is threading.main_thread()
-        raise Enough
+        raise Cancelled
 
-    with pytest.raises(Enough):
-        played(AT_WORK, watch=watch)
+    with pytest.raises(Cancelled):
+        play_trial(RANDOM_MOVES, watch=watch)
     for thread in threading.enumerate():
         if thread.name == "trial":
             thread.join()
 
 
-def test_a_team_that_stands_still_is_told_so():
-    assert played("return 'Stop'", "self")["warnings"] == [
+def test_a_team_that_stands_still_gets_a_warning():
+    assert play_trial("return 'Stop'", "self")["warnings"] == [
         "Both agents stood still for 300 moves in a row."
     ]
-    one = "return 'Stop' if agent.index < 2 else " + AT_WORK.replace("import random; return ", "")
-    assert played(one, "self")["warnings"] == ["Agent 0 stood still for 300 moves in a row."]
+    one = "return 'Stop' if agent.index < 2 else " + RANDOM_MOVES.replace(
+        "import random; return ", ""
+    )
+    assert play_trial(one, "self")["warnings"] == ["Agent 0 stood still for 300 moves in a row."]
 
 
-def test_a_team_that_cannot_start_on_a_board_is_told_on_which():
+def test_a_start_up_failure_is_reported_with_its_layout():
     team = archive_of(
         "from captureAgents import CaptureAgent\n"
         "def createTeam(a, b, red): return [Agent(a), Agent(b)]\n"
@@ -131,14 +136,14 @@ def test_a_team_that_cannot_start_on_a_board_is_told_on_which():
         "        assert state.getWalls().width < 40\n"
         "    def chooseAction(self, state): return 'Stop'\n"
     )
-    found = played(team, board="citadel")
+    found = play_trial(team, board="citadel")
     assert title(found) == "Against the baseline on citadel"
     assert "in registerInitialState (myTeam.py, line 5)" in found["warnings"][0]
     assert found["fault"]["own_move"] is None
 
 
 @pytest.mark.parametrize("kind", FaultKind)
-def test_every_kind_of_fault_has_a_sentence(kind):
+def test_every_kind_of_fault_has_a_message(kind):
     fault = {"kind": str(kind), "own_move": 3, "message": "Why.\nWhere.", "traceback": []}
     assert told(fault).endswith("on its 3rd move. Why. Where.")
 
@@ -149,7 +154,7 @@ def test_ordinals():
     ]
 
 
-def test_scores_are_told_in_the_view_of_the_team():
+def test_scores_are_reported_from_the_checked_teams_side():
     seen = {**match(), "moves": 9, "end": "length"}
     ends = [outcome({**seen, "score": score}) for score in (3, 0, -3)]
     assert ends == ["won by 3 after 9 moves", "drew after 9 moves", "lost by 3 after 9 moves"]
@@ -164,10 +169,10 @@ def test_scores_are_told_in_the_view_of_the_team():
 @pytest.fixture
 def late(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    (tmp_path / "late.py").write_bytes(attacker(LATE).files["myTeam.py"])
+    (tmp_path / "late.py").write_bytes(attacker(LATE_CRASH).files["myTeam.py"])
 
 
-def test_check_says_what_a_match_would_show_and_rejects_nobody_for_it(late, capsys):
+def test_check_reports_trial_faults_as_warnings_only(late, capsys):
     assert main(["check", "late.py", "--sandbox", "none", "--json", "report.json"]) == 0
     out = capsys.readouterr().out
     assert "Warning: An agent crashed on its 60th move" in out
@@ -191,13 +196,13 @@ def test_the_command_names_the_file_that_was_chosen(late, capsys):
     assert json.loads(capsys.readouterr().out)["faults"][0]["kind"] == "crash"
 
 
-def test_the_quick_check_plays_no_whole_matches(late, capsys):
+def test_the_quick_check_skips_trial_matches(late, capsys):
     assert main(["check", "late.py", "--sandbox", "none", "--quick", "--json", "-"]) == 0
     assert "trial" not in json.loads(capsys.readouterr().out)
 
 
-def test_a_whole_match_in_the_sandbox_can_be_played_again(runtime_image):
-    team, how = attacker(LATE), {"backend": "wasm", "image": runtime_image}
+def test_a_sandboxed_trial_match_can_be_rerun(runtime_image):
+    team, how = attacker(LATE_CRASH), {"backend": "wasm", "image": runtime_image}
     replay = play(match(), team, **how, keep=lambda replay, logs: {"replay": replay})["replay"]
     teams = [find_team("baseline"), team]
     assert replay["evidence"]["archives"] == [one.sha256 for one in teams]

@@ -1,4 +1,4 @@
-"""Matches of older engine versions: played in their images, by what the host kept to then."""
+"""Tests that matches of older engine versions run in their own images, with their own limits."""
 
 from __future__ import annotations
 
@@ -33,19 +33,19 @@ def createTeam(*arguments, **options):
 
 @pytest.fixture(scope="module")
 def old(tmp_path_factory):
-    """Today's image as one of the version "old"."""
+    """Return a copy of the current image that is labelled as engine version "old"."""
     folder = tmp_path_factory.mktemp("images")
     image = current_image()
     made = ImageStore(folder).keep(labelled(image.read(), "pacman_engine old"))
     code = wasm._code_path(made)
     code.parent.mkdir(mode=0o700)
-    shutil.copy(wasm._code_path(image), code)  # the label is no code
+    shutil.copy(wasm._code_path(image), code)  # The label does not change the compiled code.
     return made
 
 
 @pytest.fixture
 def here(tmp_path, monkeypatch, old):
-    """A machine with this image only, where the archive of a team lies."""
+    """Make the "old" image the only available image, store a team's zip and return the team."""
     monkeypatch.setenv("IMAGES_DIR", str(old.path.parent))
     monkeypatch.chdir(tmp_path)
     team = TeamArchive({"team.py": CLOCK}, "team.py")
@@ -53,8 +53,8 @@ def here(tmp_path, monkeypatch, old):
     return team
 
 
-def keep(monkeypatch, **changes):
-    """Let this engine play the version "old", which differs from today's in this."""
+def register_old_version(monkeypatch, **changes):
+    """Register engine version "old", which differs from the current version by `changes`."""
     version = dataclasses.replace(VERSIONS[ENGINE_VERSION], **changes)
     monkeypatch.setitem(versions.VERSIONS, "old", version)
 
@@ -74,35 +74,33 @@ def spec_of(team, image):
 
 
 @pytest.mark.slow
-def test_a_match_of_an_older_version_is_played_by_what_held_then(here, old, monkeypatch):
-    keep(monkeypatch)
+def test_an_older_version_uses_its_own_metering_and_memory_limit(here, old, monkeypatch):
+    register_old_version(monkeypatch)
     spec = spec_of(here, old)
     usual = play_job(spec)
-    keep(monkeypatch, metering=Metering(host_call=1_100_000))
-    dear = play_job(spec)
-    used = [result["matches"][0]["fuel"]["startup"][0] for result in (usual, dear)]
+    register_old_version(monkeypatch, metering=Metering(host_call=1_100_000))
+    expensive = play_job(spec)
+    used = [result["matches"][0]["fuel"]["startup"][0] for result in (usual, expensive)]
     assert used[1] - used[0] >= 1000 * 1_000_000
-    keep(monkeypatch, memory=100_000_000)
-    narrow = play_job(spec)["matches"][0]
-    assert narrow["logs"]["red"]["fault"]["message"].startswith("MemoryError")
+    register_old_version(monkeypatch, memory=100_000_000)
+    low_memory = play_job(spec)["matches"][0]
+    assert low_memory["logs"]["red"]["fault"]["message"].startswith("MemoryError")
 
 
 @pytest.mark.slow
-def test_its_result_names_the_version_that_it_is_pinned_to(here, old, monkeypatch):
-    keep(monkeypatch)
+def test_a_result_records_its_pinned_engine_version(here, old, monkeypatch):
+    register_old_version(monkeypatch)
     spec = spec_of(here, old)
     result = play_job(spec)
     assert check_result(spec, result) == []
     replay = result["matches"][0]["replay"]
-    told = (result["engine_version"], replay["engine_version"])
-    assert (*told, replay["evidence"]["runtime"]["engine_version"]) == ("old", "old", "old")
+    recorded = (result["engine_version"], replay["engine_version"])
+    assert (*recorded, replay["evidence"]["runtime"]["engine_version"]) == ("old", "old", "old")
 
 
 @pytest.mark.slow
-def test_its_replay_is_proved_with_the_agents_by_engines_that_know_the_version(
-    here, old, monkeypatch, capsys
-):
-    keep(monkeypatch)
+def test_a_rerun_requires_an_engine_that_supports_the_version(here, old, monkeypatch, capsys):
+    register_old_version(monkeypatch)
     (replay,) = [m["replay"] for m in play_job(spec_of(here, old))["matches"]][:1]
     with open("r.json", "w") as file:
         json.dump(replay, file)
@@ -114,7 +112,7 @@ def test_its_replay_is_proved_with_the_agents_by_engines_that_know_the_version(
 
 
 def test_a_job_is_not_played_in_an_image_of_another_version(here, old, monkeypatch):
-    keep(monkeypatch)
+    register_old_version(monkeypatch)
     spec = spec_of(here, old)
     with pytest.raises(JobError, match="contains version 'old'"):
         play_job({**spec, "engine_version": ENGINE_VERSION})
@@ -123,7 +121,7 @@ def test_a_job_is_not_played_in_an_image_of_another_version(here, old, monkeypat
 
 
 def test_outside_the_sandbox_only_this_version_is_played(here, monkeypatch):
-    keep(monkeypatch)
+    register_old_version(monkeypatch)
     side = {"name": "team", "sha256": here.sha256}
     spec = job_spec(
         tournament="t", job="j", red=side, blue=side, layouts=LAYOUTS, secret="s", backend="none"
@@ -139,11 +137,11 @@ def test_images_are_listed_with_their_versions(here, old, monkeypatch, capsys):
     assert sorted(line.split("MB  ")[1] for line in lines) == ["engine 1", "engine old, compiled"]
 
 
-def test_an_image_of_this_engine_says_so():
+def test_the_current_image_reports_the_current_engine_version():
     assert version_of(current_image()) == ENGINE_VERSION
 
 
-def test_who_changes_what_holds_for_an_image_gives_the_engine_a_new_version_and_keeps_the_former():
+def test_the_parameters_of_released_engine_versions_never_change():
     costs = Metering(100_000, 10_000, 10, 65_536, 65_536)
     assert {
         "1": Version(protocol=2, memory=268_435_456, metering=costs, tells_memory=False),

@@ -1,4 +1,4 @@
-"""Boards and golden records for these tests."""
+"""Layouts, game states and golden records for the agent API tests."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ SMALL = """
 
 
 def records(name: str) -> list[dict[str, Any]]:
-    """The JSON lines of a golden file."""
+    """Return the records of a gzipped JSON Lines file in the golden data folder."""
     with gzip.open(GOLDEN / name, "rt", encoding="utf-8") as lines:
         return [json.loads(line) for line in lines]
 
@@ -40,18 +40,21 @@ def small_board() -> Layout:
 
 
 def small_state(rules: Rules = MODERN, length: int = 300) -> GameState:
-    """The start on a small board, as agents see it."""
+    """Return the initial `GameState` of the small test layout."""
     return full_state(State.initial(small_board(), rules, length))
 
 
 def golden_state(rules: Rules = MODERN) -> GameState:
-    """The start on the maze that the golden facts were measured on."""
+    """Return the initial `GameState` of the maze on which the golden facts were recorded."""
     text = "\n".join(records("maze_distances.json.gz")[0]["layout"])
     return full_state(State.initial(Layout.parse(text), rules, 1200))
 
 
 def random_walk(state: GameState, seed: int, moves: int) -> Iterator[GameState]:
-    """The states of a random game that keeps moving on, the first one included."""
+    """Yield the states of a random game, starting with `state`.
+
+    Agents tend to keep their direction.
+    """
     source = random.Random(seed)
     yield state
     for number in range(moves):

@@ -1,6 +1,6 @@
-"""As much of pytest and of Hypothesis as the tests of the agent API need, for use inside a guest.
+"""Minimal replacements for pytest and Hypothesis that run the agent API tests in the sandbox.
 
-Tests that need more (another process, captured output) are named as left out.
+Tests that need more, such as a subprocess or captured output, are reported as skipped.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ EXAMPLES = 8
 
 @contextmanager
 def raises(expected: Any, match: str = "") -> Iterator[Any]:
-    """As `pytest.raises`."""
+    """Assert that the block raises `expected`, like `pytest.raises`."""
     caught = SimpleNamespace(value=None)
     try:
         yield caught
@@ -36,7 +36,7 @@ def raises(expected: Any, match: str = "") -> Iterator[Any]:
 
 
 class approx:
-    """As `pytest.approx`, for numbers and lists of them."""
+    """A replacement for `pytest.approx` that supports numbers and lists of numbers."""
 
     def __init__(self, expected: Any, rel: float = 1e-6, abs: float = 1e-12) -> None:
         self._expected, self._rel, self._abs = expected, rel, abs
@@ -49,7 +49,7 @@ class approx:
 
 
 def fixture(function: Any = None, *, autouse: bool = False, **options: Any) -> Any:
-    """As `pytest.fixture`."""
+    """Mark a function as a fixture, like `pytest.fixture`."""
 
     def mark_it(found: Any) -> Any:
         found.is_fixture, found.autouse = True, autouse
@@ -59,7 +59,7 @@ def fixture(function: Any = None, *, autouse: bool = False, **options: Any) -> A
 
 
 def parametrize(names: Any, values: Any, **options: Any) -> Any:
-    """As `pytest.mark.parametrize`."""
+    """Attach parameter sets to a test, like `pytest.mark.parametrize`."""
     keys = [name.strip() for name in names.split(",")] if isinstance(names, str) else list(names)
 
     def mark_it(function: Any) -> Any:
@@ -74,17 +74,19 @@ Draw = Callable[[random.Random], Any]
 
 
 class Strategy:
-    """What draws an example."""
+    """A generator of random examples, like a Hypothesis strategy."""
 
     def __init__(self, draw: Draw) -> None:
         self.draw = draw
 
     def map(self, function: Callable[[Any], Any]) -> Strategy:
-        """As in Hypothesis."""
+        """Return a strategy that applies `function` to each example."""
         return Strategy(lambda source: function(self.draw(source)))
 
     def flatmap(self, function: Callable[[Any], Strategy]) -> Strategy:
-        """As in Hypothesis."""
+        """Return a strategy that draws from the strategy that `function` returns for
+        each example.
+        """
         return Strategy(lambda source: function(self.draw(source)).draw(source))
 
 
@@ -112,7 +114,7 @@ STRATEGIES = SimpleNamespace(
 
 
 def given(*strategies: Strategy, **named: Strategy) -> Any:
-    """As `hypothesis.given`, with a few examples that are always the same."""
+    """Run a test with a few deterministic examples, like `hypothesis.given`."""
 
     def wrap(function: Any) -> Any:
         def run() -> None:
@@ -127,7 +129,7 @@ def given(*strategies: Strategy, **named: Strategy) -> Any:
 
 
 def install() -> None:
-    """Put them where the tests import them from."""
+    """Register the replacements in `sys.modules` as `pytest` and `hypothesis`."""
     marks = SimpleNamespace(parametrize=parametrize)
     parts = {"raises": raises, "approx": approx, "fixture": fixture, "mark": marks}
     _add("pytest", **parts)
@@ -142,7 +144,11 @@ def _add(name: str, **content: Any) -> None:
 
 
 def run_module(name: str) -> dict[str, Any]:
-    """Run its tests: how many passed, which are left out, what failed."""
+    """Run the tests of a module and return the outcome.
+
+    The dict has the count `passed`, the skipped test names in `left_out`, and tracebacks by test
+    name in `failed`.
+    """
     module = importlib.import_module(name)
     outcome: dict[str, Any] = {"passed": 0, "left_out": [], "failed": {}}
     for title, function in vars(module).items():
@@ -172,11 +178,11 @@ def _run_one(module: Any, title: str, function: Any, case: Any, outcome: dict[st
 
 
 class NoFixture(Exception):
-    """A fixture of pytest's own was asked for."""
+    """Raised when a test requests a fixture that its module does not define, such as `capsys`."""
 
 
 class _Fixtures:
-    """The fixtures of a module, made when asked for and ended with the test."""
+    """The fixtures of one test, created on demand and torn down when the test ends."""
 
     def __init__(self, module: Any) -> None:
         self._all = {n: f for n, f in vars(module).items() if getattr(f, "is_fixture", False)}
@@ -207,6 +213,6 @@ class _Fixtures:
 
 
 def main(name: str) -> str:
-    """The outcome of a module as JSON."""
+    """Run the tests of the named module and return the outcome as JSON."""
     install()
     return json.dumps(run_module(name))

@@ -1,4 +1,4 @@
-"""What `CaptureAgent` gives to the agents derived from it."""
+"""Tests for the methods and attributes that agents inherit from `CaptureAgent`."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def started(index: int) -> Still:
     return agent
 
 
-def test_each_side_looks_at_the_board_its_own_way() -> None:
+def test_accessors_are_relative_to_the_agents_side() -> None:
     state = small_state()
     state.data.score = 4
     red, blue = started(0), started(3)
@@ -35,7 +35,7 @@ def test_each_side_looks_at_the_board_its_own_way() -> None:
     assert (red.agentsOnTeam, blue.agentsOnTeam) == ([0, 2], [1, 3])
 
 
-def test_agents_are_told_their_team_under_modern_rules_only() -> None:
+def test_agents_on_team_is_set_only_under_modern_rules() -> None:
     agent = Still(0)
     agent.registerInitialState(small_state(CLASSIC))
     assert agent.agentsOnTeam is None
@@ -81,7 +81,7 @@ def test_drawing_does_nothing_without_a_display() -> None:
         agent.displayDistributionsOverPositions([{(1, 1): 1}])  # type: ignore[list-item]
 
 
-def test_an_agent_without_chooseAction_leaves_the_process(capsys: Any) -> None:
+def test_an_agent_without_choose_action_exits(capsys: Any) -> None:
     with pytest.raises(SystemExit):
         CaptureAgent(0).getAction(small_state())
     assert "chooseAction" in capsys.readouterr().out

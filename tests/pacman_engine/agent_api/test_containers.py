@@ -1,4 +1,4 @@
-"""Counters, queues and sampling against plain models."""
+"""Tests for the agent API's counters, queues and sampling functions."""
 
 from __future__ import annotations
 
@@ -26,10 +26,10 @@ from pacman_engine.agent_api.sampling import (
 )
 
 NUMBERS = st.dictionaries(st.text("abcdef", max_size=1), st.integers(-9, 9))
-few = settings(max_examples=60)
+few_examples = settings(max_examples=60)
 
 
-@few
+@few_examples
 @given(NUMBERS, NUMBERS)
 def test_counters_add_subtract_and_multiply_key_by_key(a: dict, b: dict) -> None:
     x, y = Counter(a), Counter(b)
@@ -40,7 +40,7 @@ def test_counters_add_subtract_and_multiply_key_by_key(a: dict, b: dict) -> None
     assert (x, y) == (a, b), "the operands stay as they were"
 
 
-@few
+@few_examples
 @given(NUMBERS)
 def test_the_largest_key_is_the_first_among_equals(items: dict) -> None:
     counter = Counter(items)
@@ -67,7 +67,7 @@ def test_a_sum_of_counters_fails_as_on_the_original() -> None:
         sum([Counter(a=1), Counter(a=2)])
 
 
-@few
+@few_examples
 @given(st.lists(st.tuples(st.integers(0, 5), st.integers(0, 4), st.booleans()), max_size=30))
 def test_a_priority_queue_is_a_stable_sort(steps: list[tuple[int, int, bool]]) -> None:
     queue, model, count = PriorityQueue(), dict[int, tuple[int, int]](), 0
@@ -87,7 +87,7 @@ def test_a_priority_queue_is_a_stable_sort(steps: list[tuple[int, int, bool]]) -
     assert queue.isEmpty()
 
 
-def test_a_priority_queue_shows_its_heap() -> None:
+def test_a_priority_queue_exposes_its_heap() -> None:
     queue = PriorityQueue()
     queue.push("a", 4)
     assert (queue.heap, queue.count) == ([(4, 0, "a")], 1)
@@ -100,7 +100,7 @@ def test_a_priority_function_replaces_the_priority() -> None:
     assert [queue.pop() for _ in range(3)] == ["a", "no", "three"]
 
 
-def test_a_stack_and_a_queue_give_back_in_their_order() -> None:
+def test_a_stack_is_lifo_and_a_queue_is_fifo() -> None:
     stack, queue = Stack(), Queue()
     for item in (1, 2, 3):
         stack.push(item)
@@ -149,9 +149,9 @@ def test_pairs_of_probability_and_element_can_be_drawn_from() -> None:
     assert chooseFromDistribution([(0.0, "never"), (1.0, "always")]) == "always"
 
 
-@few
+@few_examples
 @given(st.lists(st.sampled_from(["push", "pop", "look", "write"]), max_size=30))
-def test_a_queue_is_its_public_list_whoever_looks_at_it(steps: list[str]) -> None:
+def test_a_queue_stays_consistent_with_its_public_list(steps: list[str]) -> None:
     queue, model = Queue(), list[int]()
     for number, step in enumerate(steps):
         if step == "push":

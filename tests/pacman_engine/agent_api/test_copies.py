@@ -1,4 +1,4 @@
-"""What each way of copying a state keeps, and what it shares."""
+"""Tests for which parts of a game state each copy method duplicates and which it shares."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ OWN_IDS = ["deepCopy", "constructor"]
 
 
 @pytest.mark.parametrize("twin", EXACT, ids=EXACT_IDS)
-def test_exact_copies_keep_what_was_added(twin: Any) -> None:
+def test_deepcopy_and_pickle_keep_custom_attributes(twin: Any) -> None:
     state: Any = small_state()
     state.note, state.data.note, state.getAgentState(1).note = ["a"], ["b"], ["c"]
     other = twin(state)
@@ -30,7 +30,7 @@ def test_exact_copies_keep_what_was_added(twin: Any) -> None:
 
 
 @pytest.mark.parametrize("twin", OWN, ids=OWN_IDS)
-def test_the_apis_own_copies_leave_additions_behind(twin: Any) -> None:
+def test_api_copy_methods_drop_custom_attributes(twin: Any) -> None:
     state: Any = small_state()
     state.note = state.data.note = "mine"
     other = twin(state)
@@ -38,18 +38,18 @@ def test_the_apis_own_copies_leave_additions_behind(twin: Any) -> None:
     assert not hasattr(other.data, "note")
 
 
-def test_written_walls_are_kept_by_exact_copies_and_by_successors_alone() -> None:
+def test_modified_walls_survive_all_copies_except_the_api_deep_copy() -> None:
     state = small_state()
     state.getWalls()[2][6] = True
     for other in (copy.deepcopy(state), GameState(state), state.generateSuccessor(1, "Stop")):
         assert other.hasWall(2, 6)
         assert other.getLegalActions(0) == ["South", "Stop"]
-    assert not state.deepCopy().hasWall(2, 6)  # reads the layout's text again
+    assert not state.deepCopy().hasWall(2, 6)  # deepCopy parses the layout text again.
     assert state.deepCopy().getLegalActions(0) == ["South", "East", "Stop"]
 
 
 @pytest.mark.parametrize("twin", [*EXACT, GameState.deepCopy], ids=[*EXACT_IDS, "deepCopy"])
-def test_copies_share_nothing_that_can_be_written(twin: Any) -> None:
+def test_deep_copies_share_nothing_mutable(twin: Any) -> None:
     state = small_state()
     state.getAgentState(0), state.getWalls()[1][1], state.getCapsules(), state.data.food
     other = twin(state)
@@ -66,7 +66,7 @@ def test_copies_share_nothing_that_can_be_written(twin: Any) -> None:
     assert (state.redTeam, state.agentDistances) == ([0, 2], [])
 
 
-def test_successors_share_with_their_parent_what_the_original_shares() -> None:
+def test_successors_share_the_same_objects_as_in_the_original_engine() -> None:
     state = small_state()
     after = state.generateSuccessor(0, "East")
     assert after.getWalls() is state.getWalls()
@@ -87,7 +87,7 @@ def test_a_shallow_copy_of_the_data_shares_its_parts_but_not_its_numbers() -> No
     assert data.score == 0
 
 
-def test_an_agent_state_copies_its_flags_and_shares_its_place() -> None:
+def test_an_agent_state_copies_its_flags_and_shares_its_configuration() -> None:
     agent = small_state().getAgentState(2)
     agent.scaredTimer, agent.numCarrying, agent.numReturned, agent.isPacman = 3, 4, 5, True
     other = agent.copy()
@@ -99,7 +99,7 @@ def test_an_agent_state_copies_its_flags_and_shares_its_place() -> None:
     assert agent.getPosition() == (1, 1)
 
 
-def test_the_flags_of_the_eaten_can_be_read_and_written() -> None:
+def test_the_eaten_flags_can_be_read_and_written() -> None:
     data = small_state().data
     assert data._eaten == [False] * 4
     data._eaten[1] = True

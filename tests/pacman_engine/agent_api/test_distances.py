@@ -1,4 +1,4 @@
-"""Maze distances against the original's and against a plain search."""
+"""Tests for the agent API's maze distances, including a comparison with the original engine."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ SNAKE = 63
 
 
 def snake_board() -> Layout:
-    """One corridor of more than 255 steps, in a field of walls."""
+    """Return a layout that consists of one winding corridor of more than 255 steps."""
     rows = ["%" * SNAKE]
     for number in range(9):
         rows.append("%" + " " * (SNAKE - 2) + "%")
@@ -29,7 +29,7 @@ def snake_board() -> Layout:
     return Layout.parse("\n".join(rows))
 
 
-def test_all_pairs_are_those_of_the_original() -> None:
+def test_all_distances_match_the_original_engine() -> None:
     record = records("maze_distances.json.gz")[0]
     layout = Layout.parse("\n".join(record["layout"]))
     distances = maze_distances(layout)
@@ -60,11 +60,11 @@ def test_walls_have_no_distance() -> None:
         maze_distances(small_board())[(0, 0)]
 
 
-def test_one_board_is_computed_once() -> None:
+def test_distances_are_cached_per_layout() -> None:
     assert maze_distances(small_board()) is maze_distances(small_board())
 
 
-def test_a_distancer_counts_manhattan_until_it_is_told_otherwise() -> None:
+def test_a_distancer_uses_manhattan_distance_until_it_is_initialised() -> None:
     distancer = Distancer(small_state().data.layout)
     assert distancer.getDistance((4, 6), (4, 4)) == 2
     assert not distancer.isReadyForMazeDistance()
@@ -87,7 +87,7 @@ def test_the_dictionary_of_pairs_has_every_ordered_pair() -> None:
     assert distancer._distances == pairs
 
 
-def test_written_walls_make_other_distances() -> None:
+def test_modified_walls_change_the_distances() -> None:
     layout = small_state().data.layout
     layout.walls[4][5] = False
     distancer = Distancer(layout)
@@ -101,7 +101,7 @@ def test_students_layouts_need_no_closed_border() -> None:
     assert rows[(0, 3)][(1, 0)] == 4
 
 
-def test_a_distancer_of_the_students_own_is_asked() -> None:
+def test_a_custom_distancer_is_used() -> None:
     class Halved(Distancer):
         def getDistance(self, pos1: Any, pos2: Any) -> Any:
             return super().getDistance(pos1, pos2) / 2

@@ -1,4 +1,4 @@
-"""Every name of the API that the specification lists or that real teams use, in every spelling."""
+"""Tests that every documented or commonly used API name exists in camelCase and snake_case."""
 
 from __future__ import annotations
 
@@ -160,7 +160,7 @@ def spellings(module: str) -> list[str]:
     return [*flat, *(f"contest.{name}" for name in flat)]
 
 
-def both(name: str) -> set[str]:
+def both_styles(name: str) -> set[str]:
     return {name, snake_case(name)}
 
 
@@ -174,7 +174,7 @@ def test_every_module_offers_its_names_under_every_spelling(module: str) -> None
     for spelling in spellings(module):
         found = importlib.import_module(spelling)
         for name in OFFERED[module].split():
-            missing = {n for n in both(name) if not hasattr(found, n)}
+            missing = {n for n in both_styles(name) if not hasattr(found, n)}
             assert not missing, f"{spelling} lacks {missing}"
 
 
@@ -183,7 +183,7 @@ def test_every_class_has_its_members_in_both_spellings(dotted: str) -> None:
     cls = find(dotted)
     example = small_state().data.layout if dotted == "layout.Layout" else cls
     for name in MEMBERS[dotted].split():
-        for spelled in both(name):
+        for spelled in both_styles(name):
             assert hasattr(cls, spelled) or hasattr(example, spelled), f"{dotted}.{spelled}"
 
 
@@ -195,8 +195,8 @@ def test_instances_have_their_attributes(names: str) -> None:
         assert hasattr(example, name), f"{dotted}().{name}"
 
 
-def functions() -> Iterator[tuple[str, Any, Any]]:
-    """Every function that has two names: where, and under both."""
+def aliased_functions() -> Iterator[tuple[str, Any, Any]]:
+    """Yield (dotted name, camelCase function, snake_case function) for each aliased function."""
     for module, names in OFFERED.items():
         found = importlib.import_module(module)
         for name in names.split():
@@ -211,7 +211,7 @@ def functions() -> Iterator[tuple[str, Any, Any]]:
 
 def test_parameters_are_spelled_like_the_function() -> None:
     compared = 0
-    for where, camel, snake in functions():
+    for where, camel, snake in aliased_functions():
         expected = [by_word(name) for name in inspect.signature(camel).parameters]
         assert list(inspect.signature(snake).parameters) == expected, where
         compared += 1
@@ -270,7 +270,7 @@ def test_direction_names_are_plain_strings() -> None:
     assert {directions.RIGHT[directions.LEFT[name]] == name for name in names} == {True}
 
 
-def test_constants_are_the_originals() -> None:
+def test_constants_match_the_original_engine() -> None:
     capture: Any = importlib.import_module("capture")
     constants = "KILL_POINTS SONAR_NOISE_RANGE SIGHT_RANGE MIN_FOOD TOTAL_FOOD SCARED_TIME"
     assert [getattr(capture, n) for n in constants.split()] == [0, 13, 5, 2, 60, 40]
@@ -279,13 +279,13 @@ def test_constants_are_the_originals() -> None:
     assert [float(n) for n in range(-6, 7)] == capture.SONAR_NOISE_VALUES
 
 
-def test_what_starts_games_outside_of_matches_says_so() -> None:
+def test_game_launchers_point_to_the_play_command() -> None:
     for name in ("readCommand", "runGames", "loadAgents", "replayGame"):
         with pytest.raises(NotImplementedError, match="python -m pacman_engine play"):
             find(f"capture.{name}")([])
 
 
-def test_an_agent_can_play_a_game_in_its_head() -> None:
+def test_an_agent_can_simulate_a_whole_game() -> None:
     rules = find("capture.CaptureRules")()
     agents = [find("captureAgents.RandomAgent")(index) for index in range(4)]
     layout = small_state().data.layout
@@ -344,6 +344,6 @@ def test_an_agent_can_play_a_game_in_its_head() -> None:
         ("getAgentDistances()", list),
     ],
 )
-def test_what_agents_ask_of_a_state_has_the_originals_type(chain: str, kind: type) -> None:
+def test_state_values_have_the_same_types_as_in_the_original_engine(chain: str, kind: type) -> None:
     found = eval(f"state.{chain}", {"state": small_state()})
     assert type(found) is kind

@@ -1,4 +1,4 @@
-"""Small results of the original's API, one by one."""
+"""Tests that compare individual API results with values recorded from the original engine."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def state() -> GameState:
 
 @pytest.fixture
 def hidden(state: GameState) -> GameState:
-    """An observation of agent 0, who sees no enemy from the start."""
+    """Return agent 0's first observation, in which no opponent is visible."""
     return state.makeObservation(0)
 
 
@@ -35,7 +35,7 @@ def counter() -> Counter:
     return Counter(FACTS["counter_items"])
 
 
-def raised(call: Any) -> str:
+def repr_of_error(call: Any) -> str:
     with pytest.raises(Exception) as caught:  # noqa: PT011 (the text is compared)
         call()
     return repr(caught.value)
@@ -87,7 +87,7 @@ def test_legal_actions_come_in_the_original_order(state: GameState) -> None:
     assert state.getLegalActions(0) == FACTS["legal_order"]
 
 
-def test_copies_are_equal_and_the_time_left_does_not_count(state: GameState) -> None:
+def test_equality_ignores_the_time_left(state: GameState) -> None:
     other = state.deepCopy()
     assert other == state
     other.data.timeleft = 7
@@ -104,36 +104,38 @@ def test_a_full_state_has_no_noisy_distances(state: GameState) -> None:
     assert state.getAgentDistances() == FACTS["agentDistances_full_state"]
 
 
-def test_a_distance_from_a_wall_or_from_nowhere_raises_as_on_the_original(state: GameState) -> None:
+def test_a_distance_from_a_wall_or_none_raises_as_on_the_original(state: GameState) -> None:
     distancer = Distancer(state.data.layout)
     distancer.getMazeDistances()
-    assert raised(lambda: distancer.getDistance((0, 0), (1, 1))) == FACTS["distance_wall"]
-    assert raised(lambda: distancer.getDistance(None, (1, 1))) == FACTS["distance_None"]
+    assert repr_of_error(lambda: distancer.getDistance((0, 0), (1, 1))) == FACTS["distance_wall"]
+    assert repr_of_error(lambda: distancer.getDistance(None, (1, 1))) == FACTS["distance_None"]
 
 
-def test_a_distance_from_between_two_cells_adds_the_way_to_the_cell(state: GameState) -> None:
+def test_a_distance_from_between_two_cells_includes_the_fraction(state: GameState) -> None:
     distancer = Distancer(state.data.layout)
     distancer.getMazeDistances()
     assert distancer.getDistance((1, 1.5), (1, 3)) == FACTS["distance_half"]
 
 
-def test_a_float_is_no_index_of_a_grid(state: GameState) -> None:
-    assert raised(lambda: state.getWalls()[1.0][1]) == FACTS["grid_float_index"]
+def test_a_float_is_not_a_valid_grid_index(state: GameState) -> None:
+    assert repr_of_error(lambda: state.getWalls()[1.0][1]) == FACTS["grid_float_index"]
 
 
 def test_an_unseen_enemy_cannot_be_simulated(hidden: GameState) -> None:
-    assert raised(lambda: hidden.getLegalActions(1)) == FACTS["legal_of_unseen"]
-    assert raised(lambda: hidden.generateSuccessor(1, "Stop")) == FACTS["succ_of_unseen"]
-    assert raised(lambda: hidden.getAgentState(1).getDirection()) == FACTS["dir_of_unseen"]
+    assert repr_of_error(lambda: hidden.getLegalActions(1)) == FACTS["legal_of_unseen"]
+    assert repr_of_error(lambda: hidden.generateSuccessor(1, "Stop")) == FACTS["succ_of_unseen"]
+    assert repr_of_error(lambda: hidden.getAgentState(1).getDirection()) == FACTS["dir_of_unseen"]
     assert hidden.getAgentPosition(1) is FACTS["pos_of_unseen"]
     assert hidden.getAgentState(1).isPacman is FACTS["isPacman_of_unseen"]
-    # asked again after its AgentState was looked at
-    assert raised(lambda: hidden.getLegalActions(1)) == FACTS["legal_of_unseen"]
-    assert raised(lambda: hidden.generateSuccessor(1, "Stop")) == FACTS["succ_of_unseen"]
+    # The errors stay the same after the opponent's AgentState has been accessed.
+    assert repr_of_error(lambda: hidden.getLegalActions(1)) == FACTS["legal_of_unseen"]
+    assert repr_of_error(lambda: hidden.generateSuccessor(1, "Stop")) == FACTS["succ_of_unseen"]
 
 
 def test_an_observation_of_an_observation_raises_as_on_the_original(hidden: GameState) -> None:
-    assert raised(lambda: hidden.makeObservation(1)) == FACTS["makeObservation_of_observation"]
+    assert (
+        repr_of_error(lambda: hidden.makeObservation(1)) == FACTS["makeObservation_of_observation"]
+    )
 
 
 def test_actions_compute_as_on_the_original(state: GameState) -> None:
@@ -145,7 +147,7 @@ def test_actions_compute_as_on_the_original(state: GameState) -> None:
     assert Actions.getPossibleActions(between, state.getWalls()) == FACTS["possible_half"]
 
 
-def test_equal_priorities_leave_in_the_order_they_came() -> None:
+def test_the_priority_queue_order_matches_the_original() -> None:
     queue = PriorityQueue()
     for item, priority in (("a", 2), ("b", 1), ("c", 0)):
         queue.push(item, priority)
@@ -167,7 +169,7 @@ def test_observations_draw_from_random_as_on_the_original(record: dict[str, Any]
     assert random.random() == record["next_random"]
 
 
-def test_who_sees_whom_is_as_on_the_original() -> None:
+def test_visibility_matches_the_original() -> None:
     seen = [r for r in records("observation.json.gz") if r["kind"] == "visibility"]
     assert seen
     for record in seen:

@@ -1,4 +1,4 @@
-"""`Grid`, whether it is still an integer or already columns, against a plain list of lists."""
+"""Tests that both forms of `Grid`, bitboard and columns, behave like a list of lists."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ BOARDS = st.integers(1, 7).flatmap(
         st.lists(st.booleans(), min_size=height, max_size=height), min_size=1, max_size=9
     )
 )
-few = settings(max_examples=60)
+few_examples = settings(max_examples=60)
 
 
 def packed(cells: Cells) -> Grid:
@@ -38,9 +38,9 @@ def written(cells: Cells) -> Grid:
     return grid
 
 
-@few
+@few_examples
 @given(BOARDS)
-def test_both_forms_say_the_same_as_the_cells(cells: Cells) -> None:
+def test_both_representations_match_the_cells(cells: Cells) -> None:
     listed = [(x, y) for x, column in enumerate(cells) for y, v in enumerate(column) if v]
     others = [(x, y) for x, column in enumerate(cells) for y, v in enumerate(column) if not v]
     for grid in (packed(cells), written(cells)):
@@ -54,9 +54,9 @@ def test_both_forms_say_the_same_as_the_cells(cells: Cells) -> None:
     assert hash(packed(cells)) == hash(written(cells))
 
 
-@few
+@few_examples
 @given(BOARDS)
-def test_packed_bits_and_pickles_come_back(cells: Cells) -> None:
+def test_packing_pickling_and_copying_preserve_a_grid(cells: Cells) -> None:
     for grid in (packed(cells), written(cells)):
         assert reconstituteGrid(grid.packBits()) == grid
         assert pickle.loads(pickle.dumps(grid)) == grid
@@ -80,7 +80,7 @@ def test_writing_to_a_copy_leaves_the_original_alone() -> None:
     assert grid[1][1] is False
 
 
-def test_what_is_written_after_a_question_counts_in_the_next() -> None:
+def test_queries_reflect_later_writes() -> None:
     grid = Grid(3, 2, True)
     assert grid.count() == 6
     grid[2][0] = False
@@ -106,7 +106,7 @@ def test_a_fresh_list_is_given_every_time() -> None:
     assert len(grid.asList()) == 4
 
 
-def test_only_booleans_make_a_grid() -> None:
+def test_the_initial_value_must_be_a_boolean() -> None:
     with pytest.raises(Exception, match="Grids can only contain booleans"):
         Grid(2, 2, "x")  # type: ignore[arg-type]
 
@@ -115,12 +115,12 @@ def test_a_grid_is_not_none() -> None:
     assert (Grid(2, 2) == None) is False  # noqa: E711 (students write it so)
 
 
-PLACES = st.tuples(st.integers(0, 5), st.integers(0, 4))
+CELLS = st.tuples(st.integers(0, 5), st.integers(0, 4))
 
 
-@few
-@given(st.lists(PLACES), st.lists(PLACES), PLACES, st.sampled_from([0, 0.0, 0.4, 0.5]))
-def test_ways_are_those_of_the_walls_as_they_are_now(
+@few_examples
+@given(st.lists(CELLS), st.lists(CELLS), CELLS, st.sampled_from([0, 0.0, 0.4, 0.5]))
+def test_neighbours_and_actions_follow_the_current_walls(
     walls: list[Cell], changed: list[Cell], cell: Cell, aside: float
 ) -> None:
     position = cell[0] + aside, cell[1]
@@ -128,13 +128,13 @@ def test_ways_are_those_of_the_walls_as_they_are_now(
     for x, y in walls:
         written[x][y] = True
     for grid in (written, Grid.from_bits(6, 5, written.bits())):
-        _expect_ways(grid, position)
+        _assert_neighbours_and_actions(grid, position)
         for x, y in changed:
             grid[x][y] = not grid[x][y]
-        _expect_ways(grid, position)
+        _assert_neighbours_and_actions(grid, position)
 
 
-def _expect_ways(grid: Grid, position: tuple[float, int]) -> None:
+def _assert_neighbours_and_actions(grid: Grid, position: tuple[float, int]) -> None:
     x, y = int(position[0] + 0.5), position[1]
     beside = [(x, y + 1), (x, y - 1), (x + 1, y), (x - 1, y), (x, y)]
     open_cells = [(x, y) for x, y in beside if 0 <= x < 6 and 0 <= y < 5 and not grid[x][y]]

@@ -1,4 +1,4 @@
-"""How a driver calls a team, by the spelling of its factory."""
+"""Tests for calling a team's agents in the naming style of the team's factory function."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from pacman_engine.state import State
 from tests.pacman_engine.agent_api.boards import small_board
 
 
-class Both(CaptureAgent):
-    """Says by which names it was called."""
+class RecordingAgent(CaptureAgent):
+    """An agent that defines its methods in both naming styles and records which are called."""
 
     def __init__(self, index: int) -> None:
         super().__init__(index)
@@ -48,8 +48,8 @@ def team(**functions: Any) -> ModuleType:
     return module
 
 
-def make_both(first: int, second: int, is_red: bool, **options: Any) -> list[Any]:
-    return [Both(first), Both(second)]
+def make_recording_team(first: int, second: int, is_red: bool, **options: Any) -> list[Any]:
+    return [RecordingAgent(first), RecordingAgent(second)]
 
 
 def core() -> State:
@@ -64,7 +64,7 @@ def core() -> State:
     ],
 )
 def test_hooks_are_called_by_the_spelling_of_the_factory(factory: str, called: list[str]) -> None:
-    first, _ = hooks.make_team(team(**{factory: make_both}), 0, 2, True)
+    first, _ = hooks.make_team(team(**{factory: make_recording_team}), 0, 2, True)
     first.start(full_state(core()))
     assert first.act(observed_state(observe(core(), 0, (0,) * 4))) == "Stop"
     first.final(full_state(core()))
@@ -76,25 +76,25 @@ def test_indices_side_and_options_reach_the_factory() -> None:
 
     def createTeam(*arguments: Any, **options: Any) -> list[Any]:
         seen.extend([arguments, options])
-        return [Both(1), Both(3)]
+        return [RecordingAgent(1), RecordingAgent(3)]
 
     hooks.make_team(team(createTeam=createTeam), 1, 3, False, {"depth": "4"})
     assert seen == [(1, 3, False), {"depth": "4"}]
 
 
-def test_a_module_without_a_factory_is_no_team() -> None:
+def test_a_module_without_a_factory_is_rejected() -> None:
     with pytest.raises(hooks.NoTeam, match="neither createTeam nor create_team"):
         hooks.make_team(team(), 0, 2, True)
 
 
-@pytest.mark.parametrize("made", [None, [], [None, None], [Both], 7])
+@pytest.mark.parametrize("made", [None, [], [None, None], [RecordingAgent], 7])
 def test_a_factory_must_return_two_agents(made: Any) -> None:
     with pytest.raises(hooks.NoTeam, match="must return a list of two agents"):
         hooks.make_team(team(createTeam=lambda *_: made), 0, 2, True)
 
 
-def test_the_factory_that_a_file_defines_itself_decides() -> None:
-    module = team(createTeam=make_both)
+def test_a_locally_defined_factory_determines_the_naming_style() -> None:
+    module = team(createTeam=make_recording_team)
 
     def create_team(*_: Any) -> list[Any]:
         return []
@@ -104,7 +104,7 @@ def test_the_factory_that_a_file_defines_itself_decides() -> None:
     assert hooks.team_spelling(module) is Spelling.SNAKE
 
 
-def test_an_agent_that_is_no_capture_agent_is_asked_for_actions_only() -> None:
+def test_an_agent_only_needs_a_get_action_method() -> None:
     agent = SimpleNamespace(getAction=lambda state: "Stop")
     hooked = hooks.HookedAgent(agent, Spelling.CAMEL)
     hooked.start(full_state(core()))
@@ -112,13 +112,13 @@ def test_an_agent_that_is_no_capture_agent_is_asked_for_actions_only() -> None:
     hooked.final(full_state(core()))
 
 
-def test_the_stock_observation_function_keeps_the_referees_observation() -> None:
+def test_the_default_observation_function_returns_the_observation() -> None:
     state = observed_state(observe(core(), 0, (3, 3, 3, 3)))
-    assert hooks.HookedAgent(Both(0), Spelling.CAMEL).observe(state) is state
+    assert hooks.HookedAgent(RecordingAgent(0), Spelling.CAMEL).observe(state) is state
 
 
-def test_an_own_observation_function_gets_the_observation_and_no_more() -> None:
-    class Curious(Both):
+def test_a_custom_observation_function_cannot_see_hidden_agents() -> None:
+    class Curious(RecordingAgent):
         def observationFunction(self, gameState: Any) -> Any:
             assert gameState.getAgentPosition(1) is None
             self.calls.append("observed")
@@ -132,6 +132,6 @@ def test_an_own_observation_function_gets_the_observation_and_no_more() -> None:
 
 
 def test_a_full_state_is_observed_with_fresh_noise() -> None:
-    seen = hooks.HookedAgent(Both(0), Spelling.CAMEL).observe(full_state(core()))
+    seen = hooks.HookedAgent(RecordingAgent(0), Spelling.CAMEL).observe(full_state(core()))
     assert seen.getAgentPosition(1) is None
     assert len(seen.getAgentDistances()) == 4

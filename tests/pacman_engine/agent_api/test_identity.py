@@ -1,4 +1,4 @@
-"""The proof: under a given seed the baseline makes exactly the moves it makes on the original."""
+"""Tests for the shared-RNG game loop, which reproduces the original engine's games exactly."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def baseline() -> Any:
 
 
 @pytest.mark.parametrize("rules", [CLASSIC, MODERN], ids=["classic", "modern"])
-def test_the_baseline_plays_the_originals_game_to_the_last_random_number(rules: Rules) -> None:
+def test_the_baseline_reproduces_the_original_game_exactly(rules: Rules) -> None:
     header = records("g31_rmit_RANDOM23_CHAOS_BASE.json.gz")[0]
     game = IdentityGame(rules, Layout.parse("\n".join(header["layout"])), "8", 1200)
     with importing.installed():
@@ -35,7 +35,7 @@ def test_the_baseline_plays_the_originals_game_to_the_last_random_number(rules: 
 
 
 class Team:
-    """A team of two agents that do what they are told."""
+    """A team whose agents return a fixed action or the result of a given function."""
 
     def __init__(self, action: Any) -> None:
         self.action = action
@@ -47,7 +47,7 @@ class Team:
         return self.action(state) if callable(self.action) else self.action
 
 
-def leave(state: Any) -> None:
+def raise_system_exit(state: Any) -> None:
     raise SystemExit
 
 
@@ -57,7 +57,7 @@ def leave(state: Any) -> None:
         (lambda state: 1 / 0, FaultKind.CRASH),
         ("Northwest", FaultKind.ILLEGAL),
         (None, FaultKind.ILLEGAL),
-        (leave, FaultKind.CRASH),
+        (raise_system_exit, FaultKind.CRASH),
     ],
 )
 def test_a_fault_in_a_move_ends_the_game(action: Any, kind: FaultKind) -> None:

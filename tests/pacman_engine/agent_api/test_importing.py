@@ -1,4 +1,4 @@
-"""The contest's module names: many names, one module each, and only where they are asked for."""
+"""Tests for the import aliases of the Berkeley contest's modules, such as `captureAgents`."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ import pytest
 
 from pacman_engine.agent_api import importing
 
-SAME = [
+ALIASES = [
     ("captureAgents", "capture_agents"),
     ("distanceCalculator", "distance_calculator"),
     ("baselineTeam", "baseline_team"),
@@ -28,13 +28,13 @@ SAME = [
 ]
 
 
-def python(code: str) -> Any:
-    """What a fresh interpreter prints, read as JSON."""
+def run_python(code: str) -> Any:
+    """Run `code` in a new interpreter and return its output parsed as JSON."""
     done = subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True)
     return json.loads(done.stdout)
 
 
-@pytest.mark.parametrize(("camel", "snake"), SAME)
+@pytest.mark.parametrize(("camel", "snake"), ALIASES)
 def test_all_spellings_are_one_module(camel: str, snake: str) -> None:
     with importing.installed():
         names = [camel, snake, f"contest.{camel}", f"contest.{snake}"]
@@ -42,7 +42,7 @@ def test_all_spellings_are_one_module(camel: str, snake: str) -> None:
     assert len(modules) == 1
 
 
-def test_afterwards_the_names_are_gone() -> None:
+def test_aliases_are_removed_on_exit() -> None:
     with importing.installed():
         importlib.import_module("contest.util")
     assert "contest" not in sys.modules
@@ -50,7 +50,7 @@ def test_afterwards_the_names_are_gone() -> None:
         importlib.import_module("captureAgents")
 
 
-def test_what_the_names_hid_is_back_afterwards(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_shadowed_modules_are_restored_on_exit(monkeypatch: pytest.MonkeyPatch) -> None:
     mine = object()
     monkeypatch.setitem(sys.modules, "game", mine)  # type: ignore[arg-type]
     with importing.installed():
@@ -58,7 +58,7 @@ def test_what_the_names_hid_is_back_afterwards(monkeypatch: pytest.MonkeyPatch) 
     assert sys.modules["game"] is mine
 
 
-def test_students_import_what_they_are_used_to() -> None:
+def test_common_student_imports_work() -> None:
     names: dict[str, Any] = {}
     with importing.installed():
         exec(
@@ -79,7 +79,7 @@ def test_students_import_what_they_are_used_to() -> None:
 
 
 def test_importing_the_package_installs_nothing() -> None:
-    found = python(
+    found = run_python(
         "import json, sys\n"
         "import pacman_engine.agent_api.from_core, pacman_engine.agent_api.hooks\n"
         "print(json.dumps([n for n in ('game', 'util', 'contest') if n in sys.modules]))"
@@ -87,8 +87,8 @@ def test_importing_the_package_installs_nothing() -> None:
     assert found == []
 
 
-def test_nothing_outside_the_library_is_imported() -> None:
-    found = python(
+def test_the_api_imports_only_the_standard_library() -> None:
+    found = run_python(
         "import json, sys\n"
         "from pacman_engine.agent_api import importing\n"
         "importing.install()\n"
@@ -102,7 +102,7 @@ def test_nothing_outside_the_library_is_imported() -> None:
     assert found == []
 
 
-def test_missing_methods_leave_the_process_as_on_the_original(
+def test_unimplemented_methods_exit_as_on_the_original(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     with importing.installed():
@@ -113,8 +113,8 @@ def test_missing_methods_leave_the_process_as_on_the_original(
 
 
 def test_importing_the_api_pulls_in_nothing_slow() -> None:
-    """Every child pays for it: 25 ms now, of which 17 are the interpreter's own modules."""
-    found = python(
+    """Every team process pays for the import: 25 ms, of which 17 ms are standard modules."""
+    found = run_python(
         "import json, sys\n"
         "before = set(sys.modules)\n"
         "import pacman_engine.agent_api.from_core, pacman_engine.agent_api.hooks\n"

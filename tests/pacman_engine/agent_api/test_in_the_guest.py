@@ -1,4 +1,7 @@
-"""The tests of the agent API, run once more inside a guest: other Python, 32 bits, other hashes."""
+"""Run the agent API tests again inside the WebAssembly sandbox.
+
+The sandboxed guest has a different Python build, 32-bit integers and different hash values.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,7 @@ from tests.pymw_bridge.interpreter.guests import result_of
 TESTS = Path(__file__).parents[2]
 HERE = "pacman_engine/agent_api"
 MODULES = {
-    # how many pass there, at least
+    # The minimum number of tests in each module that must pass in the sandbox.
     "test_capture_agent": 7,
     "test_containers": 17,
     "test_copies": 12,
@@ -28,14 +31,14 @@ MODULES = {
     "test_order": 32,
 }
 
-LEFT_OUT = {
-    "test_an_agent_without_chooseAction_leaves_the_process",  # captures output
-    "test_importing_the_api_does_not_draw",  # starts a process
+SKIPPED_IN_GUEST = {
+    "test_an_agent_without_choose_action_exits",  # captures output
+    "test_importing_the_api_does_not_use_the_global_rng",  # starts a process
     "test_sets_of_positions_are_iterated_alike_in_every_process",  # starts processes
 }
 
 
-def files(module: str) -> dict[str, str | bytes]:
+def files_for_guest(module: str) -> dict[str, str | bytes]:
     needed = ("__init__", "boards", "guest_pytest", "test_states", module)
     names = ["pacman_engine/__init__.py", *(f"{HERE}/{name}.py" for name in needed)]
     content: dict[str, str | bytes] = {"tests/__init__.py": ""}
@@ -53,7 +56,7 @@ def test_the_agent_api_is_the_same_in_the_guest(module: str) -> None:
         from tests.pacman_engine.agent_api import guest_pytest
         result = json.loads(guest_pytest.main("tests.pacman_engine.agent_api.{module}"))
     """
-    outcome: dict[str, Any] = result_of(source, files(module), seconds=600)
+    outcome: dict[str, Any] = result_of(source, files_for_guest(module), seconds=600)
     assert outcome["failed"] == {}
-    assert set(outcome["left_out"]) <= LEFT_OUT
+    assert set(outcome["left_out"]) <= SKIPPED_IN_GUEST
     assert outcome["passed"] >= MODULES[module]

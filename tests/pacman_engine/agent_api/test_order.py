@@ -1,4 +1,4 @@
-"""What an agent's moves depend on without its author's knowing: orders, draws, equality, types."""
+"""Tests for details that agents depend on implicitly: ordering, RNG use, equality and types."""
 
 from __future__ import annotations
 
@@ -47,17 +47,17 @@ def test_legal_actions_are_a_fresh_list_each_time() -> None:
     assert "Stop" in state.getLegalActions(0)
 
 
-def test_dots_are_listed_by_column_and_upwards() -> None:
+def test_food_is_listed_by_column_from_the_bottom() -> None:
     state = golden_state()
     for grid in (state.getRedFood(), state.getBlueFood(), state.getWalls(), state.data.food):
         cells = grid.asList()
         assert cells == sorted(cells)
-        grid[1][1]  # now the columns are the truth
+        grid[1][1]  # indexing switches the grid to its column representation
         assert grid.asList() == cells
     assert state.getWalls().asList(False) == sorted(state.getWalls().asList(False))
 
 
-def test_capsules_are_listed_by_row_upwards_whoever_asks() -> None:
+def test_capsules_are_listed_by_row_from_the_bottom() -> None:
     state = golden_state()
     capsules = state.getCapsules()
     assert capsules == sorted(capsules, key=lambda cell: (cell[1], cell[0]))
@@ -65,7 +65,7 @@ def test_capsules_are_listed_by_row_upwards_whoever_asks() -> None:
     assert state.data.layout.capsules == capsules
 
 
-def test_counters_keep_the_order_in_which_keys_came() -> None:
+def test_counters_keep_insertion_order() -> None:
     counter = Counter()
     for key in "dbca":
         counter[key]
@@ -114,7 +114,7 @@ def test_equal_priorities_are_first_in_first_out_also_after_an_update() -> None:
     queue = PriorityQueue()
     for item in "abcd":
         queue.push(item, 5)
-    queue.update("c", 7)  # no better: nothing happens
+    queue.update("c", 7)  # a worse priority is ignored
     queue.update("d", 1)
     queue.update("e", 5)
     assert [queue.pop() for _ in range(5)] == ["d", "a", "b", "c", "e"]
@@ -148,8 +148,8 @@ def test_team_indices_ascend() -> None:
     assert (agent.getTeam(state), agent.getOpponents(state)) == ([0, 2], [1, 3])
 
 
-def draws(call: Any) -> int:
-    """How often a call draws from the shared `random`, by its number of 32-bit words."""
+def count_random_calls(call: Any) -> int:
+    """Return the number of `random.random()` calls that equals the RNG state used by `call`."""
     random.seed("draws")
     call()
     after = random.getstate()
@@ -175,11 +175,11 @@ def draws(call: Any) -> int:
         (lambda: util.FixedRandom().random.random(), 0),
     ],
 )
-def test_chance_draws_as_often_as_on_the_original(call: Any, count: int) -> None:
-    assert draws(call) == count
+def test_sampling_uses_as_many_random_numbers_as_the_original(call: Any, count: int) -> None:
+    assert count_random_calls(call) == count
 
 
-def test_an_observation_draws_four_times_by_choice() -> None:
+def test_an_observation_calls_random_choice_four_times() -> None:
     state = small_state()
     random.seed(4)
     state.makeObservation(2)
@@ -196,7 +196,7 @@ def test_an_observation_draws_four_times_by_choice() -> None:
     assert all(type(distance) is int for distance in noisy)
 
 
-def test_nothing_else_in_the_engine_draws() -> None:
+def test_the_rest_of_the_engine_does_not_use_the_global_rng() -> None:
     random.seed(1)
     before = random.getstate()
     state = full_state(State.initial(small_board(), MODERN, 300))
@@ -212,7 +212,7 @@ def test_nothing_else_in_the_engine_draws() -> None:
     assert random.getstate() == before
 
 
-def test_importing_the_api_does_not_draw() -> None:
+def test_importing_the_api_does_not_use_the_global_rng() -> None:
     code = (
         "import random; random.seed(1); before = random.getstate()\n"
         "from pacman_engine.agent_api import importing; importing.install()\n"
@@ -237,7 +237,7 @@ def test_positions_as_integers_and_as_floats_find_the_same_entries() -> None:
     assert (distance, type(distance)) == (1, int)
 
 
-def test_equality_looks_at_places_timers_dots_capsules_and_score_alone() -> None:
+def test_equality_uses_only_positions_timers_food_capsules_and_score() -> None:
     def changed(**flags: Any) -> GameState:
         state = small_state()
         for name, value in flags.items():
@@ -276,7 +276,7 @@ def test_comparing_with_something_else_fails_as_on_the_original() -> None:
     assert AgentState(configuration, True) == AgentState(configuration, False)
 
 
-def test_the_last_move_is_told_to_copies_but_not_its_end() -> None:
+def test_api_copies_reset_the_game_over_flag_and_score_change() -> None:
     state = small_state()
     me = state.getAgentState(0)
     me.configuration, me.isPacman, me.numCarrying = Configuration((7, 3), "West"), True, 3
@@ -294,7 +294,7 @@ def test_the_last_move_is_told_to_copies_but_not_its_end() -> None:
     assert shared.data is after.data
 
 
-def test_an_observation_tells_what_happened_but_no_change_of_the_score() -> None:
+def test_an_observation_has_the_last_mover_but_no_score_change() -> None:
     state = small_state()
     me = state.getAgentState(0)
     me.configuration, me.isPacman, me.numCarrying = Configuration((7, 3), "West"), True, 2
@@ -313,7 +313,7 @@ def test_plain_numbers_in_a_grid_stay_numbers() -> None:
     assert grid.count(0) == 3
 
 
-def test_hasFood_is_asked_like_a_table() -> None:
+def test_has_food_indexes_like_a_nested_list() -> None:
     state = small_state()
     assert state.hasFood(-14 + 2, 3) is True
     with pytest.raises(IndexError):
@@ -322,7 +322,7 @@ def test_hasFood_is_asked_like_a_table() -> None:
         state.hasFood(2.0, 3)  # type: ignore[arg-type]
 
 
-def test_distances_written_by_hand_count() -> None:
+def test_a_modified_distance_table_is_used() -> None:
     distancer = Distancer(small_state().data.layout)
     assert distancer._distances is None
     distancer.getMazeDistances()
@@ -339,7 +339,9 @@ def test_distances_written_by_hand_count() -> None:
 
 
 def test_sets_of_positions_are_iterated_alike_in_every_process() -> None:
-    """Tuples of numbers hash alike everywhere, so sets of cells are safe to iterate."""
+    """Tuples of numbers have the same hash in every process, so sets of cells have a
+    fixed order.
+    """
     code = (
         "import json; from tests.pacman_engine.agent_api.boards import golden_state as g\n"
         "print(json.dumps(list(set(g().getWalls().asList()))))"

@@ -1,4 +1,4 @@
-"""docs/api.md names all that agents can use, and its examples and the recipes work in an agent."""
+"""Tests that docs/api.md covers the whole agent API and that its examples and the recipes run."""
 
 from __future__ import annotations
 
@@ -18,15 +18,21 @@ from tests.pacman_engine.agent_api.test_students_guide import BLOCKS, DOCS, TEAM
 API = (DOCS / "api.md").read_text(encoding="utf-8")
 RECIPES = (DOCS / "recipes.md").read_text(encoding="utf-8")
 MODULES = ("captureAgents", "capture", "game", "util", "distanceCalculator", "layout")
-NO_SCRIPTS = {"loadAgents", "randomLayout", "readCommand", "replayGame", "runGames"}
-"""What started matches of the original from a shell."""
-FOR_THE_GAME = {"copyAgentStates", "filterForAllowedActions", "LayoutError", "CaptureRules", "Game"}
-"""Names that serve the game itself, and classes whose methods do."""
+LAUNCHERS = {"loadAgents", "randomLayout", "readCommand", "replayGame", "runGames"}
+"""Functions of the original engine that start matches from the command line."""
+ENGINE_INTERNALS = {
+    "copyAgentStates",
+    "filterForAllowedActions",
+    "LayoutError",
+    "CaptureRules",
+    "Game",
+}
+"""Functions and classes that are meant for the game engine, not for agents."""
 
 
 @pytest.fixture(scope="module")
 def names() -> Iterator[dict[str, Any]]:
-    """What the examples speak of: an agent after ten moves, and what it sees."""
+    """Yield the variables that the examples use, such as an agent and its state after ten moves."""
     with importing.installed():
         players, state = play(TEAMS[0], 40)
         agent = players[0].agent
@@ -50,28 +56,30 @@ def test_there_are_examples() -> None:
 
 
 @pytest.mark.parametrize("example", examples())
-def test_the_examples_of_names_work(example: str, names: dict[str, Any]) -> None:
+def test_the_api_reference_examples_run(example: str, names: dict[str, Any]) -> None:
     eval(example, names)
 
 
-def offered(module: ModuleType) -> Iterator[str]:
-    """The names of a module of the contest, and those of its classes."""
+def public_names(module: ModuleType) -> Iterator[str]:
+    """Yield the public classes and camelCase functions of an API module, and their camelCase
+    members.
+    """
     for name, thing in vars(module).items():
         if name.startswith("_") or not getattr(thing, "__module__", "").startswith("pacman"):
             continue
-        if inspect.isclass(thing) and name not in FOR_THE_GAME:
+        if inspect.isclass(thing) and name not in ENGINE_INTERNALS:
             yield name
             yield from (one for one in vars(thing) if is_camel(one) and one[0] != "_")
         elif is_camel(name):
             yield name
 
 
-def test_every_name_has_its_line() -> None:
+def test_every_public_name_is_documented() -> None:
     with importing.installed():
-        all_names = {name for module in MODULES for name in offered(import_module(module))}
+        all_names = {name for module in MODULES for name in public_names(import_module(module))}
     assert len(all_names) > 120
-    told = set(re.findall(r"\w+", API))
-    assert sorted(all_names - told - NO_SCRIPTS - FOR_THE_GAME) == []
+    documented = set(re.findall(r"\w+", API))
+    assert sorted(all_names - documented - LAUNCHERS - ENGINE_INTERNALS) == []
 
 
 def test_the_recipes_work_in_an_agent(names: dict[str, Any]) -> None:

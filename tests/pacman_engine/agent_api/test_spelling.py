@@ -1,4 +1,4 @@
-"""Every name in two spellings, one implementation behind both."""
+"""Tests that the camelCase and snake_case names of the agent API share one implementation."""
 
 from __future__ import annotations
 
@@ -136,7 +136,7 @@ def test_a_classic_agent_may_give_a_snake_case_name_its_own_meaning() -> None:
     assert agent.getAction(state) in state.getLegalActions(0)
 
 
-def test_a_contest_agent_may_keep_left_overs_that_are_never_called() -> None:
+def test_a_snake_case_agent_may_keep_unused_camel_case_methods() -> None:
     class Contest(ReflexCaptureAgent):
         def chooseAction(self, gameState: Any) -> str:
             raise AssertionError("a left-over of the classic version")

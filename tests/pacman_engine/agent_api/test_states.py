@@ -1,4 +1,4 @@
-"""`GameState` and its parts: agreement with the core, writes, copies, text."""
+"""Tests for `GameState`: agreement with the engine core, mutation, copying and text output."""
 
 from __future__ import annotations
 
@@ -20,13 +20,13 @@ from pacman_engine.rules import CLASSIC, MODERN, Rules, legal_actions, successor
 from pacman_engine.state import State
 from tests.pacman_engine.agent_api.boards import golden_state, random_walk, small_board, small_state
 
-few = settings(max_examples=15)
-FAMILIES = st.sampled_from([CLASSIC, MODERN])
+few_examples = settings(max_examples=15)
+RULE_SETS = st.sampled_from([CLASSIC, MODERN])
 SEEDS = st.integers(0, 10**6)
 
 
 def everything(state: GameState) -> Any:
-    """All that an agent can read of a state."""
+    """Return a comparable tuple of everything that an agent can read from a state."""
     data = state.data
     return (
         [
@@ -77,9 +77,9 @@ def core_view(state: State) -> Any:
     )
 
 
-@few
-@given(SEEDS, FAMILIES)
-def test_facade_and_core_agree_on_random_games(seed: int, rules: Rules) -> None:
+@few_examples
+@given(SEEDS, RULE_SETS)
+def test_game_state_and_engine_core_agree_on_random_games(seed: int, rules: Rules) -> None:
     core = State.initial(small_board(), rules, 300)
     before: GameState | None = None
     for state in random_walk(small_state(rules), seed, 200):
@@ -101,8 +101,8 @@ def _action_between(before: GameState, after: GameState, agent: int) -> str:
     return next(replies)
 
 
-@few
-@given(SEEDS, FAMILIES)
+@few_examples
+@given(SEEDS, RULE_SETS)
 def test_a_successor_never_changes_its_parent(seed: int, rules: Rules) -> None:
     for number, state in enumerate(random_walk(small_state(rules), seed, 60)):
         before = everything(state)
@@ -114,9 +114,9 @@ def test_a_successor_never_changes_its_parent(seed: int, rules: Rules) -> None:
         assert everything(state) == before
 
 
-@few
-@given(SEEDS, FAMILIES)
-def test_looking_at_a_state_changes_nothing_later(seed: int, rules: Rules) -> None:
+@few_examples
+@given(SEEDS, RULE_SETS)
+def test_reading_a_state_does_not_affect_its_successors(seed: int, rules: Rules) -> None:
     for looked in random_walk(small_state(rules), seed, 60):
         blind = looked.deepCopy()
         everything(looked)
@@ -128,7 +128,7 @@ def test_looking_at_a_state_changes_nothing_later(seed: int, rules: Rules) -> No
         )
 
 
-@few
+@few_examples
 @given(SEEDS)
 def test_copies_are_equal_and_independent(seed: int) -> None:
     *_, state = random_walk(small_state(), seed, 40)
@@ -203,7 +203,7 @@ def test_food_written_by_hand_can_be_eaten() -> None:
     assert state.generateSuccessor(0, "East").getAgentState(0).numCarrying == 1
 
 
-def test_states_take_extra_attributes_and_are_keys() -> None:
+def test_states_accept_extra_attributes_and_are_hashable() -> None:
     state: Any = small_state()
     state.note = ["mine"]
     assert copy.deepcopy(state).note == ["mine"]
@@ -233,7 +233,7 @@ def test_each_side_has_its_food_and_capsules() -> None:
     assert state.getCapsules() is state.getCapsules()
 
 
-def test_food_and_walls_are_asked_cell_by_cell() -> None:
+def test_has_food_and_has_wall_match_the_grids() -> None:
     state = small_state()
     cells = [(x, y) for x in range(14) for y in range(8)]
     assert [c for c in cells if state.hasFood(*c)] == state.data.food.asList()
@@ -243,7 +243,7 @@ def test_food_and_walls_are_asked_cell_by_cell() -> None:
         state.hasWall(99, 0)
 
 
-def test_the_teams_are_known() -> None:
+def test_team_indices_and_sides_are_reported() -> None:
     state = small_state()
     assert [state.isOnRedTeam(i) for i in range(4)] == [True, False, True, False]
     state.getRedTeamIndices().clear()
@@ -254,7 +254,7 @@ def test_the_teams_are_known() -> None:
     assert state.getNumAgents() == 4
 
 
-def test_the_win_flag_lives_for_one_state() -> None:
+def test_the_win_flag_is_not_passed_to_copies_or_successors() -> None:
     state = small_state()
     me = state.getAgentState(0)
     me.configuration, me.isPacman, me.numCarrying = Configuration((7, 3), "West"), True, 3
@@ -270,7 +270,7 @@ def test_an_illegal_action_raises_as_on_the_original() -> None:
             small_state().generateSuccessor(0, action)  # type: ignore[arg-type]
 
 
-def test_a_delivered_observation_can_be_observed_again_without_learning_more() -> None:
+def test_observing_an_observation_again_reveals_nothing_new() -> None:
     core = State.initial(small_board(), MODERN, 300)
     state = observed_state(observe(core, 2, (1, 2, 3, 4)))
     again = state.makeObservation(2)
@@ -300,7 +300,7 @@ def test_successors_keep_the_distances_of_their_observation() -> None:
     assert len(state.getAgentDistances()) == 4
 
 
-def test_a_game_can_be_started_on_a_layout_of_ones_own() -> None:
+def test_a_game_can_start_on_a_custom_layout() -> None:
     text = small_board().text.split("\n")
     state = GameState()
     state.initialize(Layout(text), 4)
@@ -312,7 +312,7 @@ def test_a_game_can_be_started_on_a_layout_of_ones_own() -> None:
     assert named.agentPositions == state.data.layout.agentPositions
 
 
-def test_layouts_made_from_text_and_from_the_engine_say_the_same() -> None:
+def test_layouts_from_text_and_from_the_engine_are_equal() -> None:
     ours = golden_state().data.layout
     theirs = Layout(list(ours.layoutText))
     for name in ("width", "height", "capsules", "agentPositions", "numGhosts", "totalFood"):

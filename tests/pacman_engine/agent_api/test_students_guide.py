@@ -1,4 +1,4 @@
-"""The examples in what docs/ has for students run as they stand."""
+"""Tests that the code and commands in the student documentation work as written."""
 
 from __future__ import annotations
 
@@ -33,12 +33,14 @@ PAGES = ("getting-started.md", "api.md", "recipes.md", "rules.md", "troubleshoot
 GUIDE = "\n".join((DOCS / name).read_text("utf-8") for name in PAGES)
 BLOCKS = re.findall(r"```python\n(.*?)```", GUIDE, flags=re.DOTALL)
 TEAMS = [block for block in BLOCKS if block.startswith("# myTeam.py")]
-SHOWN = re.findall(r"```text\n(.*?)```", GUIDE, flags=re.DOTALL)
+OUTPUT_BLOCKS = re.findall(r"```text\n(.*?)```", GUIDE, flags=re.DOTALL)
 SNIPPETS = [block for block in BLOCKS if not block.startswith(("# myTeam.py", "# careless.py"))]
 
 
 def play(text: str, moves: int) -> tuple[list[hooks.HookedAgent], Any]:
-    """Two such teams against each other; gives the agents and agent 0's next observation."""
+    """Play the team in `text` against itself, and return the agents and agent 0's next
+    observation.
+    """
     module = ModuleType("myTeam")
     exec(text, vars(module))
     red, blue = hooks.make_team(module, 0, 2, True), hooks.make_team(module, 1, 3, False)
@@ -75,7 +77,7 @@ def test_the_snippets_of_the_guide_run_in_order_inside_an_agent() -> None:
 
 
 def fault_of(text: str) -> dict[str, Any]:
-    """The fault in the log of a team that begins a match."""
+    """Play a short match with the team in `text` and return the fault from its log."""
     archive = TeamArchive({"careless.py": text.encode()}, "careless.py")
     team = Contestant("team", opener("none", archive), {})
     spec = MatchSpec(load_layout("nightgarden"), MODERN, "guide", 0, 8)
@@ -84,17 +86,19 @@ def fault_of(text: str) -> dict[str, Any]:
     return fault
 
 
-def test_the_report_in_the_guide_is_what_the_check_says(capsys: pytest.CaptureFixture[str]) -> None:
+def test_the_report_in_the_guide_matches_the_real_output(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     (careless,) = [block for block in BLOCKS if block.startswith("# careless.py")]
     print_fault("The team", fault_of(careless))
-    said = capsys.readouterr().out
-    (shown,) = [text for text in SHOWN if "careless.py" in text]
+    output = capsys.readouterr().out
+    (shown,) = [text for text in OUTPUT_BLOCKS if "careless.py" in text]
     assert "\n  …\n" in shown
     for part in shown.split("  …\n"):
-        assert part in said
+        assert part in output
 
 
-def test_every_fault_of_the_guide_is_known_with_a_hint() -> None:
+def test_every_error_message_in_the_guide_has_a_hint() -> None:
     page = (DOCS / "troubleshooting.md").read_text("utf-8")
     table = page.partition("| Error message |")[2].partition("\n\n")[0]
     messages = re.findall(r"^\| `(.*?)` \|", table, flags=re.MULTILINE)
@@ -112,7 +116,7 @@ def test_every_fault_of_the_guide_is_known_with_a_hint() -> None:
 
 
 def ctrl_c(*arguments: object) -> None:
-    """The reader has seen enough."""
+    """Raise `KeyboardInterrupt`, as if the user had stopped the server."""
     raise KeyboardInterrupt
 
 
@@ -132,6 +136,6 @@ def test_every_command_of_the_guide_works(
             continue
         assert first == "pacman-engine"
         assert main(words) == 0, command
-    (frame,) = [text for text in SHOWN if text.startswith("Score")]
+    (frame,) = [text for text in OUTPUT_BLOCKS if text.startswith("Score")]
     assert f"\n\n{frame}\n" in capsys.readouterr().out
     assert (tmp_path / "match.gif").read_bytes().startswith(b"GIF89a")

@@ -1,4 +1,7 @@
-"""Teams that use a name of the other spelling for something of their own, or left it over."""
+"""Tests for teams whose own names collide with API names in the other naming style.
+
+A classic team uses camelCase, and a contest team uses snake_case.
+"""
 
 from __future__ import annotations
 
@@ -14,7 +17,7 @@ from pacman_engine.rules import MODERN
 from pacman_engine.state import State
 from tests.pacman_engine.agent_api.boards import small_board
 
-NOT_OURS = "raise AssertionError('never to be called')"
+FAIL_IF_CALLED = "raise AssertionError('never to be called')"
 
 
 @pytest.fixture(autouse=True)
@@ -30,7 +33,7 @@ def team(source: str) -> list[hooks.HookedAgent]:
 
 
 def moves(source: str, count: int = 8) -> list[str]:
-    """What both agents of a team do in turn, from start to end."""
+    """Let a team's two agents take `count` turns in total, and return their actions."""
     agents = team(source)
     state = full_state(State.initial(small_board(), MODERN, 300))
     actions = []
@@ -73,22 +76,22 @@ SNAKE = """
 @pytest.mark.parametrize(
     "methods",
     [
-        "def get_features(self): " + NOT_OURS,
-        "def get_position(self, state, who): " + NOT_OURS,
-        "def get_successor(self, node, depth, extra): " + NOT_OURS,
-        "def choose_action(self, state, depth): " + NOT_OURS,
-        "def get_action(self): " + NOT_OURS,
-        "def register_initial_state(self, everything, more): " + NOT_OURS,
-        "def observation_function(self): " + NOT_OURS,
-        "def get_food(self): " + NOT_OURS,
-        "def get_maze_distance(self): " + NOT_OURS,
-        "def get_team(self): " + NOT_OURS,
-        "def register_team(self): " + NOT_OURS,
+        "def get_features(self): " + FAIL_IF_CALLED,
+        "def get_position(self, state, who): " + FAIL_IF_CALLED,
+        "def get_successor(self, node, depth, extra): " + FAIL_IF_CALLED,
+        "def choose_action(self, state, depth): " + FAIL_IF_CALLED,
+        "def get_action(self): " + FAIL_IF_CALLED,
+        "def register_initial_state(self, everything, more): " + FAIL_IF_CALLED,
+        "def observation_function(self): " + FAIL_IF_CALLED,
+        "def get_food(self): " + FAIL_IF_CALLED,
+        "def get_maze_distance(self): " + FAIL_IF_CALLED,
+        "def get_team(self): " + FAIL_IF_CALLED,
+        "def register_team(self): " + FAIL_IF_CALLED,
         "get_opponents = 7",
         "get_score = property(lambda self: 1 / 0)",
     ],
 )
-def test_a_classic_team_may_use_snake_case_names_for_its_own(methods: str) -> None:
+def test_a_classic_team_may_use_snake_case_names_for_other_purposes(methods: str) -> None:
     source = CLASSIC + " " * 8 + methods + "\n"
     assert set(moves(source)) <= {"North", "South", "East", "West", "Stop"}
 
@@ -96,18 +99,18 @@ def test_a_classic_team_may_use_snake_case_names_for_its_own(methods: str) -> No
 @pytest.mark.parametrize(
     "methods",
     [
-        "def registerInitialState(self, gameState): " + NOT_OURS,
-        "def chooseAction(self, gameState): " + NOT_OURS,
-        "def getAction(self, gameState): " + NOT_OURS,
-        "def getWeights(self, gameState, action): " + NOT_OURS,
-        "def getFeatures(self, gameState, action): " + NOT_OURS,
-        "def getSuccessor(self, gameState, action): " + NOT_OURS,
-        "def observationFunction(self, gameState): " + NOT_OURS,
-        "def getFood(self): " + NOT_OURS,
-        "def getMazeDistance(self): " + NOT_OURS,
+        "def registerInitialState(self, gameState): " + FAIL_IF_CALLED,
+        "def chooseAction(self, gameState): " + FAIL_IF_CALLED,
+        "def getAction(self, gameState): " + FAIL_IF_CALLED,
+        "def getWeights(self, gameState, action): " + FAIL_IF_CALLED,
+        "def getFeatures(self, gameState, action): " + FAIL_IF_CALLED,
+        "def getSuccessor(self, gameState, action): " + FAIL_IF_CALLED,
+        "def observationFunction(self, gameState): " + FAIL_IF_CALLED,
+        "def getFood(self): " + FAIL_IF_CALLED,
+        "def getMazeDistance(self): " + FAIL_IF_CALLED,
     ],
 )
-def test_a_contest_team_may_keep_left_overs(methods: str) -> None:
+def test_a_contest_team_may_keep_unused_camel_case_methods(methods: str) -> None:
     assert len(moves(SNAKE + " " * 8 + methods + "\n")) == 8
 
 
@@ -138,7 +141,7 @@ def test_a_contest_agent_reads_its_history_under_either_name() -> None:
     assert moves(source) == ["Stop"] * 8
 
 
-def test_overrides_of_a_contest_team_lead_the_stock_agents() -> None:
+def test_snake_case_overrides_are_used_by_the_baseline_agents() -> None:
     source = (
         SNAKE
         + """
@@ -153,8 +156,8 @@ def test_overrides_of_a_contest_team_lead_the_stock_agents() -> None:
     assert moves(source, 2) == ["South", "East"]
 
 
-def test_helpers_that_the_loader_never_saw_speak_the_teams_spelling() -> None:
-    """An agent may keep other agents to ask them."""
+def test_helper_agents_use_the_naming_style_of_their_team() -> None:
+    """An agent may create helper agents and delegate to them."""
     helper = """
         def {choose}(self, state):
             self.helper = Helper(self.index)
@@ -176,7 +179,7 @@ def test_helpers_that_the_loader_never_saw_speak_the_teams_spelling() -> None:
         assert moves(base + text) == ["Stop"] * 8
 
 
-def test_a_classic_subclass_of_a_tool_may_use_snake_case_names_for_its_own() -> None:
+def test_a_classic_subclass_of_a_utility_may_reuse_snake_case_names() -> None:
     source = (
         CLASSIC
         + """
@@ -203,7 +206,7 @@ def test_a_classic_subclass_of_a_tool_may_use_snake_case_names_for_its_own() -> 
     assert moves(source) == ["Stop"] * 8
 
 
-def test_a_contest_subclass_of_a_tool_is_asked_by_its_own_name() -> None:
+def test_a_snake_case_override_in_a_utility_subclass_is_called() -> None:
     source = (
         SNAKE
         + """
@@ -220,7 +223,7 @@ def test_a_contest_subclass_of_a_tool_is_asked_by_its_own_name() -> None:
     assert moves(source) == ["Stop"] * 8
 
 
-def test_a_classic_factory_with_snake_case_agents_is_understood() -> None:
+def test_a_classic_factory_works_with_snake_case_agents() -> None:
     source = """
         from captureAgents import CaptureAgent
         def createTeam(firstIndex, secondIndex, isRed): return [A(firstIndex), A(secondIndex)]
@@ -230,7 +233,7 @@ def test_a_classic_factory_with_snake_case_agents_is_understood() -> None:
     assert moves(source) == ["Stop"] * 8
 
 
-def test_the_hybrid_mixes_its_spellings() -> None:
+def test_a_team_may_mix_both_naming_styles() -> None:
     source = """
         from contest.captureAgents import CaptureAgent
         from contest.util import nearestPoint

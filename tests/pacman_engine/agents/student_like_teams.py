@@ -1,4 +1,4 @@
-"""Teams as students write them: searching, simulating, inferring, learning, with files beside."""
+"""Realistic test teams that use tree search, minimax, particle filters and Q-learning."""
 
 from __future__ import annotations
 
@@ -266,7 +266,11 @@ class Eater(CaptureAgent):
 
 
 def archive(source: str, **beside: str) -> TeamArchive:
-    """A team whose `myTeam.py` is the source; the rest by name, `__` for the dot."""
+    """Build a team archive with `source` as `myTeam.py`.
+
+    Each keyword argument adds a file. A double underscore in the keyword becomes a dot, so
+    `late__py` is `late.py`.
+    """
     files = {"myTeam.py": source, **{k.replace("__", "."): v for k, v in beside.items()}}
     return TeamArchive({k: textwrap.dedent(v).encode() for k, v in files.items()}, "myTeam.py")
 

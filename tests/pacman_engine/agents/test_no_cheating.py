@@ -1,8 +1,7 @@
-"""No hole of the original's API gives an agent more than the rules do.
+"""Tests that cheats which work on the original engine give no advantage on this one.
 
-Each cheat is played through the referee: it must be told nothing that it may not know (it asserts
-so itself), and the match must be, to the last bit of its digest, that of an honest team which makes
-the same moves.
+Each cheating team plays a refereed match and asserts that it sees no hidden information. The match
+must have the same digest as the match of an honest team that makes the same moves.
 """
 
 from __future__ import annotations
@@ -253,7 +252,7 @@ def honest() -> str:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CHEATS)
-def test_a_cheat_changes_nothing_and_learns_nothing(name: str, honest: str) -> None:
+def test_a_cheat_changes_nothing_and_reveals_nothing(name: str, honest: str) -> None:
     for backend in ("none", "process"):
         record = play(backend, team(CHEATS[name]))
         assert record.logs["red"]["fault"] is None
@@ -261,12 +260,12 @@ def test_a_cheat_changes_nothing_and_learns_nothing(name: str, honest: str) -> N
 
 
 @pytest.mark.parametrize("name", PATCHES)
-def test_a_patched_module_is_the_teams_own(name: str, honest: str) -> None:
+def test_monkeypatching_affects_only_the_team_itself(name: str, honest: str) -> None:
     source = textwrap.dedent(PATCHES[name])
     if "class Agent" not in source:
         source = f"{HONEST}\n{source}"
     record = play("process", team(source))
-    if record.replay["faults"]:  # it may break itself, but nobody else
+    if record.replay["faults"]:  # a team may break itself, but not its opponent
         assert {fault["team"] for fault in record.replay["faults"]} == {"red"}
         assert "patches" in name
     else:
@@ -274,8 +273,10 @@ def test_a_patched_module_is_the_teams_own(name: str, honest: str) -> None:
     assert play("none", team(HONEST)).replay["digest"] == honest
 
 
-def test_the_noise_of_a_match_is_even_and_independent() -> None:
-    """Known errors (an agent knows its own distance and its mate's) tell nothing of others."""
+def test_distance_noise_is_uniform_and_independent() -> None:
+    """An agent can compute the noise on its own team's distances, which must not
+    predict the rest.
+    """
     errors = [match_noise("a match", move, move % 4) for move in range(6000)]
     for index in range(4):
         counts = Counter(error[index] for error in errors)
@@ -288,7 +289,7 @@ def test_the_noise_of_a_match_is_even_and_independent() -> None:
     assert abs(following - 6000 / 13) < 120
 
 
-def test_the_noise_needs_the_seed_of_the_match() -> None:
+def test_distance_noise_depends_on_the_match_seed() -> None:
     assert match_noise("one", 5, 0) != match_noise("other", 5, 0)
     assert match_noise("one", 5, 0) == match_noise("one", 5, 0)
     streams = {
@@ -297,8 +298,8 @@ def test_the_noise_needs_the_seed_of_the_match() -> None:
     assert len(streams) == 4
 
 
-def test_teams_get_no_seed_from_which_the_noise_follows() -> None:
-    """A team's own `random` is seeded by another key than the noise of its match."""
+def test_distance_noise_is_independent_of_the_teams_rng() -> None:
+    """A team's `random` module is seeded with a different key than the distance noise."""
     source = """
         key = [random.randint(-6, 6) for _ in range(400)]
         class Agent(CaptureAgent):

@@ -1,4 +1,4 @@
-"""Our own teams: each plays whole matches, and each plays its own way."""
+"""Tests that the built-in teams play complete matches with distinct strategies."""
 
 from __future__ import annotations
 
@@ -26,7 +26,9 @@ BOARD = "nightgarden"
 
 @pytest.fixture
 def _names() -> Iterator[None]:
-    """The contest's names, and a path and modules that are put back."""
+    """Install the agent API's import aliases, and restore `sys.path` and `sys.modules`
+    afterwards.
+    """
     path, modules = sys.path[:], set(sys.modules)
     with importing.installed():
         yield
@@ -51,7 +53,7 @@ def load(name: str) -> ModuleType:
 
 
 class Match:
-    """A tiny match in this process; it ends by itself or with the exception of a team."""
+    """A minimal in-process match without a referee. Exceptions from the teams propagate."""
 
     def __init__(self, red: str, blue: str, layout: Layout, options: dict[str, str] | None = None):
         random.seed(f"{red} {blue}")
@@ -84,7 +86,7 @@ class Match:
 
 @cache
 def played(red: str, blue: str) -> Match:
-    """A whole match, which always goes the same way, after its end."""
+    """Play a complete, deterministic match and return it. The result is cached."""
     return Match(red, blue, load_layout(BOARD)).play()
 
 
@@ -113,7 +115,7 @@ def test_every_good_team_plays_whole_matches_on_both_sides(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", ["meadow", "citadel", "RANDOM5"])
-def test_the_files_of_several_teams_do_not_get_in_each_others_way(name: str) -> None:
+def test_the_files_of_different_teams_do_not_conflict(name: str) -> None:
     Match("tactician", "sentinels", load_layout(name)).play(400)
 
 
@@ -126,7 +128,7 @@ def test_the_teams_play_visibly_differently() -> None:
     assert matches["capsule_hunter"].pacman_moves > 0
 
 
-def test_strength_is_not_an_accident() -> None:
+def test_stronger_teams_beat_the_wanderer() -> None:
     assert played("tactician", "wanderer").state.score > 0
     assert played("baseline", "wanderer").state.score > 0
     assert played("wanderer", "homebound").state.score < 0
@@ -146,7 +148,7 @@ def test_the_rulebreaker_breaks_the_rules(board: Layout) -> None:
     assert len(match.actions) == 2 * 4
 
 
-def test_the_sleeper_sleeps_as_long_as_it_is_told(
+def test_the_sleeper_sleeps_for_the_configured_time(
     board: Layout, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     slept: list[float] = []

@@ -1,4 +1,4 @@
-"""Teams of all kinds play the same match again: in every process, on every backend, in any mode."""
+"""Tests that realistic teams play reproducibly across processes, backends and RNG modes."""
 
 from __future__ import annotations
 
@@ -43,8 +43,8 @@ def options(**changes: Any) -> argparse.Namespace:
     return argparse.Namespace(**{**values, **changes})
 
 
-def shared(red: TeamArchive, blue: TeamArchive, **changes: Any) -> tuple[Any, float]:
-    """The replay of a game in identity mode, and the next random number."""
+def play_shared_rng(red: TeamArchive, blue: TeamArchive, **changes: Any) -> tuple[Any, float]:
+    """Play a game with `--rng shared`, and return its replay and the next random number."""
     teams: Any = tuple(SimpleNamespace(archive=team, folder=None) for team in (red, blue))
     replay, extra = shared_rng.play(options(**changes), teams, load_layout(BOARD))
     assert verify(replay) == []
@@ -53,21 +53,19 @@ def shared(red: TeamArchive, blue: TeamArchive, **changes: Any) -> tuple[Any, fl
 
 @pytest.mark.parametrize("rules", ["classic", "modern"])
 @pytest.mark.parametrize("name", THINKERS)
-def test_with_the_originals_draws_a_game_is_the_same_to_the_last_number(
-    name: str, rules: str
-) -> None:
-    games = [shared(THINKERS[name], find_team("baseline"), rules=rules) for _ in range(2)]
+def test_a_shared_rng_game_is_exactly_reproducible(name: str, rules: str) -> None:
+    games = [play_shared_rng(THINKERS[name], find_team("baseline"), rules=rules) for _ in range(2)]
     (one, next_one), (other, next_other) = games
     assert one["faults"] == []
     assert len(one["moves"]) == MOVES
     assert actions_md5(one) == actions_md5(other)
     assert next_one == next_other
-    other_seed, _ = shared(THINKERS[name], find_team("baseline"), rules=rules, seed="8")
+    other_seed, _ = play_shared_rng(THINKERS[name], find_team("baseline"), rules=rules, seed="8")
     assert actions_md5(other_seed) != actions_md5(one)
 
 
 @pytest.mark.parametrize("name", THINKERS)
-def test_a_team_plays_the_same_alone_in_a_process(
+def test_a_team_plays_the_same_in_process_and_in_a_subprocess(
     name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("ALLOW_LIGHT_ISOLATION", "1")
@@ -86,7 +84,7 @@ def test_a_team_plays_the_same_alone_in_a_process(
 
 
 def test_games_do_not_depend_on_how_strings_are_hashed(tmp_path: Path) -> None:
-    """Two interpreters that hash strings differently play the same game."""
+    """Two interpreters with different hash seeds play the same game."""
     for name, content in THINKERS["monte carlo"].files.items():
         (tmp_path / name).write_bytes(content)
     command = [sys.executable, "-m", "pacman_engine", "play", "--red", str(tmp_path)]
@@ -102,8 +100,10 @@ def test_games_do_not_depend_on_how_strings_are_hashed(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("rules", [CLASSIC, MODERN], ids=["classic", "modern"])
-def test_the_states_that_agents_simulated_are_those_that_came(rules: Rules) -> None:
-    replay, _ = shared(THINKERS["minimax"], THINKERS["snake"], rules=rules.name, length=100)
+def test_simulated_successors_match_the_real_states(rules: Rules) -> None:
+    replay, _ = play_shared_rng(
+        THINKERS["minimax"], THINKERS["snake"], rules=rules.name, length=100
+    )
     before = None
     for number, core in enumerate(play_through(replay)):
         state = full_state(core)
@@ -117,8 +117,8 @@ def test_the_states_that_agents_simulated_are_those_that_came(rules: Rules) -> N
         before = state
 
 
-def test_teams_with_files_of_the_same_name_keep_apart_in_one_process() -> None:
-    """Each reads its own weights and its own sibling, when loaded and also later."""
+def test_teams_with_equal_file_names_stay_separate_in_one_process() -> None:
+    """Each team reads its own weights and modules, both at load time and in later imports."""
 
     def learner(name: str) -> TeamArchive:
         mark = f"def alpha():\n assert whose == {name!r}\n return 0.1\nwhose = {name!r}"
@@ -130,12 +130,12 @@ def test_teams_with_files_of_the_same_name_keep_apart_in_one_process() -> None:
         weights = THINKERS["learner"].files["weights.json"].decode()
         return archive(source, features__py=features, late__py=mark, weights__json=weights)
 
-    replay, _ = shared(learner("red"), learner("blue"), length=24)
+    replay, _ = play_shared_rng(learner("red"), learner("blue"), length=24)
     assert replay["faults"] == []
     assert len(replay["moves"]) == 24
 
 
-def test_equal_teams_share_their_siblings_as_in_the_originals_only_folder() -> None:
+def test_identical_teams_share_their_modules_in_shared_rng_mode() -> None:
     source = """
         import counted
         from captureAgents import CaptureAgent
@@ -148,15 +148,15 @@ def test_equal_teams_share_their_siblings_as_in_the_originals_only_folder() -> N
                 return "Stop"
     """
     team = archive(source.replace("\n        ", "\n"), counted__py="teams = []")
-    replay, _ = shared(team, team, length=8)
+    replay, _ = play_shared_rng(team, team, length=8)
     assert (replay["faults"], len(replay["moves"])) == ([], 8)
 
 
-def test_identity_mode_leaves_the_process_as_it_was() -> None:
+def test_shared_rng_mode_restores_the_process_state() -> None:
     import random
 
     before = random.getstate(), os.getcwd(), sys.path[:], set(sys.modules)
-    shared(THINKERS["learner"], THINKERS["snake"], length=8)
+    play_shared_rng(THINKERS["learner"], THINKERS["snake"], length=8)
     after = random.getstate(), os.getcwd(), sys.path[:], set(sys.modules)
     assert after[:3] == before[:3]
     assert not {"myTeam", "features", "game", "contest"} & (after[3] - before[3])
@@ -174,11 +174,13 @@ def test_identity_mode_leaves_the_process_as_it_was() -> None:
         ("def final(self, s): 1 / 0", "final", 8),
     ],
 )
-def test_faults_in_identity_mode_are_those_of_the_referee(hook: str, kind: str, moves: int) -> None:
+def test_shared_rng_mode_reports_the_same_faults_as_the_referee(
+    hook: str, kind: str, moves: int
+) -> None:
     good = "\n    def chooseAction(self, s): return 'Stop'\n"
     bad = archive(f"{HEAD}\nclass Agent(CaptureAgent):{good}    {hook}\n")
     still = archive(f"{HEAD}\nclass Agent(CaptureAgent):{good}")
-    replay, _ = shared(still, bad, length=8)
+    replay, _ = play_shared_rng(still, bad, length=8)
     (fault,) = replay["faults"]
     assert (fault["team"], fault["kind"]) == ("blue", kind)
     assert fault["move"] in ({0, 1} if not moves else {8})
@@ -188,7 +190,7 @@ def test_faults_in_identity_mode_are_those_of_the_referee(hook: str, kind: str, 
     assert usual == fault
 
 
-def test_only_identity_mode_shows_the_true_state_to_an_own_observation_function() -> None:
+def test_only_shared_rng_mode_passes_the_full_state_to_observation_function() -> None:
     source = (
         HEAD
         + """
@@ -208,4 +210,4 @@ class Agent(CaptureAgent):
     record = play_match(spec, sides[0], sides[1])
     assert record.logs["red"]["stdout"].count("hidden [1, 3]") == 2
     seeing = source.replace("print(", "assert not self.hidden; print(")
-    assert shared(archive(seeing), still, length=4)[0]["faults"] == []
+    assert play_shared_rng(archive(seeing), still, length=4)[0]["faults"] == []

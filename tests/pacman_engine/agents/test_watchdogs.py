@@ -1,4 +1,4 @@
-"""Watchdogs in a match, as students write them: on time, and free until then."""
+"""Tests that students' timers and timeouts fire on time in the sandbox and cost little fuel."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class Agent(CaptureAgent):
 
 
 def play(body, moves=MOVES):
-    """A match of a team with ``body`` in its class against itself."""
+    """Play a team against itself in the sandbox. `body` is added to the team's agent class."""
     source = HEAD + textwrap.indent(textwrap.dedent(body), "    ")
     archive = TeamArchive({"myTeam.py": source.encode()}, "myTeam.py")
     sides = [Contestant(name, opener("wasm", archive), {}) for name in ("red", "blue")]
@@ -54,7 +54,7 @@ def play(body, moves=MOVES):
 
 
 def seconds(record):
-    """What each move took."""
+    """Return the duration of each move in reference seconds."""
     return [fuel / FUEL_PER_SECOND for fuel in record.fuel["moves"]]
 
 
@@ -74,7 +74,7 @@ def chooseAction(self, state):
 """
 
 
-def test_an_agent_whose_watchdog_is_cancelled_in_time_moves_as_without_one():
+def test_a_cancelled_watchdog_does_not_change_the_moves():
     plain = play(GREEDY.format(before="pass", inside="pass", after="pass"))
     watched = play(
         GREEDY.format(
@@ -124,14 +124,14 @@ TIMED = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", TIMED)
-def test_a_search_without_end_ends_when_its_time_is_over(name):
+def test_an_endless_search_is_stopped_by_its_timeout(name):
     record = play("def chooseAction(self, state):" + textwrap.indent(TIMED[name], "    "), 8)
     assert record.replay["faults"] == [], record.logs
     assert "-" not in record.replay["moves"]
     assert all(0.05 < taken < 0.053 for taken in seconds(record)), seconds(record)
 
 
-def test_a_timer_that_is_left_over_goes_on_with_the_next_move():
+def test_a_pending_timer_continues_during_the_next_move():
     record = play(
         """
         def chooseAction(self, state):
@@ -148,5 +148,5 @@ def test_a_timer_that_is_left_over_goes_on_with_the_next_move():
         """,
         12,
     )
-    # Both agents of a team share the clock: a move of each takes 0.02 seconds.
+    # Both agents of a team share one clock, and each move takes 0.02 seconds.
     assert record.logs["red"]["stdout"] == "agent 0 move 2\nagent 2 move 2\n"

@@ -1,4 +1,8 @@
-"""A host whose first guest is the program of a job: what `inside/world.wit` promises, in Python."""
+"""A Python sandbox runtime for tests that runs a whole job inside a runtime image.
+
+It implements the imports of `inside/world.wit`. The first guest runs the job program, which opens
+further guests for the teams.
+"""
 
 from __future__ import annotations
 
@@ -13,12 +17,12 @@ from pymw_bridge.interpreter.metering import Metering
 from pymw_bridge.interpreter.traps import Ending
 from pymw_bridge.interpreter.wasm import Guest
 
-KEPT = 64 * 1024  # see interpreter/remote/wasm.py
-AN_HOUR = 3_600 * FUEL_PER_SECOND
+OUTPUT_EDGE_BYTES = 64 * 1024  # see pymw_bridge/interpreter/nested/wasm.py
+ONE_HOUR_OF_FUEL = 3_600 * FUEL_PER_SECOND
 
 
 class Ended(Exception):
-    """A call of a team's guest did not come back."""
+    """Raised when a call to a team's guest ends without returning a reply."""
 
     def __init__(self, ending: Ending) -> None:
         super().__init__(ending)
@@ -26,17 +30,17 @@ class Ended(Exception):
 
 
 class TeamGuest(Guest):
-    """A guest as it is, whose endings are told to the program as they are."""
+    """A team's guest that raises `Ended` on failure, so the job program gets the raw details."""
 
     judge = staticmethod(Ended)
 
 
 class Program(Guest):
-    """The guest that may ask for more."""
+    """The guest that runs the job program, with extra imports for guests, files and checkpoints."""
 
     def __init__(self, image: Image, functions: dict[str, Callable[..., Any]]) -> None:
         self._functions = functions
-        memory = 4 * MEMORY  # room for any text that a guest can make of all its own
+        memory = 4 * MEMORY  # enough for the largest text a team's guest can produce
         super().__init__(image, seed=b"program", write=lambda stream, data: None, memory=memory)
 
     def _find(self, linker: Any, component: Any) -> Callable[..., Any]:
@@ -46,9 +50,10 @@ class Program(Guest):
 
 
 class Host:
-    """Runs the task of a slot, a folder, in an image.
+    """A sandbox runtime that runs the task in a slot folder inside a runtime image.
 
-    `shares` and `checkpoint` are what it has told of its progress.
+    `shares` collects the reported progress fractions, and `checkpoint` holds the last saved
+    checkpoint.
     """
 
     def __init__(self, slot: Path, image: Image) -> None:
@@ -60,14 +65,14 @@ class Host:
         self.checkpoint = ""
 
     def run(self) -> tuple[str, bytes]:
-        """The word that the program ends with, and what belongs to it."""
+        """Run the task and return the program's status word and its output bytes."""
         word, _, content = in_guest_thread(self._answer).partition("\n")
         return word, content.encode("latin-1")
 
     def _answer(self) -> str:
         program = Program(self._image, self._functions())
         try:
-            return program.call("task", AN_HOUR)
+            return program.call("task", ONE_HOUR_OF_FUEL)
         finally:
             program.close()
 
@@ -101,8 +106,8 @@ class Host:
         except Ended as error:
             ending = error.ending
             kind = "refused" if ending.refused else "failed" if ending.failed else "none"
-            words = ending.refused or ending.failed
-            return f"ended {ending.left} {self._streams()} {kind} {words}\n{ending.error}"
+            reason = ending.refused or ending.failed
+            return f"ended {ending.left} {self._streams()} {kind} {reason}\n{ending.error}"
         return f"ok {guest.fuel} {self._streams()}\n{reply}"
 
     def _streams(self) -> str:
@@ -110,7 +115,11 @@ class Host:
 
     def guest_printed(self, context: object, number: int, stream: int) -> str:
         data = bytes(self._printed[stream])
-        kept = data if len(data) <= 2 * KEPT else data[:KEPT] + data[-KEPT:]
+        kept = (
+            data
+            if len(data) <= 2 * OUTPUT_EDGE_BYTES
+            else data[:OUTPUT_EDGE_BYTES] + data[-OUTPUT_EDGE_BYTES:]
+        )
         return f"{len(data)}\n{kept.decode('latin-1')}"
 
     def guest_close(self, context: object, number: int) -> None:

@@ -1,4 +1,4 @@
-"""What a page asks of the game: the same answers as the site and the command line have."""
+"""Tests that the browser's engine API gives the same results as the site and the command line."""
 
 from __future__ import annotations
 
@@ -32,23 +32,26 @@ class Late(CaptureAgent):
 TEAM, GREEDY = TeamArchive({"myTeam.py": SOURCE}, "myTeam.py"), find_team("greedy")
 
 
-def ask(do, files, told=None, **more):
-    """The answer as it arrives; ``told`` gets what came before."""
+def send_request(do, files, updates=None, **more):
+    """Send a request and return the reply after a JSON round trip.
+
+    Intermediate updates are appended to the list `updates`, if one is given.
+    """
     question = {"do": do, "name": "agent.zip", "main": "", "image": current_image().sha256, **more}
     slot = browser_api.Slot(
-        files.__getitem__, ([] if told is None else told).append, lambda share: None
+        files.__getitem__, ([] if updates is None else updates).append, lambda share: None
     )
     return json.loads(json.dumps(browser_api.answer(question, slot)))
 
 
-def play(told=None, opponent=GREEDY):
+def play(updates=None, opponent=GREEDY):
     files = {"upload": TEAM.to_zip(), "opponent": opponent.to_zip() if opponent else b""}
-    return ask("play", files, told, match=MATCH)
+    return send_request("play", files, updates, match=MATCH)
 
 
 def prove(replay, red=GREEDY, agents=True):
     files = {"red": red.to_zip(), "blue": TEAM.to_zip()}
-    return ask("prove", files, replay=replay, agents=agents)["difference"]
+    return send_request("prove", files, replay=replay, agents=agents)["difference"]
 
 
 def zipped(files):
@@ -58,17 +61,19 @@ def zipped(files):
     return {"upload": buffer.getvalue()}
 
 
-def test_a_match_is_shown_while_it_is_played_and_is_no_other_for_that(monkeypatch):
-    seldom = play()
+def test_live_updates_do_not_change_the_match(monkeypatch):
+    throttled = play()
     monkeypatch.setattr(practice, "_REST", 0)
     monkeypatch.setattr(practice, "_SHARE", 1e9)
-    assert play(told := []) == seldom
-    assert [part["film"]["moves"] for part in told] == list(range(seldom["film"]["moves"] + 1))
-    assert {part["film"]["end"]["winner"] for part in told} == {""}
-    assert len(told[8]["notes"]["blue"]["calls"]) == 4
+    assert play(updates := []) == throttled
+    assert [part["film"]["moves"] for part in updates] == list(
+        range(throttled["film"]["moves"] + 1)
+    )
+    assert {part["film"]["end"]["winner"] for part in updates} == {""}
+    assert len(updates[8]["notes"]["blue"]["calls"]) == 4
 
 
-def test_an_author_gets_fault_line_hint_and_warnings_and_no_notes_of_others():
+def test_the_author_gets_fault_details_but_not_the_opponents_debug_log():
     played = play()
     assert played["film"]["end"]["winner"] == "red"
     assert played["fault"]["traceback"][-1]["line"] == 8
@@ -80,39 +85,42 @@ def test_an_author_gets_fault_line_hint_and_warnings_and_no_notes_of_others():
 
 
 @pytest.mark.slow
-def test_the_check_is_that_of_the_site():
+def test_the_browser_check_matches_the_site_check():
     files = {"upload": TEAM.to_zip(), "opponent": find_team("baseline").to_zip()}
-    report = ask("check", files, layouts=[[BOARD.name, BOARD.text]])
+    report = send_request("check", files, layouts=[[BOARD.name, BOARD.text]])
     assert report["verdict"] == "rejected"
     assert report == check_agent(TEAM, backend="wasm", layouts=[BOARD])
 
 
 def test_a_zip_is_opened_as_an_upload_is():
     files = {"team/myTeam.py": SOURCE.decode().encode("utf-16"), "team/.DS_Store": b"x"}
-    ((name, content),) = ask("open", zipped(files))["files"]
+    ((name, content),) = send_request("open", zipped(files))["files"]
     assert (name, base64.b64decode(content)) == ("myTeam.py", SOURCE)
     two = zipped({"a.py": SOURCE, "b.py": SOURCE + b"\n"})
-    assert ask("open", two)["choices"] == ["a.py", "b.py"]
-    assert ask("open", two, main="b.py")["main"] == "b.py"
+    assert send_request("open", two)["choices"] == ["a.py", "b.py"]
+    assert send_request("open", two, main="b.py")["main"] == "b.py"
 
 
-def test_an_honest_match_is_proved_by_its_own_agents_only():
+def test_a_genuine_match_verifies_only_with_its_own_agents():
     replay = play()["replay"]
     assert prove(replay) is None
     assert "does not match the code that played" in prove(replay, red=TEAM)
 
 
 @pytest.mark.parametrize("agents", [False, True])
-def test_another_score_is_found_with_and_without_agents(agents):
+def test_a_wrong_score_is_detected_with_and_without_agents(agents):
     assert "the replay records 9" in prove({**play()["replay"], "score": 9}, agents=agents)
 
 
-def test_legal_moves_that_another_agent_made_are_found_only_with_the_agents():
+def test_a_swapped_team_is_detected_only_by_rerunning_the_agents():
     replay, other = play()["replay"], find_team("wanderer")
-    told = replay["evidence"]
-    told["archives"][0] = other.sha256
-    told["evidence_digest"] = evidence_digest(
-        replay, runtime=told["runtime"], archives=told["archives"], fuel=told["fuel"]["moves"]
+    evidence = replay["evidence"]
+    evidence["archives"][0] = other.sha256
+    evidence["evidence_digest"] = evidence_digest(
+        replay,
+        runtime=evidence["runtime"],
+        archives=evidence["archives"],
+        fuel=evidence["fuel"]["moves"],
     )
     assert prove(replay, other, agents=False) is None
     assert prove(replay, other).startswith("Agent 0 used")

@@ -1,4 +1,4 @@
-"""Matches by hand: one agent walks, the others stand."""
+"""Helper that builds replays from scripted moves on a small layout."""
 
 from __future__ import annotations
 
@@ -21,7 +21,11 @@ BOARD = """
 
 
 def match(walks: Mapping[int, str], faults: Sequence[Fault] = ()) -> Replay:
-    """A match in which agents walk their letters, then stand; it ends with the last letter."""
+    """Return the replay of a match in which each agent follows a string of move letters.
+
+    `walks` maps agent indices to letters such as "EES". An agent stands still once its letters run
+    out, and the match ends after the longest walk.
+    """
     layout = Layout.parse(BOARD, "by hand")
     length = 4 * max(map(len, walks.values()), default=0)
     state, actions = State.initial(layout, MODERN, 400), list[str]()

@@ -1,4 +1,4 @@
-"""The notes of a team: what it printed, drew, saw and how long it took, at each frame."""
+"""Tests for a team's debug log: its output, drawings, observations and move times per frame."""
 
 from __future__ import annotations
 
@@ -34,13 +34,13 @@ def log(*calls):
     return written.document()
 
 
-def called(*calls):
-    """What the notes have of these calls of red."""
+def logged_calls(*calls):
+    """Return the debug log entries for the given calls of the red team."""
     return notes_of(match({0: "EEE"}), Side.RED, log(*calls))["calls"]
 
 
-def timed(replay, seconds):
-    """The replay with evidence that says how long its moves took."""
+def with_move_times(replay, seconds):
+    """Return a copy of the replay whose evidence records the given move times."""
     fuel = fuel_document([0] * 4, [round(s * FUEL_PER_SECOND) for s in seconds], 0)
     evidence = build_evidence(
         replay,
@@ -55,27 +55,27 @@ def timed(replay, seconds):
 
 
 @pytest.mark.parametrize("side", list(Side))
-def test_a_team_saw_and_was_told_what_the_referee_let_it_know(side):
+def test_the_log_has_the_observations_that_the_referee_sent(side):
     replay = match({0: "EEEEE", 1: "WWW"})
     states = list(play_through(replay))
     notes = json.loads(as_json(notes_of(replay, side, EMPTY)))
-    for agent, told in notes["agents"].items():
-        assert told["turns"] == list(range(int(agent), 20, 4))
-        for number, turn in enumerate(told["turns"]):
+    for agent, entry in notes["agents"].items():
+        assert entry["turns"] == list(range(int(agent), 20, 4))
+        for number, turn in enumerate(entry["turns"]):
             known = observe(states[turn], int(agent), match_noise("5eed", turn, int(agent)))
-            for enemy, distances in told["told"].items():
+            for enemy, distances in entry["told"].items():
                 assert distances[number] == known.distances[int(enemy)]
                 seen = list(unpacked(notes["seen"][enemy]))[turn]
                 assert bool(seen) == known.state.agents[int(enemy)].visible
     assert {bool(in_sight(state, 0, 1)) for state in states} == {True, False}
 
 
-def test_each_move_has_its_time_and_slow_ones_are_moments():
+def test_each_move_has_its_time_and_slow_moves_are_highlighted():
     seconds = [0.01] * 12
     seconds[4], seconds[8], seconds[5] = 0.75, 1.5, 0.9
     written = TeamLog()
     written.warn(0, 8, 1.5)
-    replay = timed(match({0: "EEE"}), seconds)
+    replay = with_move_times(match({0: "EEE"}), seconds)
     notes = notes_of(replay, Side.RED, written.document())
     assert notes["agents"]["0"]["seconds"] == [0.01, 0.75, 1.5]
     assert notes["moments"] == [
@@ -84,7 +84,7 @@ def test_each_move_has_its_time_and_slow_ones_are_moments():
     ]
 
 
-def test_a_move_that_was_not_done_in_time_is_a_turn_too():
+def test_a_timed_out_move_is_logged_as_a_turn():
     late = Fault(Side.RED, 0, 12, FaultKind.MOVE_TIME)
     written = TeamLog()
     written.moved(12, 3.0)
@@ -93,15 +93,15 @@ def test_a_move_that_was_not_done_in_time_is_a_turn_too():
     assert notes["agents"]["0"]["seconds"] == [None, None, None, 3.0]
 
 
-def test_what_was_printed_is_kept_as_text_that_does_nothing():
-    (one,) = called(call(stdout="<b>left</b>\t\x1b[2J\u202eright\n", stderr="oh"))
+def test_control_characters_in_output_are_escaped():
+    (one,) = logged_calls(call(stdout="<b>left</b>\t\x1b[2J\u202eright\n", stderr="oh"))
     assert one["stdout"] == "<b>left</b>\t\\x1b[2J\\u202eright\n"
     assert one["stderr"] == "oh"
     assert not one["cut"]
 
 
-def test_a_million_prints_in_a_move_are_cut_and_say_so():
-    (one,) = called(call(stdout="again\n" * 1_000_000))
+def test_huge_output_is_truncated_with_a_notice():
+    (one,) = logged_calls(call(stdout="again\n" * 1_000_000))
     assert one["cut"]
     assert "5,992,000 characters omitted" in one["stdout"]
     assert len(one["stdout"]) < SHOWN_TEXT + 100
@@ -109,17 +109,17 @@ def test_a_million_prints_in_a_move_are_cut_and_say_so():
 
 def test_drawings_outside_of_the_board_are_left_out():
     drawn = "clear;cells ff8000 3.4 60.4 3.63;cells 00ff00 60.60;distributions A|5A/63A||;"
-    (one,) = called(call(drawn=drawn))
+    (one,) = logged_calls(call(drawn=drawn))
     assert one["cleared"]
     assert one["coloured"] == {"ff8000": [3 * 6 + 4]}
     assert one["maybe"] == [[0, 10_000], [5 * 6, 10_000], [], []]
 
 
-def test_a_log_from_elsewhere_says_nothing_of_other_agents_or_moves_that_were_not_made():
-    assert called(call(agent=1, stdout="x"), call(move=13, stdout="x"), call(move=-1)) == []
+def test_calls_of_other_agents_or_unplayed_moves_are_ignored():
+    assert logged_calls(call(agent=1, stdout="x"), call(move=13, stdout="x"), call(move=-1)) == []
 
 
-def test_an_older_log_has_its_output_as_a_whole():
+def test_an_old_log_without_calls_shows_its_output_in_one_entry():
     older = {**{k: v for k, v in EMPTY.items() if k != "calls"}, "stdout": "all of it"}
     (one,) = notes_of(match({0: "E"}), Side.BLUE, older)["calls"]
     assert (one["call"], one["stdout"]) == ("match", "all of it")

@@ -1,4 +1,4 @@
-"""The film document: every position of a match, its moments, and what decided it."""
+"""Tests for the playback document: its frames, highlights and deciding moment."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ from pacman_engine.rules import CLASSIC, MODERN
 from tests.pacman_engine.playback.matches import match
 from tests.pacman_engine.playouts import random_replay
 
-RAID = "EEEEEESWW"  # two dots, and home with the ninth step
+RAID = "EEEEEESWW"  # eats two pieces of food and is home after nine steps
 
 
-def seen(position):
+def visible_parts(position):
     agents = [(a.cell, a.direction, a.is_pacman, a.scared, a.carrying) for a in position.agents]
     return agents, position.food, set(position.capsules), position.score
 
@@ -26,15 +26,17 @@ def seen(position):
 def test_the_frames_are_the_positions_of_the_match(rules):
     for seed in range(5):
         replay = random_replay(seed, rules)
-        told = json.loads(as_json(film_of(replay)))
-        assert list(map(seen, frames(told))) == list(map(seen, play_through(replay)))
+        playback = json.loads(as_json(film_of(replay)))
+        assert list(map(visible_parts, frames(playback))) == list(
+            map(visible_parts, play_through(replay))
+        )
 
 
 def test_the_same_match_has_the_same_bytes():
     assert as_json(film_of(match({0: RAID}))) == as_json(film_of(match({0: RAID})))
 
 
-def test_dots_that_come_home_and_change_who_leads_are_a_moment():
+def test_a_change_of_lead_is_a_highlight():
     replay = match({0: RAID})
     assert verify(replay) == []
     assert film_of(replay)["moments"] == [
@@ -42,7 +44,7 @@ def test_dots_that_come_home_and_change_who_leads_are_a_moment():
     ]
 
 
-def test_capsules_and_deaths_are_moments_also_of_a_ghost_on_its_own_start():
+def test_capsules_and_deaths_are_highlights_even_on_a_start_cell():
     assert film_of(match({0: "EEEEEEEESSENN"}))["moments"] == [
         [41, "capsule", 0, "Agent 0 (red) eats a capsule"],
         [49, "death", 1, "Agent 1 (blue) is eaten"],
@@ -53,7 +55,7 @@ def test_capsules_and_deaths_are_moments_also_of_a_ghost_on_its_own_start():
     ]
 
 
-def test_what_decided_a_match_is_the_winners_largest_return():
+def test_the_deciding_moment_is_the_winners_largest_delivery():
     film = film_of(match({0: RAID + "EEWW"}))
     assert film["decided"] == {
         "move": 33,
@@ -61,7 +63,7 @@ def test_what_decided_a_match_is_the_winners_largest_return():
     }
 
 
-def test_a_fault_decided_the_match_whatever_came_before():
+def test_a_fault_is_always_the_deciding_moment():
     crash = Fault(Side.RED, 0, 36, FaultKind.CRASH)
     film = film_of(match({0: RAID}, [crash]))
     assert film["decided"] == {"move": 36, "text": ["red", " crashed at move 36"]}
@@ -74,11 +76,11 @@ def test_a_fault_decided_the_match_whatever_came_before():
     }
 
 
-def test_nothing_decided_a_draw():
+def test_a_draw_has_no_deciding_moment():
     assert film_of(match({0: "E", 1: "W"}))["decided"] is None
 
 
-def test_a_match_under_other_rules_says_so_and_has_no_moments_that_did_not_happen():
+def test_a_match_with_other_rules_has_a_remark_and_no_false_highlights():
     replay = {**match({0: "EE"}), "rules_version": "0", "moves": "E---W---N---N---S---N---"}
     film = film_of(replay)
     assert "rules version '0'" in film["remark"]
@@ -86,6 +88,6 @@ def test_a_match_under_other_rules_says_so_and_has_no_moments_that_did_not_happe
     assert film["moves"] == 24
 
 
-def test_a_match_that_cannot_be_played_has_no_film():
+def test_an_illegal_replay_has_no_playback():
     with pytest.raises(ReplayError, match="illegal"):
         film_of({**match({0: "EE"}), "moves": "WWWW"})

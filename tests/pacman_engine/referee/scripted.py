@@ -1,4 +1,4 @@
-"""Teams that do and take as long as they are told, without any clock."""
+"""Fake teams for referee tests, with scripted actions, durations and faults."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ BOARD = """\
 
 
 def match(**changes):
-    """A short match on a small board, agent 0 first."""
+    """Return the spec of a short match on a small layout in which agent 0 moves first."""
     values = {
         "layout": Layout.parse(BOARD, "small"),
         "rules": Rules.named("modern"),
@@ -33,11 +33,14 @@ def match(**changes):
 
 
 class Scripted:
-    """A team by a plan: (call, agent, n-th time) -> action, seconds, TeamFault or exception.
+    """A fake team that follows a plan instead of running agent code.
 
-    Everything that is not in the plan is done at once, moves are Stop. ``called`` lists all calls.
-    A ``metered`` one counts fuel: its seconds are those of its fuel, and each call, a faulty one
-    too, takes a little more than the one before.
+    `plan` maps (call name, agent, occurrence) to an action, a duration in seconds or an exception
+    to raise. Unplanned calls take no time, and unplanned moves are Stop. Every call is appended to
+    `called`.
+
+    A `metered` team counts fuel and derives its durations from that fuel. Each call, even a failing
+    one, costs slightly more than the previous call.
     """
 
     def __init__(self, plan, called, *, metered=False):
@@ -91,7 +94,7 @@ class Scripted:
 
 
 def scripted(plan=None, called=None, *, metered=False):
-    """A contestant of that kind."""
+    """Return a `Contestant` and the `Scripted` team that plays for it."""
     team = Scripted(plan or {}, called if called is not None else [], metered=metered)
     contestant = Contestant("scripted", lambda setup: team, {})
     return contestant, team

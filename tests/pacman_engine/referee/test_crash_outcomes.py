@@ -1,7 +1,7 @@
-"""Faults arise where they arose on the original engines (recorded in tests/data/golden).
+"""Tests that faults occur at the same moves as on the original engines (see tests/data/golden).
 
-Our scores differ on purpose where the original always wrote -1 or +1 (see `referee`); with a score
-of 0 on the board, as here, they agree.
+The originals always score a forfeit as -1 or +1, while `referee` deliberately does not. The two
+agree when the score before the fault is 0, as in these tests.
 """
 
 from __future__ import annotations
@@ -20,7 +20,8 @@ from .scripted import Contestant, match, scripted
 
 RECORDED = json.loads((Path(__file__).parents[2] / "data/golden/crash_outcomes.json").read_text())
 TIMED = {"slow": "warnings", "hang": "move_time", "hang_swallow": "move_time"}
-# Our kind, and how many of the recorded moves were the faulty one itself.
+# Maps a recorded kind to our fault kind and the number of faulty moves (0 or 1) that the original
+# included in its move history.
 KINDS = {
     "init_raise": ("start", 0),
     "obs_raise": ("crash", 0),
@@ -88,9 +89,9 @@ def test_a_fault_arises_at_the_recorded_moment(record):
     assert played.replay["score"] == record["final_score"]
     agents = {record["agent"]} if kind != "load" else {0, 1}
     assert found["agent"] in agents
-    told = "".join(log["stdout"] for log in played.logs.values()).split()[1::2]
+    printed = "".join(log["stdout"] for log in played.logs.values()).split()[1::2]
     finals = [*record["final_called"], *([record["agent"]] if kind == "final" else [])]
-    assert sorted(map(int, told)) == finals
+    assert sorted(map(int, printed)) == finals
 
 
 @pytest.mark.parametrize(
@@ -106,14 +107,14 @@ def test_slow_and_hanging_agents_forfeit_at_the_recorded_moment(record):
     (found,) = played.replay["faults"]
     assert found["kind"] == TIMED[record["kind"]]
     assert found["agent"] == record["agent"]
-    # An agent that swallows the timeout played on there; limits from outside cannot be swallowed.
+    # On the original, an agent could catch the timeout and play on. Our limits cannot be caught.
     if record["kind"] != "hang_swallow":
         assert found["move"] == record["moves_in_history"]
 
 
-def test_a_match_without_a_fault_tells_all_agents_the_end():
+def test_final_is_called_on_all_agents_if_there_is_no_fault():
     (record,) = (r for r in RECORDED if r["kind"] == "none_at_all")
     played = play_match(match(length=40), side(record, (0, 2)), side(record, (1, 3)))
     assert played.replay["faults"] == []
-    told = "".join(log["stdout"] for log in played.logs.values()).split()[1::2]
-    assert sorted(map(int, told)) == record["final_called"]
+    printed = "".join(log["stdout"] for log in played.logs.values()).split()[1::2]
+    assert sorted(map(int, printed)) == record["final_called"]

@@ -1,4 +1,4 @@
-"""What a match's fuel record says: which calls count, for whom, and what cannot be true."""
+"""Tests for a match's fuel record: which calls are charged to which agent, and validation."""
 
 from __future__ import annotations
 
@@ -39,14 +39,16 @@ def played(red=None, blue=None, *, metered=(True, True), spec=None, **options):
 
 
 def costs(called):
-    """What each call of a metered scripted team costs that takes no time by its plan."""
+    """Return the base fuel cost of each call in `called`, as charged by a metered
+    `Scripted` team.
+    """
     return [1000 + number for number, _ in enumerate(called, start=1)]
 
 
-def test_start_up_and_moves_are_charged_to_who_made_them():
+def test_start_up_and_moves_are_charged_to_the_right_agents():
     record, called, _ = played(spec=match(length=6, starter=1))
     cost = costs(called)
-    # load and createTeam of red, then of blue, go to the first agents; then each agent starts.
+    # Loading and createTeam are charged to each team's first agent. Then each agent starts.
     assert record.fuel["startup"] == [
         cost[0] + cost[1] + cost[4],
         cost[2] + cost[3] + cost[5],
@@ -68,27 +70,27 @@ def test_the_first_of_equally_large_moves_is_the_largest():
     assert document["blue"]["largest_move"] == 1
 
 
-def test_a_call_that_ends_in_a_fault_is_not_in_the_account():
+def test_a_call_that_ends_in_a_fault_is_not_charged():
     record, called, teams = played(red={("act", 2, 1): fault()})
     assert len(record.fuel["moves"]) == len(record.replay["moves"]) == 2
     assert record.fuel["red"]["total"] < teams[0].fuel
     assert record.fuel["moves"] == costs(called)[8:10]
 
 
-def test_neither_an_illegal_move_nor_one_that_came_too_late_is_in_the_account():
+def test_illegal_and_timed_out_moves_are_not_charged():
     for step in ("Nowhere", 3.5):
         record, _, _ = played(red={("act", 0, 2): step})
         assert record.replay["end"] == "fault"
         assert len(record.fuel["moves"]) == len(record.replay["moves"]) == 4
 
 
-def test_a_team_that_does_not_load_has_used_nothing_that_counts():
+def test_a_team_that_fails_to_load_is_not_charged():
     record, called, _ = played(blue={("load", None, 1): fault(FaultKind.LOAD)})
     assert record.fuel["startup"] == [sum(costs(called)[:2]), 0, 0, 0]
     assert record.fuel["blue"] == {"total": 0, "largest": 0, "largest_move": -1}
 
 
-def test_what_final_takes_is_not_in_the_account():
+def test_final_is_not_charged():
     slow = {("final", agent, 1): 2 * SECOND for agent in range(4)}
     assert played(red=slow, blue=slow)[0].fuel == played()[0].fuel
 
@@ -106,8 +108,8 @@ def test_times_in_the_logs_are_reference_seconds():
     assert log["warnings"] == [{"agent": 0, "move": 4, "seconds": 1.5}]
 
 
-def test_time_is_judged_to_the_last_unit_of_fuel():
-    # The scripted team adds a little over 1000 units to what its plan says: take them off.
+def test_time_limits_are_exact_to_one_unit_of_fuel():
+    # The scripted team adds just over 1000 units to the planned cost, so subtract them.
     for extra, kind in ((0, "length"), (1, "fault")):
         _, called, _ = played(spec=match(length=1))
         number = next(n for n, (call, _) in enumerate(called, start=1) if call == "act")
@@ -125,29 +127,29 @@ def test_time_is_judged_to_the_last_unit_of_fuel():
     ),
     starter=st.integers(0, 1),
 )
-def test_every_played_match_has_a_record_that_fits_and_keeps_to_the_limits(plan, starter):
+def test_every_played_match_has_a_valid_fuel_record(plan, starter):
     record, _, _ = played(plan, plan, spec=match(length=20, starter=starter))
     assert list(problems(record.fuel, FUEL)) == []
     moves = len(record.replay["moves"])
-    told = inconsistencies(record.fuel, backend="wasm", moves=moves, starter=starter)
-    assert list(told) == []
+    errors = inconsistencies(record.fuel, backend="wasm", moves=moves, starter=starter)
+    assert list(errors) == []
     assert list(beyond_limits(record.fuel, starter=starter, limits=TimeLimits())) == []
 
 
-def numbers(document, path=()):
-    """The paths of all numbers of a fuel record."""
+def number_paths(document, path=()):
+    """Yield the path of every number in a fuel record."""
     items = document.items() if isinstance(document, dict) else enumerate(document)
     for key, value in items:
         if isinstance(value, int):
             yield (*path, key)
         else:
-            yield from numbers(value, (*path, key))
+            yield from number_paths(value, (*path, key))
 
 
 @pytest.mark.parametrize("change", [1, -1, 10**12])
 def test_no_number_of_a_record_can_be_changed_alone(change):
     record, _, _ = played(spec=match(length=9))
-    for path in numbers(record.fuel):
+    for path in number_paths(record.fuel):
         forged = copy.deepcopy(record.fuel)
         place = forged
         for step in path[:-1]:
@@ -157,13 +159,13 @@ def test_no_number_of_a_record_can_be_changed_alone(change):
 
 
 @pytest.mark.parametrize("moves", [8, 10])
-def test_a_record_of_other_moves_does_not_fit(moves):
+def test_a_record_with_the_wrong_number_of_moves_is_inconsistent(moves):
     record, _, _ = played(spec=match(length=9))
-    (told,) = inconsistencies(record.fuel, backend="wasm", moves=moves, starter=0)
-    assert "9 moves" in told
+    (errors,) = inconsistencies(record.fuel, backend="wasm", moves=moves, starter=0)
+    assert "9 moves" in errors
 
 
-def test_there_is_a_record_exactly_in_the_sandbox_that_counts():
+def test_only_the_wasm_backend_has_a_fuel_record():
     record, _, _ = played(spec=match(length=9))
     for backend in ("native", "process", "none"):
         assert list(inconsistencies(record.fuel, backend=backend, moves=9, starter=0))
@@ -171,25 +173,25 @@ def test_there_is_a_record_exactly_in_the_sandbox_that_counts():
     assert list(inconsistencies(None, backend="wasm", moves=9, starter=0))
 
 
-def beyond(startup=(0, 0, 0, 0), moves=(), **limits):
+def limit_violations(startup=(0, 0, 0, 0), moves=(), **limits):
     record = fuel_document(startup, [round(s * FUEL_PER_SECOND) for s in moves], 0)
     return list(beyond_limits(record, starter=0, limits=TimeLimits(**limits)))
 
 
-def test_a_record_of_a_match_that_the_clock_would_have_ended_is_noticed():
-    assert beyond(moves=[3.0, 3.0, 3.0, 3.0]) == []
-    assert "move 1" in beyond(moves=[1.0, 3.1])[0]
-    assert beyond(moves=[1.5] * 8) == []
-    assert "move 8" in beyond(moves=[1.5] * 9)[0]  # agent 0's third above the warning
-    assert beyond(moves=[1.0] * 8, total=2.0) == []
-    assert "move 8" in beyond(moves=[1.0] * 9, total=2.0)[0]
-    assert beyond(startup=[15 * FUEL_PER_SECOND] * 4) == []
-    assert "agent 2" in beyond(startup=[0, 0, 16 * FUEL_PER_SECOND, 0])[0]
+def test_a_record_that_exceeds_the_time_limits_is_detected():
+    assert limit_violations(moves=[3.0, 3.0, 3.0, 3.0]) == []
+    assert "move 1" in limit_violations(moves=[1.0, 3.1])[0]
+    assert limit_violations(moves=[1.5] * 8) == []
+    assert "move 8" in limit_violations(moves=[1.5] * 9)[0]  # agent 0's third time warning
+    assert limit_violations(moves=[1.0] * 8, total=2.0) == []
+    assert "move 8" in limit_violations(moves=[1.0] * 9, total=2.0)[0]
+    assert limit_violations(startup=[15 * FUEL_PER_SECOND] * 4) == []
+    assert "agent 2" in limit_violations(startup=[0, 0, 16 * FUEL_PER_SECOND, 0])[0]
 
 
-def test_the_sums_of_the_check_are_those_of_the_match():
-    # Thirds of a second do not add up exactly; both must round in the same way, or a match that
-    # was in time here would be beyond its limits there.
+def test_validation_rounds_totals_like_the_referee():
+    # Thirds of a second do not add up exactly. The referee and the validator must round in the same
+    # way, or a match that met its limits would fail validation.
     third = FUEL_PER_SECOND // 3
     steps = [seconds_of(third)] * 30
     total = list(accumulate(steps))[-1]
@@ -214,13 +216,13 @@ def test_the_sums_of_the_check_are_those_of_the_match():
         {"more": 1},
     ],
 )
-def test_what_has_not_the_shape_of_a_record_is_refused(change):
+def test_a_record_of_the_wrong_shape_is_rejected(change):
     record = fuel_document([0] * 4, [1, 2], 0)
     assert list(problems(record, FUEL)) == []
     assert list(problems({**record, **change}, FUEL))
 
 
-def test_a_fault_in_between_leaves_the_other_calls_in_the_account():
+def test_calls_before_a_fault_are_still_charged():
     broken = TeamFault(FaultKind.START, "no", seconds=0.5)
     record, called, _ = played(blue={("start", 3, 1): broken})
     startup = record.fuel["startup"]

@@ -1,4 +1,4 @@
-"""Whatever comes back from teams at any call, the referee ends the match with a sound replay."""
+"""Fuzz tests that the referee produces a valid replay no matter what the teams reply."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ KINDS = {
     "act": [FaultKind.CRASH, FaultKind.EXIT, FaultKind.MEMORY, FaultKind.REPLY],
     "final": [FaultKind.FINAL],
 }
-few = settings(max_examples=60)
+few_examples = settings(max_examples=60)
 
 JSON = st.recursive(
     st.none() | st.booleans() | st.integers() | st.floats() | st.text(max_size=20),
@@ -36,7 +36,7 @@ JSON = st.recursive(
     ),
     max_leaves=12,
 )
-TOLD = st.fixed_dictionaries(
+FAULT_REPLIES = st.fixed_dictionaries(
     {
         "error": st.text(max_size=200) | JSON,
         "message": st.text(max_size=200) | JSON,
@@ -47,15 +47,15 @@ TOLD = st.fixed_dictionaries(
 REPLIES = st.one_of(
     st.sampled_from(DIRECTIONS).map(lambda action: {"ok": action}),
     st.text(alphabet=st.characters(), max_size=300).map(lambda text: {"ok": text}),
-    st.fixed_dictionaries({"fault": TOLD | JSON}),
+    st.fixed_dictionaries({"fault": FAULT_REPLIES | JSON}),
     st.fixed_dictionaries({"ok": JSON}),
     JSON,
 )
-MANNERLY = {"ok": None}
+OK_REPLY = {"ok": None}
 
 
 class Replying(CallingTeam):
-    """A team behind a driver: each of its replies is a script's, whatever was asked."""
+    """A team that returns a fixed sequence of raw replies, regardless of the request."""
 
     def __init__(self, setup, replies, from_move):
         super().__init__(setup, "myTeam.py")
@@ -64,7 +64,7 @@ class Replying(CallingTeam):
 
     def ask(self, request, seconds):
         if request[0] != "act" and self.from_move:
-            return MANNERLY, 0.0
+            return OK_REPLY, 0.0
         return next(self.replies, {"ok": "Stop"}), 0.0
 
     def close(self):
@@ -75,20 +75,20 @@ class Replying(CallingTeam):
 
 
 def check(record, hostile="red"):
-    """The replay holds, and nobody but the hostile side is to blame."""
+    """Assert that the replay verifies and that only the `hostile` side has faults."""
     assert verify(record.replay) == []
     assert all(fault["team"] == hostile for fault in record.replay["faults"])
 
 
 @given(replies=st.lists(REPLIES, max_size=12), from_move=st.booleans())
-@few
-def test_any_replies_end_in_a_match_that_holds(replies, from_move):
+@few_examples
+def test_any_replies_give_a_valid_replay(replies, from_move):
     hostile = Contestant("hostile", lambda setup: Replying(setup, replies, from_move), {})
     check(play_match(match(length=24), hostile, scripted()[0]))
 
 
 def steps(call):
-    """What a driver may make of a call: seconds, an action, a fault of the call's kinds."""
+    """Return a Hypothesis strategy for the outcome of a call: a duration, an action or a fault."""
     faults = st.builds(
         TeamFault, st.sampled_from(KINDS[call]), st.text(max_size=30), seconds=SECONDS
     )
@@ -109,8 +109,8 @@ PLANS = st.fixed_dictionaries(
 
 
 @given(plan=PLANS)
-@few
-def test_any_actions_times_and_faults_end_in_a_match_that_holds(plan):
+@few_examples
+def test_any_actions_times_and_faults_give_a_valid_replay(plan):
     check(play_match(match(length=24), scripted(plan)[0], scripted()[0]))
 
 
@@ -164,7 +164,7 @@ RAISED = [
 
 
 def agent_source(**bodies):
-    """A team file; a body replaces what one of its parts does."""
+    """Return the source of a team file. Each keyword replaces one of its parts, such as `act`."""
     parts = {name: bodies.get(name, "nothing()") for name in ("top", *CALLS)}
     return f"""
 from captureAgents import CaptureAgent
@@ -209,5 +209,5 @@ def test_a_team_may_raise_anything_anywhere_and_only_forfeits(error, call):
 
 @pytest.mark.parametrize("call", ["top", "create", "start", "act", "final"])
 @pytest.mark.parametrize("body", ["loop()", "deep()"])
-def test_errors_without_end_are_told_in_short(body, call):
+def test_cyclic_errors_and_infinite_recursion_give_one_fault(body, call):
     assert len(play_source(agent_source(**{call: body}))["faults"]) == 1

@@ -1,4 +1,4 @@
-"""Whatever a team does, only that team loses its match, and the replay of it holds."""
+"""Tests that a hostile team forfeits only its own match and that the replay still verifies."""
 
 from __future__ import annotations
 

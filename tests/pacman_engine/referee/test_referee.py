@@ -1,4 +1,4 @@
-"""One match: order, faults, end; what each side is told, and what it costs."""
+"""Tests for refereeing a match: turn order, faults, time limits and observations."""
 
 from __future__ import annotations
 
@@ -55,7 +55,8 @@ def test_the_turns_cycle_from_the_starter(starter):
 
 
 def test_a_winning_return_ends_the_match_early():
-    # Agent 0 fetches both of blue's dots in its row and goes home: 2 of 6 dots win (6 / 2 - 2 = 1).
+    # Agent 0 eats the two pieces of food in its row and returns. With 6 in total, 6 / 2 - 2 = 1 is
+    # enough to win.
     way = ["East"] * 5 + ["West"] * 3
     plan = {("act", 0, n): action for n, action in enumerate(way, start=1)}
     record, _, _ = play(red=plan)
@@ -78,7 +79,7 @@ def test_a_winning_return_ends_the_match_early():
         ({("final", 3, 1): fault(FaultKind.FINAL)}, ("final", 3, 40)),
     ],
 )
-def test_a_fault_ends_the_match_for_its_team_alone(plan, expected):
+def test_a_fault_forfeits_the_match_for_the_faulty_team(plan, expected):
     record, called, _ = play(blue=plan)
     kind, agent, move = expected
     assert only_fault(record) == ("blue", agent, move, kind)
@@ -89,7 +90,7 @@ def test_a_fault_ends_the_match_for_its_team_alone(plan, expected):
     assert called[-2:] == [("close", None)] * 2
 
 
-def test_after_a_fault_nobody_is_told_the_end():
+def test_final_is_not_called_after_a_fault():
     _, called, _ = play(red={("act", 0, 1): fault()})
     assert not [call for call in called if call[0] == "final"]
 
@@ -138,7 +139,7 @@ def test_loading_and_creating_are_charged_to_the_first_agents_start():
     assert record.replay["faults"] == []
 
 
-def test_a_fault_of_the_host_is_nobodys_and_both_teams_are_closed():
+def test_a_host_fault_propagates_and_both_teams_are_closed():
     called = []
     red, _ = scripted({("act", 0, 3): HostFault("no memory")}, called)
     blue, _ = scripted({}, called)
@@ -147,7 +148,7 @@ def test_a_fault_of_the_host_is_nobodys_and_both_teams_are_closed():
     assert called[-2:] == [("close", None)] * 2
 
 
-def test_a_team_that_cannot_be_closed_leaves_the_other_not_open():
+def test_both_teams_are_closed_even_if_collecting_output_fails():
     called = []
     red, red_team = scripted({}, called)
     blue, blue_team = scripted({}, called)
@@ -178,13 +179,13 @@ def test_a_cut_leaves_at_least_one_move():
     assert ended(record) == ("length", 0, 1)
 
 
-def test_progress_is_told_in_rising_shares():
+def test_progress_is_reported_as_rising_fractions():
     shares = []
     play(spec=match(length=100), progress=shares.append)
     assert shares == [0.0, 0.2, 0.4, 0.6, 0.8]
 
 
-def test_the_teams_key_for_random_does_not_tell_the_seed():
+def test_a_teams_random_key_does_not_reveal_the_seed():
     keys = {random_key("5eed", side) for side in Side}
     assert len(keys) == 2
     assert not any("5eed" in key for key in keys)

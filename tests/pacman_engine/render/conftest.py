@@ -1,4 +1,4 @@
-"""A real match to draw: four simple players on one of our boards."""
+"""Fixture that generates realistic matches for the rendering tests."""
 
 from __future__ import annotations
 
@@ -26,11 +26,14 @@ def _steps_to(layout, goal):
     return found
 
 
-def _choose(state, agent, lots, whim):
-    """Mostly the next dot or capsule, or home with a few dots; sometimes any legal action."""
+def _choose(state, agent, rng, randomness):
+    """Return an action towards the nearest food or capsule, or towards home when carrying enough.
+
+    With probability `randomness`, return a random legal action instead.
+    """
     legal, me, layout = legal_actions(state, agent), state.agents[agent], state.layout
-    if lots.random() < whim:
-        return lots.choice(legal)
+    if rng.random() < randomness:
+        return rng.choice(legal)
     home = layout.red_cells if agent % 2 == 0 else layout.blue_cells
     goals = [*layout.cells(state.food & ~home), *(c for c in state.capsules)]
     goals = [c for c in goals if not layout.bit(*c) & home]
@@ -41,17 +44,19 @@ def _choose(state, agent, lots, whim):
     return min(legal, key=lambda a: way[me.x + STEPS[a][0], me.y + STEPS[a][1]])
 
 
-def _play(name, seed, length, whim=0.35):
-    layout, lots, actions = load_layout(name), random.Random(seed), []
+def _play(name, seed, length, randomness=0.35):
+    layout, rng, actions = load_layout(name), random.Random(seed), []
     state = State.initial(layout, MODERN, length)
     while len(actions) < length and not state.over:
-        actions.append(_choose(state, len(actions) % 4, lots, whim))
+        actions.append(_choose(state, len(actions) % 4, rng, randomness))
         state = successor(state, (len(actions) - 1) % 4, actions[-1])
     return recorded(state, actions, seed="5eed", names=("Nightcrawlers", "Baseline"))
 
 
 @pytest.fixture(scope="session")
 def play():
-    """`play(layout_name, seed, length, whim)`: the replay of a match; `whim` is the share of
-    moves that are drawn by lot."""
+    """Return a cached function `play(layout_name, seed, length, randomness)` that makes a replay.
+
+    `randomness` is the fraction of moves that are picked at random.
+    """
     return cache(_play)

@@ -1,4 +1,4 @@
-"""GIFs of matches: every frame is right, and the file is small and quick to make."""
+"""Tests for match GIFs and stills: frame contents, file size and rendering time."""
 
 from __future__ import annotations
 
@@ -19,16 +19,16 @@ from pacman_engine.rules import CLASSIC, MODERN
 from pacman_engine.state import State
 from tests.pacman_engine.playouts import recorded
 
-# The colours are written out here: the test must not share the drawing code's idea of them.
+# The colours are hard-coded so that the tests do not depend on the renderer's palette.
 FIRST, SECOND = ("ff6b6e", "6aa5ff"), ("ffa79c", "a4cdff")
 SCARED = ("5d2f44", "2f4674")
-SLOWEST = 120
-"""Times the calibration of the benchmarks, so that a slow machine may take longer; usually 40."""
+MAX_RELATIVE_TIME = 120
+"""The time limit as a multiple of the benchmark calibration time. A typical run takes 40."""
 DOT, FLOOR = "ffd23f", ("150f1f", "0e1224")
 
 
 def frames(data: bytes):
-    """Every frame of the GIF as a reader shows it, in RGB."""
+    """Yield every frame of a GIF as a decoded RGB image."""
     image = Image.open(BytesIO(data))
     for number in range(image.n_frames):
         image.seek(number)
@@ -44,7 +44,7 @@ def delays(data: bytes) -> list[int]:
 
 
 def expected_centre(state, cell) -> set[str] | None:
-    """The colours that the centre of a floor cell may have; None where figures overlap."""
+    """Return the allowed colours for the centre of a floor cell, or None if agents overlap."""
     here = [(i, a) for i, a in enumerate(state.agents) if a.cell == cell]
     if len(here) > 1:
         return None
@@ -74,11 +74,11 @@ def wrong_cells(state, picture, image) -> list:
 
 @pytest.fixture(scope="module")
 def match(play):
-    """A match in which everything happens: dots, capsules, deaths, dispersal, returns."""
+    """Return a replay with eaten food, capsules, deaths, dropped food and deliveries."""
     return play("nightgarden", 3, 700)
 
 
-def test_the_match_of_these_tests_has_everything_in_it(match):
+def test_the_sample_match_contains_every_kind_of_event(match):
     states = list(play_through(match))
     assert any(state.capsule_eaten for state in states)
     assert any(state.food_added for state in states)
@@ -87,7 +87,7 @@ def test_the_match_of_these_tests_has_everything_in_it(match):
 
 
 @pytest.mark.slow
-def test_every_cell_of_every_frame_shows_what_stood_there(match):
+def test_every_cell_of_every_frame_shows_the_right_content(match):
     states = list(play_through(match))
     picture = Picture(states[0].layout)
     shown = list(frames(render_gif(match)))
@@ -97,7 +97,7 @@ def test_every_cell_of_every_frame_shows_what_stood_there(match):
 
 
 @pytest.mark.slow
-def test_the_board_of_a_frame_is_pixel_for_pixel_the_picture_of_its_state(match):
+def test_gif_frames_match_individually_rendered_frames(match):
     states = list(play_through(match))
     picture = Picture(states[0].layout)
     board = (0, picture.corner((0, picture.layout.height - 1))[1], picture.width, picture.height)
@@ -108,7 +108,7 @@ def test_the_board_of_a_frame_is_pixel_for_pixel_the_picture_of_its_state(match)
 
 
 @pytest.mark.slow
-def test_score_and_clock_are_right_at_every_tenth_move_and_whenever_the_score_changes(match):
+def test_the_header_is_updated_every_tenth_move_and_on_score_changes(match):
     states = list(play_through(match))
     names = {"red": match["red"], "blue": match["blue"]}
     top = Picture(states[0].layout).corner((0, states[0].layout.height - 1))[1]
@@ -125,11 +125,11 @@ def test_a_long_match_stays_within_the_limits_of_time_and_size(play):
     assert len(replay["moves"]) == 1200
     started = process_time()
     data = render_gif(replay)
-    assert process_time() - started < SLOWEST * calibration()
+    assert process_time() - started < MAX_RELATIVE_TIME * calibration()
     assert len(data) < 600_000
 
 
-def test_the_film_loops_and_holds_its_last_frame(match):
+def test_the_gif_loops_and_pauses_on_its_last_frame(match):
     data = render_gif(match)
     shown = delays(data)
     assert Image.open(BytesIO(data)).info["loop"] == 0
@@ -139,7 +139,7 @@ def test_the_film_loops_and_holds_its_last_frame(match):
 
 
 @pytest.mark.slow
-def test_the_last_frame_lays_a_plate_over_the_middle_of_the_board(match):
+def test_the_last_frame_has_a_banner_over_the_board(match):
     *_, before, last = frames(render_gif(match))
     x, y = Picture(load_layout(match["layout_name"])).middle()
     plate, rim = (x - 60, y - 30), (x, y - 38)
@@ -163,14 +163,14 @@ def unplayed(end, faults, *, layout="glowworm", names=("Ada", "Bob"), score=0):
     )
 
 
-def test_a_void_match_still_has_a_film():
+def test_a_void_match_still_has_a_gif():
     faults = [Fault(Side.RED, 0, 0, FaultKind.LOAD), Fault(Side.BLUE, 1, 0, FaultKind.LOAD)]
     replay = unplayed(End.VOID, faults)
     assert len(list(frames(render_gif(replay)))) == 2
 
 
 @pytest.mark.parametrize("kind", list(FaultKind))
-def test_a_forfeit_of_any_kind_has_a_film(kind):
+def test_a_forfeit_of_any_kind_has_a_gif(kind):
     replay = unplayed(End.FAULT, [Fault(Side.RED, 2, 0, kind)], score=-1)
     assert len(list(frames(render_gif(replay)))) == 2
 
@@ -205,7 +205,7 @@ def test_boards_of_every_size_are_drawn_whole(size):
     assert max(shown[0].size) <= 800
 
 
-def test_a_match_longer_than_wanted_is_refused(match):
+def test_a_match_longer_than_max_moves_is_rejected(match):
     with pytest.raises(ReplayError, match="at most 100"):
         render_gif(match, max_moves=100)
 
@@ -224,7 +224,7 @@ def test_a_still_is_the_picture_of_its_move(match):
 
 
 @pytest.mark.slow
-def test_a_still_without_a_move_shows_the_result_like_the_films_last_frame(match):
+def test_the_default_still_equals_the_last_gif_frame(match):
     *_, last = frames(render_gif(match))
     still = Image.open(BytesIO(render_still(match))).convert("RGB")
     assert still.tobytes() == last.tobytes()

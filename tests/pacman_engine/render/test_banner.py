@@ -1,4 +1,4 @@
-"""The words of the last frame."""
+"""Tests for the result banner on the last frame of a GIF."""
 
 from __future__ import annotations
 
@@ -11,18 +11,18 @@ from pacman_engine.render.text import fitting, printable, text_width
 
 
 def ended(end, score=0, faults=(), moves="N" * 12):
-    told = [fault.document() for fault in faults]
-    replay = {"end": end, "score": score, "moves": moves, "faults": told}
+    documents = [fault.document() for fault in faults]
+    replay = {"end": end, "score": score, "moves": moves, "faults": documents}
     return {"red": "Ada's", "blue": "Bob's", "end": ending(replay)}
 
 
-def words(film):
-    said = verdict(film)
-    return said.winner, "".join(said.headline), "".join(said.reason)
+def banner_text(film):
+    result = verdict(film)
+    return result.winner, "".join(result.headline), "".join(result.reason)
 
 
 def test_a_win_names_the_winner_and_the_margin():
-    assert words(ended("returned", -7)) == (
+    assert banner_text(ended("returned", -7)) == (
         Side.BLUE,
         "Bob's wins by 7",
         "Enough food brought home after 12 moves",
@@ -30,12 +30,12 @@ def test_a_win_names_the_winner_and_the_margin():
 
 
 def test_a_draw_names_nobody():
-    assert words(ended("length")) == (None, "Draw", "Move limit of 12 reached")
+    assert banner_text(ended("length")) == (None, "Draw", "Move limit of 12 reached")
 
 
 def test_a_forfeit_names_the_guilty_team_what_it_did_and_when():
     crash = Fault(Side.RED, 2, 12, FaultKind.CRASH)
-    assert words(ended("fault", -1, [crash])) == (
+    assert banner_text(ended("fault", -1, [crash])) == (
         Side.BLUE,
         "Bob's wins by forfeit",
         "Ada's crashed at move 12",
@@ -44,12 +44,16 @@ def test_a_forfeit_names_the_guilty_team_what_it_did_and_when():
 
 def test_a_fault_before_the_game_names_no_move():
     fault = Fault(Side.BLUE, 1, 0, FaultKind.LOAD)
-    assert words(ended("fault", 1, [fault], ""))[2] == "Bob's could not be loaded"
+    assert banner_text(ended("fault", 1, [fault], ""))[2] == "Bob's could not be loaded"
 
 
 def test_a_void_match_has_no_result():
     faults = [Fault(Side.RED, 0, 0, FaultKind.LOAD), Fault(Side.BLUE, 1, 0, FaultKind.START)]
-    assert words(ended("void", 0, faults, "")) == (None, "No result", "Neither team could start")
+    assert banner_text(ended("void", 0, faults, "")) == (
+        None,
+        "No result",
+        "Neither team could start",
+    )
 
 
 @pytest.mark.parametrize("width", [340, 624])
@@ -62,9 +66,9 @@ def test_the_banner_stays_inside_the_picture_whatever_the_names(width):
     assert plate.height == BANNER_HEIGHT
 
 
-def test_a_long_name_gives_way_to_what_happened():
-    said = verdict({**ended("returned", 3), "red": "R" * 200})
-    assert said.headline.fitted(20, 300).endswith("… wins by 3")
+def test_a_long_name_is_truncated_so_that_the_result_fits():
+    result = verdict({**ended("returned", 3), "red": "R" * 200})
+    assert result.headline.fitted(20, 300).endswith("… wins by 3")
 
 
 def test_names_are_shown_in_letters_that_the_font_has():

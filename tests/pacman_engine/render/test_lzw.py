@@ -1,4 +1,4 @@
-"""Our LZW, against a reader written from the GIF89a standard."""
+"""Tests for the LZW encoder, using an independent decoder based on the GIF89a standard."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from hypothesis import strategies as st
 from pacman_engine.render.lzw import compress
 
 
-def expand(stream: bytes, bits: int) -> bytes:
-    """The pixels of a stream; fails on anything that a strict reader would refuse."""
+def decompress(stream: bytes, bits: int) -> bytes:
+    """Decode an LZW stream into pixels. Fail on anything that a strict decoder would reject."""
     value = int.from_bytes(stream, "little")
     clear, end = 1 << bits, (1 << bits) + 1
     out, table, width, before, position = bytearray(), [], bits + 1, None, 0
@@ -42,29 +42,29 @@ runs = st.lists(st.tuples(st.integers(0, 3), st.integers(1, 400)), max_size=60)
 
 @settings(max_examples=80)
 @given(runs)
-def test_runs_come_back_as_they_were(runs):
+def test_runs_survive_a_round_trip(runs):
     pixels = b"".join(bytes([pixel]) * count for pixel, count in runs)
-    assert expand(compress(pixels, 2), 2) == pixels
+    assert decompress(compress(pixels, 2), 2) == pixels
 
 
 @settings(max_examples=80)
 @given(st.binary(max_size=3000), st.integers(2, 8))
-def test_any_pixels_come_back_as_they_were(data, bits):
+def test_arbitrary_pixels_survive_a_round_trip(data, bits):
     pixels = bytes(value & (1 << bits) - 1 for value in data)
-    assert expand(compress(pixels, bits), bits) == pixels
+    assert decompress(compress(pixels, bits), bits) == pixels
 
 
 @pytest.mark.parametrize("bits", [2, 6, 8])
-def test_a_picture_that_fills_the_table_many_times_comes_back(bits):
-    lots = random.Random(bits)
-    noise = bytes(lots.randrange(1 << bits) for _ in range(60_000))
+def test_an_image_that_overflows_the_code_table_survives_a_round_trip(bits):
+    rng = random.Random(bits)
+    noise = bytes(rng.randrange(1 << bits) for _ in range(60_000))
     pixels = noise + bytes(200_000) + noise[:9_000] + bytes([3]) * 70_000
-    assert expand(compress(pixels, bits), bits) == pixels
+    assert decompress(compress(pixels, bits), bits) == pixels
 
 
 def test_a_run_of_any_length_ends_cleanly():
     for size in range(1, 600):
-        assert expand(compress(bytes(size), 2), 2) == bytes(size)
+        assert decompress(compress(bytes(size), 2), 2) == bytes(size)
 
 
 def test_a_long_run_takes_few_bytes():

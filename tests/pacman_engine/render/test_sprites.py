@@ -1,4 +1,4 @@
-"""What stands in a cell can be told apart, by colour and by shape."""
+"""Tests that the sprites of agents, food and capsules differ in both colour and shape."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pacman_engine.render.palette import Ink, nearest, rgb
 from pacman_engine.render.sprites import Figure, Form, Item, Look, draw_look
 
 SIZES = (11, 13, 15, 17, 19, 21)
-WAYS = ("North", "South", "East", "West")
+DIRECTIONS = ("North", "South", "East", "West")
 
 
 def lone(**changes) -> Look:
@@ -23,18 +23,18 @@ def centre(size, look):
 
 
 def shape(size, look):
-    """Where the figure differs from the floor, whatever its colours."""
+    """Return a mask of the pixels that differ from the floor."""
     return bytes(pixel not in (Ink.RED_FLOOR, Ink.BLUE_FLOOR) for pixel in draw_look(size, look))
 
 
 def corner(size, look):
-    """How many pixels of the top left corner, a quarter of the cell wide, the figure covers."""
+    """Count the covered pixels in the top left corner, a square a quarter of the cell wide."""
     covered = shape(size, look)
     return sum(sum(covered[row * size :][: round(size / 4)]) for row in range(round(size / 4)))
 
 
 @pytest.mark.parametrize("size", SIZES)
-@pytest.mark.parametrize("direction", [*WAYS, "Stop"])
+@pytest.mark.parametrize("direction", [*DIRECTIONS, "Stop"])
 def test_the_centre_of_a_figure_has_its_teams_colour(size, direction):
     for form, stride, load in product((Form.PACMAN, Form.GHOST), (0, 1), (0, 1, 2, 3)):
         look = {"form": form, "stride": stride, "load": load, "direction": direction}
@@ -62,12 +62,12 @@ def test_red_and_blue_differ_in_shape_not_only_in_colour(size, form):
 @pytest.mark.parametrize("size", SIZES)
 @pytest.mark.parametrize("form", [Form.PACMAN, Form.GHOST])
 def test_the_direction_can_be_seen(size, form):
-    drawn = {draw_look(size, lone(form=form, direction=way)) for way in WAYS}
+    drawn = {draw_look(size, lone(form=form, direction=way)) for way in DIRECTIONS}
     assert len(drawn) == 4
 
 
 @pytest.mark.parametrize("size", SIZES)
-def test_a_scared_ghost_looks_unlike_a_brave_one_and_flickers_before_it_calms(size):
+def test_a_scared_ghost_looks_different_and_flickers_before_it_recovers(size):
     brave, scared = (draw_look(size, lone(form=form)) for form in (Form.GHOST, Form.SCARED))
     flicker = {draw_look(size, lone(form=Form.CALMING, stride=stride)) for stride in (0, 1)}
     assert brave != scared
@@ -83,7 +83,7 @@ def test_a_larger_load_shows_more_yellow(size):
 
 
 @pytest.mark.parametrize("crowd", [2, 3, 4])
-def test_figures_that_share_a_cell_are_all_seen(crowd):
+def test_agents_that_share_a_cell_are_all_visible(crowd):
     figures = tuple(
         Figure(is_red, second, Form.GHOST, "East", 0, 0)
         for is_red, second in product((True, False), (False, True))
@@ -93,7 +93,7 @@ def test_figures_that_share_a_cell_are_all_seen(crowd):
     assert all(pixels.count(ink) >= 8 for ink in colours[:crowd])
 
 
-def test_every_colour_of_the_palette_is_its_own_nearest_and_no_two_are_equal():
+def test_palette_colours_are_distinct_and_map_to_themselves():
     shown = [ink for ink in Ink if ink is not Ink.UNCHANGED]
     assert [nearest(rgb(ink)) for ink in shown] == shown
     assert all(rgb(one) != rgb(other) for one, other in combinations(shown, 2))

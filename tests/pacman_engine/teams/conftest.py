@@ -1,4 +1,4 @@
-"""Teams written as text in the tests, each run where it can harm nobody."""
+"""Helpers and fixtures that build teams from source text and run them in jailed processes."""
 
 from __future__ import annotations
 
@@ -37,21 +37,24 @@ class Agent(CaptureAgent):
     def chooseAction(self, state):
         return attack(self, state)
 """
-# Three tenths of a second of the processor, however long that takes.
+# Agent code that uses 0.3 seconds of CPU time, regardless of wall-clock time.
 WORK = "until = time.process_time() + 0.3\nwhile time.process_time() < until: pass\nreturn 'Stop'"
-_CROWDED = 1.2  # seconds: more than that work takes, less than it lasts in a crowd
+_BUSY_THRESHOLD = 1.2  # seconds; above WORK's CPU time, below its wall time on a busy core
 _TRIES = 5
 
 
 def archive_of(source, **files):
-    """A team whose myTeam.py is ``source``; other files by name with __ for a dot."""
+    """Build a team archive with `source` as `myTeam.py`.
+
+    Each keyword argument adds a file. A double underscore in the keyword becomes a dot.
+    """
     extra = {name.replace("__", "."): textwrap.dedent(text) for name, text in files.items()}
     texts = {"myTeam.py": textwrap.dedent(source), **extra}
     return TeamArchive({name: text.encode() for name, text in texts.items()}, "myTeam.py")
 
 
 def attacker(body, **files):
-    """A team whose agents run ``body``, the text of a function attack(agent, state), each move."""
+    """Build a team whose agents run `body` as the function `attack(agent, state)` on every move."""
     function = "def attack(agent, state):\n" + textwrap.indent(textwrap.dedent(body), "    ")
     return archive_of(PREAMBLE + function, **files)
 
@@ -76,7 +79,7 @@ def observation(agent=0):
 
 
 class Play:
-    """Opens teams in jailed processes and closes them after the test."""
+    """A context manager that opens teams in jailed processes and closes them on exit."""
 
     def __init__(self):
         self.teams = []
@@ -95,7 +98,7 @@ class Play:
         return team
 
     def ready(self, archive, limits=None, **kwargs):
-        """An opened team that is loaded, with its first agent started."""
+        """Open, load and create a team, start its first agent and return the team."""
         team = self.open(archive, limits, **kwargs)
         team.load(PLENTY)
         team.create(PLENTY)
@@ -103,35 +106,36 @@ class Play:
         return team
 
     def move(self, body, **files):
-        """What one move of an agent with this ``attack`` body answers."""
+        """Run one move of an agent whose `attack` function is `body`, and return the action."""
         team = self.ready(attacker(body, **files))
         return team.act(0, observation(), PLENTY)[0]
 
 
 def fault_of(call):
-    """The fault that a call to a team ends with."""
+    """Assert that `call` raises `TeamFault`, and return the fault."""
     with pytest.raises(TeamFault) as caught:
         call()
     return caught.value
 
 
 def move_fault(play, body, seconds=PLENTY, limits=None, **files):
-    """The fault of the first move of an agent with this ``attack`` body."""
+    """Return the fault from the first move of an agent whose `attack` function is `body`."""
     team = play.ready(attacker(body, **files), limits)
     return fault_of(lambda: team.act(0, observation(), seconds))
 
 
 def check_waiting_is_free(team):
-    """WORK in a crowd lasts long, and little of it is the agent's time.
+    """Assert that a team running `WORK` on a busy core is not charged for waiting for the CPU.
 
-    Until an answer is read the agent's time goes on, and this process may stand still just then.
+    The check is retried, because the agent's clock runs until its reply is read, and the test
+    process may be descheduled at that moment.
     """
     for _ in range(_TRIES):
         began = monotonic()
         action, seconds = team.act(0, observation(), PLENTY)
         lasted = monotonic() - began
         assert action == "Stop"
-        if 0.29 < seconds < _CROWDED < lasted:
+        if 0.29 < seconds < _BUSY_THRESHOLD < lasted:
             return
     pytest.fail(f"{seconds:.2f} of {lasted:.2f} seconds were the agent's own")
 
@@ -144,7 +148,7 @@ def play():
 
 @pytest.fixture
 def living():
-    """Whether a process is there (and no zombie)."""
+    """Return a function that checks if a process ID exists and is not a zombie."""
 
     def is_living(pid):
         try:
@@ -159,9 +163,10 @@ def living():
 
 @pytest.fixture
 def crowd():
-    """Processes that keep the first of our processors busy; call it with one to put among them."""
-    place = {min(os.sched_getaffinity(0))}
-    # In sessions of their own, as the team is: the system shares the time between sessions.
+    """Keep one CPU core busy, and yield a function that pins a process ID to that core."""
+    core = {min(os.sched_getaffinity(0))}
+    # Each process gets its own session, like the team, because Linux shares CPU time between
+    # sessions.
     others = [
         subprocess.Popen(
             [sys.executable, "-S", "-c", "print(flush=True)\nwhile True: pass"],
@@ -171,9 +176,9 @@ def crowd():
         for _ in range(5)
     ]
     for other in others:
-        other.stdout.readline()  # from now on it only takes time
-        os.sched_setaffinity(other.pid, place)
-    yield lambda pid: os.sched_setaffinity(pid, place)
+        other.stdout.readline()  # wait until the busy loop starts
+        os.sched_setaffinity(other.pid, core)
+    yield lambda pid: os.sched_setaffinity(pid, core)
     for other in others:
         other.kill()
         other.communicate()

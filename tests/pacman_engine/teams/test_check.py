@@ -1,4 +1,7 @@
-"""The check of an upload: a first verdict soon, and no verdict by the wall clock."""
+"""Tests for the automatic check of an upload: its steps, verdicts and warnings.
+
+The first verdict must arrive quickly, and the wall clock must never cause a rejection.
+"""
 
 from __future__ import annotations
 
@@ -31,7 +34,7 @@ def states(report):
 
 
 def checked(archive, backend="process", limits=PATIENT, **options):
-    """The report, and the reports on the way."""
+    """Check a team and return the final report and the list of all progress reports."""
     seen = []
     report = check_agent(archive, backend=backend, limits=limits, on_step=seen.append, **options)
     return report, seen
@@ -45,7 +48,7 @@ def test_files_that_are_lost_after_a_match_are_noted():
 
 @pytest.fixture
 def unhurried(monkeypatch):
-    """Nothing is cut short by the wall clock."""
+    """Raise the check's wall-clock limits so that no step is cut short."""
     for name in ("ENOUGH_MOVES", "MATCH_SECONDS", "CHECK_SECONDS"):
         monkeypatch.setattr(check, name, 3600.0)
 
@@ -54,7 +57,7 @@ def test_the_first_verdict_is_promised_within_five_seconds():
     assert check.FIRST_VERDICT < 5
 
 
-def test_a_good_team_is_ready_with_scores_and_a_replay_for_the_film():
+def test_a_good_team_is_ready_with_scores_and_a_replay():
     report, seen = checked(find_team("greedy"))
     assert report["verdict"] == "ready"
     assert set(states(report).values()) == {"passed"}
@@ -87,9 +90,7 @@ HANGS = {
 
 
 @pytest.mark.parametrize("place", HANGS)
-def test_a_team_that_hangs_in_its_start_is_undecided_in_time_and_rejected_at_its_limit(
-    place, monkeypatch
-):
+def test_a_hanging_start_up_is_first_undecided_and_then_rejected(place, monkeypatch):
     monkeypatch.setattr(check, "FIRST_VERDICT", 0.1)
     monkeypatch.setattr(check, "BOARDS_SECONDS", 0.0)
     report, seen = checked(archive_of(HANGS[place]), limits=TimeLimits(startup=0.5))
@@ -101,7 +102,7 @@ def test_a_team_that_hangs_in_its_start_is_undecided_in_time_and_rejected_at_its
     assert states(report)["baseline"] == "skipped"
 
 
-def test_a_change_just_before_a_team_is_undecided_is_not_shown_after_it(monkeypatch):
+def test_a_stale_report_is_not_sent_after_the_undecided_verdict(monkeypatch):
     class Overtaken(check.Reporter):
         def undecided(self):
             self.write()
@@ -115,7 +116,7 @@ def test_a_change_just_before_a_team_is_undecided_is_not_shown_after_it(monkeypa
 
 
 @pytest.mark.slow
-def test_a_team_that_takes_its_time_to_start_may_play(monkeypatch):
+def test_a_slow_start_within_the_limit_is_accepted(monkeypatch):
     monkeypatch.setattr(check, "FIRST_VERDICT", 0.1)
     report, seen = checked(archive_of("import time; time.sleep(1.0)\n" + SLOW_AND_GOOD))
     assert "undecided" in [r["verdict"] for r in seen]
@@ -125,7 +126,7 @@ def test_a_team_that_takes_its_time_to_start_may_play(monkeypatch):
 SLOW_AND_GOOD = PREAMBLE + "def attack(agent, state): return 'Stop'"
 
 
-def test_a_team_that_hangs_in_its_first_move_is_rejected_at_the_limit_of_a_move(monkeypatch):
+def test_a_hanging_first_move_is_rejected_at_the_move_limit(monkeypatch):
     monkeypatch.setattr(check, "BOARDS_SECONDS", 0.0)
     report, _ = checked(attacker("while True: pass"), limits=replace(PATIENT, move=0.5))
     assert report["verdict"] == "rejected"
@@ -145,14 +146,14 @@ def test_a_team_that_is_slow_but_within_the_rules_is_not_rejected_for_it(monkeyp
     assert any(re.search(r"slowest move .* than 1 s", note) for note in report["warnings"])
 
 
-def test_slow_moves_are_told_once_for_every_step_that_had_some(runtime_image):
+def test_slow_moves_give_one_warning_per_step(runtime_image):
     slow = attacker("time.sleep(0.2); return 'Stop'")
     report, _ = checked(slow, "wasm", limits=TimeLimits(warning=0.1, warnings=3))
     assert report["fault"]["kind"] == "warnings"
-    told = [warning for warning in report["warnings"] if "0.1 s (move" in warning]
-    assert len(told) == 1
-    assert told[0].startswith("5 moves at the start")
-    assert "(moves 0, 2," in told[0]
+    matching = [warning for warning in report["warnings"] if "0.1 s (move" in warning]
+    assert len(matching) == 1
+    assert matching[0].startswith("5 moves at the start")
+    assert "(moves 0, 2," in matching[0]
 
 
 ENDING = """
@@ -166,7 +167,7 @@ class Agent(Agent):
 
 
 @pytest.mark.slow
-def test_an_agent_that_looks_back_at_a_whole_match_in_its_end_may_play(monkeypatch):
+def test_a_final_method_that_needs_a_full_match_is_accepted(monkeypatch):
     monkeypatch.setattr(check, "ENOUGH_MOVES", 0.0)
     monkeypatch.setattr(check, "MATCH_SECONDS", 0.0)
     report, _ = checked(archive_of(PREAMBLE + ENDING.format(moves="1 // (self.moves // 40)")))
@@ -176,7 +177,7 @@ def test_an_agent_that_looks_back_at_a_whole_match_in_its_end_may_play(monkeypat
 
 
 @pytest.mark.slow
-def test_an_agent_that_fails_in_the_end_of_a_whole_match_is_rejected(monkeypatch):
+def test_a_crash_in_final_after_a_full_match_is_rejected(monkeypatch):
     monkeypatch.setattr(check, "BOARDS_SECONDS", 0.0)
     report, _ = checked(archive_of(PREAMBLE + ENDING.format(moves="self.motion")))
     assert (report["verdict"], report["fault"]["kind"]) == ("rejected", "final")
@@ -190,7 +191,8 @@ OWN_BOARD = """\
 %3. .            .2%
 %%%%%%%%%%%%%%%%%%%%
 """
-# Cells that are floor there; on each board of ours one of them is a wall.
+# Agent code that assumes the cells in `gates` are floor. The tests choose cells so that every
+# built-in layout has a wall on one of them.
 TO_A_GATE = """
 def attack(agent, state):
     here = state.getAgentPosition(agent.index)
@@ -201,7 +203,7 @@ def attack(agent, state):
 """
 
 
-def test_an_agent_that_is_made_for_one_board_plays_there():
+def test_a_layout_specific_agent_is_checked_on_its_layout():
     gates = [(8, 3), (9, 2), (10, 1), (17, 3)]
     team = archive_of(PREAMBLE + TO_A_GATE.format(gates=gates))
     own = Layout.parse(OWN_BOARD, "own")
@@ -210,7 +212,7 @@ def test_an_agent_that_is_made_for_one_board_plays_there():
 
 
 @pytest.mark.slow
-def test_an_agent_that_is_made_for_a_board_that_is_not_here_is_told_where_it_loses():
+def test_an_agent_that_fails_on_all_real_layouts_gets_a_warning():
     gates = [(x, y) for x in (15, 16) for y in range(1, 15)]
     report, _ = checked(archive_of(PREAMBLE + TO_A_GATE.format(gates=gates)))
     assert (report["verdict"], report["fault"]) == ("ready", None)
@@ -221,7 +223,7 @@ def test_an_agent_that_is_made_for_a_board_that_is_not_here_is_told_where_it_los
     assert report["layout_fault"]["hint"]
 
 
-def test_an_agent_that_fails_on_one_real_layout_is_told_which():
+def test_a_failure_on_one_layout_names_that_layout():
     own = Layout.parse(OWN_BOARD, "tiny")
     team = attacker("return 'Stop' if state.getWalls().width > 20 else 1 / 0")
     report, _ = checked(team, layouts=[own])
@@ -231,13 +233,13 @@ def test_an_agent_that_fails_on_one_real_layout_is_told_which():
     assert "ZeroDivisionError" in warning
 
 
-def test_who_fails_on_every_board_reads_of_the_first():
+def test_a_team_that_fails_everywhere_gets_the_first_layouts_fault():
     report, _ = checked(attacker("return 'Stop' if state.getWalls().width < 5 else 1 / 0"))
     assert (report["verdict"], report["board"]) == ("rejected", "nightgarden")
     assert report["warnings"] == []
 
 
-def test_limits_that_come_near_are_warned_of(runtime_image, unhurried):
+def test_times_close_to_the_limits_give_warnings(runtime_image, unhurried):
     limits = TimeLimits(startup=1.0, warning=1.0, total=40.0)
     source = (
         PREAMBLE
@@ -256,7 +258,7 @@ def attack(agent, state):
     assert "slowest move" not in warnings
 
 
-def test_the_report_says_what_every_move_took():
+def test_the_report_has_the_time_of_every_move():
     report, _ = checked(find_team("greedy"))
     time = report["time"]
     assert set(time["startup"]) == {"0", "2"}
@@ -274,7 +276,7 @@ def test_a_machine_that_is_too_slow_for_the_first_moves_gives_no_verdict(monkeyp
         checked(archive_of("import time; time.sleep(1.5)"))
 
 
-def test_what_the_wall_clock_cuts_off_is_not_decided_and_rejects_nobody(monkeypatch):
+def test_a_step_cut_off_by_the_wall_clock_is_skipped_not_failed(monkeypatch):
     monkeypatch.setattr(check, "ENOUGH_MOVES", 0.1)
 
     def cut_short(report):
@@ -291,18 +293,18 @@ def test_what_the_wall_clock_cuts_off_is_not_decided_and_rejects_nobody(monkeypa
     assert report["time"]["moves"]
 
 
-def test_the_caller_is_told_in_its_own_thread_and_may_end_the_check():
+def test_the_callback_runs_in_the_calling_thread_and_can_cancel_the_check():
     threads = set()
 
-    class Enough(Exception):
+    class Cancelled(Exception):
         pass
 
     def on_step(report):
         threads.add(threading.current_thread())
         if report["steps"][3]["state"] == "running":
-            raise Enough
+            raise Cancelled
 
-    with pytest.raises(Enough):
+    with pytest.raises(Cancelled):
         check_agent(find_team("greedy"), backend="process", on_step=on_step)
     assert threads == {threading.current_thread()}
 
@@ -330,11 +332,11 @@ def lacks(*modules, error="ModuleNotFoundError"):
         (None, []),
     ],
 )
-def test_only_modules_that_exist_elsewhere_make_a_team_native(fault, modules):
+def test_only_known_native_modules_make_a_team_native_only(fault, modules):
     assert native_modules(fault, archive_of("", helper__py="import missing")) == modules
 
 
-def test_imports_that_nothing_uses_are_named_and_the_team_plays():
+def test_unused_missing_imports_give_only_a_warning():
     source = "import torch, scipy\nfrom torch import nn\n"
     report, _ = checked(archive_of(source + SLOW_AND_GOOD))
     assert report["verdict"] == "ready"
@@ -342,13 +344,13 @@ def test_imports_that_nothing_uses_are_named_and_the_team_plays():
     assert "torch (myTeam.py, line 1; myTeam.py, line 2) and scipy (myTeam.py, line 1)" in warning
 
 
-def test_an_own_file_of_that_name_is_no_reason_to_play_natively():
+def test_a_local_file_named_like_a_package_does_not_make_a_team_native_only():
     archive = archive_of("", numpy__py="raise ModuleNotFoundError(name='numpy')")
     assert native_modules(lacks("numpy"), archive) == []
 
 
 @pytest.mark.slow
-def test_a_match_is_cut_by_its_time(monkeypatch):
+def test_a_check_match_is_cut_off_after_its_time_budget(monkeypatch):
     monkeypatch.setattr(check, "MATCH_SECONDS", 0.3)
     report, _ = checked(attacker("time.sleep(0.02); return 'Stop'"))
     assert report["verdict"] == "ready"
@@ -405,7 +407,7 @@ def test_the_check_needs_its_backend(monkeypatch):
 
 
 @pytest.mark.slow
-def test_the_check_in_the_sandbox_says_the_same_twice(runtime_image, unhurried):
+def test_the_check_in_the_sandbox_is_reproducible(runtime_image, unhurried):
     found = [checked(find_team("greedy"), "wasm")[0] for _ in range(2)]
     assert found[0] == found[1]
     assert (found[0]["verdict"], found[0]["plays_in"]) == ("ready", ["wasm"])
@@ -413,7 +415,7 @@ def test_the_check_in_the_sandbox_says_the_same_twice(runtime_image, unhurried):
 
 
 @pytest.mark.slow
-def test_a_start_without_end_is_rejected_in_the_sandbox_by_its_fuel(runtime_image, monkeypatch):
+def test_an_endless_start_up_runs_out_of_fuel_in_the_sandbox(runtime_image, monkeypatch):
     monkeypatch.setattr(check, "FIRST_VERDICT", 0.1)
     limits = TimeLimits(startup=1.0)
     report, seen = checked(archive_of(HANGS["import"]), "wasm", limits=limits)
@@ -421,7 +423,7 @@ def test_a_start_without_end_is_rejected_in_the_sandbox_by_its_fuel(runtime_imag
     assert (report["verdict"], report["steps"][0]["seconds"]) == ("rejected", 1.0)
 
 
-def test_a_team_that_needs_a_module_of_elsewhere_plays_only_natively(runtime_image):
+def test_a_team_that_needs_a_native_module_is_native_only(runtime_image):
     report, _ = checked(archive_of("import scipy\nscipy.e\n" + SLOW_AND_GOOD), "wasm")
     assert (report["verdict"], report["native_only"]) == ("rejected", True)
     assert (report["backend"], report["plays_in"]) == ("wasm", [])
@@ -430,14 +432,14 @@ def test_a_team_that_needs_a_module_of_elsewhere_plays_only_natively(runtime_ima
     assert "scipy" in warning
 
 
-def test_who_lacks_only_numpy_is_not_sent_to_native_tournaments(runtime_image):
+def test_a_team_that_lacks_only_numpy_is_not_sent_to_native_tournaments(runtime_image):
     report, _ = checked(archive_of("import numpy as np\nnp.e\n" + SLOW_AND_GOOD), "wasm")
     assert report["lacks"] == ["numpy"]
     assert "native" not in str([report["warnings"], report["fault"]["hint"]])
 
 
 @pytest.mark.system
-def test_where_native_is_offered_its_check_goes_on_there(runtime_image):
+def test_the_check_falls_back_to_the_native_backend_if_offered(runtime_image):
     require_native()
     source = "import curses.ascii\nimport sqlite3\ncurses, sqlite3\n" + SLOW_AND_GOOD
     report, _ = checked(archive_of(source), "wasm", native=True)

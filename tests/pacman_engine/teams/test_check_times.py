@@ -1,3 +1,5 @@
+"""Tests for the move times and slow-move warnings in the report of an upload's check."""
+
 from __future__ import annotations
 
 from pacman_engine.check_times import slow_moves, times
@@ -5,23 +7,23 @@ from pacman_engine.teams.check_teams import Account
 from pacman_engine.teams.limits import TimeLimits
 
 
-def test_one_slow_move_is_told_with_its_number():
-    told = slow_moves([8], "baseline", TimeLimits())
-    assert told.startswith("1 move against the baseline")
-    assert "1 s (move 8)" in told
-    assert "3rd warning" in told
+def test_one_slow_move_is_reported_with_its_number():
+    message = slow_moves([8], "baseline", TimeLimits())
+    assert message.startswith("1 move against the baseline")
+    assert "1 s (move 8)" in message
+    assert "3rd warning" in message
 
 
-def test_many_slow_moves_are_one_sentence_that_names_the_first():
-    told = slow_moves(list(range(0, 90, 2)), "self", TimeLimits(warning=0.5, warnings=7))
-    assert told.startswith("45 moves against itself")
-    assert "0.5 s (moves 0, 2, 4," in told
-    assert "14, …)" in told
-    assert "7th warning" in told
-    assert len(told) < 200
+def test_many_slow_moves_give_one_short_message():
+    message = slow_moves(list(range(0, 90, 2)), "self", TimeLimits(warning=0.5, warnings=7))
+    assert message.startswith("45 moves against itself")
+    assert "0.5 s (moves 0, 2, 4," in message
+    assert "14, …)" in message
+    assert "7th warning" in message
+    assert len(message) < 200
 
 
-def test_fast_moves_keep_their_figures():
+def test_very_short_move_times_keep_their_precision():
     account = Account(startup={0: 0.0043}, moves=[(0, 0.0000312), (2, 0.0000298)])
     found = times(account, TimeLimits(), 1200)
     assert found is not None

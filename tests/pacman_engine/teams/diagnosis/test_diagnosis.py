@@ -1,4 +1,4 @@
-"""Hints and notes name the real cause: pasted text, the Python version, another framework."""
+"""Tests that hints name the real cause: pasted text, the Python version or another framework."""
 
 from __future__ import annotations
 
@@ -77,10 +77,10 @@ PASTED = {
     ("name", "text"), [(name, text) for name, texts in PASTED.items() for text in texts]
 )
 def test_pasted_text_is_named(name, text):
-    said = hint(f"import os\n{text}\n")
+    output = hint(f"import os\n{text}\n")
     code = "mixed-indentation" if name == "tabs and spaces" else "pasted-text"
-    assert_hint(said, f"{code} {name}")
-    assert "Python 2" not in said
+    assert_hint(output, f"{code} {name}")
+    assert "Python 2" not in output
 
 
 @pytest.mark.parametrize(
@@ -95,9 +95,9 @@ def test_pasted_text_is_named(name, text):
     ],
 )  # fmt: skip
 def test_a_typo_is_not_blamed_on_pasting_or_on_a_python_version(source):
-    said = hint(source)
-    assert parse_hint(said).code is not HintCode.PASTED_TEXT
-    assert not [word for word in ("Python 2", "Python 3") if word in said]
+    output = hint(source)
+    assert parse_hint(output).code is not HintCode.PASTED_TEXT
+    assert not [word for word in ("Python 2", "Python 3") if word in output]
 
 
 NEWER = [
@@ -122,7 +122,7 @@ NEWER = [
 @pytest.mark.parametrize(
     ("minor", "source"), [case for case in NEWER if case[0] > sys.version_info.minor]
 )
-def test_code_for_a_newer_python_is_told_both_versions(minor, source):
+def test_code_for_a_newer_python_gets_a_hint_with_both_versions(minor, source):
     fault = load_fault(source)
     assert_hint(hint_for(fault), f"needs-newer-python Python 3.{minor}")
     assert f"Python 3.{sys.version_info.minor}" in hint_for(fault)
@@ -181,9 +181,9 @@ BASE = "class Agent:\n    def start(self): return self.board.layout\n"
         ("Agent()", {"pacai/agents/base.py": "import absent\nAgent = absent.Agent"}),
     ],
 )
-def test_an_agent_for_another_framework_is_told_to_port_it(use, files):
-    said = hint(f"from pacai.agents.base import Agent\n{use}", files)
-    assert_hint(said, "other-framework pacai")
+def test_an_agent_for_another_framework_gets_a_porting_hint(use, files):
+    output = hint(f"from pacai.agents.base import Agent\n{use}", files)
+    assert_hint(output, "other-framework pacai")
 
 
 def test_an_unused_copy_of_another_framework_is_not_blamed():
@@ -191,7 +191,7 @@ def test_an_unused_copy_of_another_framework_is_not_blamed():
 
 
 @pytest.mark.parametrize("prefix", ["12  ", "+", "    ", ">>> "])
-def test_a_refusal_points_to_a_createteam_with_something_in_front(prefix):
+def test_a_rejection_points_to_a_create_team_line_with_a_stray_prefix(prefix):
     source = "".join(prefix + line for line in PREAMBLE.splitlines(keepends=True))
     with pytest.raises(ArchiveError, match="line 3"):
         read_upload(source.encode(), "myTeam.py")
@@ -208,9 +208,9 @@ def test_a_frame_outside_the_submission_is_not_shown_as_one_of_its_files(capsys)
     fault = load_fault("import random\nrandom.choice([])")
     document = {"kind": "load", "message": "", "hint": "", "traceback": fault.traceback}
     print_fault("The team", document)
-    said = capsys.readouterr().out
-    assert "myTeam.py, line 2" in said
-    assert "random.py" not in said
+    output = capsys.readouterr().out
+    assert "myTeam.py, line 2" in output
+    assert "random.py" not in output
 
 
 def test_a_hint_always_fits_into_a_result():

@@ -1,4 +1,4 @@
-"""The referee's messages keep their wording in results, and are translated for display.
+"""Tests that the referee's messages keep their wording in results and are reworded for display.
 
 Hosts that run different releases must agree on a job's result, including these messages. If one of
 the recorded texts below changes, honest hosts will disagree.

@@ -1,4 +1,4 @@
-"""A stored hint ends with a code that survives truncation and that student code cannot imitate."""
+"""Tests that a stored hint's code survives truncation and cannot be forged by student code."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Hints for the commonest faults of real agents (specification of the game, section 10)."""
+"""Tests for the hints that explain the most common errors in students' agents."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ def test_a_common_crash_has_its_hint(message):
     assert_hint(hint_for(TeamFault(FaultKind.CRASH, message, error=error)), CRASHES[message])
 
 
-GIVEN_UP = {
+REMOVED_APIS = {
     "AttributeError: module 'time' has no attribute 'clock'": "time.perf_counter()",
     "ImportError: cannot import name 'clock' from 'time'": "time.perf_counter()",
     "AttributeError: module 'string' has no attribute 'maketrans'": "str.maketrans()",
@@ -95,15 +95,15 @@ GIVEN_UP = {
 }
 
 
-@pytest.mark.parametrize("message", GIVEN_UP)
-def test_what_python_has_given_up_is_told_with_its_successor(message):
+@pytest.mark.parametrize("message", REMOVED_APIS)
+def test_a_removed_api_gets_a_hint_with_its_replacement(message):
     error = message.split(":")[0]
     hint = hint_for(TeamFault(FaultKind.CRASH, message, error=error))
-    assert_hint(hint, f"removed-from-python {GIVEN_UP[message]}")
+    assert_hint(hint, f"removed-from-python {REMOVED_APIS[message]}")
 
 
 @pytest.mark.parametrize(
-    ("given", "said"),
+    ("given", "expected"),
     [
         *[
             (x, "action-misspelt 'North'")
@@ -122,51 +122,51 @@ def test_what_python_has_given_up_is_told_with_its_successor(message):
         ("dance", "illegal-action getLegalActions"),
     ],
 )
-def test_what_is_nearly_an_action_is_told_with_the_right_one(given, said):
-    assert_hint(hint_for(TeamFault(FaultKind.ILLEGAL, f"Illegal action {given}")), said)
+def test_a_nearly_valid_action_gets_a_specific_hint(given, expected):
+    assert_hint(hint_for(TeamFault(FaultKind.ILLEGAL, f"Illegal action {given}")), expected)
 
 
 @pytest.mark.parametrize("stop", ["breakpoint()", "import pdb; pdb.set_trace()"])
-def test_a_debugger_that_nobody_answers_is_named(stop):
+def test_a_leftover_breakpoint_is_recognised(stop):
     frame = {"file": "a.py", "line": 1, "function": "f", "code": stop, "own": True}
     fault = TeamFault(FaultKind.CRASH, "SystemExit: 1", error="SystemExit", traceback=(frame,))
     assert_hint(hint_for(fault), "breakpoint")
 
 
 @pytest.mark.parametrize(
-    ("function", "frames", "said"),
+    ("function", "frames", "expected"),
     [
         ("source_to_code", 1, "source-too-large"),
         ("search", 30, "recursion-too-deep"),
         ("search", 3, "out-of-memory"),
     ],
 )
-def test_where_memory_went_is_told_by_the_way_there(function, frames, said):
+def test_the_hint_for_a_memory_error_depends_on_the_traceback(function, frames, expected):
     frame = {"file": "a.py", "line": 1, "function": function, "code": "", "own": False}
     fault = TeamFault(
         FaultKind.MEMORY, "MemoryError: x", error="MemoryError", traceback=(frame,) * frames
     )
-    assert_hint(hint_for(fault), said)
+    assert_hint(hint_for(fault), expected)
 
 
 @pytest.mark.parametrize(
-    ("error", "module", "message", "said"),
+    ("error", "module", "message", "expected"),
     [
         ("ModuleNotFoundError", "copy_reg\r", "No module named 'copy_reg\\r'", "damaged-pickle"),
         ("ModuleNotFoundError", "gone", "No module named 'gone'", "pickle-needs-code gone"),
         ("ValueError", "", "could not convert string to float", "damaged-pickle"),
     ],
 )
-def test_what_fails_while_a_pickle_is_read_is_about_the_pickle(error, module, message, said):
+def test_errors_while_unpickling_get_a_pickle_hint(error, module, message, expected):
     code = "table = pickle.load(file)"
     frame = {"file": "a.py", "line": 1, "function": "f", "code": code, "own": True}
     fault = TeamFault(
         FaultKind.START, f"{error}: {message}", error=error, module=module, traceback=(frame,)
     )
-    assert_hint(hint_for(fault), said)
+    assert_hint(hint_for(fault), expected)
 
 
-def test_every_missing_module_is_named_with_its_lines_and_its_cure():
+def test_every_missing_module_is_listed_with_its_lines_and_a_fix():
     missing = tuple(
         {"module": name, "file": "a.py", "line": line, "used_in": "b.py", "used_line": 9}
         for line, name in enumerate(("numpy", "scipy", "tools", "Queue", "turtle", "utils"), 1)
@@ -176,7 +176,7 @@ def test_every_missing_module_is_named_with_its_lines_and_its_cure():
     )
     assert "numpy (a.py, line 1; used in b.py, line 9), scipy (a.py, line 2;" in hint
     assert parse_hint(hint).code is HintCode.MISSING_NUMPY
-    for said in (
+    for expected in (
         *("image build --numpy", "native tournaments", "For tools: If the module is your own"),
         *(
             "queue instead of the Queue",
@@ -184,26 +184,26 @@ def test_every_missing_module_is_named_with_its_lines_and_its_cure():
             "Did you mean util?",
         ),
     ):
-        assert said in hint
+        assert expected in hint
 
 
-def test_a_missing_module_is_named_with_what_there_is():
+def test_the_hint_for_a_missing_module_says_what_is_available():
     fault = TeamFault(FaultKind.LOAD, "x", error="ModuleNotFoundError", module="torch")
     assert_hint(hint_for(fault), "missing-module torch")
     assert "standard library" in hint_for(fault)
     assert "native tournaments" in hint_for(fault)
 
 
-def test_who_lacks_numpy_is_told_how_to_have_it():
+def test_the_hint_for_missing_numpy_says_how_to_get_it():
     fault = TeamFault(FaultKind.LOAD, "x", error="ModuleNotFoundError", module="numpy")
     assert_hint(hint_for(fault), "missing-numpy image build --numpy")
 
 
-@pytest.mark.parametrize(("module", "said"), [("contest.util", "API"), ("plans", "circular")])
-def test_a_name_that_a_module_lacks_is_looked_for_where_it_can_be(module, said):
+@pytest.mark.parametrize(("module", "expected"), [("contest.util", "API"), ("plans", "circular")])
+def test_the_hint_for_a_missing_name_depends_on_the_module(module, expected):
     text = f"ImportError: cannot import name 'x' from '{module}'"
     fault = TeamFault(FaultKind.LOAD, text, error="ImportError", module=module)
-    assert_hint(hint_for(fault), f"missing-name {said}")
+    assert_hint(hint_for(fault), f"missing-name {expected}")
 
 
 def test_a_misspelt_module_is_not_sent_to_native_tournaments():
@@ -241,7 +241,7 @@ def syntax_error(message, line):
         ("multiple exception types must be parenthesized", "except KeyError, OSError as e:"),
     ],
 )
-def test_a_slip_in_python_3_is_not_called_python_2(message, line):
+def test_a_python_3_typo_is_not_blamed_on_python_2(message, line):
     hint = hint_for(syntax_error(message, line))
     assert parse_hint(hint).code not in (None, HintCode.PYTHON_2_SYNTAX)
     assert "Python 2" not in hint
@@ -252,7 +252,7 @@ def test_a_slip_in_python_3_is_not_called_python_2(message, line):
     ["x = `y`", "if a <> b:", "x = ur'a'", "raise E, 'x'", "n = 10L", "n = 0xFFL",
      "def f(a, (b, c)):", "g = lambda (a, b): a", "raise 'odd', 1"],
 )  # fmt: skip
-def test_a_line_of_python_2_is_recognised_even_where_python_says_little(line):
+def test_python_2_code_is_recognised_from_a_generic_syntax_error(line):
     assert_hint(hint_for(syntax_error("invalid syntax", line)), "python-2-syntax")
 
 
@@ -268,24 +268,24 @@ def test_a_line_of_python_2_is_recognised_even_where_python_says_little(line):
         ("TypeError", "exceptions must derive from BaseException"),
     ],
 )
-def test_a_file_that_compiles_gets_the_python_3_form_and_is_not_called_python_2(error, message):
+def test_python_2_idioms_at_run_time_get_the_python_3_form(error, message):
     hint = hint_for(TeamFault(FaultKind.CRASH, f"{error}: {message}", error=error))
     assert_hint(hint, "changed-in-python-3")
     assert "Python 2" not in hint
 
 
 @pytest.mark.parametrize("name", ["file", "long", "cmp", "speed", "letters", "maxint"])
-def test_an_attribute_of_the_students_own_is_not_taken_for_python_2(name):
+def test_a_missing_custom_attribute_is_not_blamed_on_python_2(name):
     message = f"AttributeError: 'Agent' object has no attribute '{name}'"
     assert hint_for(TeamFault(FaultKind.CRASH, message, error="AttributeError")) == ""
 
 
-def test_a_file_that_is_not_loaded_in_time_is_told_of_endless_loops():
+def test_the_hint_for_a_load_timeout_mentions_infinite_loops():
     fault = TeamFault(FaultKind.LOAD, "Loading was not done after 15 s.")
     assert_hint(hint_for(fault), "slow-load infinite loop")
 
 
-def test_a_move_that_is_not_done_in_time_is_told_of_threads():
+def test_the_hint_for_a_move_timeout_mentions_threads():
     fault = TeamFault(FaultKind.MOVE_TIME, "The move was not done after 3 s.")
     assert_hint(hint_for(fault), "move-timeout Threads")
 

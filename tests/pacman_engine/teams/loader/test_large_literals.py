@@ -1,4 +1,4 @@
-"""Large tables in a source mean the same as small ones."""
+"""Tests that very large literals keep their value when they are compiled in chunks."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pacman_engine.teams.loader.large_literals import LARGE, TableLoader, withou
 
 ROWS = [f"(({n}, 'a}},b'), North): {n / 2}" for n in range(LARGE // 20)]
 NUMBERS = ", ".join(map(str, range(LARGE // 5)))
-LARGE_ONES = {
+SPLITTABLE = {
     "a dictionary": f"{{{', '.join(ROWS)}}}",
     "one with a row a line, and comments": "{  # don't {\n    "
     + ",  # [\n    ".join(ROWS)
@@ -18,7 +18,7 @@ LARGE_ONES = {
     "a tuple": f"({NUMBERS})",
     "a set": f"{{{NUMBERS}}}",
 }
-WHOLE = {
+UNSPLITTABLE = {
     "a comprehension": f"[(a, b) for a, b in [{', '.join(['(1, 2)'] * (LARGE // 8))}]]",
     "a function": f"[{', '.join(['lambda a, b: a'] * (LARGE // 15))}]",
 }
@@ -35,7 +35,7 @@ def run(source, path):
     return module
 
 
-@pytest.mark.parametrize("literal", LARGE_ONES.values(), ids=LARGE_ONES)
+@pytest.mark.parametrize("literal", SPLITTABLE.values(), ids=SPLITTABLE)
 def test_a_large_literal_is_the_same_in_pieces(tmp_path, literal):
     short, found = without_tables(source_of(literal))
     assert len(short) < len(literal) / 10
@@ -45,6 +45,6 @@ def test_a_large_literal_is_the_same_in_pieces(tmp_path, literal):
     assert module.fail.__code__.co_firstlineno == source_of(literal).count("\n")
 
 
-@pytest.mark.parametrize("literal", WHOLE.values(), ids=WHOLE)
-def test_what_cannot_be_cut_stays_whole(tmp_path, literal):
+@pytest.mark.parametrize("literal", UNSPLITTABLE.values(), ids=UNSPLITTABLE)
+def test_an_expression_that_cannot_be_split_is_compiled_whole(tmp_path, literal):
     assert len(run(source_of(literal), tmp_path / "learnt.py").Q) > 1000

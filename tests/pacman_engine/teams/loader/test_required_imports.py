@@ -1,4 +1,4 @@
-"""What a team imports and nobody uses may be missing; what it needs may not."""
+"""Tests that a missing module is tolerated if the team never uses it, and reported otherwise."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pacman_engine.teams.backends import BACKENDS
 from tests.pacman_engine.teams.loader.test_search_path import loaded
 
 END = "\ndef createTeam(first, second, isRed): pass\nprint('loaded')\n"
-IDLE = {
+UNUSED = {
     "a package": "import torch",
     "some of them in a line": "import os, torch, scipy.stats as st, random",
     "a part of a package": "import torch.nn as nn\nfrom torch.nn import functional as F",
@@ -83,22 +83,22 @@ def _allowed(light_isolation):
     pass
 
 
-@pytest.mark.parametrize("kind", IDLE)
+@pytest.mark.parametrize("kind", UNUSED)
 def test_an_import_that_nothing_uses_may_fail(kind):
-    printed, fault = loaded("none", "myTeam.py", IDLE[kind] + END, {})
+    printed, fault = loaded("none", "myTeam.py", UNUSED[kind] + END, {})
     assert fault is None, fault
     assert "loaded" in printed
 
 
 @pytest.mark.parametrize("kind", NEEDED)
-def test_an_import_that_is_needed_is_told_with_the_line_that_needs_it(kind):
+def test_a_needed_import_is_reported_with_the_line_that_uses_it(kind):
     source, line = NEEDED[kind]
     _, fault = loaded("none", "myTeam.py", f"import os\n{source}{END}", {})
     assert fault.error == "ModuleNotFoundError"
     assert [each["used_line"] for each in fault.missing] == [line]
 
 
-def test_who_expects_that_a_module_is_missing_is_told_so():
+def test_guarded_imports_still_see_the_module_as_missing():
     source = "try:\n    import numpy as np\nexcept ImportError:\n    np = None\nprint(np)"
     guarded = (
         "import contextlib\nwith contextlib.suppress(ImportError):\n    import torch\n    1 / 0"
@@ -118,7 +118,7 @@ FILES = {
 }
 
 
-def test_files_that_the_main_file_does_not_lead_to_need_nothing():
+def test_imports_in_unreachable_code_are_not_required():
     source = "import numpy as np\nimport myUtils\nprint(myUtils.near(1))"
     printed, fault = loaded("none", "src/myTeam.py", source + END, FILES)
     assert (fault, printed) == (None, "1\nloaded\n")
@@ -136,7 +136,7 @@ def test_another_file_may_need_what_a_file_imports(source):
     ]
 
 
-def test_all_missing_modules_are_told_at_once_with_their_lines():
+def test_all_missing_modules_are_reported_together_with_their_lines():
     source = (
         "import scipy.stats as st, plans\nfrom helpers import near\nnear(st, plans)\nimport tools"
     )
@@ -150,7 +150,7 @@ def test_all_missing_modules_are_told_at_once_with_their_lines():
     ]
 
 
-def test_what_is_used_against_all_appearance_ends_with_the_true_reason():
+def test_dynamic_use_of_a_stubbed_module_reports_the_missing_module():
     source = "import numpy as np\ndef f():\n    np.ones(3)\neval(chr(102) + '()')"
     _, fault = loaded("none", "myTeam.py", source + END, {})
     assert (fault.error, fault.module) == ("ModuleNotFoundError", "numpy")
@@ -163,7 +163,7 @@ def test_what_is_used_against_all_appearance_ends_with_the_true_reason():
     ["from contest.distance_calculator import Measure", "from distanceCalculator import Measure",
      "from contest.distanceCalculator import (\n    Measure)"],
 )  # fmt: skip
-def test_a_module_of_the_contest_is_called_as_the_student_wrote_it(line):
+def test_an_api_module_is_reported_under_the_name_the_student_used(line):
     name = line.split()[1]
     _, fault = loaded("none", "myTeam.py", f"{line}\nMeasure()", {})
     assert fault.module == name
@@ -171,7 +171,7 @@ def test_a_module_of_the_contest_is_called_as_the_student_wrote_it(line):
 
 
 @pytest.mark.parametrize("backend", BACKENDS)
-def test_every_backend_spares_the_same(backend):
+def test_every_backend_tolerates_the_same_unused_imports(backend):
     source = "import numpy as np\nimport torch.nn as nn\nfrom time import clock\n"
     source += "class Net(nn.Module):\n    def go(self, a: np.ndarray | None): pass"
     printed, fault = loaded(backend, "myTeam.py", source + END, {})
@@ -179,8 +179,8 @@ def test_every_backend_spares_the_same(backend):
 
 
 @pytest.mark.parametrize("use", ["", "distance()"], ids=["idle", "needed"])
-def test_a_module_that_lacks_another_one_is_missing_itself(use, tmp_path, monkeypatch):
-    """As turtle is on a server whose Python has no tkinter."""
+def test_a_module_with_a_missing_dependency_counts_as_missing(use, tmp_path, monkeypatch):
+    """An example is `turtle` on a server whose Python has no tkinter."""
     (tmp_path / "tortoise.py").write_text("import no_screen")
     monkeypatch.syspath_prepend(tmp_path)
     printed, fault = loaded("none", "myTeam.py", f"from tortoise import distance\n{use}{END}", {})
@@ -191,7 +191,7 @@ def test_a_module_that_lacks_another_one_is_missing_itself(use, tmp_path, monkey
 
 
 @pytest.mark.parametrize("backend", BACKENDS)
-def test_a_module_of_the_team_is_never_left_out_for_what_it_needs(backend):
+def test_a_teams_own_module_is_never_replaced_by_a_stub(backend):
     helper = {"helper.py": "import torch\ntorch.load()"}
     _, fault = loaded(backend, "myTeam.py", f"import helper{END}", helper)
     assert fault.module == "torch"

@@ -1,4 +1,4 @@
-"""An agent finds its files and modules as it does at home, in every backend."""
+"""Tests that in every backend an agent finds its files and modules as it would when run locally."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def told():
 print(json.dumps(told()))
 """
 HELPER = "WORD = 'helped'\ndef fail(): 1 / 0\n"
-PLACES = {
+CASES = {
     "data beside the main file": (
         "src/myTeam.py",
         "return text('w.txt'), sorted(n for n in os.listdir() if '.' in n)",
@@ -145,7 +145,7 @@ def _allowed(monkeypatch):
 
 
 def loaded(backend, main, source, files):
-    """What a team prints while it is loaded, and its fault if there is one."""
+    """Load a team and return its stdout and its fault, which is None if loading succeeded."""
     texts = {main: source, **files}
     archive = TeamArchive({name: text.encode() for name, text in texts.items()}, main)
 
@@ -164,9 +164,9 @@ def loaded(backend, main, source, files):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("backend", BACKENDS)
-def test_what_lies_where_is_found_as_at_home(backend):
+def test_files_and_modules_are_found_as_in_a_local_run(backend):
     before = os.getcwd(), sys.path[:], sys.meta_path[:]
-    for name, (main, body, files, expected) in PLACES.items():
+    for name, (main, body, files, expected) in CASES.items():
         printed, fault = loaded(backend, main, MAIN.format(body=body), files)
         assert fault is None, f"{name}: {fault}"
         assert json.loads(printed) == expected, name
@@ -175,7 +175,7 @@ def test_what_lies_where_is_found_as_at_home(backend):
 
 
 @pytest.mark.parametrize("backend", BACKENDS)
-def test_a_module_that_is_nowhere_is_told_as_missing(backend):
+def test_a_nonexistent_module_is_reported_as_missing(backend):
     for source, module in (
         ("import numpy.plans; numpy.plans", "numpy"),
         ("from team import plans, nowhere; nowhere", "team"),
@@ -186,7 +186,7 @@ def test_a_module_that_is_nowhere_is_told_as_missing(backend):
 
 
 @pytest.mark.parametrize("backend", BACKENDS)
-def test_a_traceback_names_files_as_in_the_archive_whatever_path_led_there(backend):
+def test_tracebacks_use_archive_paths_regardless_of_the_import_path(backend):
     source = "import sys\nsys.path.append('lib')\nimport helper\nhelper.fail()"
     _, fault = loaded(backend, "src/myTeam.py", source, {"lib/helper.py": HELPER})
     assert [frame["file"] for frame in fault.traceback] == ["src/myTeam.py", "lib/helper.py"]

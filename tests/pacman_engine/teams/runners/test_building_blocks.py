@@ -1,4 +1,4 @@
-"""The small parts under the backends."""
+"""Tests for parts that the backends share: wire messages, framing, output capture and limits."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from pymw_bridge.interpreter.native.frames import BadFrame, FrameBuffer, pack
 from pymw_bridge.interpreter.output_buffer import Captured
 
 TINY = "%%%%%%%%%%%%\n%1  .  .  2%\n%3 o    o 4%\n%%%%%%%%%%%%"
-TINY_SEEN = (
+TINY_OBSERVATION = (
     "40040000;3.1 8.1;0;7;2,2,2,0,0,0,0,1;-1,-1,4,0,0,0,0,0;1,1,4,0,0,0,0,0;-1,-1,4,0,0,0,0,0;"
     "///0/0/0;3,8,3,9"
 )
@@ -35,11 +35,11 @@ TINY_SEEN = (
 def playthrough(seed, moves=150):
     import random
 
-    draw = random.Random(seed)
+    rng = random.Random(seed)
     state = State.initial(load_layout("glowworm"), Rules.named("modern"), moves)
     for n in range(moves):
         yield state, n % 4
-        state = successor(state, n % 4, draw.choice(legal_actions(state, n % 4)))
+        state = successor(state, n % 4, rng.choice(legal_actions(state, n % 4)))
 
 
 def as_values(state):
@@ -47,14 +47,14 @@ def as_values(state):
 
 
 @pytest.mark.parametrize("seed", range(4))
-def test_a_state_arrives_as_it_was_sent(seed):
+def test_a_state_survives_a_round_trip(seed):
     for state, _ in playthrough(seed):
         there = FrameBuffer(10_000)
         there.feed(pack(state_message(state)))
         assert as_values(read_state(there.pop(), state.layout, state.rules)) == as_values(state)
 
 
-def test_of_unseen_enemies_nothing_is_sent_but_what_the_rules_show():
+def test_positions_of_unseen_opponents_are_not_sent():
     for state, agent in playthrough(1):
         seen = observe(state, agent, match_noise("s", 0, agent))
         agents = [part.split(",") for part in observation_message(seen).split(";")[4:8]]
@@ -66,7 +66,7 @@ def test_of_unseen_enemies_nothing_is_sent_but_what_the_rules_show():
 
 
 @pytest.mark.parametrize("seed", range(2))
-def test_an_observation_arrives_as_it_was_sent(seed):
+def test_an_observation_survives_a_round_trip(seed):
     for number, (state, agent) in enumerate(playthrough(seed)):
         seen = observe(state, agent, match_noise("s", number, agent))
         read = read_observation(observation_message(seen), agent, state.layout, state.rules)
@@ -74,12 +74,12 @@ def test_an_observation_arrives_as_it_was_sent(seed):
         assert (read.agent, read.distances) == (seen.agent, seen.distances)
 
 
-def test_messages_look_as_their_protocol_says():
-    """Old images speak the protocol of their day: whoever changes a message raises its number."""
+def test_the_message_format_is_pinned_to_the_protocol_number():
+    """Old images still use old protocols, so any change to a message must increase `PROTOCOL`."""
     state = State.initial(Layout.parse(TINY), MODERN, 8)
     state = successor(state, 0, "East")
     text = observation_message(observe(state, 2, (1, -2, 3, 0)))
-    assert (PROTOCOL, text) == (3, TINY_SEEN)
+    assert (PROTOCOL, text) == (3, TINY_OBSERVATION)
 
 
 def test_an_observation_is_small():
@@ -89,7 +89,7 @@ def test_an_observation_is_small():
 
 @given(st.lists(st.binary(max_size=30), max_size=20))
 @settings(max_examples=50)
-def test_what_is_printed_is_kept_or_counted(pieces):
+def test_captured_output_keeps_head_tail_and_total_size(pieces):
     kept = Captured(40)
     for piece in pieces:
         kept.feed(piece)
@@ -105,7 +105,7 @@ def test_what_is_printed_is_kept_or_counted(pieces):
 
 @given(st.lists(st.integers() | st.text(), max_size=5), st.integers(1, 7))
 @settings(max_examples=50)
-def test_frames_come_out_whole_whatever_the_pieces(documents, size):
+def test_frames_are_reassembled_from_chunks_of_any_size(documents, size):
     data = b"".join(pack([document]) for document in documents)
     buffer, found = FrameBuffer(10_000), []
     for start in range(0, len(data), size):
@@ -133,7 +133,7 @@ JSON = st.recursive(
 
 @given(JSON)
 @settings(max_examples=150)
-def test_any_reply_is_good_or_a_fault(reply):
+def test_any_reply_is_either_valid_or_a_fault(reply):
     found = fault_in(reply, FaultKind.CRASH, 0.1)
     if found is None:
         assert set(reply) == {"ok"}
@@ -144,7 +144,7 @@ def test_any_reply_is_good_or_a_fault(reply):
 
 
 @pytest.mark.parametrize("name", ["magic", "WASM", ""])
-def test_a_backend_that_is_not_there_is_refused_with_a_reason(name):
+def test_an_unknown_backend_is_rejected_with_a_reason(name):
     with pytest.raises(BackendUnavailable, match=r"missing|wasm, native, process, none"):
         require_backend(name)
 
@@ -154,7 +154,7 @@ def test_a_backend_that_is_not_there_is_refused_with_a_reason(name):
     [{"move": 0}, {"move": -1}, {"move": 10**9}, {"move": "3"}, {"move": True}, {"warnings": 1.5},
      {"tea": 1}, {"move": float("nan")}],
 )  # fmt: skip
-def test_limits_that_make_no_sense_are_refused(document):
+def test_invalid_limits_are_rejected(document):
     with pytest.raises(ValueError, match="limit"):
         TimeLimits.parse(document)
 

@@ -1,8 +1,8 @@
-"""Each way in which a real team goes wrong, through the referee, in a process and in the sandbox.
+"""Tests that play each kind of team error through the referee, in a process and in the sandbox.
 
-One table: what the agents do -> kind, move and agent of the forfeit, what the log says, the
-student's own line in the traceback, and the hint. The opponent stands still; the forfeit is a flag
-in the replay with a reason in the log, whatever the score on the board.
+`CASES` lists each team with the expected fault kind, move, agent, log message, traceback line and
+hint. The opponent stands still. Regardless of the score, a forfeit is recorded in the replay and
+its reason in the log.
 """
 
 from __future__ import annotations
@@ -30,7 +30,10 @@ BACKENDS = ("process", "wasm")
 
 
 def played(archive, limits=None, side=Side.RED, backend="process"):
-    """The replay and the team's log of a match of twelve moves; agent 0 begins."""
+    """Play twelve moves against an idle team, and return the replay and the tested team's log.
+
+    Agent 0 moves first.
+    """
     team = Contestant("team", opener(backend, archive), {})
     nobody = Contestant("nobody", Bystander, {})
     spec = MatchSpec(setup().layout, Rules.named("modern"), "5eed", 0, 12)
@@ -41,14 +44,16 @@ def played(archive, limits=None, side=Side.RED, backend="process"):
     return record.replay, record.logs[side]
 
 
-def method(text):
-    """A team that stands still, with one more method in its agents' class."""
+def with_method(text):
+    """Build a team that stands still, with the method in `text` added to its agent class."""
     text = indent(dedent(text), "    ")
     return archive_of(PREAMBLE + text + "\ndef attack(agent, state):\n    return 'Stop'\n")
 
 
-def later(body):
-    """A team whose agent 2 does it at its second move (number 6), and otherwise stands still."""
+def team_failing_later(body):
+    """Build a team that stands still, except that agent 2 runs `body` on its second
+    move (move 6).
+    """
     body = indent(dedent(body), "    ").strip("\n")
     return attacker(
         "agent.n = getattr(agent, 'n', 0) + 1\n"
@@ -59,22 +64,23 @@ def later(body):
 
 
 class Case(NamedTuple):
-    """What a team does, and the forfeit it must give: ``own`` is the code of its own last line.
+    """A faulty team and the forfeit that it must cause.
 
-    ``hint`` is the hint's code, optionally followed by a fact that the hint must name.
+    `message` must occur in the fault's message, and `own` in the last traceback line of the team's
+    own code. `hint` is the hint's code, optionally followed by text that the hint must contain.
     """
 
     team: object
     kind: str
-    said: str
+    message: str
     own: str = ""
     hint: str = ""
     agent: int = 0
     move: int = 0
 
 
-def at_move_6(body, said, *, own="", hint="", kind="crash"):
-    return Case(later(body), kind, said, own, hint, 2, 6)
+def at_move_6(body, message, *, own="", hint="", kind="crash"):
+    return Case(team_failing_later(body), kind, message, own, hint, 2, 6)
 
 
 UNSEEN = "enemy-out-of-sight"
@@ -83,7 +89,7 @@ PY3 = "changed-in-python-3"
 RESULT = "create-team-result"
 FACTORY = "def createTeam(first, second, isRed):\n    "
 CASES = {
-    # The places where a team's code runs.
+    # Each entry point of a team's code.
     "load": Case(archive_of("x = 1 / 0"), "load", "ZeroDivisionError", "x = 1 / 0"),
     "load in a helper": Case(
         archive_of("import helper", helper__py="def f():\n    return nothing\nf()"),
@@ -106,27 +112,27 @@ CASES = {
         archive_of(FACTORY + "return [first]"), "create_team", "it returned [0]", hint=RESULT
     ),
     "constructor": Case(
-        method("def __init__(self, index):\n    super().__init__(self)\n    self.x = index.y"),
+        with_method("def __init__(self, index):\n    super().__init__(self)\n    self.x = index.y"),
         *("create_team", "'int' object has no attribute 'y'", "self.x = index.y"),
     ),
     "registerInitialState": Case(
-        method("def registerInitialState(self, state):\n    assert self.index == 0, 'two'"),
+        with_method("def registerInitialState(self, state):\n    assert self.index == 0, 'two'"),
         *("start", "AssertionError: two", "assert self.index", "", 2),
     ),
     "observationFunction": Case(
-        method("def observationFunction(self, state):\n    return state.nothing"),
+        with_method("def observationFunction(self, state):\n    return state.nothing"),
         *("crash", "has no attribute 'nothing'", "return state.nothing"),
     ),
     "getAction": Case(
-        method("def getAction(self, state):\n    return [][1]"),
+        with_method("def getAction(self, state):\n    return [][1]"),
         *("crash", "list index out of range", "return [][1]"),
     ),
     "chooseAction": at_move_6("    return {}['x']", "KeyError: 'x'", own="return {}['x']"),
     "final": Case(
-        method("def final(self, state):\n    assert self.index == 0, 'late'"),
+        with_method("def final(self, state):\n    assert self.index == 0, 'late'"),
         *("final", "AssertionError: late", "assert self.index", "", 2, 12),
     ),
-    # The same in the other spelling.
+    # The snake_case entry points.
     "create_team": Case(
         archive_of("def create_team(first_index, second_index, is_red):\n    return 5"),
         *("create_team", "create_team must return a list", "", RESULT),
@@ -143,7 +149,7 @@ CASES = {
         ),
         *("crash", "no attribute 'pos'", "get_legal_actions(enemy)", UNSEEN),
     ),
-    # Exceptions that are no Exception.
+    # Exceptions that do not derive from Exception.
     "exit": at_move_6(
         "    sys.exit(1)", "SystemExit: 1", own="sys.exit(1)", hint="missing-method sys.exit()"
     ),
@@ -203,7 +209,7 @@ CASES = {
     ),
     "has_key": at_move_6("    return {}.has_key(1)", "has_key", hint=f"{PY3} key in dictionary"),
     "keys": at_move_6("    return {}.keys()[0]", "not subscriptable", hint=f"{PY3} list(...)"),
-    # Python 3 with a slip.
+    # Typos in Python 3 code.
     "colon": Case(archive_of("def f()\n    pass"), "load", "':'", "def f()", "syntax-error colon"),
     "indentation": Case(
         archive_of("def f():\npass"), "load", "indented", "pass", "bad-indentation"
@@ -269,7 +275,7 @@ CASES = {
         hint="position-not-in-maze",
     ),
     "no distances": Case(
-        method(
+        with_method(
             "def registerInitialState(self, state): pass\n"
             "def chooseAction(self, state):\n    return self.getMazeDistance((1, 1), (1, 2))"
         ),
@@ -307,8 +313,9 @@ CASES = {
     ),
 }  # fmt: skip
 
-UNLIKE = {
-    # In the sandbox Python is newer, threads run, and there is nothing to be forbidden.
+SANDBOX_CASES = {
+    # The sandbox has a newer Python, supports threads, and lacks features instead of forbidding
+    # them.
     "os._exit": at_move_6(
         "    os._exit(0)", "ended its own process", kind="exit", hint="process-exited os._exit"
     ),
@@ -325,13 +332,13 @@ UNLIKE = {
     ),
     "network": at_move_6("    import socket; socket.socket()", "no network", hint="no-concurrency"),
 }  # fmt: skip
-"""What differs in the sandbox."""
+"""Overrides for the cases that behave differently in the sandbox."""
 
 
 @pytest.mark.parametrize("backend", BACKENDS)
 @pytest.mark.parametrize("name", CASES)
-def test_a_fault_is_a_flag_with_a_reason_a_place_and_a_cure(name, backend):
-    case = UNLIKE.get(name, CASES[name]) if backend == "wasm" else CASES[name]
+def test_a_fault_is_recorded_with_message_source_line_and_hint(name, backend):
+    case = SANDBOX_CASES.get(name, CASES[name]) if backend == "wasm" else CASES[name]
     replay, log = played(case.team, backend=backend)
     flag = {"team": "red", "agent": case.agent, "move": case.move, "kind": case.kind}
     assert replay["faults"] == [flag]
@@ -339,14 +346,14 @@ def test_a_fault_is_a_flag_with_a_reason_a_place_and_a_cure(name, backend):
     assert Winner.by_score(replay["score"]) is Winner.BLUE
     fault = log["fault"]
     assert (fault["kind"], fault["agent"], fault["move"]) == (case.kind, case.agent, case.move)
-    assert case.said in fault["message"]
+    assert case.message in fault["message"]
     if case.hint:
         assert_hint(fault["hint"], case.hint)
     own = [frame["code"] for frame in fault["traceback"] if frame["own"]]
     assert not case.own or case.own in own[-1]
 
 
-SAME_PLACES = [
+SAME_TRACEBACK_CASES = [
     *("load in a helper", "load exits", "no factory", "createTeam", "createTeam of three"),
     *("constructor", "observationFunction", "chooseAction", "final", "choose_action", "exit"),
     *("print", "tabs", "a helper", "colon", "numpy", "late import", "no such name", "float index"),
@@ -355,7 +362,7 @@ SAME_PLACES = [
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", SAME_PLACES)
+@pytest.mark.parametrize("name", SAME_TRACEBACK_CASES)
 def test_the_sandbox_names_the_same_lines_as_a_process_does(name):
     logs = [played(CASES[name].team, backend=backend)[1] for backend in BACKENDS]
     process, wasm = ([f for f in log["fault"]["traceback"] if f["own"]] for log in logs)
@@ -372,15 +379,15 @@ HANGS = {
         *("create_team", 0),
     ),
     "registerInitialState": (
-        method("def registerInitialState(self, state):\n" + indent(HANG, "    ")),
+        with_method("def registerInitialState(self, state):\n" + indent(HANG, "    ")),
         *("start", 0),
     ),
     "observationFunction": (
-        method("def observationFunction(self, state):\n" + indent(HANG, "    ")),
+        with_method("def observationFunction(self, state):\n" + indent(HANG, "    ")),
         *("move_time", 0),
     ),
     "chooseAction": (attacker(HANG), "move_time", 0),
-    "final": (method("def final(self, state):\n" + indent(HANG, "    ")), "final", 12),
+    "final": (with_method("def final(self, state):\n" + indent(HANG, "    ")), "final", 12),
 }
 SHORT = {"move_time": {"move": 0.3}, "final": {"final": 0.3}}
 
@@ -388,7 +395,7 @@ SHORT = {"move_time": {"move": 0.3}, "final": {"final": 0.3}}
 @pytest.mark.slow
 @pytest.mark.parametrize("backend", BACKENDS)
 @pytest.mark.parametrize("place", HANGS)
-def test_a_team_that_hangs_and_swallows_every_exception_forfeits_where_it_hangs(place, backend):
+def test_a_hanging_team_forfeits_even_if_it_catches_every_exception(place, backend):
     team, kind, move = HANGS[place]
     limits = replace(PATIENT, **SHORT.get(kind, {"startup": 3.0}))
     replay, log = played(team, limits, backend=backend)
@@ -400,7 +407,7 @@ def test_a_team_that_hangs_and_swallows_every_exception_forfeits_where_it_hangs(
 
 
 @pytest.mark.parametrize("backend", BACKENDS)
-def test_slow_moves_are_told_apart_from_a_hanging_one(backend):
+def test_slow_moves_are_distinguished_from_a_hanging_move(backend):
     limits = replace(PATIENT, warning=0.05, warnings=2)
     replay, log = played(attacker("time.sleep(0.1); return 'Stop'"), limits, backend=backend)
     assert replay["faults"] == [{"team": "red", "agent": 0, "move": 4, "kind": "warnings"}]
@@ -458,7 +465,7 @@ def test_both_sides_are_judged_alike(side):
     assert "ZeroDivisionError" in log["fault"]["message"]
 
 
-def test_two_teams_that_cannot_be_loaded_are_both_flagged_and_told_why():
+def test_two_teams_that_fail_to_load_both_get_a_fault_and_a_hint():
     broken = opener("process", archive_of("print 'x'"))
     red, blue = (Contestant(name, broken, {}) for name in ("one", "two"))
     record = play_match(MatchSpec(setup().layout, Rules.named("modern"), "5eed", 0, 12), red, blue)

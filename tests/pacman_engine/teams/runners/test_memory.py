@@ -1,4 +1,4 @@
-"""A team that uses up its memory is told so, whatever took it and however far it came."""
+"""Tests that running out of memory in the sandbox is always reported as a memory fault."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from pymw_bridge.interpreter.guest_thread import in_guest_thread
 from tests.pacman_engine.teams.conftest import archive_of, initial, observation, setup
 from tests.timeouts import PLENTY
 
-# All but a few megabytes are gone before anything of the table happens: that takes no time.
+# The team first fills all but a few megabytes, so that each test case runs out of memory quickly.
 TEAM = """
 from captureAgents import CaptureAgent
 def createTeam(first, second, isRed):
@@ -41,7 +41,7 @@ def use(agent, state):
 {body}
 {load}
 """
-WAYS = {
+AT_ONCE = {
     "lists": "while True: kept.append([1] * 1000)",
     "small lists": "while True: kept.append([])",
     "numbers": "while True: kept.append(10**9 + len(kept))",
@@ -79,12 +79,15 @@ for n in range(100): kept[:] = kept[0][1:]
 
 
 def fault_of(body="pass", start="pass", load=""):
-    """The fault of a team that runs ``body`` in each move, or earlier if told so."""
+    """Return the fault of a team that defines `use()` as `body` and calls it on every move.
+
+    `start` is extra code for `registerInitialState`, and `load` is extra module-level code.
+    """
     return fault_in(TEAM.format(body=indent(body, "    "), start=start, load=load))
 
 
 def fault_in(source):
-    """The fault of a team in a match of sixty moves, or None."""
+    """Run the team in `source` for sixty moves in the sandbox, and return its fault or None."""
     archive = archive_of(source)
 
     def play():
@@ -95,7 +98,7 @@ def fault_in(source):
             team.start(0, initial(), PLENTY)
             for number in range(60):
                 seen = observation()
-                seen.state.score = 10 ** (50 * number)  # no two requests are equally long
+                seen.state.score = 10 ** (50 * number)  # give every request a different length
                 team.act(0, seen, PLENTY)
         except TeamFault as fault:
             return fault
@@ -106,7 +109,7 @@ def fault_in(source):
     return in_guest_thread(play)
 
 
-def check_told(fault):
+def assert_memory_fault(fault):
     assert fault is not None
     assert fault.kind is FaultKind.MEMORY, fault.message
     assert "out of memory" in readable_message(fault.message).lower()
@@ -114,16 +117,16 @@ def check_told(fault):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("way", WAYS)
-def test_memory_that_is_used_up_at_once_is_told_wherever_that_is(way):
-    check_told(fault_of(WAYS[way]))
-    check_told(fault_of(WAYS[way], start="use(self, state)"))
-    check_told(fault_of(WAYS[way], load="use(None, None)"))
+@pytest.mark.parametrize("way", AT_ONCE)
+def test_sudden_memory_exhaustion_is_reported_in_every_phase(way):
+    assert_memory_fault(fault_of(AT_ONCE[way]))
+    assert_memory_fault(fault_of(AT_ONCE[way], start="use(self, state)"))
+    assert_memory_fault(fault_of(AT_ONCE[way], load="use(None, None)"))
 
 
 @pytest.mark.parametrize("way", OVER_MOVES)
-def test_memory_that_is_used_up_over_the_moves_is_told(way):
-    check_told(fault_of(OVER_MOVES[way]))
+def test_gradual_memory_exhaustion_is_reported(way):
+    assert_memory_fault(fault_of(OVER_MOVES[way]))
 
 
 @pytest.mark.parametrize(
@@ -141,14 +144,14 @@ def test_memory_that_is_used_up_over_the_moves_is_told(way):
         (zlib.error("Error -3 while decompressing data"), False),
     ],
 )
-def test_what_python_raises_instead_of_a_memory_error_is_told_as_that(error, is_memory):
+def test_errors_caused_by_lack_of_memory_are_reported_as_memory_errors(error, is_memory):
     assert (describe(error, "/home")["error"] == "MemoryError") is is_memory
 
 
-def test_the_line_is_told_although_there_is_no_memory_to_read_it():
+def test_the_source_line_is_reported_even_without_free_memory():
     line = "while True: kept.append([1] * 1000)"
     fault = fault_in(f"filled = [bytearray(10**6) for n in range(195)]\nkept = []\n{line}")
-    check_told(fault)
+    assert_memory_fault(fault)
     assert [frame["code"] for frame in fault.traceback] == [line]
 
 
@@ -157,6 +160,6 @@ def test_a_class_that_hides_its_name_does_not_hide_a_lack_of_memory():
         __name__ = property(lambda cls: 1 / 0)
 
     nameless = Secretive("Nameless", (), {})
-    told = describe(TypeError("unsupported operand type(s) for +=: '' and 'str'"), "/home")
+    description = describe(TypeError("unsupported operand type(s) for +=: '' and 'str'"), "/home")
     del nameless
-    assert told["error"] == "MemoryError"
+    assert description["error"] == "MemoryError"

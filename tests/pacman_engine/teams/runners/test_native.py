@@ -1,4 +1,4 @@
-"""A team in a jailed process. What no program can do in there is tested where the jail is."""
+"""Tests for running a team in a jailed process. The jail itself is tested in `pymw_bridge`."""
 
 from __future__ import annotations
 
@@ -36,10 +36,10 @@ from tests.timeouts import PLENTY
 pytestmark = pytest.mark.system
 
 TIGHT = ProcessLimits(memory=200_000_000, folder_bytes=3_000_000, folder_entries=500)
-FEWER = tuple(layer for layer in LAYERS if layer != "namespaces")
+WITHOUT_NAMESPACES = tuple(layer for layer in LAYERS if layer != "namespaces")
 
 
-def test_an_agent_answers_from_behind_all_walls(play):
+def test_an_agent_plays_with_all_isolation_layers(play):
     team = play.ready(attacker("return 'North'"))
     answers = [team.act(0, observation(), PLENTY) for _ in range(20)]
     assert {action for action, _ in answers} == {"North"}
@@ -54,7 +54,7 @@ def test_both_agents_of_a_team_share_one_process(play):
     assert team.act(2, observation(2), PLENTY)[0] == "[0, 2]"
 
 
-# What ends a team.
+# Faults that end a team.
 
 
 @pytest.mark.parametrize(
@@ -72,7 +72,7 @@ def test_both_agents_of_a_team_share_one_process(play):
         ("def createTeam(a, b, c): 1/0", "create", FaultKind.CREATE_TEAM),
     ],
 )
-def test_a_team_that_cannot_start_is_at_fault_where_it_failed(play, source, call, kind):
+def test_a_start_up_failure_has_the_fault_kind_of_its_phase(play, source, call, kind):
     team = play.open(archive_of(source))
     if call == "create":
         team.load(PLENTY)
@@ -127,7 +127,7 @@ return 'Stop'
 )  # fmt: skip
 def test_a_failing_move_is_a_fault_of_its_kind(play, body, kind):
     fault = move_fault(play, body, limits=TIGHT)
-    # Which of the two is seen first, that the pipe was closed or that the process has ended?
+    # An exit is a race: the referee may see the closed pipe before it sees the process end.
     assert fault.kind in ({kind, FaultKind.REPLY} if kind is FaultKind.EXIT else {kind})
 
 
@@ -145,14 +145,16 @@ def test_a_failing_move_is_a_fault_of_its_kind(play, body, kind):
         "ctypes.CDLL(None).clock_settime(1, (ctypes.c_long * 2)(0, 0))\nwhile True: pass",
     ],
 )
-def test_a_move_that_never_ends_is_ended(play, body):
+def test_an_endless_move_times_out(play, body):
     fault = move_fault(play, body, 0.4)
     assert fault.kind is FaultKind.MOVE_TIME
     assert fault.seconds >= 0.4
 
 
-def test_a_team_that_is_late_is_asked_nothing_more(play):
-    """A check would wait for it again before its verdict, or take the move for its answer."""
+def test_a_team_that_timed_out_gets_no_further_requests(play):
+    """Otherwise a check would wait for the team again, or mistake the late move for the
+    next reply.
+    """
     team = play.ready(attacker("time.sleep(0.5); return 'Stop'"))
     with pytest.raises(TeamFault):
         team.act(0, observation(), 0.05)
@@ -205,7 +207,7 @@ def test_a_match_without_processor_time_has_no_result(play, monkeypatch):
         team.act(0, observation(), PLENTY)
 
 
-def test_the_systems_limit_of_time_is_beyond_all_that_the_rules_allow(play):
+def test_the_cpu_rlimit_exceeds_the_time_that_the_rules_allow(play):
     team = play.open(attacker("return 'Stop'"), seconds=7_000.0)
     team.ready()
     limits = Path(f"/proc/{team.cell.process.number}/limits").read_text()
@@ -213,17 +215,17 @@ def test_the_systems_limit_of_time_is_beyond_all_that_the_rules_allow(play):
     assert int(line.split()[3]) > 7_000
 
 
-# What a team answers, prints and finds.
+# Actions, output and imports.
 
 
 @pytest.mark.parametrize(
     "value", ["None", "7", "['North']", "'x' * 10**6", "b'North'", "type('S', (), {})()"]
 )
-def test_what_is_no_plain_text_cannot_be_a_legal_action(play, value):
+def test_a_value_that_is_not_a_short_string_is_never_a_legal_action(play, value):
     assert play.move(f"return {value}") not in ("North", "South", "East", "West", "Stop")
 
 
-def test_an_action_can_always_be_written_and_shown(play):
+def test_unencodable_characters_in_an_action_are_replaced(play):
     assert play.move(r"print('\ud800'); return '\ud800'").encode() == b"?"
 
 
@@ -254,7 +256,7 @@ def test_a_team_sees_nothing_of_another(play):
     assert second.act(0, observation(), PLENTY)[0].count("mine") == 1
 
 
-# What a fault tells.
+# Fault details.
 
 
 def test_a_missing_module_is_named(play):
@@ -291,7 +293,7 @@ def test_a_syntax_error_is_shown_with_its_line(play):
     assert fault.error == "SyntaxError"
 
 
-def test_what_is_long_is_told_shortly(play):
+def test_long_tracebacks_and_messages_are_truncated(play):
     fault = move_fault(play, "def deep(n): return deep(n + 1)\ndeep(0)")
     assert len(fault.traceback) <= 30
     fault = move_fault(
@@ -301,14 +303,16 @@ def test_what_is_long_is_told_shortly(play):
     assert len(fault.message) < 2_200
 
 
-# Packages of the operator.
+# Packages that the operator has installed.
 
 
-@pytest.mark.parametrize("layers", [LAYERS, FEWER], ids=["the whole jail", "no namespaces"])
+@pytest.mark.parametrize(
+    "layers", [LAYERS, WITHOUT_NAMESPACES], ids=["the whole jail", "no namespaces"]
+)
 def test_packages_that_the_operator_installed_can_be_imported(play, monkeypatch, tmp_path, layers):
     (tmp_path / "fastmath").mkdir()
     (tmp_path / "fastmath" / "__init__.py").write_text("word = 'North'")
-    (tmp_path / "random.py").write_text("1 / 0")  # the library's own come first
+    (tmp_path / "random.py").write_text("1 / 0")  # the standard library takes precedence
     monkeypatch.setenv(native.PACKAGES, str(tmp_path))
     tmp_path.chmod(0o755)
     body = """
@@ -322,17 +326,17 @@ def test_packages_that_the_operator_installed_can_be_imported(play, monkeypatch,
     assert team.act(0, observation(), PLENTY)[0] == "North"
 
 
-def test_a_folder_of_packages_that_is_not_there_is_named(monkeypatch, tmp_path):
+def test_a_missing_packages_folder_is_reported(monkeypatch, tmp_path):
     monkeypatch.setenv(native.PACKAGES, str(tmp_path / "gone"))
     with pytest.raises(BackendUnavailable, match=r"NATIVE_PACKAGES.*gone"):
         require_backend("native")
 
 
-# Where the machine lacks a layer.
+# Machines that lack an isolation layer.
 
 
 @pytest.mark.parametrize(
-    ("module", "name", "value", "said"),
+    ("module", "name", "value", "expected"),
     [
         (bubblewrap, "find", None, "bubblewrap"),
         (bubblewrap, "refusal", "no permission", "no permission"),
@@ -340,12 +344,12 @@ def test_a_folder_of_packages_that_is_not_there_is_named(monkeypatch, tmp_path):
         (seccomp, "available", False, "seccomp"),
     ],
 )
-def test_native_names_the_missing_layer_and_process_does_without(
-    play, monkeypatch, module, name, value, said
+def test_a_missing_layer_disables_native_but_not_process(
+    play, monkeypatch, module, name, value, expected
 ):
     monkeypatch.setenv("ALLOW_LIGHT_ISOLATION", "1")
     monkeypatch.setattr(module, name, lambda: value)
-    with pytest.raises(BackendUnavailable, match=f"lacks.*{said}.*wasm"):
+    with pytest.raises(BackendUnavailable, match=f"lacks.*{expected}.*wasm"):
         require_backend("native")
     team = opener("process", attacker("return 'North'"))(setup())
     play.teams.append(team)
@@ -380,7 +384,7 @@ def test_a_match_is_move_by_move_the_same_with_fewer_layers():
     spec = MatchSpec(setup().layout, Rules.named("modern"), "5eed", 0, 60)
     archive = find_team("baseline")
     moves = []
-    for layers in (LAYERS, FEWER, ("limits",)):
+    for layers in (LAYERS, WITHOUT_NAMESPACES, ("limits",)):
         pair = [Contestant(name, partial(JailedTeam, archive, layers=layers), {}) for name in "ab"]
         record = play_match(spec, *pair)
         assert [log["fault"] for log in record.logs.values()] == [None, None]

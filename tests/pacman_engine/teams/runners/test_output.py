@@ -1,4 +1,4 @@
-"""What agents print and draw is kept with the call in which they did, in every backend alike."""
+"""Tests that every backend records an agent's output and debug drawings per call."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class Agent(CaptureAgent):
 
 
 def played(source, backend="none", limits=PATIENT, length=8):
-    """The record of a team that begins as agent 0 beside one that stands still."""
+    """Play the team in `source` as red against an idle team, and return the match record."""
     team = Contestant("team", opener(backend, archive_of(source)), {})
     spec = MatchSpec(setup().layout, Rules.named("modern"), "5eed", 0, length)
     return play_match(spec, team, Contestant("nobody", Bystander, {}), limits=limits)
@@ -80,7 +80,7 @@ def test_each_call_has_what_was_printed_and_drawn_in_it(backend):
     assert enemy[8, 1] == pytest.approx(0.75, rel=0.1)
 
 
-NEVER_DONE = """
+ENDLESS_MOVE = """
 from captureAgents import CaptureAgent
 def createTeam(first, second, isRed):
     return [Agent(first), Agent(second)]
@@ -95,8 +95,8 @@ class Agent(CaptureAgent):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("backend", ["wasm", "native"])
-def test_a_move_that_is_not_done_in_time_keeps_what_it_printed_and_drew(backend):
-    record = played(NEVER_DONE, backend, TimeLimits(startup=PLENTY, move=0.5))
+def test_a_timed_out_move_keeps_its_output_and_drawings(backend):
+    record = played(ENDLESS_MOVE, backend, TimeLimits(startup=PLENTY, move=0.5))
     assert record.replay["faults"][0]["kind"] == "move_time"
     (call,) = record.logs["red"]["calls"]
     assert (call["call"], call["stdout"]) == ("act", "I begin\n")
@@ -104,7 +104,7 @@ def test_a_move_that_is_not_done_in_time_keeps_what_it_printed_and_drew(backend)
 
 
 def by_call(pieces, length=1200):
-    """The calls of a team that prints one of these pieces in each of its moves."""
+    """Return the recorded calls of a team that prints one item of `pieces` per move."""
     output = OutputByCall(length)
     for number, piece in enumerate(pieces):
         output.begin("act", 0, 2 * number)
@@ -112,7 +112,7 @@ def by_call(pieces, length=1200):
     return output.so_far().calls
 
 
-def test_a_flood_in_one_move_leaves_room_for_all_later_ones():
+def test_a_flood_in_one_move_leaves_space_for_later_moves():
     line = b"a line of sixty characters, as agents print them every move\n"
     flooded, *others = by_call([b"x" * 10**7, *[line] * 599])
     assert flooded["truncated"]
@@ -121,7 +121,7 @@ def test_a_flood_in_one_move_leaves_room_for_all_later_ones():
     assert {call["stdout"] for call in others} == {line.decode()}
 
 
-def test_of_a_team_that_floods_every_move_each_beginning_and_end_is_kept():
+def test_a_constant_flood_keeps_the_start_and_end_of_each_move():
     calls = by_call([b"the first" + b"x" * 10**5 + b"the last"] * 600)
     assert len(calls) == 600
     assert all(call["stdout"].startswith("the first") for call in calls)
@@ -130,14 +130,14 @@ def test_of_a_team_that_floods_every_move_each_beginning_and_end_is_kept():
 
 
 @pytest.mark.parametrize("piece", [b"\x01", b"\xff", "ż".encode(), "🙂".encode(), b'"'])
-def test_characters_that_grow_in_a_document_get_no_more_room(piece):
+def test_the_output_limit_applies_to_the_json_encoded_size(piece):
     calls = by_call([piece * 10**5] * 40, length=80)
     texts = [len(json.dumps(call["stdout"])) for call in calls]
     assert sum(texts) <= ROOM + 2 * len(texts)
     assert min(texts) > 1_000
 
 
-def test_an_agent_that_draws_all_day_is_seen_in_every_move():
+def test_large_drawings_in_every_move_are_all_kept():
     spread = "distributions |" + "/".join(["iiiii3" * 5] * 14) + f"||{'i' * 200};"
     output = OutputByCall(1200)
     for number in range(600):
@@ -146,7 +146,7 @@ def test_an_agent_that_draws_all_day_is_seen_in_every_move():
     assert {call["drawn"] for call in output.so_far().calls} == {spread}
 
 
-def test_a_log_says_the_same_after_it_was_stored():
+def test_a_log_survives_storing_and_opening():
     log = played(CHATTY).logs["red"]
     assert opened_log(stored_log(log, by_call=True)) == log
     former = stored_log(log, by_call=False)
@@ -154,7 +154,7 @@ def test_a_log_says_the_same_after_it_was_stored():
     assert opened_log(former) == {**log, "calls": []}
 
 
-def test_what_was_kept_by_call_is_no_larger_as_a_whole():
+def test_output_joined_from_all_calls_is_also_limited():
     output = OutputByCall(MAX_LENGTH)
     for number in range(8):
         output.begin("act", 0, number)
@@ -188,7 +188,7 @@ return "Stop"
 
 
 @pytest.mark.parametrize("backend", ["wasm", "none"])
-def test_an_agent_that_draws_nonsense_plays_on_and_the_rest_is_drawn(backend):
+def test_invalid_drawings_are_skipped_without_a_fault(backend):
     source = CHATTY.partition("class Agent")[0] + (
         "class Agent(CaptureAgent):\n"
         "    def chooseAction(agent, state):\n"

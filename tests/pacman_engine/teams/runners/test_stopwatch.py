@@ -1,4 +1,4 @@
-"""Whose time it is: a team's own, or that of a machine that lets it wait."""
+"""Tests that a jailed team is charged for computing and sleeping, but not for waiting for a CPU."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def test_waiting_for_a_processor_is_not_the_agents_time(play, crowd):
 
 
 @pytest.mark.system
-def test_where_a_verdict_cannot_wait_all_the_time_counts(play, crowd):
+def test_in_impatient_mode_waiting_counts_too(play, crowd):
     team = play.ready(attacker(WORK), patient=False)
     crowd(team.cell.process.number)
     with pytest.raises(TeamFault) as caught:
@@ -35,7 +35,7 @@ def test_sleeping_is_the_agents_time(play):
     assert team.act(0, observation(), PLENTY)[1] > 0.29
 
 
-def test_where_the_system_does_not_tell_the_wall_time_counts(monkeypatch):
+def test_wall_time_is_used_without_scheduler_statistics(monkeypatch):
     watch = Stopwatch(2**30)
     monkeypatch.setattr("pymw_bridge.interpreter.native.stopwatch.monotonic", lambda: 5.0)
     watch.start()
@@ -47,32 +47,36 @@ def test_where_the_system_does_not_tell_the_wall_time_counts(monkeypatch):
 
 @pytest.fixture
 def watched(monkeypatch):
-    """A stopwatch of this process for which (seconds worked, waited, ready to run) are set."""
-    watch, told = Stopwatch(os.getpid()), {"counts": (1.0, 0.0), "ready": True}
-    monkeypatch.setattr(watch, "_counts", lambda: told["counts"])
-    monkeypatch.setattr(watch, "_is_ready_to_run", lambda: told["ready"])
-    yield watch, told
+    """Yield a stopwatch and a dict that fakes its readings.
+
+    `counts` is (CPU seconds, seconds spent waiting for a CPU), and `ready` is True if the process
+    is runnable.
+    """
+    watch, readings = Stopwatch(os.getpid()), {"counts": (1.0, 0.0), "ready": True}
+    monkeypatch.setattr(watch, "_counts", lambda: readings["counts"])
+    monkeypatch.setattr(watch, "_is_ready_to_run", lambda: readings["ready"])
+    yield watch, readings
     watch.close()
 
 
-def test_a_wait_that_is_not_over_is_not_counted_and_that_is_known(watched):
-    watch, told = watched
+def test_the_reading_is_inexact_while_a_wait_is_in_progress(watched):
+    watch, readings = watched
     assert [watch.exact(), watch.exact()] == [False, False]
-    told["counts"] = (1.5, 2.0)  # it has run, so the wait is over
+    readings["counts"] = (1.5, 2.0)  # the process has run, so its wait is over
     assert watch.exact()
-    assert not watch.exact()  # it may be waiting again
+    assert not watch.exact()  # the process may be waiting again
 
 
-def test_who_sleeps_waits_for_nothing(watched):
-    watch, told = watched
-    told["ready"] = False
+def test_the_reading_is_exact_for_a_sleeping_process(watched):
+    watch, readings = watched
+    readings["ready"] = False
     assert watch.exact()
 
 
 @pytest.mark.system
-def test_a_verdict_comes_only_when_all_waiting_is_counted(play, crowd):
+def test_a_timeout_is_declared_only_after_waiting_is_accounted_for(play, crowd):
     team = play.ready(attacker("while True: pass"))
     crowd(team.cell.process.number)
     with pytest.raises(TeamFault) as caught:
         team.act(0, observation(), 0.3)
-    assert caught.value.seconds > 0.295  # it may wait again, until it is held
+    assert caught.value.seconds > 0.295  # the process may wait again before it is paused

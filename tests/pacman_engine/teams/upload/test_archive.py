@@ -1,4 +1,4 @@
-"""What may be handed in, and what is refused with which reason."""
+"""Tests for reading uploads: which files are kept, and why an upload is rejected."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ TEAM = b"def createTeam(firstIndex, secondIndex, isRed):\n    return []\n"
 
 
 def zipped(*members, method=zipfile.ZIP_DEFLATED):
-    """A zip of (name or ZipInfo, bytes) pairs, in that order, duplicates allowed."""
+    """Return a zip of (name or ZipInfo, bytes) pairs, in order. Duplicate names are allowed."""
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w", method) as archive:
         for name, data in members:
@@ -63,7 +63,7 @@ def test_a_single_file_is_a_team():
 
 
 @pytest.mark.parametrize("name", ["my team (1).py", "1.py", "é.py", "../../x y.py"])
-def test_a_single_file_with_a_name_that_is_no_module_becomes_my_team(name):
+def test_a_single_file_with_an_invalid_module_name_becomes_my_team(name):
     assert read_upload(TEAM, name).main == "myTeam.py"
 
 
@@ -73,11 +73,13 @@ def test_only_the_last_part_of_a_browsers_file_name_counts(name):
 
 
 def kept(*members):
-    """The files of a zip with a team in it that are kept."""
+    """Zip the members, read the zip as an upload and return the names of the files that
+    are kept.
+    """
     return set(read_upload(zipped(*members), "t.zip").files)
 
 
-def test_folders_around_everything_are_taken_off():
+def test_enclosing_folders_are_stripped():
     assert kept(("Práctica 3/b/myTeam.py", TEAM), ("Práctica 3/b/x.txt", b"1")) == {
         "myTeam.py",
         "x.txt",
@@ -90,7 +92,7 @@ def test_folders_around_everything_are_taken_off():
     "line",
     [b"from b.plans import x", b"import b.plans", b"open('b/w.json')", b"from b import plans"],
 )
-def test_an_inner_folder_that_the_code_names_is_left(line):
+def test_an_inner_folder_that_the_code_refers_to_is_kept(line):
     members = ("a/b/myTeam.py", TEAM + line), ("a/b/plans.py", b"")
     assert kept(*members) == {"b/myTeam.py", "b/plans.py"}
     members = ("Report.pdf", b""), ("b/myTeam.py", TEAM + line), ("b/plans.py", b"")
@@ -121,12 +123,12 @@ def test_an_inner_folder_that_the_code_names_is_left(line):
         *("t/con/.git/aux", "t/site-packages/numpy/x.so"),
     ],
 )
-def test_left_overs_of_systems_and_tools_are_dropped_whatever_their_names(name):
+def test_junk_files_of_systems_and_tools_are_dropped(name):
     assert kept(("t/myTeam.py", TEAM), (name, TEAM)) == {"myTeam.py"}
 
 
 @pytest.mark.parametrize("home", ["t/", "t/my env/"])
-def test_a_virtual_environment_is_dropped_wherever_it_lies(home):
+def test_a_virtual_environment_is_dropped_at_any_location(home):
     inside = ("bin/python", "lib/python3.9/site-packages/x/y.py", "Scripts/pip.exe", "lib64/z")
     if home != "t/":
         inside += ("pip-selfcheck.json", "lib/other")
@@ -137,7 +139,7 @@ def test_a_virtual_environment_is_dropped_wherever_it_lies(home):
     }
 
 
-def test_what_people_read_is_left_out_with_a_note():
+def test_documents_and_media_are_left_out_with_a_note():
     names = [
         "Report.docx",
         "slides.pdf",
@@ -158,7 +160,7 @@ def test_what_people_read_is_left_out_with_a_note():
     )
 
 
-def test_what_the_code_asks_for_stays():
+def test_files_that_the_code_refers_to_are_kept():
     code = TEAM + b"open('book.zip'); open(name + '.png'); open('.weights.json')"
     names = {"book.zip", "map1.png", "map2.png", ".weights.json"}
     assert kept(("myTeam.py", code), ("a.pdf", b""), *((name, b"") for name in names)) == {
@@ -169,7 +171,7 @@ def test_what_the_code_asks_for_stays():
 
 @pytest.mark.parametrize("name", ["w.npz", "w.pt", "w.pth", "w.pkl", "w.h5", "w.json.gz", "w.dat"])
 @pytest.mark.parametrize("head", [b"PK\x03\x04", b"\x1f\x8b\x08", b"\x80\x04"])
-def test_weights_are_data_whatever_is_in_them(name, head):
+def test_weight_files_are_kept_regardless_of_their_content(name, head):
     team = read_upload(zipped(("myTeam.py", TEAM), (name, head)), "t.zip")
     assert team.files[name] == head
     assert team.notes == ()
@@ -186,7 +188,7 @@ def test_the_canonical_zip_does_not_depend_on_how_the_upload_was_packed(tmp_path
     assert read_archive(path) == one
 
 
-def test_an_upload_keeps_the_name_that_released_versions_gave_it():
+def test_an_upload_has_the_same_digest_as_in_released_versions():
     members = ("team/__init__.py", b""), ("team/myTeam.py", TEAM), ("team/plans.py", b"")
     assert read_upload(zipped(*members), "t.zip").sha256 == (
         "a616437773aa925da332e930227702b273d8f518a7de30f3e8c5740208ec9b3d"
@@ -194,7 +196,7 @@ def test_an_upload_keeps_the_name_that_released_versions_gave_it():
     assert kept(("t/a/myTeam.py", TEAM), ("t/1/2/3/4/5/6/7/8/x.exe", b"")) == {"a/myTeam.py"}
 
 
-def test_reading_back_takes_off_no_further_folder(tmp_path):
+def test_reading_a_stored_archive_strips_no_further_folder(tmp_path):
     team = read_upload(zipped(("a/b/myTeam.py", TEAM)), "t.zip")
     path = tmp_path / "t.zip"
     path.write_bytes(team.to_zip())
@@ -234,7 +236,7 @@ def test_a_member_that_leads_out_of_the_archive_is_refused(name, code):
         ("weights.dat", "open('weights.dat')", "compiled"),
     ],
 )
-def test_what_cannot_be_kept_costs_an_agent_the_upload_only_if_it_needs_it(name, line, code):
+def test_a_forbidden_file_rejects_the_upload_only_if_it_is_needed(name, line, code):
     program = b"\x7fELF\2"
     data = b"" if name.endswith(".py") else program
     team = read_upload(zipped(("myTeam.py", TEAM), ("w.txt", b""), (name, data)), "t.zip")
@@ -245,7 +247,7 @@ def test_what_cannot_be_kept_costs_an_agent_the_upload_only_if_it_needs_it(name,
 
 
 @pytest.mark.parametrize("name", ["plan A: run?.txt", "aux.md", "1/2/3/4/5/6/7/8/9/x.txt"])
-def test_a_file_that_not_every_system_can_have_is_left_out_unless_it_is_asked_for(name):
+def test_an_unportable_file_is_dropped_unless_the_code_needs_it(name):
     team = read_upload(zipped(("myTeam.py", TEAM), (name, b"")), "t.zip")
     assert set(team.files) == {"myTeam.py"}
     assert name in team.notes[0]
@@ -262,19 +264,19 @@ def test_a_file_that_not_every_system_can_have_is_left_out_unless_it_is_asked_fo
         "/home/eve//myTeam.py",
     ],
 )
-def test_paths_may_be_written_as_any_packer_does(written):
+def test_all_common_path_styles_are_accepted(written):
     folder = written[: -len("myTeam.py")]
     assert kept((written, TEAM), (f"{folder}w.txt", b"")) == {"myTeam.py", "w.txt"}
 
 
-def test_names_may_be_of_any_language_and_have_one_spelling():
+def test_unicode_names_are_accepted_and_normalised():
     assert kept(("myTeam.py", TEAM), ("说明.txt", b""), ("e\u0301.txt", b"")) == {
         *("myTeam.py", "说明.txt", "é.txt")
     }
 
 
-def old_name(raw, extra=b""):
-    """A zip with a file whose name is not said to be Unicode."""
+def zip_with_legacy_name(raw, extra=b""):
+    """Return a zip with a file named by the bytes `raw`, without the UTF-8 flag."""
     info = zipfile.ZipInfo("x" * len(raw))
     info.extra = extra
     return zipped(("myTeam.py", TEAM), (info, b"")).replace(b"x" * len(raw), raw)
@@ -289,13 +291,16 @@ def old_name(raw, extra=b""):
     ],
 )
 def test_names_in_the_code_pages_of_windows_are_read(name, encoding):
-    assert set(read_upload(old_name(name.encode(encoding)), "t.zip").files) == {"myTeam.py", name}
+    assert set(read_upload(zip_with_legacy_name(name.encode(encoding)), "t.zip").files) == {
+        "myTeam.py",
+        name,
+    }
 
 
-def test_the_unicode_name_beside_the_old_one_counts():
+def test_the_unicode_path_extra_field_takes_precedence():
     raw, name = "보고서".encode("cp949"), "보고서".encode()
     field = struct.pack("<BL", 1, zlib.crc32(raw)) + name
-    data = old_name(raw, struct.pack("<HH", 0x7075, len(field)) + field)
+    data = zip_with_legacy_name(raw, struct.pack("<HH", 0x7075, len(field)) + field)
     assert "보고서" in read_upload(data, "t.zip").files
 
 
@@ -348,7 +353,7 @@ def test_a_member_that_lies_about_its_size_is_refused():
     assert refusal(bytes(data)) == "damaged"
 
 
-def test_the_number_of_files_is_limited_and_only_those_count_that_are_kept():
+def test_the_file_limit_counts_only_kept_files():
     asks = TEAM + b"[open(name + '.txt') for name in names]"
     data = zipped(("myTeam.py", asks), *((f"f{n}.txt", b"") for n in range(5)))
     assert refusal(data, limits=Limits(files=5)) == "count"
@@ -358,7 +363,7 @@ def test_the_number_of_files_is_limited_and_only_those_count_that_are_kept():
     assert refusal(data, limits=Limits(files=5)) == "count"
 
 
-def test_a_film_beside_an_agent_may_be_larger_than_all_that_is_kept():
+def test_a_dropped_video_does_not_count_towards_the_size_limit():
     film = random.Random(0).randbytes(21_000_000)
     members = ("t/myTeam.py", TEAM), ("t/film.mp4", film), ("t/env/Scripts/python.exe", b"MZ\0")
     assert kept(*members) == {"myTeam.py"}
@@ -367,7 +372,7 @@ def test_a_film_beside_an_agent_may_be_larger_than_all_that_is_kept():
 TESTS = [(f"r/tests/q{n % 7}/{n}.test", b"") for n in range(600)]
 
 
-def test_of_a_whole_repository_the_agent_is_taken_with_what_it_asks_for():
+def test_a_large_repository_is_trimmed_to_what_the_agent_needs():
     source = TEAM + b"from plans import path\nopen('data/w.json'); open('book.dat')"
     final = {
         "r/final/myTeam.py": source,
@@ -386,7 +391,7 @@ def test_of_a_whole_repository_the_agent_is_taken_with_what_it_asks_for():
     assert re.search(r"\b6 of the 609 files.* r/final/myTeam\.py", team.notes[0])
 
 
-def test_what_training_writes_beside_the_weights_is_not_needed():
+def test_unused_training_data_is_trimmed_from_an_oversized_upload():
     small = Limits(unpacked_bytes=1000)
     games = ("games.json", b"x" * 1000)
     data = zipped(("myTeam.py", TEAM + b"open('w.json')"), ("w.json", b"1"), games)
@@ -395,7 +400,7 @@ def test_what_training_writes_beside_the_weights_is_not_needed():
     assert refusal(data, limits=small) == "unpacked"
 
 
-def test_of_several_agents_in_a_whole_repository_one_is_chosen():
+def test_one_of_several_agents_in_a_repository_can_be_chosen():
     data = zipped(("r/a/myTeam.py", TEAM), ("r/b/myTeam.py", TEAM + b"# b"), *TESTS)
     with pytest.raises(ArchiveError) as caught:
         read_upload(data, "r.zip")
@@ -404,11 +409,11 @@ def test_of_several_agents_in_a_whole_repository_one_is_chosen():
     assert chosen.files == {"myTeam.py": TEAM + b"# b"}
 
 
-def test_a_bomb_among_what_nobody_needs_is_refused_all_the_same():
+def test_a_zip_bomb_among_unneeded_files_is_still_rejected():
     assert refusal(zipped(("myTeam.py", TEAM), ("zeros", bytes(30_000_000)), *TESTS)) == "count"
 
 
-def test_what_is_listed_is_counted_before_it_is_read():
+def test_entries_are_counted_before_the_zip_is_parsed():
     entries = b"PK\3\4" + b"PK\1\2" * 501
     assert refusal(entries, limits=Limits(files=5)) == "count"
 
@@ -447,7 +452,7 @@ def test_an_encrypted_zip_is_refused():
         (zipped(("a.py", TEAM), ("b.py", TEAM)), "a.zip", "several_factories"),
     ],
 )
-def test_content_that_is_no_team_is_refused(data, filename, code):
+def test_content_that_is_not_a_team_is_rejected(data, filename, code):
     assert refusal(data, filename) == code
 
 
@@ -467,7 +472,7 @@ def test_content_that_is_no_team_is_refused(data, filename, code):
         ({"mac.py": b"x=1\rdef createTeam(a,b,c):\r  pass\r", "b.py": b""}, "mac.py"),
     ],
 )
-def test_the_file_that_makes_the_team_is_found(members, main):
+def test_the_main_file_is_found(members, main):
     assert read_upload(zipped(*members.items()), "a.zip").main == main
 
 
@@ -484,7 +489,7 @@ def choices(*members):
     return caught.value.choices
 
 
-def test_equal_candidates_are_a_question_to_their_author():
+def test_ambiguous_main_files_are_offered_as_choices():
     assert choices(("a.py", TEAM), ("b.py", TEAM), ("old/c.py", TEAM)) == (
         "a.py",
         "b.py",
@@ -495,15 +500,15 @@ def test_equal_candidates_are_a_question_to_their_author():
     )
 
 
-def test_the_author_says_which_file_plays():
+def test_the_main_file_can_be_chosen_explicitly():
     data = zipped(("team/a.py", TEAM), ("team/old/b.py", TEAM), ("team/c.py", b""))
-    for said in ("old/b.py", "./old/b.py", "old\\b.py", "team/old/b.py"):
-        assert read_upload(data, "a.zip", main=said).main == "old/b.py"
+    for choice in ("old/b.py", "./old/b.py", "old\\b.py", "team/old/b.py"):
+        assert read_upload(data, "a.zip", main=choice).main == "old/b.py"
     with pytest.raises(ArchiveError, match=r"'d.py'.* a.py, old/b.py"):
         read_upload(data, "a.zip", main="d.py")
 
 
-def test_what_plays_is_part_of_the_archive(tmp_path):
+def test_the_choice_of_main_file_is_part_of_the_archive(tmp_path):
     data = zipped(("a.py", TEAM), ("b.py", TEAM))
     one, other = (read_upload(data, "a.zip", main=name) for name in ("a.py", "b.py"))
     assert one.sha256 != other.sha256
@@ -515,7 +520,7 @@ def test_what_plays_is_part_of_the_archive(tmp_path):
     assert read_upload(one.to_zip(), "downloaded.zip", main="b.py").sha256 == other.sha256
 
 
-def test_archives_of_released_versions_play_the_file_that_they_played(tmp_path):
+def test_archives_of_released_versions_keep_their_main_file(tmp_path):
     files = {"first_try.py": TEAM, "final/myTeam.py": TEAM, "Report.pdf": b"", "x.py": b"\xff"}
     kept = TeamArchive(files, "first_try.py")
     assert kept.sha256 == "bc83678ceb5ff7d55e087f042c71c5a40c52f3dbb41d1b35f07760a07379db34"
@@ -526,11 +531,11 @@ def test_archives_of_released_versions_play_the_file_that_they_played(tmp_path):
 
 
 @pytest.mark.parametrize("name", ["myTeam.PY", "myTeam.py.txt", "myTeam.pyw", "myTeam (1).py"])
-def test_a_source_by_another_ending_is_taken_under_the_right_name(name):
+def test_a_source_with_another_extension_is_renamed(name):
     assert read_upload(TEAM, name).main == "myTeam.py"
 
 
-def test_sources_named_as_text_are_taken_where_there_are_no_others():
+def test_py_txt_files_are_used_only_if_there_are_no_py_files():
     members = ("myTeam.py.txt", TEAM), ("plans.py.txt", b""), ("w.txt", b"")
     assert kept(*members) == {"myTeam.py", "plans.py", "w.txt"}
     with pytest.raises(ArchiveError, match=r"Rename 'myTeam.py.txt'"):
@@ -576,7 +581,7 @@ def test_links_and_devices_in_a_tar_are_refused():
         assert refusal(buffer.getvalue(), "t.tar") == code
 
 
-def test_a_source_that_nobody_can_read_costs_nothing_unless_it_plays():
+def test_an_undecodable_source_is_rejected_only_if_it_is_the_main_file():
     team = read_upload(zipped(("myTeam.py", TEAM), ("old.py", b"\nx = '\xe9'")), "t.zip")
     assert "'old.py', line 2, is not valid UTF-8" in team.notes[0]
     assert (
@@ -584,7 +589,7 @@ def test_a_source_that_nobody_can_read_costs_nothing_unless_it_plays():
     )
 
 
-def test_python_2_is_taken_but_said():
+def test_python_2_code_is_accepted_with_a_note():
     team = read_upload(b"import x\n\nprint 'hello'\n" + TEAM, "myTeam.py")
     (note,) = team.notes
     assert re.match(r"myTeam\.py, line 3, .*Python 2.*2to3", note)
@@ -605,7 +610,7 @@ def test_a_folder_is_read_by_the_same_rules(tmp_path):
         read_files(tmp_path)
 
 
-def test_a_folder_with_a_whole_world_in_it_is_given_up_early(tmp_path):
+def test_a_folder_with_too_many_entries_is_rejected_early(tmp_path):
     for number in range(501):
         (tmp_path / str(number)).mkdir()
     with pytest.raises(ArchiveError, match="too many files"):

@@ -1,4 +1,4 @@
-"""Sources in the encodings in which editors save them."""
+"""Tests for converting uploaded source files to UTF-8."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ SOURCE = "# {0}\nWORD = '{0}'\n"
 @pytest.mark.parametrize(
     "encoding", ["utf-8", "latin-1", "cp1252", "us-ascii", "iso-8859-15", "utf-8-unix"]
 )
-def test_what_the_sandbox_can_read_is_left_as_it_is(encoding):
+def test_encodings_that_the_sandbox_supports_are_unchanged(encoding):
     source = f"# -*- coding: {encoding} -*-\nx = 1\n".encode()
     assert readable("x.py", source) == (source, "")
 
@@ -37,7 +37,7 @@ def test_a_declared_encoding_becomes_utf_8_line_for_line(encoding, word):
 
 
 @pytest.mark.parametrize("encoding", ["utf-16", "utf-16-le", "utf-16-be", "utf-32"])
-def test_wide_text_is_known_without_a_declaration(encoding):
+def test_utf_16_and_utf_32_are_detected_from_the_bytes(encoding):
     text = "# coding: utf-16\n" + SOURCE.format("año")
     assert readable("x.py", text.encode(encoding)) == (text.replace("16", "8").encode(), "")
 
@@ -47,18 +47,18 @@ def test_utf_8_that_declares_something_else_is_utf_8(declared):
     text = f"# coding: {declared}\nx = 'año €'"
     expected = text.replace(declared, "utf-8").encode()
     assert readable("x.py", b"\xef\xbb\xbf" + text.encode()) == (expected, "")
-    if declared != "gbk":  # in which these bytes mean something, as they do at home
+    if declared != "gbk":  # these bytes are valid GBK, so Python would read them as GBK
         assert readable("x.py", text.encode()) == (expected, "")
 
 
-def test_unreadable_letters_in_comments_are_lost_with_a_note():
+def test_undecodable_bytes_in_comments_are_replaced_with_a_note():
     data, note = readable("x.py", b"x = '#'  # \xe9t\xe9 'a'\n# \xe9\ny = 'a\xc3\xb1o'\n")
     assert data.decode() == "x = '#'  # �t� 'a'\n# �\ny = 'año'\n"
     assert note.startswith("'x.py' is not saved as UTF-8")
 
 
 @pytest.mark.parametrize(
-    ("data", "words"),
+    ("data", "expected"),
     [
         (b"x = 1\r\ny = '# \xe9'", "line 2, .*UTF-8"),
         (b'"""\n\xe9"""', "line 2, .*UTF-8"),
@@ -67,13 +67,13 @@ def test_unreadable_letters_in_comments_are_lost_with_a_note():
         (b"# coding: punycode\n" + b"a" * 1_000_000, "encoding 'punycode'"),
     ],
 )
-def test_what_nobody_can_know_is_refused_with_its_line(data, words):
-    with pytest.raises(ArchiveError, match=words):
+def test_an_undecodable_source_is_rejected_with_the_reason(data, expected):
+    with pytest.raises(ArchiveError, match=expected):
         readable("x.py", data)
 
 
 @pytest.mark.parametrize(
-    ("data", "words"),
+    ("data", "expected"),
     [
         (b"\n<!DOCTYPE html>\n<html>", "web page"),
         (b"{\\rtf1\\ansi", "RTF"),
@@ -81,15 +81,15 @@ def test_what_nobody_can_know_is_refused_with_its_line(data, words):
         (b'{\n "cells": [', "notebook"),
     ],
 )
-def test_what_is_saved_instead_of_a_source_is_called_by_its_name(data, words):
-    with pytest.raises(ArchiveError, match=words):
+def test_other_file_types_are_recognised_by_their_content(data, expected):
+    with pytest.raises(ArchiveError, match=expected):
         readable("x.py", data)
 
 
 @pytest.mark.parametrize(
     "piece", [b"'", b"\\", b"#", b"a\r", b"#\xff\n", b"# coding", b"'\\'", b"coding:", b"\0"]
 )
-def test_no_text_takes_long(piece):
+def test_pathological_input_is_decoded_quickly(piece):
     data = piece * (2_000_000 // len(piece)) + b"\xff"
     began = time.process_time()
     with contextlib.suppress(ArchiveError):
