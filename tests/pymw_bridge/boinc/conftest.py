@@ -1,3 +1,5 @@
+"""Fixtures shared by the tests of the BOINC server."""
+
 from __future__ import annotations
 
 from collections.abc import Iterator
@@ -11,7 +13,7 @@ from tests.pymw_bridge.boinc.sqlite_project import World
 
 @pytest.fixture
 def world(tmp_path: Path) -> Iterator[World]:
-    """A project with one app version and nothing to do."""
+    """A BOINC project with one app version and no workunits."""
     store = SqliteStore(tmp_path / "boinc.sqlite")
     world = World(store, tmp_path)
     world.publish()

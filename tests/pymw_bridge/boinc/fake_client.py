@@ -1,6 +1,7 @@
-"""A BOINC client as far as servers know it; how it is heard is for others to say.
+"""The protocol side of a fake BOINC client: its state, requests and result reports.
 
-`world.Client` speaks to a project in this process, `tests.tournament.volunteers.rpc` to the site.
+Subclasses add the transport. `sqlite_project.Client` calls a project in this process, and
+`tests.tournament.volunteers.rpc` calls the Django site.
 """
 
 from __future__ import annotations
@@ -44,7 +45,7 @@ def md5(content: bytes) -> str:
 
 @dataclass
 class Caller:
-    """What a client remembers of a project, and what it says."""
+    """A fake BOINC client's state for one project, from which it builds scheduler requests."""
 
     key: str
     host: HostInfo = PC
@@ -55,7 +56,7 @@ class Caller:
     jobs: list[str] = field(default_factory=list)
 
     def request(self, **fields: object) -> SchedulerRequest:
-        """The next request, asking for no work unless told so."""
+        """Build the next scheduler request. It requests no work unless `fields` overrides that."""
         request = SchedulerRequest(
             authenticator=self.key,
             hostid=self.hostid,
@@ -69,7 +70,7 @@ class Caller:
         return replace(request, **fields)
 
     def learn(self, reply: SchedulerReply) -> SchedulerReply:
-        """Do what a reply says."""
+        """Update the client's host ID, sequence number, signing key and jobs from a reply."""
         if reply.hostid:
             self.hostid, self.seqno = reply.hostid, 0
         elif self.hostid:
@@ -81,12 +82,12 @@ class Caller:
         return reply
 
     def rest(self, *names: str) -> tuple[str, ...]:
-        """Its jobs but these."""
+        """Return the names of the client's jobs, excluding `names`."""
         return tuple(job for job in self.jobs if job not in names)
 
 
 def done(name: str, content: bytes = OUTPUT, **fields: object) -> ReportedResult:
-    """The report of a result that was computed and uploaded."""
+    """Build the report for a result that was computed and uploaded successfully."""
     report = ReportedResult(
         name=name,
         state=ClientState.FILES_UPLOADED,
@@ -100,9 +101,9 @@ def done(name: str, content: bytes = OUTPUT, **fields: object) -> ReportedResult
 
 
 def is_put_off(reply: SchedulerReply) -> bool:
-    """Whether a reply does nothing but let its client come back in a minute or two.
+    """Return True if the reply only defers the client for one to two minutes.
 
-    An error, or a project that says it is down, would make it wait longer each time.
+    An error or a "project is down" reply would make the client back off for longer each time.
     """
     soon = 60.0 <= reply.request_delay == reply.next_rpc_delay <= 120.0
     done = reply.acks or reply.results or reply.hostid
@@ -110,7 +111,7 @@ def is_put_off(reply: SchedulerReply) -> bool:
 
 
 def upload_header(name: str, content: bytes, **fields: object) -> bytes:
-    """What comes before an output on its way up; `name` is the file's."""
+    """Build the XML header that precedes the content in an upload of the file `name`."""
     upload = Upload(name, max_nbytes=10_000_000, nbytes=len(content), md5=md5(content))
     return write_upload_header(replace(upload, **fields))
 
@@ -118,7 +119,7 @@ def upload_header(name: str, content: bytes, **fields: object) -> bytes:
 def submitted(
     store: Store, units: Sequence[Workunit], *, results: int = 1, for_trusted: bool = False
 ) -> list[Workunit]:
-    """These workunits, stored with their first results in the queue."""
+    """Store the workunits, queue `results` unsent results for each, and return the workunits."""
     stored = store.add_workunits(units)
     store.add_results(
         [

@@ -1,4 +1,4 @@
-"""Where hosts of tests ask: a project's scheduler, uploads and downloads, in this process."""
+"""In-process access to a project's scheduler, upload and download handlers, for test hosts."""
 
 from __future__ import annotations
 
@@ -26,17 +26,17 @@ from pymw_bridge.boinc.transfer.uploads import Uploads
 
 
 class Desk(ABC):
-    """What a `ScriptedHost` needs of a project; `parts` says which answer."""
+    """Base class for the server that a `ScriptedHost` contacts. Subclasses implement `parts`."""
 
     store: Store
     clock: Callable[[], float]
 
     @abstractmethod
     def parts(self) -> tuple[ProjectSettings, Uploads, Downloads]:
-        """As they are now."""
+        """Return the project's current settings, upload handler and download handler."""
 
     def rpc(self, request: SchedulerRequest) -> SchedulerReply:
-        """One scheduler RPC."""
+        """Perform one scheduler RPC and return the parsed reply."""
         settings, uploads, _ = self.parts()
         body = write_request(request)
         now = self.clock()
@@ -45,7 +45,7 @@ class Desk(ABC):
         )
 
     def fetch(self, url: str) -> Path:
-        """Where what a download address leads to lies."""
+        """Return the local path of the file that a download URL refers to."""
         _, _, downloads = self.parts()
         rest = urlsplit(url).path.partition("/download/")[2].split("/")
         found = downloads.public(*rest) if len(rest) == 1 else downloads.private(*rest)
@@ -53,7 +53,7 @@ class Desk(ABC):
         return found.path
 
     def send(self, url: str, name: str, data: bytes) -> bool:
-        """Upload an output; whether it was taken."""
+        """Upload an output file and return True if the server accepted it."""
         _, uploads, _ = self.parts()
         result, token = urlsplit(url).path.partition("/file_upload_handler/")[2].split("/")[:2]
         md5 = hashlib.md5(data).hexdigest()

@@ -1,8 +1,11 @@
-"""A real BOINC client of the tests' own: private folder and socket, loopback only, gone afterwards.
+"""Run a real BOINC client in a test.
 
-with RealClient(folder) as client:
-    client.attach(url, key)
-    client.wait_for(lambda: client.tasks(), "it has a task")
+The client has its own folder and socket, connects only to the loopback interface, and is stopped at
+the end of the `with` block:
+
+    with RealClient(folder) as client:
+        client.attach(url, key)
+        client.wait_for(lambda: client.tasks(), "it has a task")
 """
 
 from __future__ import annotations
@@ -17,14 +20,14 @@ from typing import Any
 from tests.subprocesses import LIMIT, Service, await_true, program
 from tournament.processes import subprocesses
 
-# Everything that is not this machine goes to a proxy that does not exist.
+# Requests to any other machine go to a proxy that does not exist.
 _OPTIONS = {
     "allow_multiple_clients": "1",
     "dont_contact_ref_site": "1",
     "no_info_fetch": "1",
     "no_gpus": "1",
     "skip_cpu_benchmarks": "1",
-    "no_priority_change": "1",  # else tasks starve where other tests run
+    "no_priority_change": "1",  # otherwise parallel tests starve the tasks
     "proxy_info": (
         "<use_http_proxy/><http_server_name>127.0.0.1</http_server_name>"
         "<http_server_port>9</http_server_port><no_proxy>127.0.0.1</no_proxy>"
@@ -34,10 +37,10 @@ _LOG = ("task", "sched_ops", "file_xfer", "work_fetch_debug", "sched_op_debug")
 _PREFERENCES = {
     "run_on_batteries": "1",
     "run_if_user_active": "1",
-    "suspend_cpu_usage": "0",  # else a busy machine suspends it
+    "suspend_cpu_usage": "0",  # otherwise a busy machine suspends the client
     "cpu_usage_limit": "100",
     "max_ncpus_pct": "100",
-    "leave_apps_in_memory": "0",  # so that a suspended task is told to quit
+    "leave_apps_in_memory": "0",  # so that a suspended task receives <quit/>
     "disk_interval": "1",  # seconds between checkpoints
     "work_buf_min_days": "0.0001",
     "work_buf_additional_days": "0",
@@ -47,7 +50,7 @@ _PREFERENCES = {
     "ram_max_used_busy_pct": "90",
     "ram_max_used_idle_pct": "90",
 }
-# In seconds: a client otherwise waits minutes to hours after something failed.
+# Retry delays in seconds. By default, a client waits minutes or hours after a failure.
 _DELAYS = {
     "sched_retry_delay_min": "1",
     "sched_retry_delay_max": "5",
@@ -64,7 +67,7 @@ _FIELD = re.compile(r"^ {3}(\w[\w ]*): ?(.*)$", re.MULTILINE)
 
 @dataclass(frozen=True)
 class Task:
-    """A task as `boinccmd --get_tasks` shows it; `fields` has everything else it says."""
+    """A task as listed by `boinccmd --get_tasks`. `fields` contains all of the printed fields."""
 
     name: str
     state: str
@@ -74,10 +77,10 @@ class Task:
 
 
 class RealClient(Service):
-    """A client in `folder`, which may hold its state from before.
+    """A real BOINC client whose data directory is `folder`, which may contain earlier state.
 
-    `cpus` is how many tasks it computes at once; `options` are additional ones of cc_config.xml,
-    `preferences` of global_prefs_override.xml.
+    `cpus` is the number of tasks that run at once. `options` are added to cc_config.xml, and
+    `preferences` to global_prefs_override.xml.
     """
 
     def __init__(
@@ -102,7 +105,7 @@ class RealClient(Service):
         (self.folder / f"{name}.xml").write_text(f"<{name}>{contents}</{name}>\n")
 
     def start(self) -> None:
-        """Start it and wait until it takes commands."""
+        """Start the client and wait until it accepts commands."""
         delays = [word for name, value in _DELAYS.items() for word in (f"--{name}", value)]
         flags = [f"--{flag}" for flag in _FLAGS]
         with (self.folder / "log.txt").open("ab") as log:
@@ -120,7 +123,7 @@ class RealClient(Service):
     # Commands.
 
     def command(self, *words: str) -> str:
-        """What `boinccmd` prints; fails if it refuses the command."""
+        """Run `boinccmd` and return its output. Fail the test if the command fails."""
         done = self._boinccmd(*words)
         assert done.returncode == 0, f"{words}: {done.stdout}{done.stderr}\n{self.log()}"
         return done.stdout
@@ -130,47 +133,51 @@ class RealClient(Service):
         self.command("--project_attach", url, key)
 
     def update(self, url: str) -> None:
-        """Contact the project now, whatever delays it has asked for."""
+        """Make the client contact the project now, ignoring any delay that the project
+        requested.
+        """
         self.command("--project", url, "update")
 
     def project(self, url: str, operation: str) -> None:
-        """reset, detach, suspend, resume, nomorework, allowmorework…"""
+        """Apply a project operation, such as reset, detach, suspend, resume or nomorework."""
         self.command("--project", url, operation)
 
     def task(self, url: str, name: str, operation: str) -> None:
-        """suspend, resume or abort."""
+        """Suspend, resume or abort the task `name`, depending on `operation`."""
         self.command("--task", url, name, operation)
 
-    # What it is doing.
+    # Status queries.
 
     def tasks(self) -> list[Task]:
-        """Its tasks, with their progress."""
+        """Return the client's tasks, including their progress."""
         _, *entries = re.split(r"^\d+\) -+$", self.command("--get_tasks"), flags=re.MULTILINE)
         return [_task(dict(_FIELD.findall(entry))) for entry in entries]
 
     def state(self) -> str:
-        """Everything that the client knows, as `boinccmd` prints it."""
+        """Return the client's full state, as printed by `boinccmd --get_state`."""
         return self.command("--get_state")
 
     def messages(self) -> str:
-        """Its message log."""
+        """Return the client's message log."""
         return self.command("--get_messages")
 
     def log(self) -> str:
-        """What it has written since its folder was made, to find out why a test failed."""
+        """Return all client output since the folder was created, for diagnosing a failed test."""
         return (self.folder / "log.txt").read_text("utf-8", "replace")
 
     def wait_for(self, condition: Callable[[], Any], what: str, limit: float = 4 * LIMIT) -> Any:
-        """Wait until the condition is true; its value. Ends at once if the client does."""
+        """Wait until `condition()` is true and return its value. Fail at once if the
+        client exits.
+        """
         assert self._process is not None
         return await_true(condition, what, self._process, log=self.log, limit=limit)
 
     def _answers(self) -> bool:
         return self._boinccmd("--client_version").returncode == 0
 
-    def _boinccmd(self, *words: str) -> subprocess.CompletedProcess[str]:
+    def _boinccmd(self, *args: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
-            [program("boinccmd", "boinc-client"), "--unix_domain", *words],
+            [program("boinccmd", "boinc-client"), "--unix_domain", *args],
             cwd=self.folder,
             stdin=subprocess.DEVNULL,
             capture_output=True,

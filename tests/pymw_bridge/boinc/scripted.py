@@ -1,6 +1,7 @@
-"""Scripted hosts: BOINC clients in this process that speak the real bytes and behave as told.
+"""Scripted hosts: in-process BOINC clients that use the real protocol and can misbehave.
 
-What they compute runs here, without an interpreter around it: for functions of our own tests only.
+They run tasks directly in this process, without the WebAssembly sandbox. Use them only for
+functions that belong to the test suite.
 """
 
 from __future__ import annotations
@@ -49,11 +50,11 @@ LINUX = "x86_64-pc-linux-gnu"
 SOURCE = "/source/task.py"
 ABORTED_BY_PROJECT = 202
 
-_one_at_a_time = threading.Lock()  # the current directory and sys.stdout belong to the process
+_one_at_a_time = threading.Lock()  # the working directory and sys.stdout are process-wide
 
 
 def compute(document: WorkunitDocument, files: dict[str, Path], report) -> ResultDocument:
-    """What the worker's program makes of a document, in this very thread."""
+    """Run a task document in the current thread, as the volunteer app would; return the result."""
     out, err = io.StringIO(), io.StringIO()
     with _one_at_a_time, tempfile.TemporaryDirectory() as directory:
         for opened, name in document.files.items():
@@ -62,13 +63,13 @@ def compute(document: WorkunitDocument, files: dict[str, Path], report) -> Resul
         os.chdir(directory)
         try:
             with contextlib.redirect_stdout(out), contextlib.redirect_stderr(err):
-                told = _told(document, report)
+                result = _run_task(document, report)
         finally:
             os.chdir(before)
-    return replace(told, stdout=out.getvalue(), stderr=err.getvalue())
+    return replace(result, stdout=out.getvalue(), stderr=err.getvalue())
 
 
-def _told(document: WorkunitDocument, report) -> ResultDocument:
+def _run_task(document: WorkunitDocument, report) -> ResultDocument:
     try:
         value = call_with_progress(_function(document), document.args, document.kwargs, report)
         check_plain(value)
@@ -92,14 +93,14 @@ def _function(document: WorkunitDocument) -> Callable:
         return find_function(document.function)
     lines = document.source.splitlines(keepends=True)
     linecache.cache[SOURCE] = (len(document.source), None, lines, SOURCE)
-    module = sys.modules["task"] = ModuleType("task")  # as in the interpreter
+    module = sys.modules["task"] = ModuleType("task")  # as in the sandboxed interpreter
     exec(compile(document.source, SOURCE, "exec", dont_inherit=True), vars(module))
     return getattr(module, document.function)
 
 
 @dataclass
 class ScriptedProject(Desk):
-    """A stand-alone project in a folder, with a program that nobody will ever run."""
+    """A standalone BOINC project in a folder, with a dummy app that is never executed."""
 
     folder: Path
     settings: dict = field(default_factory=dict)
@@ -123,7 +124,10 @@ class ScriptedProject(Desk):
         self.store.add_app_version(AppVersion(0, "pymw", "PyMW", 100, LINUX, "7.20.0", (program,)))
 
     def resources(self, **changes) -> Resources:
-        """For a `BoincInterface`; each has a store of its own, as in a process of its own."""
+        """Return the resources for a `BoincInterface`.
+
+        Each call opens a separate store, as a separate process would.
+        """
         sha256 = hashlib.sha256(self.image.read_bytes()).hexdigest()
         return replace(
             stand_alone(self.folder),
@@ -133,7 +137,7 @@ class ScriptedProject(Desk):
         )
 
     def host(self, owner: str, **behaviour) -> ScriptedHost:
-        """A new computer of a person."""
+        """Register and return a new scripted host that belongs to `owner`."""
         _, key = self.store.add_device(owner, email=f"{owner}@example.com")
         return ScriptedHost(self, owner, key, **behaviour)
 
@@ -146,23 +150,32 @@ class ScriptedProject(Desk):
 
 @dataclass
 class Job:
-    """A result on a host."""
+    """A BOINC result that a scripted host has received and not yet finished."""
 
     sent: SentResult
     files: dict[str, Path]
-    upload: tuple[str, str]  # address and name
+    upload: tuple[str, str]  # upload URL and file name
     begun: float
     steps: int = 0
 
 
 @dataclass
 class ScriptedHost:
-    """A host that computes what it gets at its next contact, unless it behaves otherwise.
+    """A fake host that computes each job as soon as it arrives, unless configured to misbehave.
 
-    `slow`: so many contacts a job is under way, with its progress told. The others are chances, by
-    `seed`: that it aborts a job, fails it (with exit `status`), lies about it, does not get it, is
-    not there at a contact, does not hear a reply, or vanishes for ever. `stands_in` is called
-    instead of what was sent; `entry` ("module:name") gets its arguments instead.
+    `slow` is the number of scheduler contacts for which a job stays in progress and reports its
+    progress. If `stands_in` is set, the host calls it instead of the task's function. If `entry`
+    ("module:name") is set, that function receives the task's arguments instead.
+
+    These fields are probabilities, drawn from a generator seeded with `seed`:
+
+    - `aborts`: the host aborts a job.
+    - `fails`: a job fails with the exit code `status`.
+    - `lies`: the host returns a wrong value.
+    - `forgets`: the host loses a job that it was sent.
+    - `away`: the host skips a contact.
+    - `deaf`: the scheduler's reply is lost.
+    - `vanishes`: the host disappears permanently.
     """
 
     project: ScriptedProject
@@ -207,7 +220,7 @@ class ScriptedHost:
         )
 
     def step(self) -> bool:
-        """One contact: report, get work, compute. Whether something was reported."""
+        """Contact the scheduler once, then compute. Return True if any result was reported."""
         if self.gone or self._lot(self.away):
             return False
         reported = list(self.reports)
@@ -243,7 +256,7 @@ class ScriptedHost:
     def _in_progress(self) -> Iterable[InProgress]:
         for name, job in self.jobs.items():
             if self.slow:
-                left = 60.0 * max(0.0, 1 - job.steps / self.slow)  # of the default estimate
+                left = 60.0 * max(0.0, 1 - job.steps / self.slow)  # 60 s is the default estimate
                 yield InProgress(name, time_remaining=left)
 
     def _learn(self, reply: SchedulerReply) -> None:
@@ -305,8 +318,10 @@ class ScriptedHost:
 
 
 class Repeating:
-    """Repeats a step in a thread, from now on until the block ends; `heard` is called whenever the
-    step says that there is news."""
+    """Context manager that calls `step` repeatedly in a thread, from creation until exit.
+
+    `heard` is called each time `step` returns True.
+    """
 
     def __init__(self, step: Callable[[], bool], heard: Callable[[], None]) -> None:
         self._step = step
@@ -335,10 +350,10 @@ class Repeating:
 
 
 class Crowd(Repeating):
-    """Hosts that call one after the other.
+    """A background thread in which scripted hosts contact the scheduler in turn.
 
-    `heard` is called when something was reported: what the next poll of a master would find out.
-    `tick` is called before each round: let virtual time pass.
+    `heard` is called after a host has reported a result, so that the master need not wait for its
+    next poll. `tick` is called before each round, and can advance a fake clock.
     """
 
     def __init__(
@@ -353,5 +368,5 @@ class Crowd(Repeating):
 
     def _call(self) -> bool:
         self._tick()
-        reported = [host.step() for host in self.hosts]  # each of them calls
+        reported = [host.step() for host in self.hosts]  # a list, so that every host steps
         return any(reported)

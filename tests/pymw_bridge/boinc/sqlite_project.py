@@ -1,4 +1,4 @@
-"""A project on an SQLite store, and clients that speak to it with the real bytes."""
+"""A test BOINC project on an SQLite store, and fake clients that use the real protocol."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ IMAGE = InputFile("image_" + "e" * 32, "image", "e" * 64, "f" * 32, 10_000, stic
 
 @dataclass
 class World:
-    """A project whose clock stands still until somebody moves it."""
+    """A BOINC project for tests, with a manual clock: time advances only when `now` is changed."""
 
     store: SqliteStore
     folder: Path
@@ -80,7 +80,9 @@ class World:
         return self.store.add_app_version(version or an_app())
 
     def submit(self, count: int = 1, *, results: int = 1, **fields: object) -> list[Workunit]:
-        """Workunits with their first results in the queue."""
+        """Create `count` workunits, queue `results` unsent results for each, and return the
+        workunits.
+        """
         units = [self._workunit(**fields) for _ in range(count)]
         for_trusted = bool(fields.get("needs_trusted"))
         return submitted(self.store, units, results=results, for_trusted=for_trusted)
@@ -100,7 +102,7 @@ class World:
         return replace(unit, **fields)
 
     def volunteer(self, name: str, *, admitted: bool = True, **host: object) -> Client:
-        """A new client of a person; `host` describes its computer."""
+        """Register a new client for the volunteer `name`. `host` overrides `HostInfo` fields."""
         email = f"{name}@example.com"
         _, key = self.store.add_device(name, created=self.now, email=email, admitted=admitted)
         return Client(key, replace(PC, **host), world=self)
@@ -124,7 +126,7 @@ class World:
         token: str | None = None,
         checksum: str | None = None,
     ) -> UploadReply:
-        """Upload an output as clients do."""
+        """Upload a result's output file as a BOINC client would, and return the reply."""
         if token is None:
             token = upload_token(self.settings.secret, result_name)
         changes = {"md5": checksum} if checksum else {}
@@ -135,13 +137,13 @@ class World:
 
 @dataclass
 class Client(Caller):
-    """A client that calls the project in this process."""
+    """A fake BOINC client that calls the project's scheduler in this process."""
 
     world: World = field(kw_only=True)
     ip: str = "192.0.2.1"
 
     def send(self, request: SchedulerRequest) -> SchedulerReply:
-        """Send a request; nothing of the reply is remembered: it may as well be lost."""
+        """Send a request and return the reply without applying it, as if the reply were lost."""
         return read_reply(self.post(write_request(request)))
 
     def post(self, body: bytes) -> bytes:
@@ -151,11 +153,11 @@ class Client(Caller):
         )
 
     def call(self, **fields: object) -> SchedulerReply:
-        """One RPC whose reply arrives."""
+        """Perform one scheduler RPC and apply the reply to the client's state."""
         return self.learn(self.send(self.request(**fields)))
 
     def fetch(self, seconds: float = 1e6, instances: float = 0) -> list[str]:
-        """Ask for work; the names of the results that came."""
+        """Request work and return the names of the results received."""
         reply = self.call(cpu_req_secs=seconds, cpu_req_instances=instances)
         return [job.name for job in reply.results]
 

@@ -1,4 +1,4 @@
-"""Stores and folders that are away, or count what they are asked."""
+"""Stubs for the BOINC store and the upload folder: unavailable, empty, or counting calls."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pymw_bridge.boinc.store import StoreUnavailable
 
 
 class NoStore:
-    """A store whose database is away."""
+    """A store stub whose methods all raise `StoreUnavailable`."""
 
     def __getattr__(self, name: str) -> Callable[..., Any]:
         def away(*args: object, **fields: object) -> Any:
@@ -28,7 +28,7 @@ class NoOutputs:
 
 
 class Counting:
-    """Counts what a store is asked."""
+    """A store wrapper that counts the calls to each method."""
 
     def __init__(self, store: Any) -> None:
         self.store = store

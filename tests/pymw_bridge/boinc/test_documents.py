@@ -1,4 +1,4 @@
-"""The task document and the output file, read as if an enemy had written them."""
+"""Tests for reading and writing task documents and output files, including hostile input."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ SHIPPED = WorkunitDocument(
     seed="00ff",
 )
 TRUSTED = WorkunitDocument(function="package.module:entry", kwargs={"spec": {"a": [1, None]}})
-MOST = 100_000
+MAX_BYTES = 100_000
 
 
 @pytest.mark.parametrize("document", [SHIPPED, TRUSTED])
-def test_a_task_document_comes_back_as_it_went(document: WorkunitDocument) -> None:
+def test_a_task_document_survives_a_round_trip(document: WorkunitDocument) -> None:
     assert WorkunitDocument.load(document.dump()) == document
 
 
@@ -38,7 +38,7 @@ def test_a_task_document_comes_back_as_it_went(document: WorkunitDocument) -> No
     "changes",
     [
         {"function": "os.system"},
-        {"function": "package.module:entry"},  # with source it names a function in it
+        {"function": "package.module:entry"},  # with source code, the name must be local
         {"function": "package.module:entry", "source": "", "image": "AB" * 32},
         {"image": "../../etc/passwd"},
         {"image": ""},
@@ -61,34 +61,34 @@ def test_a_task_document_comes_back_as_it_went(document: WorkunitDocument) -> No
         {"format": "pymw-workunit/2"},
     ],
 )
-def test_a_document_that_asks_for_something_odd_is_refused(changes: dict[str, Any]) -> None:
+def test_a_task_document_with_an_invalid_field_is_rejected(changes: dict[str, Any]) -> None:
     content = {**json.loads(SHIPPED.dump()), **changes}
     with pytest.raises(CodecError):
         WorkunitDocument.load(json.dumps(content).encode())
 
 
-def test_no_document_is_written_that_would_not_be_read() -> None:
+def test_an_invalid_task_document_cannot_be_written() -> None:
     with pytest.raises(CodecError):
         WorkunitDocument(function="double", source="def double(): ...").dump()
     with pytest.raises(TypeError):
         WorkunitDocument(function="a:b", args=[{1, 2}]).dump()
 
 
-def test_an_output_file_comes_back_as_it_went(tmp_path: Path) -> None:
+def test_an_output_file_survives_a_round_trip(tmp_path: Path) -> None:
     result = ResultDocument(ok=True, value={"score": 3}, stdout="hello", seconds=1.5)
     write_output(tmp_path / "result", result)
-    assert read_output(tmp_path / "result", MOST) == result
-    assert read_output(pack_output(result), MOST) == result
+    assert read_output(tmp_path / "result", MAX_BYTES) == result
+    assert read_output(pack_output(result), MAX_BYTES) == result
 
 
 def test_equal_results_give_equal_files() -> None:
     assert pack_output(ResultDocument(True, 1)) == pack_output(ResultDocument(True, 1))
 
 
-def test_a_bomb_is_not_unpacked() -> None:
+def test_a_gzip_bomb_is_rejected() -> None:
     bomb = gzip.compress(bytes(50_000_000))
     with pytest.raises(CodecError, match="decompressed"):
-        read_output(bomb, MOST)
+        read_output(bomb, MAX_BYTES)
 
 
 @pytest.mark.parametrize(
@@ -102,22 +102,22 @@ def test_a_bomb_is_not_unpacked() -> None:
         lambda data: b"not gzip at all",
         lambda data: gzip.compress(b"[]"),
         lambda data: gzip.compress(b"\xff\xfe"),
-        lambda data: bytes(MOST + 1),
+        lambda data: bytes(MAX_BYTES + 1),
     ],
 )
 def test_a_damaged_output_file_is_refused(damage: Any) -> None:
     with pytest.raises(CodecError):
-        read_output(damage(pack_output(ResultDocument(True, 1))), MOST)
+        read_output(damage(pack_output(ResultDocument(True, 1))), MAX_BYTES)
 
 
-def test_an_output_file_that_is_missing_is_refused(tmp_path: Path) -> None:
+def test_a_missing_output_file_is_rejected(tmp_path: Path) -> None:
     with pytest.raises(CodecError, match="cannot be read"):
-        read_output(tmp_path / "result", MOST)
+        read_output(tmp_path / "result", MAX_BYTES)
 
 
 @settings(max_examples=50, deadline=None)
 @given(st.binary(max_size=200))
-def test_any_bytes_are_read_or_refused(data: bytes) -> None:
-    for read in (WorkunitDocument.load, lambda text: read_output(gzip.compress(text), MOST)):
+def test_arbitrary_bytes_raise_only_codec_error(data: bytes) -> None:
+    for read in (WorkunitDocument.load, lambda text: read_output(gzip.compress(text), MAX_BYTES)):
         with pytest.raises(CodecError):
             read(data)

@@ -1,4 +1,4 @@
-"""An unmodified client understands what we write, and we understand what it sends."""
+"""Tests that the protocol readers and writers interoperate with an unmodified BOINC client."""
 
 from __future__ import annotations
 
@@ -39,9 +39,9 @@ from tests.subprocesses import command_of
 
 pytestmark = pytest.mark.stack
 
-# The least that a program of BOINC does: it tells its progress, sends a trickle, ends when it is
-# told to, finds its output through the link in its slot, and says that it has finished. It goes on
-# until there is the file that its command line names.
+# A minimal BOINC app. It reports progress, sends a trickle-up message, exits on request, finds its
+# output file through the soft link in its slot directory, and signals completion. It runs until the
+# file named on its command line exists.
 PROGRAM = b"""#!/usr/bin/env python3
 import itertools, mmap, pathlib, re, sys, time
 
@@ -76,15 +76,17 @@ OUTPUT = b"x" * 20_000
 
 
 class Project:
-    """The smallest project: one program, one job, nothing checked, everything remembered."""
+    """A minimal BOINC project with one app and one job. It validates nothing and
+    records requests.
+    """
 
     def __init__(self, gate: Path) -> None:
         self.requests: list[SchedulerRequest] = []
         self.uploads: list[SizeQuery | Upload] = []
         self.uploaded = b""
-        self.gate = gate  # which lets a job come to its end
+        self.gate = gate  # the job finishes once this file exists
         self.key = SigningKey.generate()
-        self.former: SigningKey | None = None  # whom clients must believe that there is a new key
+        self.former: SigningKey | None = None  # the previous key, which signs the new one
         handler = type("Handler", (_Handler,), {"project": self})
         self.server = ThreadingHTTPServer(("127.0.0.1", 0), handler)
         self.url = f"http://127.0.0.1:{self.server.server_port}/boinc/"
@@ -184,7 +186,7 @@ def project(tmp_path: Path) -> Iterator[Project]:
     project.server.server_close()
 
 
-def under_way(client: RealClient) -> bool:
+def has_running_task(client: RealClient) -> bool:
     return any(task.fraction_done > 0 for task in client.tasks())
 
 
@@ -199,7 +201,7 @@ def test_a_client_starts_takes_commands_and_leaves_nothing_behind(tmp_path: Path
 def test_a_client_computes_a_job_and_accepts_a_new_key(tmp_path: Path, project: Project) -> None:
     with RealClient(tmp_path / "client") as client:
         client.attach(project.url, "the-key")
-        client.wait_for(lambda: under_way(client), "its job is under way")
+        client.wait_for(lambda: has_running_task(client), "its job is under way")
         project.former, project.key = project.key, SigningKey.generate()
         client.update(project.url)
         key = project.key.public_text.strip()
@@ -220,19 +222,21 @@ def test_a_client_computes_a_job_and_accepts_a_new_key(tmp_path: Path, project: 
     assert project.uploaded == OUTPUT
 
 
-def test_a_client_tells_what_is_under_way(tmp_path: Path, project: Project) -> None:
+def test_a_client_reports_jobs_in_progress_trickles_and_aborts(
+    tmp_path: Path, project: Project
+) -> None:
     with RealClient(tmp_path / "client") as client:
         client.attach(project.url, "the-key")
-        client.wait_for(lambda: under_way(client), "its job is under way")
+        client.wait_for(lambda: has_running_task(client), "its job is under way")
         client.update(project.url)
         client.wait_for(lambda: any(each.in_progress for each in project.requests), "it tells")
         client.task(project.url, "w_0", "abort")
-        client.wait_for(lambda: not under_way(client), "it has ended")
+        client.wait_for(lambda: not has_running_task(client), "it has ended")
         client.update(project.url)
         client.wait_for(lambda: any(each.results for each in project.requests), "it reports")
-    told = next(each for each in project.requests if each.in_progress)
-    assert told.other_results == ("w_0",)
-    (job,) = told.in_progress
+    request = next(each for each in project.requests if each.in_progress)
+    assert request.other_results == ("w_0",)
+    (job,) = request.in_progress
     assert job.name == "w_0"
     assert 0 < job.time_remaining < 3600
     assert 0 < job.deadline - time.time() < 3600

@@ -1,4 +1,4 @@
-"""Signatures are those that BOINC clients check, bit for bit."""
+"""Tests that code signatures match, bit for bit, the format that BOINC clients verify."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from pymw_bridge.boinc.signing import (
 )
 
 FOLDER = Path(__file__).parents[2] / "data" / "boinc"
-# A key that was made for this test, and what it must give.
+# A key generated for these tests, with its expected public key and signature.
 PEM = (FOLDER / "test_key.pem").read_bytes()
 PUBLIC = (FOLDER / "test_key_public.txt").read_text()
 PROGRAM = b"#!/bin/sh\necho a program\n"
@@ -62,7 +62,7 @@ def test_a_known_file_has_its_known_signature(key: SigningKey, program: Path) ->
 
 
 def test_a_signature_is_the_padded_md5_to_the_power_of_the_key(key: SigningKey) -> None:
-    """The arithmetic itself, with nothing of the library."""
+    """Compute the RSA signature with plain integer arithmetic, independently of the library."""
     numbers = load_pem_private_key(PEM, None).private_numbers()  # type: ignore[union-attr]
     md5 = hashlib.md5(PROGRAM).hexdigest().encode()
     padded = b"\x00\x01" + b"\xff" * (128 - 3 - len(md5)) + b"\x00" + md5
@@ -91,28 +91,30 @@ def test_clients_refuse_another_file_or_another_key(other: SigningKey, program: 
         *["00" * 129 + ".", "ff" * 128 + ".", SIGNATURE.replace(SIGNATURE[0], "x")],
     ],
 )
-def test_a_malformed_signature_is_wrong_and_nothing_else(signature: str) -> None:
+def test_a_malformed_signature_fails_verification_without_raising(signature: str) -> None:
     assert verify(PUBLIC, hashlib.md5(PROGRAM).hexdigest(), signature) is False
 
 
-def test_a_key_introduces_its_successor(key: SigningKey, other: SigningKey) -> None:
+def test_a_key_can_sign_its_successor(key: SigningKey, other: SigningKey) -> None:
     introduction = key.introduce(other.public_text)
     assert verify_introduction(PUBLIC, other.public_text, introduction)
-    # Clients strip the text that they get.
+    # Clients strip whitespace from the key that they receive.
     assert verify_introduction(PUBLIC, f"\n{other.public_text}\n", introduction)
     assert introduction == key.sign(hashlib.md5(other.public_text.strip().encode()).hexdigest())
 
 
-def test_nobody_introduces_himself(key: SigningKey, other: SigningKey) -> None:
+def test_a_successor_key_must_be_signed_by_the_previous_key(
+    key: SigningKey, other: SigningKey
+) -> None:
     assert not verify_introduction(PUBLIC, other.public_text, other.introduce(other.public_text))
     assert not verify_introduction(PUBLIC, PUBLIC, key.introduce(other.public_text))
 
 
-def test_a_key_survives_being_written_down(other: SigningKey) -> None:
+def test_a_key_survives_dump_and_load(other: SigningKey) -> None:
     assert SigningKey.load(other.dump()).public_text == other.public_text
 
 
-def test_a_key_does_not_show_itself(key: SigningKey) -> None:
+def test_the_repr_of_a_key_hides_the_key_material(key: SigningKey) -> None:
     assert repr(key) == "SigningKey()"
 
 
@@ -131,7 +133,7 @@ def pem_of(key: rsa.RSAPrivateKey | ec.EllipticCurvePrivateKey) -> bytes:
     ],
     ids=["nothing", "a public key", "half a key", "a longer key", "another kind of key"],
 )
-def test_what_is_no_key_for_boinc_is_refused_with_a_reason(pem: bytes, reason: str) -> None:
+def test_an_unusable_private_key_is_rejected_with_a_reason(pem: bytes, reason: str) -> None:
     with pytest.raises(UnusableKey, match=reason):
         SigningKey.load(pem)
 
@@ -139,6 +141,6 @@ def test_what_is_no_key_for_boinc_is_refused_with_a_reason(pem: bytes, reason: s
 @pytest.mark.parametrize(
     "text", ["", "1024", "2048\n" + PUBLIC[5:], PUBLIC[:-3], PUBLIC.replace("\n", " ")]
 )
-def test_what_is_no_public_key_is_refused(text: str) -> None:
+def test_a_malformed_public_key_is_rejected(text: str) -> None:
     with pytest.raises(UnusableKey, match="not a valid BOINC public key"):
         verify(text, "0" * 32, SIGNATURE)

@@ -1,4 +1,4 @@
-"""Folders as `make worker` writes them, whose programs nobody runs."""
+"""Fake build folders of the volunteer app, laid out like the output of `make worker`."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pymw_bridge.interpreter.constants import WASMTIME
 
 
 def write_worker(folder: Path, *platforms: str, wasmtime: str = WASMTIME) -> WorkerFolder:
-    """A worker for these platforms, each with a program and a library of its own."""
+    """Write a volunteer app folder with a dummy executable and library for each platform."""
     files = {}
     for platform in platforms:
         names = {"": "pyboinc", "library": "_libwasmtime.so"}

@@ -1,4 +1,4 @@
-"""Shipped functions in the interpreter: whatever they do is a result, and harms nobody."""
+"""Tests for running task functions in the sandbox, where every failure becomes an error result."""
 
 from __future__ import annotations
 
@@ -93,7 +93,7 @@ def test_an_error_comes_with_the_traceback_of_the_function_alone(run: Any) -> No
         ("def f():\n    raise ValueError(chr(0xD800))", "ValueError"),
     ],
 )
-def test_what_goes_wrong_in_a_function_is_its_result(run: Any, source: str, kind: str) -> None:
+def test_a_failure_in_a_function_becomes_an_error_result(run: Any, source: str, kind: str) -> None:
     ran = run(source, fuel=FUEL_PER_SECOND // 10 if kind == "OutOfFuel" else 5 * FUEL_PER_SECOND)
     assert not ran.ok
     assert ran.error["type"] == kind, ran.error
@@ -103,7 +103,7 @@ def test_what_goes_wrong_in_a_function_is_its_result(run: Any, source: str, kind
 @pytest.mark.parametrize(
     "reply", ["'no json'", "'[]'", "'{}'", "'[' * 100_000", "'{\"ok\": NaN}'", "'{\"error\": 7}'"]
 )
-def test_a_function_that_answers_in_the_programs_place_gets_no_result(run: Any, reply: str) -> None:
+def test_a_function_that_forges_the_reply_gets_a_bad_reply_error(run: Any, reply: str) -> None:
     source = f"""
         import json
         def f():
@@ -114,7 +114,7 @@ def test_a_function_that_answers_in_the_programs_place_gets_no_result(run: Any, 
     assert ran.error["type"] == "BadReply"
 
 
-def test_it_tells_its_progress(run: Any) -> None:
+def test_a_function_reports_its_progress(run: Any) -> None:
     shares: list[float] = []
     source = """
         def f(*, progress):
@@ -126,7 +126,7 @@ def test_it_tells_its_progress(run: Any) -> None:
     assert shares == [0, 0.25, 0.5, 0.75]
 
 
-def test_two_runs_are_equal_in_lots_clock_and_hashes_and_another_seed_changes_the_lots(
+def test_runs_are_deterministic_and_the_seed_changes_only_random_numbers(
     run: Any,
 ) -> None:
     source = """
@@ -143,7 +143,7 @@ def test_two_runs_are_equal_in_lots_clock_and_hashes_and_another_seed_changes_th
 
 
 @pytest.mark.slow
-def test_much_output_is_kept_at_both_ends(run: Any) -> None:
+def test_long_output_is_truncated_in_the_middle(run: Any) -> None:
     ran = run("def f():\n    for n in range(40_000): print(n)")
     assert ran.stdout.startswith("0\n1\n")
     assert ran.stdout.endswith("39999\n")
@@ -151,7 +151,7 @@ def test_much_output_is_kept_at_both_ends(run: Any) -> None:
     assert len(ran.stdout) < 70_000
 
 
-def test_what_one_function_leaves_behind_the_next_does_not_find(run: Any) -> None:
+def test_no_state_leaks_from_one_function_to_the_next(run: Any) -> None:
     leave = "import random\ndef f():\n    random.left = 1\n    open('left', 'w').close()"
     look = "import os, random\ndef f():\n    return [hasattr(random, 'left'), os.listdir()]"
     assert run(leave).ok

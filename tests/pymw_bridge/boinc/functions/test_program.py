@@ -1,4 +1,4 @@
-"""The functions' image as the program of a job, in the native host: the same results as here."""
+"""Tests that the native volunteer app runs a task function with the same result as the server."""
 
 from __future__ import annotations
 
@@ -28,20 +28,20 @@ ENDLESS = "def f(x):\n    while True: pass\n"
 
 
 @pytest.mark.parametrize("source", [READS, GREEDY, ENDLESS], ids=["reads", "greedy", "endless"])
-def test_a_function_has_the_same_result(source: str, tmp_path: Path) -> None:
+def test_a_function_has_the_same_result_in_the_native_app(source: str, tmp_path: Path) -> None:
     image = function_image(store())
     fields = {"files": {"in_1": "data"}, "image": image.sha256, "wasmtime": WASMTIME}
     document = WorkunitDocument("f", source, [7], fuel=FUEL_PER_SECOND // 10, **fields)
     (tmp_path / "task").write_bytes(document.dump())
     (tmp_path / "in_1").write_bytes(b"content")
     expected = run_function(image, document, {"data": tmp_path / "in_1"})
-    word, output = Host(tmp_path, image).run()
-    assert word == "done", output
+    status, output = Host(tmp_path, image).run()
+    assert status == "done", output
     assert replace(read_output(output, 10**7), seconds=expected.seconds) == expected
 
 
-def test_an_entry_of_another_program_is_refused(tmp_path: Path) -> None:
+def test_an_entry_point_that_the_image_does_not_provide_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "task").write_bytes(WorkunitDocument("os:system", args=["true"]).dump())
-    told = Host(tmp_path, function_image(store())).run()
-    assert told[0] == "refused"
-    assert b"function os:system" in told[1]
+    outcome = Host(tmp_path, function_image(store())).run()
+    assert outcome[0] == "refused"
+    assert b"function os:system" in outcome[1]

@@ -1,4 +1,4 @@
-"""A project, a master on it, and a crowd of scripted hosts."""
+"""Fixtures for testing `BoincInterface`: a project, a PyMW master and scripted hosts."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.pymw_bridge.boinc.scripted import Crowd, ScriptedProject
 
 @pytest.fixture
 def make_project(tmp_path):
-    """make_project(entries=..., clock=..., **settings) -> ScriptedProject"""
+    """Factory for a `ScriptedProject`: `make_project(entries=..., clock=..., **settings)`."""
     numbers = itertools.count()
     with contextlib.ExitStack() as stack:
 
@@ -35,7 +35,9 @@ def project(make_project):
 
 @pytest.fixture
 def make_master(project):
-    """make_master() -> Master over the project; ends with the test, waiting for nothing."""
+    """Factory for a `Master` on the project. At teardown, masters exit without waiting
+    for tasks.
+    """
     masters = []
 
     def make(of=None, **options):
@@ -50,7 +52,7 @@ def make_master(project):
 
 @pytest.fixture
 def crowd():
-    """crowd(master, *hosts): hosts that call until the test, or a block of it, ends."""
+    """Provide `crowd(master, *hosts)`, which runs the hosts until the test or `with` block ends."""
     with contextlib.ExitStack() as stack:
 
         def gather(master, *hosts, **options):
@@ -61,7 +63,10 @@ def crowd():
 
 @pytest.fixture
 def eventually():
-    """eventually(condition): whether it comes true soon; for what must not happen."""
+    """Provide `eventually(condition)`, which returns True if the condition holds within 0.3 s.
+
+    Use it to assert that something does not happen.
+    """
 
     def soon(condition, seconds=0.3):
         end = time.monotonic() + seconds
@@ -75,7 +80,7 @@ def eventually():
 
 
 class Clock:
-    """Seconds that pass when somebody says so."""
+    """A fake clock, in seconds, that advances only when `tick` is called."""
 
     def __init__(self):
         self.now = 1_800_000_000.0
@@ -88,7 +93,7 @@ class Clock:
 
 
 def wait_until(condition, seconds=300):
-    """Wait for something that other threads bring about; fails if it does not come true."""
+    """Poll until `condition()` is true. Fail the test after `seconds`."""
     end = time.monotonic() + seconds
     while not condition():
         assert time.monotonic() < end, "it never came true"

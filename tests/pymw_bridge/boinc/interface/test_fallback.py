@@ -1,4 +1,4 @@
-"""Tasks that no volunteer takes are run by the master's own machine."""
+"""Tests that tasks which stall on BOINC fall back to the master's own machine."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.pymw_bridge.master import jobs
 from tests.timeouts import PLENTY
 
 IDENTITY = "tests.pymw_bridge.master.jobs:identity"
-PATIENCE = 600.0
+STALL_TIMEOUT = 600.0
 
 
 @pytest.fixture
@@ -25,12 +25,15 @@ def clock():
 
 @pytest.fixture
 def start():
-    """start(project, clock) -> (master, boinc interface); patience is in virtual seconds."""
+    """Provide `start(project, clock)`, which returns a master and its `BoincInterface`.
+
+    The master falls back to `multicore` after a timeout that is measured on the fake clock.
+    """
     masters = []
 
     def make(project, clock, **options):
         boinc = BoincInterface(project=project.resources(), clock=clock, **options)
-        fallback = FallbackInterface(_Patient(boinc), "multicore", patience=0.04)
+        fallback = FallbackInterface(_FixedStallTimeout(boinc), "multicore", patience=0.04)
         masters.append(Master(fallback))
         return masters[-1], boinc
 
@@ -39,8 +42,8 @@ def start():
         master.leave()
 
 
-class _Patient:
-    """The interface with the patience of a project in virtual time."""
+class _FixedStallTimeout:
+    """Wrapper for a `BoincInterface` that uses `STALL_TIMEOUT`, in seconds of the fake clock."""
 
     def __init__(self, boinc):
         self._boinc = boinc
@@ -49,7 +52,7 @@ class _Patient:
         return getattr(self._boinc, name)
 
     def stalled(self, task, patience):
-        return self._boinc.stalled(task, PATIENCE)
+        return self._boinc.stalled(task, STALL_TIMEOUT)
 
 
 def workunit_of(project, key):
@@ -57,14 +60,12 @@ def workunit_of(project, key):
 
 
 @pytest.mark.slow
-def test_without_any_host_a_task_moves_when_patience_is_over(
-    make_project, clock, start, eventually
-):
+def test_without_hosts_a_task_falls_back_after_the_timeout(make_project, clock, start, eventually):
     project = make_project(clock=clock)
     master, boinc = start(project, clock)
     task = master.submit_task(jobs.identity, (5,), key="k")
     wait_until(lambda: project.store.counts()["unsent"] == 1)
-    clock.tick(PATIENCE - 1)
+    clock.tick(STALL_TIMEOUT - 1)
     boinc.look()
     assert not eventually(lambda: task.moved)
     clock.tick(2)
@@ -73,7 +74,7 @@ def test_without_any_host_a_task_moves_when_patience_is_over(
     wait_until(lambda: workunit_of(project, "k").error_mask == ErrorMask.CANCELLED)
 
 
-def test_a_task_moves_when_deadlines_were_missed_twice(make_project, clock, start):
+def test_a_task_falls_back_after_two_missed_deadlines(make_project, clock, start):
     project = make_project(clock=clock)
 
     def terms(tasks):
@@ -90,8 +91,8 @@ def test_a_task_moves_when_deadlines_were_missed_twice(make_project, clock, star
     assert "deadline 2 times" in task.moved
 
 
-def test_a_task_moves_when_none_of_the_hosts_that_ask_may_compute_it(make_project, clock, start):
-    """A quorum of two, and all hosts belong to one person."""
+def test_a_task_falls_back_when_no_active_host_is_eligible(make_project, clock, start):
+    """The quorum is two, but all hosts belong to one person."""
     project = make_project(clock=clock, entries=(IDENTITY,), believe_all=False, quorum=2)
     master, boinc = start(project, clock)
     task = master.submit_task(IDENTITY, (5,), key="k")
@@ -105,7 +106,7 @@ def test_a_task_moves_when_none_of_the_hosts_that_ask_may_compute_it(make_projec
     assert "busy or ineligible" in task.moved
 
 
-def test_a_task_that_no_host_may_compute_moves_at_once(make_project, clock, start):
+def test_a_task_that_no_host_may_compute_falls_back_at_once(make_project, clock, start):
     project = make_project(clock=clock)
     master, _ = start(project, clock, terms=lambda tasks: [None] * len(tasks))
     task = master.submit_task(jobs.identity, (5,), key="k")
@@ -115,7 +116,7 @@ def test_a_task_that_no_host_may_compute_moves_at_once(make_project, clock, star
 
 
 @pytest.mark.slow
-def test_a_task_that_a_host_computes_stays_there(make_project, clock, start, eventually):
+def test_a_task_running_on_a_host_does_not_fall_back(make_project, clock, start, eventually):
     project = make_project(clock=clock)
     master, boinc = start(project, clock)
     task = master.submit_task(jobs.identity, (5,), key="k")
@@ -124,7 +125,7 @@ def test_a_task_that_a_host_computes_stays_there(make_project, clock, start, eve
     boinc.look()
     wait_until(lambda: task.state is TaskState.RUNNING)
     for _ in range(3):
-        clock.tick(PATIENCE)
+        clock.tick(STALL_TIMEOUT)
         host.step()
         boinc.look()
         assert not eventually(lambda: task.moved)
@@ -135,7 +136,7 @@ def test_a_task_that_a_host_computes_stays_there(make_project, clock, start, eve
     assert task.moved == ""
 
 
-def test_a_result_that_comes_after_the_move_changes_nothing(make_project, clock, start):
+def test_a_result_that_arrives_after_the_fallback_is_ignored(make_project, clock, start):
     project = make_project(clock=clock)
 
     def terms(tasks):

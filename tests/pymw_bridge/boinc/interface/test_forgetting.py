@@ -1,4 +1,4 @@
-"""A master whose project forgets what is done with."""
+"""Tests for a master whose BOINC project purges finished workunits."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ DAY = 86_400.0
 
 
 @pytest.mark.slow
-def test_a_key_that_is_forgotten_is_computed_anew(make_project, crowd):
+def test_a_task_whose_workunit_was_purged_is_computed_again(make_project, crowd):
     clock = Clock()
     project = make_project(clock=clock, purge_delay=2 * DAY)
     host = project.host("ann")

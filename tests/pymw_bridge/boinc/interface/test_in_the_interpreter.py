@@ -1,4 +1,4 @@
-"""What was shipped runs in the real interpreter, and on the server as on a host."""
+"""Tests that submitted functions run in the real WebAssembly interpreter, also on the server."""
 
 from __future__ import annotations
 
@@ -39,21 +39,21 @@ def document_of(image, tmp_path):
     return make
 
 
-def test_a_function_finds_over_there_all_it_uses(image, document_of):
+def test_a_function_is_sent_with_its_helpers_and_imports(image, document_of):
     helped = run_function(image, document_of(shipping.uses_helpers, 5), {})
     assert (helped.value, helped.error) == (21, None)
     modules = run_function(image, document_of(shipping.uses_modules, '["a"]'), {})
     assert (modules.value, modules.error) == (["eA==", {"a": 1}, "a"], None)
 
 
-def test_the_darts_of_the_example_fly(image, document_of):
+def test_the_monte_carlo_example_runs_in_the_interpreter(image, document_of):
     names = runpy.run_path(str(EXAMPLES / "monte_pi.py"))
     throw = document_of(
         names["throw"], 1000, "seed", modules=["random"], dep_funcs=[names["is_hit"]]
     )
-    told = run_function(image, throw, {})
-    assert told.error is None
-    assert told.value == names["throw"](1000, "seed")
+    result = run_function(image, throw, {})
+    assert result.error is None
+    assert result.value == names["throw"](1000, "seed")
 
 
 def test_the_server_computes_a_function_as_hosts_do(image, document_of, tmp_path, monkeypatch):
@@ -61,12 +61,12 @@ def test_the_server_computes_a_function_as_hosts_do(image, document_of, tmp_path
     (tmp_path / "data.txt").write_text("content")
     document = document_of(jobs.read_files, "data.txt", files=["data.txt"])
     shares = []
-    told = compute(document.dump(), str(image.path), progress=shares.append)
-    assert (told.value, told.error) == (["content"], None)
+    result = compute(document.dump(), str(image.path), progress=shares.append)
+    assert (result.value, result.error) == (["content"], None)
 
 
-class Guests:
-    """An interface whose workers are guests."""
+class SandboxInterface:
+    """A PyMW interface that runs each task in a sandboxed guest."""
 
     def __init__(self, image):
         self._image = image
@@ -84,14 +84,14 @@ class Guests:
             wasmtime=WASMTIME,
             seed=f"{task.order:064x}",
         )
-        told = run_function(self._image, document, {})
-        if told.error is None:
-            task.task_finished(None, told.value)
+        result = run_function(self._image, document, {})
+        if result.error is None:
+            task.task_finished(None, result.value)
         else:
-            task.task_finished(task.failure(told.error["message"], exc_type=told.error["type"]))
+            task.task_finished(task.failure(result.error["message"], exc_type=result.error["type"]))
 
 
 @pytest.mark.slow
 def test_everyday_programs_run_in_the_interpreter(image, tmp_path):
-    with Master(Guests(image)) as master:
+    with Master(SandboxInterface(image)) as master:
         check_results(PROGRAMS, results_of(master, PROGRAMS, tmp_path))

@@ -1,4 +1,4 @@
-"""Tasks on scripted hosts: sent, computed, settled, each once and each for itself."""
+"""Tests for `BoincInterface` with scripted hosts: submission, results, failures, cancellation."""
 
 from __future__ import annotations
 
@@ -36,8 +36,8 @@ def test_a_task_is_computed_by_a_host(project, make_master, crowd):
 
 
 @pytest.mark.slow
-def test_many_tasks_are_sent_in_one_shot(project, make_master, crowd):
-    """A thousand workunits are one transaction, and their common files lie there once."""
+def test_many_tasks_are_submitted_in_bulk(project, make_master, crowd):
+    """A thousand workunits are created in one transaction, and shared files are stored once."""
     master = make_master()
     tasks = [master.submit(jobs.identity, number % 10) for number in range(1000)]
     crowd(master, *(project.host(f"owner {n}", ncpus=16) for n in range(4)))
@@ -45,7 +45,7 @@ def test_many_tasks_are_sent_in_one_shot(project, make_master, crowd):
     assert len(list(project.project.files.glob("image_*"))) == 1
 
 
-def test_terms_are_asked_for_many_tasks_at_a_time(project, make_master, crowd):
+def test_terms_are_requested_for_many_tasks_at_a_time(project, make_master, crowd):
     asked, all_there = [], threading.Event()
 
     def terms(tasks):
@@ -60,12 +60,12 @@ def test_terms_are_asked_for_many_tasks_at_a_time(project, make_master, crowd):
     crowd(master, project.host("ann"))
     for task in tasks:
         task.result(timeout=PLENTY)
-    assert sum(asked) == 2 * 50  # again when their files are there
+    assert sum(asked) == 2 * 50  # requested again once the files are staged
     assert len(asked) <= 4
     assert workunit_of(project, "k7").label == "no. 7"
 
 
-def test_an_error_of_the_program_is_an_error_of_its_task_alone(project, make_master, crowd):
+def test_an_exception_fails_only_its_own_task(project, make_master, crowd):
     master = make_master()
     crowd(master, project.host("ann"))
     good, bad = master.submit(jobs.identity, 1), master.submit(jobs.print_then_fail)
@@ -77,7 +77,7 @@ def test_an_error_of_the_program_is_an_error_of_its_task_alone(project, make_mas
     assert good.result(timeout=PLENTY) == 1
 
 
-def test_a_task_that_every_host_fails_says_what_the_last_one_said(project, make_master, crowd):
+def test_a_task_that_fails_on_every_host_reports_the_last_error(project, make_master, crowd):
     master = make_master()
     crowd(master, *(project.host(f"owner {n}", fails=1.0) for n in range(6)))
     task = master.submit(jobs.null)
@@ -96,7 +96,7 @@ def test_a_task_that_takes_too_long_everywhere_is_a_timeout(project, make_master
     assert workunit_of(project, "k").seconds_bound == 5
 
 
-def test_hosts_that_fail_now_and_then_cost_nothing_but_time(project, make_master, crowd):
+def test_occasional_host_failures_only_delay_tasks(project, make_master, crowd):
     master = make_master()
     crowd(master, project.host("ann", fails=0.3), project.host("bob", aborts=0.3, seed=1))
     crowd(master, project.host("eve"), project.host("joe"))
@@ -123,7 +123,7 @@ def test_progress_of_a_host_is_shown(make_project, make_master, crowd):
     wait_until(lambda: host.step() or host.jobs)
     sent = clock.now
     for steps in (5, 10):
-        while next(iter(host.jobs.values())).steps <= steps:  # a step tells of the one before
+        while next(iter(host.jobs.values())).steps <= steps:  # progress lags by one step
             clock.tick(3)
             host.step()
         master._port.interface.look()
@@ -158,7 +158,7 @@ def test_a_task_that_was_cancelled_may_be_submitted_again(project, make_master, 
 
 
 @pytest.mark.slow
-def test_a_workunit_that_somebody_aborts_fails_its_task(project, make_master):
+def test_aborting_a_workunit_externally_fails_its_task(project, make_master):
     master = make_master()
     task = master.submit_task(jobs.null, key="k")
     wait_until(lambda: project.store.workunits_by_key(["k"]))
@@ -183,7 +183,7 @@ def test_private_files_reach_the_host(project, make_master, crowd, tmp_path):
     assert {file.name[:2] for file in project.project.files.iterdir()} == {"p_", "im"}
 
 
-def test_a_data_file_that_vanished_fails_its_task_alone(project, make_master, crowd, tmp_path):
+def test_a_missing_data_file_fails_only_its_own_task(project, make_master, crowd, tmp_path):
     path = tmp_path / "data"
     path.write_text("x")
     gate = threading.Event()
@@ -203,7 +203,7 @@ def test_a_data_file_that_vanished_fails_its_task_alone(project, make_master, cr
         bad.result(timeout=PLENTY)
 
 
-def test_a_store_that_is_away_for_a_while_costs_nothing(project, make_master, crowd, monkeypatch):
+def test_a_temporary_store_outage_loses_no_tasks(project, make_master, crowd, monkeypatch):
     monkeypatch.setattr("pymw_bridge.interfaces.boinc._REST", 0.01)
     master = make_master()
     store = master._port.interface._resources.store
@@ -221,8 +221,10 @@ def test_a_store_that_is_away_for_a_while_costs_nothing(project, make_master, cr
     assert next(away, None) is None
 
 
-def test_a_part_that_fails_keeps_no_other_from_its_work(project, make_master, crowd, caplog):
-    """Nobody knows the terms of the second task; the first ends all the same."""
+def test_a_failing_submission_does_not_block_other_tasks_from_finishing(
+    project, make_master, crowd, caplog
+):
+    """The `terms` callback raises for the second task, but the first task still finishes."""
 
     def terms(tasks):
         if any(task.key == "bad" for task in tasks):
@@ -239,7 +241,7 @@ def test_a_part_that_fails_keeps_no_other_from_its_work(project, make_master, cr
     assert not bad.done()
 
 
-def test_a_task_may_come_back_while_it_is_being_cancelled(project, crowd):
+def test_a_task_can_be_resubmitted_while_it_is_being_cancelled(project, crowd):
     again = []
 
     class Slow(BoincInterface):
@@ -256,8 +258,8 @@ def test_a_task_may_come_back_while_it_is_being_cancelled(project, crowd):
         assert again[0].result(timeout=PLENTY) == 5
 
 
-def test_closing_waits_for_no_look(project, monkeypatch):
-    """The end is asked for just when the thread is about to look again."""
+def test_close_does_not_wait_for_the_next_poll(project, monkeypatch):
+    """`close()` is called just as the background thread is about to poll again."""
     monkeypatch.setattr("pymw_bridge.interfaces.remote_base._LOOK", 3600.0)
     interface = BoincInterface(project=project.resources())
     closing = threading.Thread(target=interface.close)
@@ -278,7 +280,7 @@ def test_closing_waits_for_no_look(project, monkeypatch):
 
 
 @pytest.mark.slow
-def test_outcomes_that_nobody_wants_are_let_go(make_project, make_master, crowd):
+def test_unclaimed_output_files_are_deleted(make_project, make_master, crowd):
     project = make_project(delete_delay=0.2)
     first = make_master(project)
     first.submit_task(jobs.null, key="k")
@@ -290,14 +292,14 @@ def test_outcomes_that_nobody_wants_are_let_go(make_project, make_master, crowd)
     assert not any(path.is_file() for path in project.project.uploads.rglob("*"))
 
 
-def test_a_master_without_anything_to_do_ends_at_once(project):
+def test_an_idle_master_closes_at_once(project):
     with Master(BoincInterface(project=project.resources())):
         pass
     assert all(thread.name != "pymw-boinc" for thread in threading.enumerate())
 
 
-def test_what_is_under_way_is_not_sent_twice(project, make_master, crowd):
-    """A host that hears no replies gets its results again; nobody else does."""
+def test_a_result_in_progress_is_not_sent_to_a_second_host(project, make_master, crowd):
+    """A host that loses replies has its results resent, and no other host receives them."""
     master = make_master()
     tasks = [master.submit_task(jobs.identity, (n,), key=f"k{n}") for n in range(30)]
     crowd(master, project.host("ann", deaf=0.5), project.host("bob", forgets=0.3, away=0.3))
@@ -308,7 +310,7 @@ def test_what_is_under_way_is_not_sent_twice(project, make_master, crowd):
 
 
 @pytest.mark.slow
-def test_two_programs_with_the_same_key_both_hear_of_its_outcome(project, make_master, crowd):
+def test_two_masters_with_the_same_task_key_both_get_the_result(project, make_master, crowd):
     host, one, other = project.host("ann"), make_master(), make_master()
     first = one.submit_task(jobs.identity, (5,), key="k")
     wait_until(lambda: "k" in project.store.workunits_by_key(["k"]))
@@ -319,7 +321,7 @@ def test_two_programs_with_the_same_key_both_hear_of_its_outcome(project, make_m
     assert len(host.computed) == 1
 
 
-def test_tasks_wait_for_room_on_the_servers_disk(project, make_master, crowd, monkeypatch):
+def test_tasks_are_retried_when_the_servers_disk_is_full(project, make_master, crowd, monkeypatch):
     monkeypatch.setattr("pymw_bridge.interfaces.boinc._REST", 0.01)
     stage, failures = project.resources().stage, [OSError(errno.ENOSPC, "No space left on device")]
 
@@ -334,7 +336,7 @@ def test_tasks_wait_for_room_on_the_servers_disk(project, make_master, crowd, mo
     assert [task.result(timeout=PLENTY) for task in tasks] == [0, 1, 2]
 
 
-def test_who_became_a_party_while_the_store_was_away_is_kept_out(project, make_master, monkeypatch):
+def test_an_owner_excluded_during_a_store_outage_stays_excluded(project, make_master, monkeypatch):
     monkeypatch.setattr("pymw_bridge.interfaces.boinc._REST", 0.01)
     asked = []
 

@@ -1,4 +1,4 @@
-"""When a task counts as stuck, for somebody who asks at any moment."""
+"""Tests for detecting stalled tasks, including queries made in the middle of a poll."""
 
 from __future__ import annotations
 
@@ -11,11 +11,11 @@ from pymw_bridge.call import CallMaker
 from pymw_bridge.task import Task
 from tests.pymw_bridge.master import jobs
 
-PATIENCE = 600.0
+STALL_TIMEOUT = 600.0
 
 
-class Asking:
-    """A store; `ask` is called between any two of its calls."""
+class HookedStore:
+    """A store wrapper that calls `ask` before each store call."""
 
     def __init__(self, store, ask):
         self._store, self._ask = store, ask
@@ -33,7 +33,7 @@ def task(tmp_path):
 
 @pytest.fixture
 def tasks(project, task):
-    """The task, whose workunit waits for a host since 0."""
+    """An `OpenTasks` with one task, whose workunit has been waiting for a host since time 0."""
     tasks = OpenTasks()
     tasks.add([task])
     (workunit,) = project.store.add_workunits([Workunit(0, "w", "k", "pymw", 0.0, 0.0)])
@@ -42,18 +42,21 @@ def tasks(project, task):
     return tasks
 
 
-def test_after_an_outage_hosts_have_their_time_to_call(project, tasks, task):
+def test_after_an_outage_hosts_get_the_full_timeout_to_reconnect(project, tasks, task):
     watch = Watch(project.store, tasks)
     watch.look(7200.0)
-    assert watch.stalled(task, PATIENCE) == ""
-    watch.look(7200.0 + PATIENCE)
-    assert "no eligible host" in watch.stalled(task, PATIENCE)
+    assert watch.stalled(task, STALL_TIMEOUT) == ""
+    watch.look(7200.0 + STALL_TIMEOUT)
+    assert "no eligible host" in watch.stalled(task, STALL_TIMEOUT)
 
 
-def test_a_host_that_called_meanwhile_is_known_before_the_next_look_counts(project, tasks, task):
-    """The master was asleep for an hour; hosts were not."""
-    said = []
-    watch = Watch(Asking(project.store, lambda: said.append(watch.stalled(task, PATIENCE))), tasks)
+def test_a_task_is_not_reported_as_stalled_in_the_middle_of_a_poll(project, tasks, task):
+    """The master was suspended for an hour, while a host kept contacting the scheduler."""
+    reasons = []
+    watch = Watch(
+        HookedStore(project.store, lambda: reasons.append(watch.stalled(task, STALL_TIMEOUT))),
+        tasks,
+    )
     host = project.host("ann", wants=False)
     project.clock = lambda: 0.0
     host.step()
@@ -61,7 +64,7 @@ def test_a_host_that_called_meanwhile_is_known_before_the_next_look_counts(proje
     project.clock = lambda: 3600.0
     host.step()
     watch.look(3601.0)
-    assert said
-    assert not any("no eligible host" in why for why in said)
-    watch.look(3600.0 + PATIENCE)
-    assert "no eligible host" in watch.stalled(task, PATIENCE)
+    assert reasons
+    assert not any("no eligible host" in why for why in reasons)
+    watch.look(3600.0 + STALL_TIMEOUT)
+    assert "no eligible host" in watch.stalled(task, STALL_TIMEOUT)

@@ -1,4 +1,4 @@
-"""Which task a workunit stands for, while others come and go."""
+"""Tests for `OpenTasks`, which maps workunits to tasks as tasks are added and cancelled."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.pymw_bridge.master import jobs
 
 
 class Owner:
-    """A master that only listens."""
+    """A stub master that records the tasks returned to it."""
 
     def __init__(self):
         self.returned = []
@@ -48,7 +48,7 @@ def a_workunit(number):
     return Workunit(number, f"w{number}", f"k{number}", "pymw", 0.0, 0.0)
 
 
-def test_a_workunit_goes_with_its_task(tasks, make_task):
+def test_dropping_a_task_drops_its_workunit(tasks, make_task):
     task = make_task()
     tasks.add([task])
     tasks.bind(task, a_workunit(7))
@@ -59,8 +59,10 @@ def test_a_workunit_goes_with_its_task(tasks, make_task):
 
 
 @pytest.mark.parametrize("dropped_first", [False, True])
-def test_a_task_keeps_the_workunit_of_a_cancelled_one_with_its_key(tasks, make_task, dropped_first):
-    """Whether the other one has been dropped already, or is about to be."""
+def test_a_task_takes_over_the_workunit_of_a_cancelled_task_with_the_same_key(
+    tasks, make_task, dropped_first
+):
+    """The cancelled task may be dropped before or after the new task is bound to the workunit."""
     former, task = make_task(), make_task()
     tasks.add([former, task])
     tasks.bind(former, a_workunit(7))
@@ -72,7 +74,7 @@ def test_a_task_keeps_the_workunit_of_a_cancelled_one_with_its_key(tasks, make_t
     assert tasks.settle(task)
 
 
-def test_a_task_cancelled_before_it_came_is_given_back(tasks, make_task, owner):
+def test_a_task_cancelled_before_it_is_added_is_returned_to_the_master(tasks, make_task, owner):
     task = make_task()
     task.move(TaskState.CANCELLED)
     tasks.add([task])
@@ -80,7 +82,7 @@ def test_a_task_cancelled_before_it_came_is_given_back(tasks, make_task, owner):
     assert (tasks.take_new(10), len(tasks)) == ([], 0)
 
 
-def test_a_task_cancelled_while_its_workunit_was_made_takes_it_along(tasks, make_task):
+def test_cancelling_a_task_during_submission_drops_its_new_workunit(tasks, make_task):
     task = make_task()
     tasks.add([task])
     assert tasks.take_new(10) == [task]
@@ -90,7 +92,9 @@ def test_a_task_cancelled_while_its_workunit_was_made_takes_it_along(tasks, make
     assert (tasks.dropped(10), tasks.take_new(10)) == ([7], [])
 
 
-def test_many_dropped_tasks_are_ended_a_few_at_a_time(project, tasks, make_task, monkeypatch):
+def test_workunits_of_dropped_tasks_are_cancelled_in_batches(
+    project, tasks, make_task, monkeypatch
+):
     workunits = project.store.add_workunits([a_workunit(number) for number in range(1, 451)])
     for workunit in workunits:
         task = make_task()

@@ -1,4 +1,4 @@
-"""What the end of a workunit is to its task."""
+"""Tests for converting a finished workunit into its task's value or error."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pymw_bridge.codec import ResultDocument
 
 @pytest.fixture
 def end_of(tmp_path):
-    """end_of(document=…, mask=…, results=…) -> Ending"""
+    """Provide `end_of(document, mask=..., results=...)`, which returns a `TaskOutcome`."""
 
     def find(document=None, *, mask=ErrorMask.NONE, results=None):
         workunit = Workunit(1, "w", "", "pymw", 0.0, 0.0, canonical=2, error_mask=mask)
@@ -31,7 +31,7 @@ def failure(kind):
     return ResultDocument(ok=False, error=error, stdout="out", stderr="err")
 
 
-def test_a_value_comes_with_what_was_printed_and_when_it_began(end_of):
+def test_a_successful_outcome_has_the_value_output_and_start_time(end_of):
     end = end_of(ResultDocument(ok=True, value=[1], stdout="out", stderr="err"))
     assert (end.kind, end.value, end.stdout, end.stderr, end.began) == (
         None,
@@ -52,13 +52,13 @@ def test_a_value_comes_with_what_was_printed_and_when_it_began(end_of):
         ("Trapped", WorkerDied),
     ],
 )
-def test_an_error_has_the_kind_that_other_interfaces_give_it(end_of, kind, expected):
+def test_errors_map_to_the_same_exceptions_as_on_other_interfaces(end_of, kind, expected):
     end = end_of(failure(kind))
     assert (end.kind, end.exc_type) == (expected, kind)
     assert (end.message, end.traceback, end.stdout, end.stderr) == ("why", "where", "out", "err")
 
 
-def test_an_output_that_cannot_be_read_is_no_result(end_of, tmp_path):
+def test_an_unreadable_output_fails_the_task(end_of, tmp_path):
     assert end_of().kind is WorkunitFailed
     (tmp_path / "w_1").write_bytes(b"no gzip")
     end = end_of()
@@ -66,12 +66,12 @@ def test_an_output_that_cannot_be_read_is_no_result(end_of, tmp_path):
     assert "cannot be read" in end.message
 
 
-def test_a_canonical_result_that_is_not_there_is_no_result(end_of):
+def test_a_missing_canonical_result_fails_the_task(end_of):
     assert end_of(results=[]).kind is WorkunitFailed
 
 
 @pytest.mark.parametrize("mask", [mask for mask in ErrorMask if mask])
-def test_every_reason_has_its_sentence(end_of, mask):
+def test_every_error_mask_flag_has_a_message(end_of, mask):
     end = end_of(mask=mask, results=[])
     assert end.kind is WorkunitFailed
     assert end.message.startswith("no host returned a valid result: ")
@@ -84,7 +84,7 @@ def attempt(number, status, **fields):
     )
 
 
-def test_the_last_failure_is_told(end_of):
+def test_the_most_recent_failure_is_reported(end_of):
     results = [
         attempt(1, 1, received=9.0, stderr="last"),
         attempt(2, 11, received=5.0, stderr="first"),
@@ -100,6 +100,6 @@ def test_the_last_failure_is_told(end_of):
 
 
 @pytest.mark.parametrize(("other", "kind"), [(197, TaskTimeout), (1, WorkunitFailed)])
-def test_only_what_was_too_slow_everywhere_is_a_timeout(end_of, other, kind):
+def test_a_task_times_out_only_if_every_host_exceeded_the_time_limit(end_of, other, kind):
     results = [attempt(1, 197), attempt(2, other)]
     assert end_of(mask=ErrorMask.TOO_MANY_ERRORS, results=results).kind is kind

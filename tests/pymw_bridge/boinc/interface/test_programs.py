@@ -1,4 +1,4 @@
-"""Programs that know BOINC only as a word on their command line."""
+"""Tests for PyMW programs that select the BOINC interface by name on the command line."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ EXAMPLES = Path(__file__).resolve().parents[4] / "examples" / "pymw"
 
 @pytest.fixture
 def at_home(project, monkeypatch):
-    """The project is where programs look for one, and its image need not be built."""
+    """The project, set as the default through `PYMW_BOINC_PROJECT`, with a dummy runtime image."""
     image = Image(hashlib.sha256(project.image.read_bytes()).hexdigest(), project.image)
     monkeypatch.setattr("pymw_bridge.boinc.tasks.project.function_image", lambda store: image)
     monkeypatch.setenv("PYMW_BOINC_PROJECT", str(project.folder))
@@ -33,7 +33,7 @@ def test_pi_is_estimated_by_volunteers(at_home, capsys, interface):
     assert capsys.readouterr().out.startswith("pi is about 3.")
 
 
-def test_without_a_project_the_interface_says_how_to_make_one(tmp_path, monkeypatch):
+def test_without_a_project_the_error_explains_how_to_create_one(tmp_path, monkeypatch):
     monkeypatch.setenv("PYMW_BOINC_PROJECT", str(tmp_path))
     with pytest.raises(InterfaceException, match=r"python -m pymw_bridge\.boinc serve"):
         get_interface("boinc", workers=2)

@@ -1,4 +1,4 @@
-"""An example of PyMW on an unmodified BOINC client, with the worker that volunteers get."""
+"""End-to-end test of a PyMW example on an unmodified BOINC client with the real volunteer app."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.subprocesses import Program
 from tests.system.volunteers.computers import attach
 
 pytestmark = pytest.mark.stack
-LIMIT = 600.0  # the interpreter's image is compiled on the way, and the machine may be busy
+LIMIT = 600.0  # the runtime image is compiled during the test, and the machine may be busy
 
 
 def command(*words, **environment):
@@ -25,7 +25,7 @@ def command(*words, **environment):
 
 
 def run(*words):
-    """Run a command of the project to its end; all that it printed."""
+    """Run `python -m pymw_bridge.boinc` to completion and return its output."""
     with command("-m", "pymw_bridge.boinc", *words) as program:
         assert program.await_end() == 0, program.lines
         return "\n".join(program.lines)
@@ -41,8 +41,8 @@ def test_pi_is_estimated_by_a_real_client(tmp_path):
         url, key = re.search(r"--project_attach (\S+) (\S+)", added).groups()
         run("release", str(native_worker(tmp_path / "worker").folder), *where)
         for packed in (folder / "files").glob("*.gz"):
-            packed.with_suffix("").write_bytes(b"")  # so that only its copy is worth fetching
-        image = function_image(store())  # so that it is not built anew for this project
+            packed.with_suffix("").write_bytes(b"")  # so that only the gzipped copy is usable
+        image = function_image(store())  # reused, to avoid a rebuild for this project
         (folder / "images").symlink_to(image.path.parent)
         example = (str(EXAMPLES / "monte_pi.py"), "-i", "boinc", "-t", "4", "-d", "2000")
         with RealClient(tmp_path / "client") as client:

@@ -1,4 +1,4 @@
-"""A master that stops, however it stops, loses nothing and doubles nothing."""
+"""Tests that restarting a master neither loses nor duplicates tasks, however the master stopped."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def is_ended(project, key):
 
 
 def work_without_a_master(project, host):
-    """What the web processes and a master do whose program wants nothing of this."""
+    """Let the host finish workunit "k" under a master that has not submitted that task."""
     other = Master(BoincInterface(project=project.resources()))
     wait_until(lambda: host.step() or is_ended(project, "k"))
     wait_until(lambda: is_ended(project, "k"))
@@ -30,7 +30,7 @@ def work_without_a_master(project, host):
 
 
 def run_once(master, crowd, host):
-    """A program of one task, from its beginning to its end."""
+    """Submit one task, wait for its result and stop the master."""
     with crowd(master, host):
         assert master.submit_task(jobs.identity, (5,), key="k").result(timeout=PLENTY) == 5
     master.leave()
@@ -38,7 +38,7 @@ def run_once(master, crowd, host):
 
 @pytest.fixture
 def left(project, make_master):
-    """A task that was left under way by the master before."""
+    """A task that a previous master left in progress."""
     master = make_master()
     task = master.submit_task(jobs.identity, (5,), key="k")
     wait_until(lambda: workunit_of(project, "k"))
@@ -47,7 +47,7 @@ def left(project, make_master):
     return task
 
 
-def test_a_later_master_meets_a_workunit_that_is_under_way(project, left, make_master, crowd):
+def test_a_new_master_reattaches_to_a_workunit_in_progress(project, left, make_master, crowd):
     before = workunit_of(project, "k")
     assert before.error_mask == ErrorMask.NONE
     master = make_master()
@@ -58,14 +58,14 @@ def test_a_later_master_meets_a_workunit_that_is_under_way(project, left, make_m
 
 
 @pytest.mark.slow
-def test_what_ended_in_the_meantime_is_there_at_once(project, left, make_master):
+def test_a_task_that_finished_between_masters_returns_at_once(project, left, make_master):
     work_without_a_master(project, project.host("ann"))
     task = make_master().submit_task(jobs.identity, (5,), key="k")
     assert task.result(timeout=PLENTY) == 5
 
 
-def test_what_was_delivered_before_is_not_computed_again(project, make_master, crowd):
-    """The program may have died just after it heard the result, and before it wrote it down."""
+def test_a_delivered_result_is_not_computed_again(project, make_master, crowd):
+    """The program may have crashed after receiving the result but before storing it."""
     host = project.host("ann")
     for _ in range(3):
         run_once(make_master(), crowd, host)
@@ -73,7 +73,9 @@ def test_what_was_delivered_before_is_not_computed_again(project, make_master, c
 
 
 @pytest.mark.slow
-def test_a_delivered_error_is_not_the_last_word(project, make_master, crowd, tmp_path):
+def test_a_task_that_failed_is_computed_again_when_resubmitted(
+    project, make_master, crowd, tmp_path
+):
     (tmp_path / "attempts").mkdir()
     for expected in (0, 1):
         master = make_master()
@@ -96,7 +98,7 @@ def test_a_result_whose_output_has_gone_is_computed_again(project, make_master, 
     assert len(host.computed) == 2
 
 
-def test_a_task_without_a_key_ends_with_its_master(project, make_master):
+def test_a_task_without_a_key_is_cancelled_when_its_master_exits(project, make_master):
     master = make_master()
     task = master.submit(jobs.null)
     host = project.host("ann", slow=10**6)
@@ -107,8 +109,8 @@ def test_a_task_without_a_key_ends_with_its_master(project, make_master):
     assert not host.jobs
 
 
-def test_a_journal_and_a_project_agree(project, crowd, tmp_path):
-    """A result counts as delivered only when it is in the journal."""
+def test_journalled_tasks_are_not_computed_again_after_a_restart(project, crowd, tmp_path):
+    """A result counts as delivered only once it is in the journal."""
     host = project.host("ann")
     for _ in range(2):
         interface = BoincInterface(project=project.resources())
@@ -118,7 +120,7 @@ def test_a_journal_and_a_project_agree(project, crowd, tmp_path):
     assert len(host.computed) == 5
 
 
-def test_an_exception_in_the_program_leaves_what_has_a_key(project):
+def test_an_exception_in_the_program_does_not_cancel_tasks_with_keys(project):
     def program():
         with Master(BoincInterface(project=project.resources())) as master:
             master.submit_task(jobs.null, key="k")

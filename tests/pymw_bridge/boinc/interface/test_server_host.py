@@ -1,4 +1,4 @@
-"""Strangers compute, and the server has the last word where it must."""
+"""Tests for the server acting as a trusted host that verifies or replaces volunteers' results."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ NOW = 1_800_000_000.0
 
 @pytest.fixture
 def open_project(make_project):
-    """A project that believes nobody and replays everything on the server."""
+    """A project that trusts no host and re-runs every workunit on the server."""
     return make_project(entries=ENTRIES, believe_all=False, quorum=2, replay_share=1.0)
 
 
@@ -50,7 +50,7 @@ def results_of(project, key):
 
 
 @pytest.mark.slow
-def test_the_server_confirms_what_strangers_agree_on(open_project, make_master, crowd):
+def test_the_server_confirms_a_result_that_volunteers_agree_on(open_project, make_master, crowd):
     master = make_master(open_project)
     crowd(master, open_project.host("ann"), open_project.host("bob"))
     task = master.submit_task(IDENTITY, (7,), key="k")
@@ -66,7 +66,7 @@ def test_the_server_confirms_what_strangers_agree_on(open_project, make_master, 
 
 
 @pytest.mark.slow
-def test_a_lie_is_found_out_and_its_host_is_believed_no_more(open_project, make_master, crowd):
+def test_a_wrong_result_is_detected_and_its_host_is_distrusted(open_project, make_master, crowd):
     caught = []
 
     def on_distrust(host, reason, workunits):
@@ -82,7 +82,7 @@ def test_a_lie_is_found_out_and_its_host_is_believed_no_more(open_project, make_
     assert open_project.store.host(liar.hostid).distrusted
 
 
-def test_the_server_takes_nothing_but_what_only_it_may(open_project, make_master):
+def test_the_server_takes_only_results_reserved_for_trusted_hosts(open_project, make_master):
     master = make_master(open_project)
     master.submit_task(IDENTITY, (7,), key="k")
     wait_until(lambda: open_project.store.counts()["unsent"] == 2)
@@ -90,7 +90,7 @@ def test_the_server_takes_nothing_but_what_only_it_may(open_project, make_master
 
 
 @pytest.mark.slow
-def test_what_the_server_prints_and_reads_is_in_its_result(
+def test_a_task_on_the_server_can_read_data_files_and_print(
     make_project, make_master, crowd, tmp_path
 ):
     project = make_project(entries=ENTRIES, believe_all=False, quorum=1, replay_share=1.0)
@@ -106,7 +106,7 @@ def test_what_the_server_prints_and_reads_is_in_its_result(
 
 
 @pytest.mark.slow
-def test_a_full_disk_costs_the_server_no_result(open_project, make_master, crowd, monkeypatch):
+def test_the_server_loses_no_result_to_a_full_disk(open_project, make_master, crowd, monkeypatch):
     write, left = server_host.write_whole, iter([OSError(errno.ENOSPC, "No space left on device")])
 
     def write_later(path, data):
@@ -128,10 +128,10 @@ def test_a_full_disk_costs_the_server_no_result(open_project, make_master, crowd
     [(None, WorkunitFailed, "too many hosts failed"), (600.0, TaskError, "^division by zero$")],
     ids=["", "that computes what hosts leave"],
 )
-def test_what_the_server_cannot_compute_ends_too(
+def test_a_task_fails_if_the_server_cannot_compute_it(
     open_project, make_master, crowd, patience, kind, words
 ):
-    """The hosts agree, but the server's own attempts fail: that is no result."""
+    """The hosts agree, but the server's own attempts fail, so the task fails."""
     master = make_master(open_project, patience=patience)
     crowd(master, open_project.host("ann"), open_project.host("bob"))
     task = master.submit_task(ENTRIES[2], key="k")
@@ -143,27 +143,29 @@ def test_what_the_server_cannot_compute_ends_too(
     assert all("division by zero" in result.stderr for result in failed)
 
 
-def test_what_a_former_server_left_under_way_begins_anew(open_project, make_master, crowd):
+def test_a_result_left_in_progress_by_a_previous_server_is_restarted(
+    open_project, make_master, crowd
+):
     master = make_master(open_project)
     hosts = [open_project.host("ann"), open_project.host("bob")]
     with crowd(master, *hosts):
         master.submit_task(IDENTITY, (7,), key="k")
-        wait_until(lambda: any(r.for_trusted for r in results_of_or_none(open_project, "k")))
+        wait_until(lambda: any(r.for_trusted for r in results_of_or_empty(open_project, "k")))
         master.leave()
     (left,) = [r for r in results_of(open_project, "k") if r.for_trusted]
     if left.server_state is ServerState.UNSENT:
-        take_for_the_server(open_project, left)
+        assign_to_server(open_project, left)
     again = make_master(open_project)
     assert again.submit_task(IDENTITY, (7,), key="k").result(timeout=PLENTY) == 7
 
 
-def results_of_or_none(project, key):
+def results_of_or_empty(project, key):
     known = project.store.workunits_by_key([key])
     return results_of(project, key) if known else []
 
 
-def take_for_the_server(project, result):
-    """As a server does that is killed just then."""
+def assign_to_server(project, result):
+    """Mark the result as in progress on the server, as if the server had then been killed."""
     was = {result.id: (int(result.server_state), int(result.outcome))}
     result.server_state, result.host = ServerState.IN_PROGRESS, project.store.server_host().id
     result.deadline = 4e9
@@ -172,7 +174,9 @@ def take_for_the_server(project, result):
 
 @pytest.fixture
 def alone(make_project, tmp_path):
-    """alone(store) -> (server host, project): three results wait for the server and nobody else."""
+    """Factory for `(project, resources)` with three queued results that only the server
+    may take.
+    """
 
     def make():
         project = make_project(entries=ENTRIES, believe_all=False)
@@ -191,7 +195,10 @@ def alone(make_project, tmp_path):
 
 
 def compute_all(project, resources, fatal):
-    """Steps until all is reported, of a server whose store is away at one call; how many calls."""
+    """Step a `ServerHost` until all three results are over, and return the number of store calls.
+
+    Store call number `fatal` raises `StoreUnavailable`.
+    """
     store, news = Failing(project.store, fatal, StoreUnavailable("away")), threading.Event()
     host = ServerHost(
         store,
@@ -214,14 +221,14 @@ def compute_all(project, resources, fatal):
 
 
 @pytest.mark.slow
-def test_a_store_that_is_away_at_any_call_costs_the_server_no_result(alone):
+def test_the_server_loses_no_result_to_a_store_outage_at_any_call(alone):
     calls = compute_all(*alone(), 0)
     for fatal in range(1, calls + 1):
         compute_all(*alone(), fatal)
 
 
 @pytest.mark.slow
-def test_what_no_host_takes_in_time_the_server_computes_as_a_trusted_host(
+def test_the_server_computes_a_workunit_that_no_host_takes_in_time(
     make_project, make_master, eventually, tmp_path
 ):
     clock = Clock()
@@ -233,14 +240,14 @@ def test_what_no_host_takes_in_time_the_server_computes_as_a_trusted_host(
     assert not eventually(lambda: task.running())
     clock.tick(2)
     wait_until(lambda: task.progress == 0.5)
-    assert project.store.counts()["unsent"] == 2  # still for whoever comes
+    assert project.store.counts()["unsent"] == 2  # still available to volunteers
     (tmp_path / "flag").touch()
     assert task.result(timeout=PLENTY) == "done"
     (valid,) = [r for r in results_of(project, "k") if r.validate_state is ValidateState.VALID]
     assert (valid.owner, valid.for_trusted) == (0, True)
 
 
-def test_what_no_host_may_compute_the_server_runs_without_a_workunit(project, make_master):
+def test_a_task_that_no_host_may_compute_runs_without_a_workunit(project, make_master):
     master = make_master(project, patience=600.0, terms=lambda tasks: [None] * len(tasks))
     hanging = master.submit_task(jobs.hang, key="hanging")
     wait_until(lambda: hanging.progress == 0.5)
@@ -249,7 +256,7 @@ def test_what_no_host_may_compute_the_server_runs_without_a_workunit(project, ma
     assert project.store.workunits_by_key(["hanging", "k"]) == {}
 
 
-def test_a_value_that_cannot_travel_is_the_servers_failure():
+def test_a_non_json_value_raises_on_the_server():
     document = WorkunitDocument("builtins:divmod", args=[7, 2])
     with pytest.raises(TypeError, match=r"JSON .* type tuple"):
         compute(document.dump(), "", progress=lambda share: None)

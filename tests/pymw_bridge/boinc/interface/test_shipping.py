@@ -1,4 +1,4 @@
-"""Functions travel with what they use of their module, and with nothing else."""
+"""Tests that a function is sent to hosts with only those parts of its module that it uses."""
 
 from __future__ import annotations
 
@@ -64,11 +64,11 @@ def remembered(value):
     return value
 
 
-def uses_what_is_remembered(value):
+def uses_cached_function(value):
     return remembered(value) + 1
 
 
-def uses_what_cannot_travel():
+def uses_unsendable_object():
     return KEPT_OPEN
 
 
@@ -80,9 +80,9 @@ def uses_an_alias(value):
 
 
 def self_contained(function, dep_funcs=(), modules=()):
-    """The text that would travel."""
-    goods = Goods("", function.__name__, (*dep_funcs, function), tuple(modules))
-    return goods.packed(Bundle(there_for_volunteers)).text()
+    """Return the source code that would be sent to a host for the function."""
+    payload = Goods("", function.__name__, (*dep_funcs, function), tuple(modules))
+    return payload.packed(Bundle(there_for_volunteers)).text()
 
 
 def run(function, *args, **options):
@@ -91,51 +91,51 @@ def run(function, *args, **options):
     return names[function.__name__](*args)
 
 
-def test_helpers_classes_and_their_bases_travel():
+def test_helpers_classes_and_their_bases_are_sent():
     assert run(uses_helpers, 5) == 15 + 6
-    assert run(uses_what_is_remembered, 5) == 6
+    assert run(uses_cached_function, 5) == 6
 
 
 def test_modules_and_parts_of_the_standard_library_are_imported():
     assert run(uses_modules, '["a", "a", "b"]') == ["eA==", {"a": 2, "b": 1}, "a"]
 
 
-def test_plain_constants_travel():
+def test_plain_constants_are_sent():
     assert run(uses_constants) == 2
 
 
-def test_functions_that_need_each_other_travel_together():
+def test_mutually_recursive_functions_and_aliases_are_sent():
     assert run(even, 10)
     assert run(uses_an_alias, 2) == 6
 
 
-def test_what_was_named_at_submission_travels_too():
+def test_explicit_dependencies_are_sent_too():
     source = self_contained(triple, dep_funcs=[even], modules=["random"])
     assert source.index("import random") < source.index("def even")
 
 
-def test_nothing_else_of_the_module_travels():
+def test_unused_parts_of_the_module_are_not_sent():
     source = self_contained(triple)
     assert "FACTOR = 3" in source
     assert "even" not in source
     assert "SETTINGS" not in source
 
 
-def test_what_cannot_travel_is_missed_by_its_name_over_there():
+def test_an_unsendable_object_raises_name_error_on_the_host():
     with pytest.raises(NameError, match="KEPT_OPEN"):
-        run(uses_what_cannot_travel)
+        run(uses_unsendable_object)
 
 
 def call_of(tmp_path, executable):
     return CallMaker(tmp_path).make(executable, (), {})
 
 
-def test_an_entry_of_the_worker_is_only_named(tmp_path):
+def test_a_built_in_entry_point_is_sent_by_name_only(tmp_path):
     call = call_of(tmp_path, "the_worker.has:this")
     assert shipped(call, ["the_worker.has:this"]) == ("the_worker.has:this", "")
 
 
-def test_a_function_given_by_its_name_travels_as_source(tmp_path):
+def test_a_function_given_by_name_is_sent_as_source(tmp_path):
     function, source = shipped(call_of(tmp_path, f"{__name__}:triple"), [])
     assert function == "triple"
     assert "def triple(value):" in source
@@ -152,12 +152,12 @@ def test_a_function_given_by_its_name_travels_as_source(tmp_path):
         (remembered, "only functions written in Python"),
     ],
 )
-def test_what_is_no_function_is_refused(tmp_path, executable, why):
+def test_anything_but_a_python_function_is_rejected(tmp_path, executable, why):
     with pytest.raises(BadExecutable, match=why):
         shipped(call_of(tmp_path, executable), [])
 
 
-def test_a_function_that_needs_its_surroundings_is_refused(tmp_path):
+def test_a_closure_is_rejected(tmp_path):
     secret = 5
 
     def inner():
@@ -195,7 +195,7 @@ def uses_the_library():
 
 @pytest.fixture
 def program(tmp_path, monkeypatch):
-    """A program whose helpers stand in another module."""
+    """An imported program whose helpers are defined in a second module."""
     (tmp_path / "helpers_of_it.py").write_text(HELPERS)
     (tmp_path / "program_of_it.py").write_text(PROGRAM)
     monkeypatch.syspath_prepend(tmp_path)
@@ -204,21 +204,21 @@ def program(tmp_path, monkeypatch):
         del sys.modules[name]
 
 
-def test_a_name_that_means_two_things_is_refused(program):
+def test_a_global_name_with_two_definitions_is_rejected(program):
     with pytest.raises(BadExecutable, match="'SIZE' refers to different"):
         self_contained(program.mixes)
 
 
-def test_the_variables_of_a_function_are_its_own(program):
+def test_local_variables_do_not_clash_with_globals(program):
     assert run(program.has_its_own, 3) == 7
 
 
-def test_the_library_is_imported_as_the_program_does_it(program):
+def test_standard_library_imports_keep_their_original_form(program):
     assert run(program.uses_the_library) == program.uses_the_library()
     assert "_hashlib" not in self_contained(program.uses_the_library)
 
 
-def test_of_a_module_of_the_program_only_what_is_used_travels(program):
+def test_only_the_used_parts_of_an_imported_module_are_sent(program):
     source = self_contained(program.uses_a_module)
     assert "def scaled(x)" in source
     assert "SIZE = 2" in source

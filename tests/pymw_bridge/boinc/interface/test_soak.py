@@ -1,4 +1,4 @@
-"""A crowd that fails, lies, forgets and vanishes: each task ends once, and rightly."""
+"""Soak test: every task ends once and correctly although hosts fail, lie or disappear."""
 
 from __future__ import annotations
 
@@ -20,8 +20,10 @@ def terms(tasks):
     return [Terms(delay_bound=1800.0, seconds_estimate=20.0)] * len(tasks)
 
 
-def a_crowd(project):
-    """Twenty hosts of fifteen owners; four will vanish, two lie."""
+def flaky_hosts(project):
+    """Yield twenty hosts of fifteen owners. Four hosts will disappear, and two return
+    wrong values.
+    """
     for number in range(20):
         owner = f"owner {number % 15}"
         yield project.host(
@@ -48,7 +50,7 @@ def test_a_thousand_tasks_on_twenty_flaky_hosts_end_exactly_once(make_project, c
         ]
         for task in tasks:
             task.add_done_callback(lambda done: ends.update([done.key]))
-        crowd(master, *a_crowd(project), tick=clock.tick)
+        crowd(master, *flaky_hosts(project), tick=clock.tick)
         assert [task.result(timeout=600) for task in tasks] == list(range(TASKS))
         status = master.status()
     assert ends == Counter({f"k{number}": 1 for number in range(TASKS)})

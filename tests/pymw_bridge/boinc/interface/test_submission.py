@@ -1,4 +1,4 @@
-"""Workunits of tasks: for whom, with which files, under which names."""
+"""Tests for building a BOINC workunit from a task: its files, file names, terms and quorum."""
 
 from __future__ import annotations
 
@@ -67,14 +67,14 @@ def document_of(workunit, staged):
 
 
 @pytest.mark.parametrize("value", [(1,), {1}, b"x", {1: 2}, float("nan"), Path("x"), 1j])
-def test_arguments_that_json_has_not_are_refused(submitter, make_task, value):
+def test_non_json_arguments_are_rejected(submitter, make_task, value):
     with pytest.raises(TypeError, match=r"JSON|dict key"):
         submitter.check(make_task(jobs.identity, value))
     with pytest.raises(TypeError, match=r"JSON|dict key"):
         submitter.check(make_task(jobs.identity, kwargs={"value": value}))
 
 
-def test_what_is_no_function_is_refused(submitter, make_task):
+def test_a_script_is_rejected(submitter, make_task):
     with pytest.raises(TaskException, match="a script cannot be sent"):
         submitter.check(make_task("script.py"))
 
@@ -91,7 +91,7 @@ def test_a_function_without_an_image_is_refused_at_once(staged, image, make_task
     submitter.check(make_task(ENTRY))
 
 
-def test_a_function_travels_with_its_image_and_lots_of_its_own(submitter, make_task, staged, image):
+def test_a_function_is_sent_with_its_image_and_its_own_seed(submitter, make_task, staged, image):
     first, second = (submitter.workunit(make_task(jobs.null), Terms(), 5.0) for _ in range(2))
     document = document_of(first, staged)
     assert document.function == "null"
@@ -103,14 +103,14 @@ def test_a_function_travels_with_its_image_and_lots_of_its_own(submitter, make_t
     assert by_name["image"] == next(f for f in second.files if f.open_name == "image")
 
 
-def test_a_task_with_a_key_draws_the_same_lots_again(submitter, make_task, staged):
+def test_a_task_with_a_key_always_gets_the_same_seed(submitter, make_task, staged):
     both = [submitter.workunit(make_task(jobs.null, key="k"), Terms(), 5.0) for _ in range(2)]
     assert both[0].key == "k"
     assert both[0].name != both[1].name
     assert both[0].files == both[1].files
 
 
-def test_data_files_travel_under_names_of_their_content(submitter, make_task, staged, tmp_path):
+def test_data_files_are_named_by_their_content_hash(submitter, make_task, staged, tmp_path):
     paths = [tmp_path / "red.zip", tmp_path / "blue.zip"]
     for path in paths:
         path.write_bytes(path.name.encode())
@@ -125,12 +125,12 @@ def test_data_files_travel_under_names_of_their_content(submitter, make_task, st
         assert staged[file.name] == content
 
 
-def test_clients_begin_with_the_largest_file(submitter, make_task):
+def test_the_largest_file_is_listed_first(submitter, make_task):
     workunit = submitter.workunit(make_task(jobs.null), Terms(), 5.0)
     assert [file.open_name for file in workunit.files] == ["image", "task"]
 
 
-def test_private_files_have_names_that_tell_nothing(submitter, make_task, image, tmp_path):
+def test_private_file_names_do_not_reveal_the_content_hash(submitter, make_task, image, tmp_path):
     path = tmp_path / "red.zip"
     path.write_bytes(b"an agent")
     terms = Terms(private=True, image=image)
@@ -150,7 +150,7 @@ def test_a_data_file_that_changes_gets_a_new_name(submitter, make_task, tmp_path
     assert len(names) == 2
 
 
-def test_terms_stand_in_the_workunit(submitter, make_task):
+def test_terms_are_copied_to_the_workunit(submitter, make_task):
     terms = Terms(
         excluded=(3, 4),
         needs_trusted=True,
@@ -182,7 +182,9 @@ def test_a_task_has_its_own_priority_and_time_limit(submitter, make_task):
     ("reach", "believe_all", "owners"),
     [(Reach.VOLUNTEERS, False, 3), (Reach.TRUSTED, False, 1), (Reach.VOLUNTEERS, True, 1)],
 )
-def test_volunteers_compute_side_by_side(staged, image, make_task, reach, believe_all, owners):
+def test_only_workunits_for_untrusted_hosts_are_replicated(
+    staged, image, make_task, reach, believe_all, owners
+):
     settings = ProjectSettings(
         "A", "http://127.0.0.1/", b"secret", quorum=3, believe_all=believe_all
     )
@@ -194,7 +196,7 @@ def test_volunteers_compute_side_by_side(staged, image, make_task, reach, believ
 @pytest.mark.parametrize(
     ("share", "believe_all", "replayed"), [(1.0, False, True), (1.0, True, False)]
 )
-def test_the_lot_decides_what_the_server_computes_too(
+def test_replay_share_decides_whether_the_server_also_computes_a_task(
     staged, image, make_task, share, believe_all, replayed
 ):
     settings = ProjectSettings(
@@ -204,6 +206,6 @@ def test_the_lot_decides_what_the_server_computes_too(
     assert workunit.needs_trusted is replayed
 
 
-def test_whatever_a_function_may_return_may_be_sent(submitter, make_task):
+def test_the_output_limit_exceeds_the_largest_possible_reply(submitter, make_task):
     workunit = submitter.workunit(make_task(jobs.null), Terms(), 5.0)
     assert workunit.max_output > MOST_REPLY

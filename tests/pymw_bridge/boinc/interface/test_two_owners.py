@@ -1,4 +1,6 @@
-"""A project with the hosts of two people only: what one of them lost comes back to both."""
+"""Tests that a project with only two host owners reaches a quorum after one owner's
+result fails.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +22,7 @@ def clock():
 
 @pytest.fixture
 def project(make_project, clock):
-    """Two owners must agree, and newcomers do."""
+    """A project with a quorum of two owners, in which results from new hosts count too."""
     return make_project(
         entries=(IDENTITY,), clock=clock, believe_all=False, quorum=2, replay_share=0.0
     )
@@ -39,16 +41,16 @@ def results_of(project, key):
 
 
 @pytest.mark.parametrize("trouble", [{"aborts": 1.0}, {"fails": 1.0}], ids=["aborts", "fails"])
-def test_what_one_of_two_owners_lost_still_ends(project, master, crowd, clock, trouble):
+def test_a_task_finishes_after_one_of_two_owners_fails_it(project, master, crowd, clock, trouble):
     ann, bob = project.host("ann", entry=IDENTITY), project.host("bob", entry=IDENTITY, **trouble)
     for host in (ann, bob):
         host.step()
-        project.store.judge_host(host.hostid, valid=1)  # nobody is new here
+        project.store.judge_host(host.hostid, valid=1)  # so that neither host is new
     task = master.submit_task(IDENTITY, (5,), key="k")
 
     def tick():
         clock.tick()
-        if bob.reports:  # of what he lost; next time he is well
+        if bob.reports:  # Bob fails once and then works normally
             bob.aborts = bob.fails = 0.0
 
     wait_until(lambda: project.store.counts()["unsent"] == 2)

@@ -1,4 +1,4 @@
-"""An official project, and masters on it."""
+"""Fixtures for a fake official BOINC server and PyMW masters that use it."""
 
 from __future__ import annotations
 
@@ -16,13 +16,15 @@ def project():
 
 @pytest.fixture
 def url(project):
-    with served(project) as address:
-        yield address
+    with served(project) as project_url:
+        yield project_url
 
 
 @pytest.fixture
 def make_master(url, tmp_path):
-    """make_master() -> Master on the project; ends with the test, waiting for nothing."""
+    """Factory for a `Master` on the project. At teardown, masters exit without waiting
+    for tasks.
+    """
     masters = []
 
     def make(journal=None, **options):
@@ -36,5 +38,5 @@ def make_master(url, tmp_path):
 
 @pytest.fixture
 def crowd(project):
-    """crowd(master): volunteers, as long as the block runs."""
+    """Provide `crowd(master)`, a context manager that runs fake volunteers during its block."""
     return lambda master: Crowd(project, master._port.interface.look)

@@ -1,8 +1,15 @@
-"""An official BOINC server of our own: keeps state as one does and answers in the recorded forms.
+"""A stateful fake of the official BOINC server, whose replies match recordings of a real one.
 
-With its traps: times in whole seconds, names that are taken for ever, batches that take jobs once,
-outputs that are deleted early, PHP's messages in replies, maintenance, replies that get lost,
-templates that are written again while they are read, one copy of a job for each person.
+It reproduces these pitfalls of the real server:
+
+- Times are stored in whole seconds.
+- A job name can never be reused.
+- A batch accepts jobs only once.
+- Output files may be deleted early.
+- Replies may contain PHP warnings, or get lost.
+- The project may be down for maintenance.
+- Templates may be rewritten while they are being read.
+- Each volunteer gets at most one instance of a job.
 """
 
 from __future__ import annotations
@@ -26,11 +33,11 @@ _PHP = (
     " <b>/srv/html/inc/submit_util.inc</b> on line <b>53</b><br />\n"
 )
 OPEN = ("UNSENT", "IN_PROGRESS")
-_END = "        </{0}>\n    "  # as the recorded ones end
+_END = "        </{0}>\n    "  # same whitespace as the recorded replies
 
 
 class Refusal(Exception):
-    """An error that a reply tells; the number is -1 for nearly everything."""
+    """An error to return in the reply. BOINC uses the error number -1 for nearly everything."""
 
     def __init__(self, text: str, number: int = -1) -> None:
         super().__init__(text)
@@ -38,7 +45,7 @@ class Refusal(Exception):
 
 
 class Crash(Exception):
-    """The server's program fails in the middle of a reply."""
+    """Simulates the server's PHP script crashing in the middle of a reply."""
 
 
 @dataclass
@@ -48,7 +55,7 @@ class Job:
     batch: int
     priority: int
     files: dict[str, str]  # open name -> physical name
-    own: list[str]  # physical names of files that go with it
+    own: list[str]  # physical names of files deleted when the job ends
     changed: int
     status: str = "UNSENT"
     error: str = ""
@@ -56,8 +63,8 @@ class Job:
     quorum: int = 1
     copies: int = 1
     sent: int = 0
-    template: str = ""  # of its output
-    outputs: list[bytes | None] = field(default_factory=list)  # of its copies; None = deleted
+    template: str = ""  # the output template
+    outputs: list[bytes | None] = field(default_factory=list)  # per instance; None = deleted
 
 
 @dataclass
@@ -73,8 +80,11 @@ class Batch:
 
 @dataclass
 class Project:
-    """The state of a project, and its answers. `lose` and `drop` are operations whose next reply,
-    or request, gets lost; `crash` those on which the server fails without doing them."""
+    """The state of the fake BOINC project, and its handlers for the remote job submission API.
+
+    Three lists of operation names inject failures. `lose` discards the operation's next reply,
+    `drop` discards its next request, and `crash` makes the server fail without performing it.
+    """
 
     clock: Callable[[], float] = time.time
     apps: tuple[str, ...] = ("pymw",)
@@ -84,7 +94,7 @@ class Project:
     maintenance: bool = False
     own_templates: bool = False
     deletes_early: bool = False
-    deletes_soon: bool = False  # an output, when a quick master has had it
+    deletes_soon: bool = False  # delete each output after its first download
     validates: bool = True
     people: int = 100
     most_request: int = 8_000_000
@@ -99,10 +109,10 @@ class Project:
     jobs: dict[str, Job] = field(default_factory=dict)
     lock: threading.RLock = field(default_factory=threading.RLock)
 
-    # Requests.
+    # Request handling.
 
     def post(self, text: str, files: list[tuple[str, bytes]]) -> tuple[int, str]:
-        """Status and text of the reply to a request."""
+        """Handle a request and return the HTTP status and the body of the reply."""
         operation = (re.match(r"\s*<(\w+)>", text) or ["", ""])[1]
         with self.lock:
             self.asked.append(operation)
@@ -187,7 +197,7 @@ class Project:
                 )
         written = {job.template for job, _ in made}
         for job in self.jobs.values():
-            if job.status == "UNSENT" and job.template in written:  # as it rarely does
+            if job.status == "UNSENT" and job.template in written:  # a rare race in BOINC
                 job.status, job.sent = "IN_PROGRESS", job.copies
         for job, inline in made:
             self.jobs[job.name] = job
@@ -240,8 +250,8 @@ class Project:
 
     def _on_query_batches(self, root: ET.Element) -> str:
         mine = [one for one in self.batches.values() if one.owner == root.findtext("authenticator")]
-        shown = [f"    <batch>\n{self._told(one)}   </batch>\n" for one in mine if one.state != 4]
-        return "".join(shown)
+        listed = [f"    <batch>\n{self._told(one)}   </batch>\n" for one in mine if one.state != 4]
+        return "".join(listed)
 
     def _told(self, batch: Batch) -> str:
         jobs = self.jobs_of(batch)
@@ -278,18 +288,20 @@ class Project:
             f"<canonical_instance_id>{job.id * (job.status == 'DONE')}</canonical_instance_id>"
         )
         if details:
-            words = {"UNSENT": "queued", "IN_PROGRESS": "in_progress", "DONE": "done"}
+            labels = {"UNSENT": "queued", "IN_PROGRESS": "in_progress", "DONE": "done"}
             lines += ["<cpu_time>1</cpu_time>"] if job.status == "DONE" else []
             lines += [f"<error>{job.error}</error>"] if job.error else []
             lines += [f"<exit_status>{status}</exit_status>" for status in job.exit_statuses]
-            lines.append(f"<status>{words.get(job.status, 'error')}</status>")
+            lines.append(f"<status>{labels.get(job.status, 'error')}</status>")
         return (
             "        <job>\n" + "".join(f"        {line}\n" for line in lines) + "        </job>\n"
         )
 
     def _on_query_batch2(self, root: ET.Element) -> str:
-        """Times are kept in whole seconds, and only later ones are shown; nobody promised an order
-        of the batches."""
+        """Return the jobs changed after `min_mod_time`, comparing whole seconds as BOINC does.
+
+        BOINC does not guarantee the order of batches, so they are returned in reverse.
+        """
         since = float(root.findtext("min_mod_time") or 0)
         text = f"<server_time>{self.clock():.4f}</server_time>\n"
         for name in reversed(root.findall("batch_name")):
@@ -308,12 +320,12 @@ class Project:
         job = next((one for one in self.jobs.values() if one.id == number), None)
         if job is None:
             raise Refusal("no such job")
-        words = {
+        labels = {
             "UNSENT": "Unsent",
             "IN_PROGRESS": "In progress",
             "DONE": "Completed and validated",
         }
-        state = words.get(job.status, "Error while computing")
+        state = labels.get(job.status, "Error while computing")
         if job.status == "IN_PROGRESS" and job.outputs:
             state = "Completed, waiting for validation"
         states = [state]
@@ -392,7 +404,7 @@ class Project:
         return "<success/>\n"
 
     def output(self, query: dict[str, str]) -> bytes:
-        """What `get_output.php` answers."""
+        """Return the response body of `get_output.php` for the query parameters."""
         with self.lock:
             self.asked.append("get_output")
             if query["cmd"] == "result_file":
@@ -420,10 +432,13 @@ class Project:
             return f"ERROR: no such file /srv/upload/394/{job.name}_{number}_r363_0".encode()
         return output
 
-    # What hosts bring about.
+    # Simulated host activity.
 
     def next_job(self) -> Job | None:
-        """The job of which a host would get a copy, now in progress."""
+        """Assign an instance of the next queued job to a host.
+
+        Return the job, or None if none is left.
+        """
         with self.lock:
             jobs = self.jobs.values()
             waiting = [
@@ -439,7 +454,7 @@ class Project:
             return job
 
     def fail(self, job: Job, status: int) -> None:
-        """A copy has failed, and another is made."""
+        """Record that one instance of the job failed, and create a replacement instance."""
         with self.lock:
             job.exit_statuses += (status,)
             job.copies += 1
@@ -447,9 +462,9 @@ class Project:
     def end(
         self, job: Job, output: bytes | None = None, error: str = "", statuses: tuple[int, ...] = ()
     ) -> None:
-        """A job is done, or has failed."""
+        """Record an output or an error for the job. The job ends on an error or at its quorum."""
         with self.lock:
-            if job.status == "ERROR":  # cancelled meanwhile
+            if job.status == "ERROR":  # cancelled in the meantime
                 return
             if output is not None:
                 job.outputs.append(None if self.deletes_early else output)
@@ -510,13 +525,13 @@ class _Handler(BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def log_message(self, *_args: object) -> None:
-        """Nothing to say."""
+        """Suppress request logging."""
 
 
 def _parts(body: bytes, kind: str) -> Iterator[tuple[str, bytes]]:
-    """Names and contents of a form's fields."""
-    mark = b"--" + kind.partition("boundary=")[2].encode()
-    for part in body.split(mark)[1:-1]:
+    """Yield the name and content of each field in a multipart form body."""
+    delimiter = b"--" + kind.partition("boundary=")[2].encode()
+    for part in body.split(delimiter)[1:-1]:
         head, _, content = part.partition(b"\r\n\r\n")
         name = re.search(rb'name="([^"]*)"', head)
         assert name is not None
@@ -525,11 +540,11 @@ def _parts(body: bytes, kind: str) -> Iterator[tuple[str, bytes]]:
 
 @contextmanager
 def served(project: Project) -> Iterator[str]:
-    """The address of a project while the block runs."""
+    """Serve the project over HTTP on the loopback interface, and yield its URL."""
     handler = type("Handler", (_Handler,), {"project": project})
     server = ThreadingHTTPServer(("127.0.0.1", 0), handler)
     server.daemon_threads = True
-    server.handle_error = lambda *_: None  # masters may vanish
+    server.handle_error = lambda *_: None  # masters may disconnect abruptly
     thread = threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True)
     thread.start()
     try:

@@ -1,4 +1,4 @@
-"""Volunteers of the official project: a thread that computes what it is given."""
+"""Fake volunteers for the fake official BOINC server, which compute its jobs in a thread."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.pymw_bridge.boinc.scripted import Repeating, compute
 
 
 def play(project: Project, job: Job) -> None:
-    """Compute a job as the worker's program does, and report it."""
+    """Compute a job as the volunteer app would, and report its output."""
     with tempfile.TemporaryDirectory() as folder:
         files = {}
         for open_name, name in job.files.items():
@@ -28,7 +28,7 @@ def play(project: Project, job: Job) -> None:
 
 
 def play_all(project: Project) -> int:
-    """Compute all that waits; how many jobs that were."""
+    """Compute all queued jobs and return how many there were."""
     count = 0
     while job := project.next_job():
         play(project, job)
@@ -37,7 +37,7 @@ def play_all(project: Project) -> int:
 
 
 class Crowd(Repeating):
-    """Computes whatever comes until the block ends; `heard` is called after each time."""
+    """A thread that computes queued jobs until the block ends, calling `heard` after each round."""
 
     def __init__(self, project: Project, heard: Callable[[], None]) -> None:
         super().__init__(lambda: play_all(project) > 0, heard)
@@ -45,7 +45,7 @@ class Crowd(Repeating):
 
 @contextmanager
 def on_official_project(folder: Path) -> Iterator[OfficialInterface]:
-    """An interface to a project of its own, with volunteers."""
+    """Yield an `OfficialInterface` connected to a new fake project with running volunteers."""
     project = Project()
     with served(project) as url:
         interface = an_interface(url, folder)
@@ -54,7 +54,7 @@ def on_official_project(folder: Path) -> Iterator[OfficialInterface]:
 
 
 def an_interface(url: str, folder: Path, **options: Any) -> OfficialInterface:
-    """Whose functions travel with an image that nobody will ever run."""
+    """Return an `OfficialInterface` for the project at `url`, using a dummy runtime image."""
     image = folder / "image"
     image.write_bytes(b"no image")
     found = Image(hashlib.sha256(b"no image").hexdigest(), image)

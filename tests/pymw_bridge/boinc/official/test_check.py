@@ -1,4 +1,4 @@
-"""`python -m pymw_bridge.boinc check` says what a project's operator must change."""
+"""Tests for `python -m pymw_bridge.boinc check`, which reports errors in a project's setup."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.timeouts import PLENTY
 
 @pytest.fixture
 def check(url, capsys, monkeypatch):
-    """check("--app", "other") -> (exit code, what it says)"""
+    """Provide `check(*args)`, which runs the command and returns its exit code and output."""
     monkeypatch.setenv("PYMW_OFFICIAL_KEY", KEY)
 
     def run(*words, where=url):
@@ -27,7 +27,7 @@ def check(url, capsys, monkeypatch):
     return run
 
 
-def test_a_project_that_is_set_up_takes_tasks(check, url):
+def test_a_correctly_configured_project_passes(check, url):
     code, output = check()
     verdict, next_step = output.splitlines()
     assert code == 0
@@ -46,25 +46,25 @@ def test_a_project_that_is_set_up_takes_tasks(check, url):
         ({"own_templates": True}, "remove templates/pymw_in and templates/pymw_out."),
     ],
 )
-def test_what_is_wrong_is_a_sentence(project, check, changes, text):
+def test_each_setup_problem_is_reported_in_one_line(project, check, changes, text):
     for name, value in changes.items():
         setattr(project, name, value)
-    code, said = check()
+    code, output = check()
     assert code == 1
-    assert text in said
-    assert said.count("\n") == 1
-    assert KEY not in said
+    assert text in output
+    assert output.count("\n") == 1
+    assert KEY not in output
 
 
-def test_an_address_without_a_project_is_said_to_be_one(check, url):
-    code, said = check(where=url.replace("/lab/", "/nothing/"))
+def test_a_url_without_a_boinc_server_is_reported(check, url):
+    code, output = check(where=url.replace("/lab/", "/nothing/"))
     assert code == 1
-    assert said.startswith("No BOINC server")
+    assert output.startswith("No BOINC server")
 
 
 @pytest.fixture
 def without_image(monkeypatch, tmp_path):
-    """The functions of the command run without an interpreter around them."""
+    """Make the command use a dummy runtime image, so its test task runs without the sandbox."""
 
     def make(project, app):
         return an_interface(project, tmp_path, app=app)
@@ -73,31 +73,31 @@ def without_image(monkeypatch, tmp_path):
     monkeypatch.setattr(checkup, "_KEPT", 0)
 
 
-def test_a_host_that_computes_a_task_proves_all_the_rest(project, check, without_image):
+def test_the_check_passes_when_a_host_computes_the_test_task(project, check, without_image):
     with Crowd(project, lambda: None):
-        code, said = check("--job", str(round(PLENTY)))
+        code, output = check("--job", str(round(PLENTY)))
     assert code == 0
-    assert "A host computed" in said
+    assert "A host computed" in output
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("trap", ["deletes_early", "deletes_soon"])
-def test_outputs_that_are_not_kept_are_noticed(project, check, without_image, trap):
+def test_early_deletion_of_outputs_is_reported(project, check, without_image, trap):
     setattr(project, trap, True)
     with Crowd(project, lambda: None):
-        code, said = check("--job", str(round(PLENTY)))
+        code, output = check("--job", str(round(PLENTY)))
     assert code == 1
-    assert "delete_delay_hours in config.xml" in said
+    assert "delete_delay_hours in config.xml" in output
 
 
 @pytest.mark.slow
-def test_a_project_without_hosts_is_noticed(check, without_image):
-    code, said = check("--job", "1")
+def test_a_project_without_hosts_is_reported(check, without_image):
+    code, output = check("--job", "1")
     assert code == 1
-    assert "No host has picked up" in said
+    assert "No host has picked up" in output
 
 
-def test_a_project_without_a_validator_is_noticed(project, make_master):
+def test_a_project_without_a_validator_is_reported(project, make_master):
     project.validates = False
     master = make_master()
     task = master.submit(jobs.null)

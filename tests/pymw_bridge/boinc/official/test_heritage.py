@@ -1,4 +1,4 @@
-"""An official project, asked for as in 2008."""
+"""Tests for using an official BOINC project through the legacy PyMW API."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from tests.pymw_bridge.master import jobs
 
 @pytest.fixture
 def interface(url, tmp_path, monkeypatch):
-    """What programs of 2008 get for the address of a project; its image is nobody's business."""
+    """The legacy `BOINCInterface` for the project's URL, with a dummy runtime image."""
     monkeypatch.setenv("PYMW_OFFICIAL_KEY", KEY)
     monkeypatch.setattr("pymw_bridge.boinc.tasks.payload.function_image", lambda store: image)
     image = ImageStore(tmp_path / "images").keep(b"no image")
     return pymw.interfaces.boinc.BOINCInterface(url, poll=0.1)
 
 
-def test_so_many_hosts_compute_a_task_as_the_program_asks_for(interface, project):
+def test_set_boinc_args_sets_the_replication_and_quorum(interface, project):
     interface.set_boinc_args(target_nresults=3, min_quorum=2)
     with pymw.PyMW_Master(interface=interface) as master, Crowd(project, interface.look):
         task = master.submit_task(jobs.add, (3, 4))
@@ -30,7 +30,7 @@ def test_so_many_hosts_compute_a_task_as_the_program_asks_for(interface, project
     assert (job.copies, job.quorum) == (3, 2)
 
 
-def test_a_quorum_that_no_project_takes_is_refused(interface):
+def test_a_quorum_above_the_maximum_is_rejected(interface):
     with pytest.raises(InterfaceException, match="<= 5; got quorum=6"):
         interface.set_boinc_args(min_quorum=6)
     interface.close()

@@ -1,4 +1,4 @@
-"""A master that is killed at any moment, and started again, loses and doubles nothing."""
+"""Tests that killing and restarting a master neither loses nor duplicates tasks."""
 
 from __future__ import annotations
 
@@ -26,12 +26,13 @@ with Master(an_interface(sys.argv[2], folder), journal=folder / "journal") as ma
 """
 
 
-# Lives of the master: at which of its requests it is killed, and whether that is carried out.
-DEATHS = [(4, True), (4, False), (7, True)]
+# For each run of the master: the number of the request at which it is killed, and whether the
+# server still performs that request.
+KILL_POINTS = [(4, True), (4, False), (7, True)]
 
 
-class Deadly(Project):
-    """Kills a master that sends one request too many."""
+class KillingProject(Project):
+    """A fake project that kills the process `victim` after `left` more requests."""
 
     victim = 0
     left = 0
@@ -48,12 +49,12 @@ class Deadly(Project):
 
 
 @pytest.mark.slow
-def test_a_master_that_is_killed_again_and_again_loses_and_doubles_nothing(tmp_path):
-    project = Deadly()
+def test_a_repeatedly_killed_master_loses_and_duplicates_no_tasks(tmp_path):
+    project = KillingProject()
     environment = {"PYTHONPATH": str(Path(__file__).parents[4]), "PYMW_OFFICIAL_KEY": KEY}
     with served(project) as url, Crowd(project, lambda: None):
         argv = [sys.executable, "-c", PROGRAM, str(tmp_path), url]
-        for project.left, project.carries_out in DEATHS:
+        for project.left, project.carries_out in KILL_POINTS:
             with Program(argv, environment) as master:
                 project.victim = master.process.pid
                 assert master.await_end() == -signal.SIGKILL, master.lines

@@ -1,5 +1,7 @@
-"""Recorded replies of an official server: what our client reads there, and that our server of the
-tests answers alike."""
+"""Tests against replies recorded from an official BOINC server.
+
+They check that the client parses the recordings, and that the fake server replies in the same way.
+"""
 
 from __future__ import annotations
 
@@ -27,8 +29,8 @@ from tests.pymw_bridge.boinc.protocol.recordings import FOLDER
 RECORDED = json.loads((FOLDER / "official.json").read_text("utf-8"))
 
 
-class Recorder:
-    """In place of the web: gives one recorded reply, whatever it is asked."""
+class RecordedTransport:
+    """A stub transport that returns the same recorded reply to every request."""
 
     url = "https://example.org/lab/"
 
@@ -47,10 +49,10 @@ class Recorder:
 
 
 def client(name):
-    return Client(Recorder(name), KEY)
+    return Client(RecordedTransport(name), KEY)
 
 
-def test_batches_are_listed_among_messages_of_php():
+def test_batches_are_parsed_despite_php_warnings():
     batches = client("query_batches").batches()
     assert [batch.id for batch in batches][:2] == [1, 2]
     assert {batch.name for batch in batches} >= {"first"}
@@ -58,14 +60,14 @@ def test_batches_are_listed_among_messages_of_php():
     assert batches[0].created > 1.7e9
 
 
-def test_changes_are_states_of_jobs():
+def test_changes_list_the_state_of_each_job():
     changes = client("query_batch2_mixed").changes(["mixed"], 0)
     states = {"m_ok": "IN_PROGRESS", "m_fail": "IN_PROGRESS", "m_differ": "IN_PROGRESS"}
     assert changes.states == {**states, "m_hold": "IN_PROGRESS", "m_cancel": "ERROR"}
     assert changes.server_time == 1797533158.76
 
 
-def test_failures_say_why():
+def test_failures_include_their_reason():
     failures = client("query_batch_complete_with_errors").failures(10)
     assert failures["m_fail"] == Failure("too_many_error_results", (7, 7, 7, 7))
     assert failures["m_differ"].reason == "too_many_success_results"
@@ -83,29 +85,29 @@ def test_a_recorded_output_is_a_result():
     assert document.value["format"].startswith("pacman-result/")
 
 
-def test_what_became_of_a_job():
+def test_the_status_of_a_completed_job_is_parsed():
     assert client("query_completed_job").fate("t1") is Fate.DONE
     assert client("query_completed_job_failed").fate("m_fail") is Fate.NO_RESULT
     assert client("error_query_completed_job_none").fate("nix") is Fate.UNKNOWN
 
 
-def test_an_end_tag_that_is_missing_by_habit_is_no_error():
+def test_the_unclosed_tags_in_an_abort_reply_are_tolerated():
     client("abort_jobs").abort_jobs(["m_cancel"])
     with pytest.raises(Refused, match="no job nix"):
         client("error_abort_jobs_one_unknown").abort_jobs(["a", "nix", "b"])
 
 
-def test_templates_of_the_project_are_noticed():
+def test_the_projects_own_templates_are_detected():
     assert client("get_templates").has_template("echo")
     assert not client("get_templates_none").has_template("pymw")
 
 
 @pytest.mark.parametrize("noisy", [False, True])
-def test_messages_of_php_are_noticed(noisy):
+def test_php_warnings_are_detected(noisy):
     assert has_messages_of_php(client("ping_noisy_php" if noisy else "ping").ping()) is noisy
 
 
-ASK = {
+CALLS = {
     "submit_batch": lambda client: client.submit("pymw", 1, []),
     "create_batch": lambda client: client.create_batch("pymw", "name"),
     "query_batches": lambda client: client.batches(),
@@ -132,23 +134,23 @@ ASK = {
         ("error_500_no_table", BrokenReply, "status 500"),
     ],
 )
-def test_errors_are_told_apart_and_short(name, kind, text):
-    said = RECORDED["replies"][name]["body"]
-    operation = next((each for each in ASK if f"<{each}>" in said), "submit_batch")
+def test_errors_have_distinct_types_and_short_messages(name, kind, text):
+    body = RECORDED["replies"][name]["body"]
+    operation = next((each for each in CALLS if f"<{each}>" in body), "submit_batch")
     with pytest.raises(kind, match=text) as caught:
-        ASK[operation](client(name))
+        CALLS[operation](client(name))
     assert type(caught.value) is kind
     assert len(str(caught.value)) <= 300
 
 
 @pytest.mark.parametrize("name", ["error_get_output_deleted", "error_get_output_no_canonical"])
-def test_an_error_in_place_of_an_output_is_none(name):
+def test_an_error_in_place_of_an_output_raises(name):
     with pytest.raises(Refused, match=r"no such file|no canonical result"):
         client(name).output("t1")
 
 
-def test_our_server_answers_like_the_recorded_one():
-    """But for numbers; hosts do what they did there."""
+def test_the_fake_server_replies_like_the_recorded_one():
+    """The replies match except for numbers. Host activity is simulated as in the recording."""
     project = Project()
     project.batches.update({number: Batch(number, "", "", "", 0) for number in range(1, 49)})
     for step in RECORDED["life_of_a_batch"]:
@@ -163,7 +165,7 @@ def test_our_server_answers_like_the_recorded_one():
         if "request" not in step:
             query = parse_qs(urlsplit(step["path"]).query)
             assert project.output({name: each[0] for name, each in query.items()}) == b"result"
-        elif step["step"] != "after that":  # which lists all that happened there before
+        elif step["step"] != "after that":  # this reply includes the real server's history
             files = [(name, text.encode()) for name, text in step.get("files", ())]
             status, body = project.post(step["request"], files)
             assert (status, shape(body)) == (step["status"], shape(step["body"])), step["step"]

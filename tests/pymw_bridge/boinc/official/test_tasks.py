@@ -1,4 +1,4 @@
-"""Tasks on an official project: each is computed once and ends once, whatever goes wrong."""
+"""Tests that each task on an official BOINC server runs once and ends once, despite failures."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ OPERATIONS = ["create_batch", "submit_batch", "query_batch2", "retire_batch", "q
 
 
 def submit(master, count, **options):
-    """Tasks with keys."""
+    """Submit `count` identity tasks with the keys "k0", "k1" and so on, and return them."""
     return [master.submit_task(jobs.identity, (n,), key=f"k{n}", **options) for n in range(count)]
 
 
@@ -39,13 +39,15 @@ def results(tasks):
     return [task.result(timeout=PLENTY) for task in tasks]
 
 
-def look(master):
+def poll_now(master):
     master._port.interface.look()
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("what", ["lose", "drop", "crash"])
-def test_whatever_gets_lost_each_task_is_computed_once(project, make_master, crowd, what):
+def test_each_task_is_computed_once_despite_lost_messages_and_crashes(
+    project, make_master, crowd, what
+):
     master = make_master()
     getattr(project, what).extend(OPERATIONS)
     with crowd(master):
@@ -53,7 +55,7 @@ def test_whatever_gets_lost_each_task_is_computed_once(project, make_master, cro
     assert len(project.jobs) == 5
 
 
-def test_an_end_within_the_second_of_the_last_look_is_seen(project, make_master):
+def test_a_job_that_ends_in_the_same_second_as_the_last_poll_is_detected(project, make_master):
     project.clock = lambda: 1_800_000_000.9
     master = make_master()
     tasks = submit(master, 3)
@@ -61,11 +63,11 @@ def test_an_end_within_the_second_of_the_last_look_is_seen(project, make_master)
     wait_until(lambda: project.asked.count("query_batch2") > 1)
     for number, task in enumerate(tasks):
         play(project, project.next_job())
-        look(master)
+        poll_now(master)
         assert task.result(timeout=PLENTY) == number
 
 
-def test_messages_of_php_in_replies_do_no_harm(project, make_master, crowd):
+def test_php_warnings_in_replies_are_ignored(project, make_master, crowd):
     project.noisy = True
     master = make_master()
     with crowd(master):
@@ -79,7 +81,7 @@ def test_tasks_wait_while_the_project_is_in_maintenance(project, make_master, cr
     wait_until(lambda: "maintenance" in master.status()["interface"]["trouble"])
     project.maintenance = False
     with crowd(master):
-        look(master)
+        poll_now(master)
         assert results(tasks) == [0, 1]
 
 
@@ -92,13 +94,13 @@ def test_results_arrive_although_new_tasks_are_refused(project, make_master):
     refused = submit(master, 2)[1]
     wait_until(lambda: "no app named pymw" in master.status()["interface"]["trouble"])
     play_all(project)
-    look(master)
+    poll_now(master)
     assert results(tasks) == [0]
     project.apps = ("pymw",)
-    look(master)
+    poll_now(master)
     wait_until(lambda: len(project.jobs) == 2)
     play_all(project)
-    look(master)
+    poll_now(master)
     assert refused.result(timeout=PLENTY) == 1
 
 
@@ -109,19 +111,19 @@ def test_a_file_that_is_too_large_waits_for_the_operator(project, make_master, c
     wait_until(lambda: "raise upload_max_filesize" in master.status()["interface"]["trouble"])
     project.most_file = 1000
     with crowd(master):
-        look(master)
+        poll_now(master)
         assert task.result(timeout=PLENTY) == 0
 
 
 @pytest.mark.slow
-def test_outputs_that_are_deleted_too_early_are_named(project, make_master, crowd):
+def test_an_output_deleted_too_early_fails_the_task_with_a_hint(project, make_master, crowd):
     project.deletes_early = True
     master = make_master()
     with crowd(master), pytest.raises(WorkunitFailed, match="delete_delay_hours"):
         submit(master, 1)[0].result(timeout=PLENTY)
 
 
-def test_a_later_master_meets_jobs_that_are_under_way(project, make_master, crowd):
+def test_a_new_master_reattaches_to_jobs_in_progress(project, make_master, crowd):
     master = make_master()
     tasks = submit(master, 3)
     wait_until(lambda: len(project.jobs) == 3)
@@ -134,13 +136,15 @@ def test_a_later_master_meets_jobs_that_are_under_way(project, make_master, crow
 
 @pytest.fixture
 def half_made(project, make_master):
-    """A batch of two tasks whose submission has not come to its end."""
+    """A batch of two jobs that is still in the initial state, as during an unfinished
+    submission.
+    """
     master = make_master()
     project.maintenance = True  # so that both go in one batch
     submit(master, 2)
     wait_until(lambda: master.status()["interface"]["trouble"])
     project.maintenance = False
-    look(master)
+    poll_now(master)
     wait_until(lambda: len(project.jobs) == 2)
     master.leave()
     batch = next(batch for batch in project.batches.values() if batch.state == 1)
@@ -148,22 +152,18 @@ def half_made(project, make_master):
     return batch
 
 
-def test_a_later_master_waits_for_a_submission_that_is_under_way(
-    project, half_made, make_master, crowd
-):
+def test_a_new_master_waits_for_a_submission_in_progress(project, half_made, make_master, crowd):
     master = make_master()
     tasks = submit(master, 2)
     wait_until(lambda: "still processing jobs" in master.status()["interface"]["trouble"])
     half_made.state = 1
     with crowd(master):
-        look(master)
+        poll_now(master)
         assert results(tasks) == [0, 1]
     assert len(project.jobs) == 2
 
 
-def test_a_submission_that_failed_half_way_is_made_anew(
-    project, half_made, make_master, crowd, monkeypatch
-):
+def test_an_interrupted_submission_is_repeated(project, half_made, make_master, crowd, monkeypatch):
     monkeypatch.setattr(reconcile, "_LONGEST_SUBMISSION", 0.0)
     master = make_master()
     with crowd(master):
@@ -173,7 +173,7 @@ def test_a_submission_that_failed_half_way_is_made_anew(
 
 
 @pytest.mark.slow
-def test_what_was_delivered_before_is_not_computed_again(project, make_master, crowd):
+def test_a_delivered_result_is_not_computed_again(project, make_master, crowd):
     for _ in range(3):
         master = make_master()
         with crowd(master):
@@ -184,7 +184,9 @@ def test_what_was_delivered_before_is_not_computed_again(project, make_master, c
 
 
 @pytest.mark.slow
-def test_a_delivered_error_is_not_the_last_word(project, make_master, crowd, tmp_path):
+def test_a_task_that_failed_is_computed_again_when_resubmitted(
+    project, make_master, crowd, tmp_path
+):
     (tmp_path / "attempts").mkdir()
     arguments = (str(tmp_path / "attempts"), 2)
     master = make_master()
@@ -197,7 +199,9 @@ def test_a_delivered_error_is_not_the_last_word(project, make_master, crowd, tmp
         assert task.result(timeout=PLENTY) == 2
 
 
-def test_a_journal_and_a_project_agree(project, make_master, crowd, tmp_path):
+def test_journalled_tasks_are_not_computed_again_after_a_restart(
+    project, make_master, crowd, tmp_path
+):
     for _ in range(2):
         master = make_master(journal=tmp_path / "journal")
         with crowd(master):
@@ -206,7 +210,7 @@ def test_a_journal_and_a_project_agree(project, make_master, crowd, tmp_path):
     assert len(project.jobs) == 3
 
 
-def test_two_masters_of_an_account_share_what_has_the_same_key(project, make_master, crowd):
+def test_two_masters_on_one_account_share_tasks_with_the_same_key(project, make_master, crowd):
     masters = [make_master(), make_master()]
     tasks = [submit(master, 4) for master in masters]
     with crowd(masters[0]):
@@ -223,11 +227,11 @@ def test_a_cancelled_task_is_cancelled_at_the_project(project, make_master):
     again = master.submit_task(jobs.identity, (0,), key="k0")
     wait_until(lambda: len(project.jobs) == 3)
     play_all(project)
-    look(master)
+    poll_now(master)
     assert results([again, other]) == [0, 1]
 
 
-def test_what_matters_more_comes_first(project, make_master):
+def test_a_task_with_a_higher_priority_is_sent_first(project, make_master):
     make_master().submit_task(jobs.identity, (1,), key="earlier", priority=1)
     wait_until(lambda: len(project.jobs) == 1)
     make_master().submit_task(jobs.identity, (2,), key="later", priority=2.5)
@@ -242,13 +246,15 @@ def test_what_matters_more_comes_first(project, make_master):
         ((197, 197), TaskTimeout, "too many hosts failed"),
     ],
 )
-def test_a_task_that_hosts_failed_says_how(project, make_master, statuses, kind, text):
+def test_a_task_that_failed_on_hosts_reports_their_exit_statuses(
+    project, make_master, statuses, kind, text
+):
     master = make_master()
     bad, good = submit(master, 2)
     wait_until(lambda: len(project.jobs) == 2)
     project.end(project.next_job(), error="too_many_error_results", statuses=statuses)
     play_all(project)
-    look(master)
+    poll_now(master)
     with pytest.raises(kind, match=text):
         bad.result(timeout=PLENTY)
     assert good.result(timeout=PLENTY) == 1
@@ -256,7 +262,7 @@ def test_a_task_that_hosts_failed_says_how(project, make_master, statuses, kind,
 
 @pytest.mark.slow
 @pytest.mark.parametrize("failures", [2, 4])
-def test_a_task_ends_where_all_who_take_part_have_failed_it(project, make_master, failures):
+def test_a_task_fails_after_every_volunteer_has_failed_it_twice(project, make_master, failures):
     project.people = 2
     task = submit(make_master(poll=0.01), 1)[0]
     for count in range(1, failures // 2 + 1):
@@ -314,7 +320,7 @@ def test_a_failed_job_is_resubmitted_when_busy_hosts_take_newer_jobs(project, ma
     wait_until(lambda: failed.error == "cancelled")
 
 
-def test_a_later_batch_spoils_no_job_of_an_earlier_one(project, make_master):
+def test_a_later_batch_does_not_corrupt_jobs_of_an_earlier_one(project, make_master):
     master = make_master()
     for count in (1, 2):
         submit(master, count)
@@ -322,7 +328,7 @@ def test_a_later_batch_spoils_no_job_of_an_earlier_one(project, make_master):
     assert play_all(project) == 2
 
 
-def test_the_next_question_waits_as_long_as_the_last_one_took(monkeypatch):
+def test_the_poll_interval_is_at_least_the_duration_of_the_last_poll(monkeypatch):
     moments = iter([100.0, 109.0, 109.0])
     monkeypatch.setattr(polling, "time", SimpleNamespace(monotonic=moments.__next__))
     slow = polling.Pace(2.0)
@@ -330,7 +336,9 @@ def test_the_next_question_waits_as_long_as_the_last_one_took(monkeypatch):
     assert slow.rest == 9.0
 
 
-def test_the_image_is_built_once_for_a_user_who_is_told(url, tmp_path, monkeypatch, caplog):
+def test_the_image_is_built_once_per_user_and_the_build_is_logged(
+    url, tmp_path, monkeypatch, caplog
+):
     monkeypatch.setattr("pymw_bridge.interpreter.build._build", lambda *_: b"an image")
     monkeypatch.delenv("IMAGES_DIR", raising=False)
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
@@ -350,13 +358,13 @@ class Bomb:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("output", [b"", b"nonsense", pickle.dumps(Bomb()), b"\x1f\x8b\x08\x00cut"])
-def test_an_output_that_is_none_is_computed_again_some_times(project, make_master, output):
+def test_a_task_fails_after_three_unreadable_outputs(project, make_master, output):
     master = make_master()
     task = submit(master, 1)[0]
     for count in (1, 2, 3):
         wait_until(lambda count=count: len(project.jobs) == count)
         project.end(project.next_job(), output)
-        look(master)
+        poll_now(master)
     with pytest.raises(WorkunitFailed, match="result cannot be read"):
         task.result(timeout=PLENTY)
 
@@ -365,26 +373,26 @@ def output_of(value):
     return pack_output(ResultDocument(ok=True, value=value))
 
 
-def test_hosts_that_do_not_agree_are_not_believed(project, make_master):
-    """The output that counts for the project may be the lie."""
+def test_outputs_that_disagree_are_not_accepted(project, make_master):
+    """The server's canonical output may be the wrong one."""
     master = make_master(quorum=2)
     task = submit(master, 1)[0]
     for count, values in enumerate((["a lie", 0], [0, 0]), start=1):
         wait_until(lambda count=count: len(project.jobs) == count)
         for value in values:
             project.end(project.next_job(), output_of(value))
-        look(master)
+        poll_now(master)
     assert task.result(timeout=PLENTY) == 0
 
 
-def test_what_charges_a_program_with_a_fault_is_not_believed_at_all(project, make_master, crowd):
+def test_an_output_that_reports_a_fault_is_never_accepted(project, make_master, crowd):
     master = make_master(quorum=2, examine=lambda task, output: Finding("digest", faults=True))
     with crowd(master), pytest.raises(WorkunitFailed, match="not trusted to report faults"):
         submit(master, 1)[0].result(timeout=PLENTY)
     assert len(project.jobs) == 1
 
 
-def test_a_task_that_no_host_may_compute_never_leaves(project, make_master):
+def test_a_task_that_no_host_may_compute_is_not_submitted(project, make_master):
     master = make_master(terms=lambda tasks: [None] * len(tasks))
     with pytest.raises(WorkunitFailed, match="no host is allowed"):
         submit(master, 1)[0].result(timeout=PLENTY)
@@ -404,7 +412,7 @@ def test_terms_may_name_another_app(project, make_master, crowd):
 
 
 @pytest.mark.slow
-def test_a_question_costs_the_same_for_many_tasks(project, make_master):
+def test_one_poll_covers_many_tasks(project, make_master):
     master = make_master(poll=1000.0)
     tasks = submit(master, 250)
     wait_until(lambda: len(project.jobs) == 250)
@@ -412,12 +420,12 @@ def test_a_question_costs_the_same_for_many_tasks(project, make_master):
     while job := project.next_job():
         project.end(job, output_of("done"))
     project.asked.clear()
-    look(master)
+    poll_now(master)
     assert results(tasks) == ["done"] * 250
     assert project.asked.count("query_batch2") == 1
 
 
-def test_a_file_that_many_share_is_brought_once(project, make_master, crowd, tmp_path):
+def test_a_shared_file_is_uploaded_once(project, make_master, crowd, tmp_path):
     names = [f"{number}.txt" for number in range(25)]
     files = [tmp_path / name for name in names]
     for file in files:
@@ -426,11 +434,11 @@ def test_a_file_that_many_share_is_brought_once(project, make_master, crowd, tmp
     with crowd(master):
         tasks = [master.submit_task(jobs.read_files, names, data_files=files) for _ in range(3)]
         assert results(tasks) == [names] * 3
-    assert project.asked.count("upload_files") == 2  # 20 files, and the rest with the image
+    assert project.asked.count("upload_files") == 2  # 20 files, then the rest and the image
 
 
 @pytest.mark.slow
-def test_a_task_that_the_project_cannot_take_fails_alone(project, make_master, crowd):
+def test_an_oversized_task_fails_without_affecting_others(project, make_master, crowd):
     project.most_request = 100_000
     master = make_master()
     with crowd(master):
@@ -451,7 +459,9 @@ def test_a_task_that_the_project_cannot_take_fails_alone(project, make_master, c
         ({}, {"project": ""}, "set PYMW_OFFICIAL_PROJECT"),
     ],
 )
-def test_what_is_missing_is_said_at_the_start(project, url, tmp_path, changes, options, text):
+def test_configuration_errors_are_reported_at_startup(
+    project, url, tmp_path, changes, options, text
+):
     for name, value in changes.items():
         setattr(project, name, value)
     with pytest.raises(InterfaceException, match=text) as caught:

@@ -1,4 +1,4 @@
-"""Messages of all shapes, for property tests."""
+"""Hypothesis strategies for BOINC protocol messages."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from pymw_bridge.boinc.states import ClientState
 
 names = st.text(string.ascii_letters + string.digits + "_-.", min_size=1, max_size=40)
 urls = names.map(lambda name: f"http://127.0.0.1/boinc/download/{name}?a=1&b=2")
-# White space at the ends means nothing in a message, and control characters do not travel.
+# The protocol ignores leading and trailing whitespace, and cannot carry control characters.
 prose = st.text(st.characters(codec="utf-8", exclude_categories=("Cc", "Cs")), max_size=30).map(
     str.strip
 )
 raw = st.text(string.ascii_letters + string.digits + "\n <>/.", max_size=60).map(str.strip)
 small = st.integers(0, 2**31 - 1)
 sizes = st.integers(0, 2**50)
-# Six decimals travel.
+# The protocol carries six decimal places.
 reals = st.integers(0, 10**15).map(lambda number: number / 10**6)
 flags = st.booleans()
 md5s = st.text("0123456789abcdef", min_size=32, max_size=32)
@@ -212,7 +212,7 @@ scheduler_replies = st.builds(
 
 @st.composite
 def uploads(draw: st.DrawFn) -> Upload:
-    offset, more, room = draw(sizes), draw(sizes), draw(sizes)
+    offset, more, headroom = draw(sizes), draw(sizes), draw(sizes)
     name = draw(st.from_regex(r"[a-z0-9_]{1,20}_0", fullmatch=True))
     nbytes = offset + more
-    return Upload(name, max_nbytes=nbytes + room, nbytes=nbytes, md5=draw(md5s), offset=offset)
+    return Upload(name, max_nbytes=nbytes + headroom, nbytes=nbytes, md5=draw(md5s), offset=offset)

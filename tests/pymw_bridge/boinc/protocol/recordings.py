@@ -1,4 +1,4 @@
-"""The recorded traffic between an official server and a client 7.20.5."""
+"""Traffic recorded between an official BOINC server and a 7.20.5 client."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a client asks for before the first scheduler RPC."""
+"""Tests for the master page, project configuration and account RPCs that precede attaching."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ def read(body: bytes, root: str) -> Element:
     return parse(body, root, limits=Limits(nbytes=10_000))
 
 
-def test_the_lines_of_the_master_page_are_the_official_ones() -> None:
+def test_the_master_page_lines_match_the_official_servers() -> None:
     recording = recorded("master_page_lines.html").decode()
     assert account_rpc.write_master_page_lines("http://127.0.0.1:18080/tp_cgi/cgi") == recording
 
@@ -25,17 +25,17 @@ def test_a_client_finds_the_scheduler_on_the_page_once() -> None:
     assert account_rpc.find_schedulers(page) == [URL + "scheduler?a=1"]
 
 
-def test_a_client_does_not_find_what_stands_far_out_in_a_long_line() -> None:
+def test_a_client_misses_a_scheduler_tag_late_in_a_long_line() -> None:
     line = account_rpc.write_master_page_lines(URL).splitlines()[0]
     assert account_rpc.find_schedulers("x" * 240 + line) == []
 
 
-def test_an_address_too_long_for_clients_is_refused() -> None:
+def test_a_scheduler_url_too_long_for_clients_is_rejected() -> None:
     with pytest.raises(ValueError, match="too long"):
         account_rpc.write_master_page_lines(URL + "x" * 220)
 
 
-def test_the_project_configuration_says_what_the_official_one_says() -> None:
+def test_the_project_configuration_matches_the_official_servers() -> None:
     official = read(recorded("project_config_reply.xml"), "project_config")
     platform = account_rpc.Platform(
         "x86_64-pc-linux-gnu", "Linux running on an AMD x86_64 or Intel EM64T CPU"
@@ -57,7 +57,7 @@ def test_the_project_configuration_says_what_the_official_one_says() -> None:
     ]
 
 
-def test_accounts_are_not_made_from_clients_unless_allowed() -> None:
+def test_account_creation_is_disabled_by_default() -> None:
     ours = read(
         account_rpc.write_project_config(account_rpc.ProjectConfig("P", URL)), "project_config"
     )
@@ -65,18 +65,18 @@ def test_accounts_are_not_made_from_clients_unless_allowed() -> None:
     assert ours.flag_of("client_account_creation_disabled")
 
 
-def test_an_account_is_its_key() -> None:
+def test_an_account_reply_contains_the_authenticator() -> None:
     key = "0123456789abcdef0123456789abcdef"
     official = read(recorded("lookup_account_reply.xml"), "account_out")
     ours = read(account_rpc.write_account(key), "account_out")
     assert ours.text_of("authenticator") == official.text_of("authenticator") == key
 
 
-def test_an_account_that_exists_says_only_that() -> None:
+def test_the_reply_for_an_existing_account_reports_success() -> None:
     assert read(account_rpc.write_account_exists(), "account_out").flag_of("success")
 
 
-def test_an_error_has_boincs_number_and_our_words() -> None:
+def test_an_error_has_the_boinc_number_and_a_custom_message() -> None:
     error = read(
         account_rpc.write_error(account_rpc.BoincError.BAD_PASSWD, "Wrong <password>"), "error"
     )
@@ -92,7 +92,7 @@ def test_a_password_is_hashed_as_real_clients_do() -> None:
 
 
 @pytest.mark.parametrize("url", [URL, "https://pacman.uni.example/boinc/", "http://10.0.0.1/"])
-def test_addresses_that_clients_attach_to(url: str) -> None:
+def test_valid_master_urls_are_accepted(url: str) -> None:
     account_rpc.check_master_url(url)
 
 
@@ -104,6 +104,6 @@ def test_addresses_that_clients_attach_to(url: str) -> None:
         *[f"http://a.example/{'x' * 250}/", "http://a.example:65536/", "http://a.example:x/"],
     ],
 )
-def test_addresses_that_clients_do_not_attach_to(url: str) -> None:
+def test_master_urls_that_clients_cannot_attach_to_are_rejected(url: str) -> None:
     with pytest.raises(ValueError, match=r"cannot attach to|longer than"):
         account_rpc.check_master_url(url)

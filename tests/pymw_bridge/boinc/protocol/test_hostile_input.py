@@ -1,4 +1,4 @@
-"""Whatever arrives, a reader understands it or raises ProtocolError, in time like its length."""
+"""Fuzz tests: each protocol reader parses its input or raises `ProtocolError`, in linear time."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ READERS: dict[str, tuple[Reader, bytes]] = {
 }
 every_reader = pytest.mark.parametrize("kind", READERS)
 
-# What means something to a reader, and what has broken others.
+# Tokens that are significant to the readers, or that have broken other parsers.
 TOKENS = [
     *[b"<", b">", b"/", b"&", b"</", b"/>", b"<!--", b"-->", b"<![CDATA[", b"]]>", b"<!DOCTYPE "],
     *[b"&#", b"&#255;", b"&#256;", b"&amp;", b"\0", b"\xff", b"\n", b"\xc3\xbc", b"%s", b"'\""],
@@ -50,10 +50,10 @@ def survives(reader: Reader, body: bytes) -> None:
 @every_reader
 @given(data=st.data())
 @settings(max_examples=60, deadline=None, suppress_health_check=[HealthCheck.too_slow])
-def test_recordings_with_mutations_do_no_harm(kind: str, data: st.DataObject) -> None:
+def test_mutated_recordings_raise_only_protocol_error(kind: str, data: st.DataObject) -> None:
     reader, body = READERS[kind]
-    places = st.tuples(st.integers(0, len(body)), st.integers(0, 60))
-    for at, gone in data.draw(st.lists(places, max_size=6)):
+    edits = st.tuples(st.integers(0, len(body)), st.integers(0, 60))
+    for at, gone in data.draw(st.lists(edits, max_size=6)):
         new = data.draw(st.sampled_from(TOKENS) | st.binary(max_size=8))
         body = body[:at] + new + body[at + gone :]
     survives(reader, body)
@@ -62,7 +62,7 @@ def test_recordings_with_mutations_do_no_harm(kind: str, data: st.DataObject) ->
 @every_reader
 @given(parts=st.lists(st.sampled_from(TOKENS) | st.binary(max_size=4), max_size=40))
 @settings(max_examples=60, deadline=None)
-def test_heaps_of_tokens_do_no_harm(kind: str, parts: list[bytes]) -> None:
+def test_random_token_sequences_raise_only_protocol_error(kind: str, parts: list[bytes]) -> None:
     reader, body = READERS[kind]
     root = body.partition(b"<")[2].partition(b">")[0]
     inner = b"".join(parts)
@@ -73,13 +73,13 @@ def test_heaps_of_tokens_do_no_harm(kind: str, parts: list[bytes]) -> None:
 @every_reader
 @given(body=st.binary(max_size=300))
 @settings(max_examples=30, deadline=None)
-def test_random_bytes_do_no_harm(kind: str, body: bytes) -> None:
+def test_random_bytes_raise_only_protocol_error(kind: str, body: bytes) -> None:
     survives(READERS[kind][0], body)
 
 
 @every_reader
 @pytest.mark.parametrize("place", range(1, 8))
-def test_giant_numbers_anywhere_do_no_harm(kind: str, place: int) -> None:
+def test_huge_numbers_raise_only_protocol_error(kind: str, place: int) -> None:
     reader, body = READERS[kind]
     at = body.find(b">", len(body) * place // 8) + 1
     for number in (b"9" * 400, b"-" + b"9" * 30, b"1e400", b"0." + b"0" * 400 + b"1"):
@@ -94,7 +94,7 @@ def test_deep_nesting_is_refused(kind: str) -> None:
         reader(b"<" + root + b">" + b"<a>" * 2000 + b"<data>\n</" + root + b">")
 
 
-# Shapes that make careless readers look at everything again and again.
+# Patterns that make a naive parser rescan its input, taking quadratic time.
 SHAPES = {
     "names": b"a",
     "open tags": b"<a ",
@@ -120,8 +120,8 @@ def read_shape(shape: bytes, nbytes: int) -> None:
     parse(body, "top", limits=limits, raw=frozenset({"r"}), closed=False)
 
 
-def steps(work: Callable[[], object]) -> int:
-    """How many functions, also built-in ones, are called meanwhile."""
+def count_calls(work: Callable[[], object]) -> int:
+    """Return the number of function calls, including built-in ones, that `work()` makes."""
     count = 0
 
     def called(_frame: object, event: str, _argument: object) -> None:
@@ -129,7 +129,7 @@ def steps(work: Callable[[], object]) -> int:
         count += event in ("call", "c_call")
 
     before = sys.getprofile()
-    gc.disable()  # whoever cleans up after other tests would be counted too
+    gc.disable()  # finalisers of other tests' objects would be counted too
     sys.setprofile(called)
     try:
         work()
@@ -140,16 +140,18 @@ def steps(work: Callable[[], object]) -> int:
 
 
 @pytest.mark.parametrize("name", SHAPES)
-def test_twice_as_much_takes_not_more_than_twice_the_steps(name: str) -> None:
-    counts = [steps(lambda n=n: read_shape(SHAPES[name], n)) for n in (2000, 4000, 8000)]
+def test_the_number_of_calls_grows_linearly_with_the_input(name: str) -> None:
+    counts = [count_calls(lambda n=n: read_shape(SHAPES[name], n)) for n in (2000, 4000, 8000)]
     for less, more in itertools.pairwise(counts):
         assert more <= 2.1 * less + 20
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SHAPES)
-def test_a_long_run_is_not_looked_at_again_and_again(name: str) -> None:
-    """Within one step too: a million bytes squared would take hours, a pass takes milliseconds."""
+def test_a_long_repeated_pattern_is_parsed_in_linear_time(name: str) -> None:
+    """Catch rescans inside one call too. For 1 MB, quadratic time is hours; linear is
+    milliseconds.
+    """
     start = time.process_time()
     read_shape(SHAPES[name], 1_000_000)
     assert time.process_time() - start < 20

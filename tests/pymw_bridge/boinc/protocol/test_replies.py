@@ -1,4 +1,4 @@
-"""Scheduler replies: the official server's are readable, and ours look like them to a client."""
+"""Tests that official scheduler replies are parsed, and that generated replies match them."""
 
 from __future__ import annotations
 
@@ -25,9 +25,9 @@ from tests.pymw_bridge.boinc.protocol.messages import scheduler_replies
 from tests.pymw_bridge.boinc.protocol.recordings import REPLIES, recorded
 
 SERVER = "http://127.0.0.1:18080"
-# Elements that the official server sends and ours has no use for.
-NOT_OURS = {"rss_feeds", "file_info/no_delete"}
-# The official server's name of an address, and the clearer one that ours uses.
+# Elements that the official server sends but this server omits.
+OMITTED = {"rss_feeds", "file_info/no_delete"}
+# The official server's element for a URL, and the more specific elements that this server uses.
 RENAMED = {"file_info/url": {"file_info/download_url", "file_info/upload_url"}}
 
 
@@ -35,7 +35,7 @@ def test_there_are_recordings() -> None:
     assert len(REPLIES) == 7
 
 
-def test_the_first_reply_gives_a_host_its_number_the_key_and_a_job() -> None:
+def test_the_first_reply_has_a_host_id_the_signing_key_and_a_job() -> None:
     reply = read_reply(recorded("1_attach_reply.xml"))
     assert (reply.hostid, reply.userid, reply.user_name) == (1, 1, "vol1")
     assert (reply.request_delay, reply.project_name) == (7.0, "Test Project")
@@ -86,7 +86,7 @@ def test_the_first_reply_describes_a_job_completely() -> None:
     )
 
 
-def test_a_reply_without_work_says_so_and_acknowledges() -> None:
+def test_a_reply_without_work_has_a_message_and_acknowledgements() -> None:
     reply = read_reply(recorded("3_first_report_reply.xml"))
     assert reply.messages == (ServerMessage("Project has no tasks available"),)
     assert reply.acks == ("sh_wu_1_0",)
@@ -105,21 +105,21 @@ def test_two_jobs_share_an_input_file() -> None:
 
 
 @pytest.mark.parametrize("name", REPLIES)
-def test_ours_says_the_same_as_the_official_reply_element_by_element(name: str) -> None:
+def test_a_generated_reply_matches_the_official_one_element_by_element(name: str) -> None:
     official = recorded(name)
     ours = write_reply(replace(read_reply(official), scheduler_version=803))
     theirs, mine = elements_of(official), elements_of(ours)
-    assert set(theirs) - set(mine) == (NOT_OURS & set(theirs)) | (set(RENAMED) & set(theirs))
+    assert set(theirs) - set(mine) == (OMITTED & set(theirs)) | (set(RENAMED) & set(theirs))
     assert set(mine) - set(theirs) <= set().union(*RENAMED.values())
     for path in set(theirs) & set(mine):
         assert mine[path] == theirs[path], path
 
 
 def elements_of(body: bytes) -> dict[str, list[str | float]]:
-    """By path, what all elements there say, in order; numbers as numbers."""
+    """Map each element path to the values found at that path, in order. Numbers become floats."""
     found: dict[str, list[str | float]] = {}
     for path, element in walk(parse(body, "scheduler_reply", limits=Limits(nbytes=100_000))):
-        found.setdefault(path, []).append(meaning(element))
+        found.setdefault(path, []).append(value_of(element))
     return found
 
 
@@ -132,14 +132,14 @@ def walk(element: Element, before: str = "") -> Iterator[tuple[str, Element]]:
         yield from walk(child, f"{before}{child.name}/")
 
 
-def meaning(element: Element) -> str | float:
+def value_of(element: Element) -> str | float:
     try:
         return float(element.text)
     except ValueError:
         return element.text
 
 
-def test_ours_is_written_line_by_line() -> None:
+def test_a_reply_is_written_with_one_element_per_line() -> None:
     reply = SchedulerReply(
         project_name="Pacman & friends",
         request_delay=2.0,
@@ -172,7 +172,7 @@ def test_ours_is_written_line_by_line() -> None:
 @pytest.mark.slow
 @given(scheduler_replies)
 @settings(max_examples=40, deadline=None)
-def test_what_is_written_is_read_as_meant(reply: SchedulerReply) -> None:
+def test_a_reply_survives_a_round_trip(reply: SchedulerReply) -> None:
     assert read_reply(write_reply(reply)) == reply
 
 
@@ -185,18 +185,18 @@ def test_what_is_written_is_read_as_meant(reply: SchedulerReply) -> None:
         SchedulerReply(code_sign_key="</code_sign_key><master_url>http://evil.example/"),
     ],
 )
-def test_what_no_client_could_read_is_not_sent(reply: SchedulerReply) -> None:
+def test_a_reply_that_no_client_could_parse_is_not_written(reply: SchedulerReply) -> None:
     with pytest.raises(ValueError, match=r"too long"):
         write_reply(reply)
 
 
-def test_a_long_user_name_and_message_are_cut_instead() -> None:
+def test_a_long_user_name_and_message_are_truncated() -> None:
     reply = SchedulerReply(userid=1, user_name="ü" * 200, messages=(ServerMessage("<" * 2000),))
     read = read_reply(write_reply(reply))
     assert read.user_name == "ü" * 127
     assert read.messages[0].text == "<" * 255
 
 
-def test_a_reply_that_was_cut_off_is_none() -> None:
+def test_a_truncated_reply_is_rejected() -> None:
     with pytest.raises(ProtocolError, match="truncated"):
         read_reply(recorded("1_attach_reply.xml")[:-30])

@@ -1,4 +1,4 @@
-"""Scheduler requests: what real clients sent is understood, and odd ones do no harm."""
+"""Tests for parsing scheduler requests, both recorded from real clients and malformed."""
 
 from __future__ import annotations
 
@@ -26,8 +26,9 @@ from pymw_bridge.boinc.states import ClientState
 from tests.pymw_bridge.boinc.protocol.messages import scheduler_requests
 from tests.pymw_bridge.boinc.protocol.recordings import REQUESTS, recorded
 
-# By recording: number of the RPC, seconds of work wanted, idle CPUs, reported, other results.
-SAID = {
+# For each recording: the RPC sequence number, seconds of work requested, idle CPUs, reported
+# results and other results.
+EXPECTED = {
     "1_attach_request.xml": (0, 1.0, 0.0, [], []),
     "2_computing_request.xml": (0, 180.0, 1.0, [], ["sh_wu_1_0"]),
     "3_first_report_request.xml": (1, 180.0, 1.0, ["sh_wu_1_0"], []),
@@ -43,21 +44,21 @@ def read(inner: str) -> SchedulerRequest:
     return read_request(MINIMAL.format(inner).encode())
 
 
-def test_every_recording_is_looked_at() -> None:
-    assert set(REQUESTS) == set(SAID)
+def test_every_recording_has_expected_values() -> None:
+    assert set(REQUESTS) == set(EXPECTED)
 
 
 @pytest.mark.parametrize("name", REQUESTS)
-def test_a_recorded_request_says_what_its_client_meant(name: str) -> None:
+def test_a_recorded_request_is_parsed_correctly(name: str) -> None:
     request = read_request(recorded(name))
-    said = (
+    parsed = (
         request.rpc_seqno,
         request.cpu_req_secs,
         request.cpu_req_instances,
         [result.name for result in request.results],
         list(request.other_results),
     )
-    assert said == SAID[name]
+    assert parsed == EXPECTED[name]
     assert request.authenticator == "0123456789abcdef0123456789abcdef"
     assert request.client_version == (7, 20, 5)
     assert request.platforms == ("x86_64-pc-linux-gnu",)
@@ -83,7 +84,7 @@ def test_a_recorded_request_describes_its_host(name: str) -> None:
     assert host.d_free > 7e10
 
 
-def test_a_new_client_has_no_number_and_no_key_yet() -> None:
+def test_a_new_client_has_no_host_id_and_no_signing_key() -> None:
     first = read_request(recorded("1_attach_request.xml"))
     second = read_request(recorded("2_computing_request.xml"))
     assert (first.hostid, first.code_sign_key) == (0, "")
@@ -111,19 +112,21 @@ def test_a_report_has_what_the_client_measured() -> None:
         ("<state>3</state><exit_status>0</exit_status>", False),
         ("<state>5</state><exit_status>1</exit_status>", False),
         ("<state>5</state><exit_status>-186</exit_status>", False),
-        # What cannot be read is no success.
+        # An unreadable state or exit status does not count as success.
         ("<exit_status>0</exit_status>", False),
         ("<state>77</state><exit_status>0</exit_status>", False),
         ("<state>5</state>", False),
         ("<state>5</state><exit_status>99999999999</exit_status>", False),
     ],
 )
-def test_only_a_clear_success_is_one(inner: str, success: bool) -> None:
+def test_success_requires_the_uploaded_state_and_exit_status_zero(
+    inner: str, success: bool
+) -> None:
     (result,) = read(f"<result><name>r</name>{inner}</result>").results
     assert result.success is success
 
 
-def test_stderr_is_kept_from_its_end_and_its_bytes_are_decoded() -> None:
+def test_stderr_is_decoded_and_only_its_tail_is_kept() -> None:
     text = "<![CDATA[" + "x" * 70_000 + "Gr&#195;&#188;&#195;&#159;e <b> \x1b]]>"
     (result,) = read(f"<result><name>r</name><stderr_out>{text}</stderr_out></result>").results
     assert len(result.stderr) == 32_000
@@ -153,7 +156,7 @@ def test_the_share_of_cpus_that_the_owner_allows_is_respected(percent: str, usab
     assert request.host.usable_ncpus == usable
 
 
-def test_no_work_is_wanted_by_who_says_so() -> None:
+def test_dont_send_work_overrides_a_work_request() -> None:
     request = read("<cpu_req_secs>9</cpu_req_secs><dont_send_work>1</dont_send_work>")
     assert not request.wants_work
 
@@ -177,15 +180,15 @@ def test_a_trickle_keeps_what_the_program_wrote() -> None:
     assert request.trickles == (Trickle("r_0", time=17, variety="progress", text=text),)
 
 
-def test_a_program_that_writes_nonsense_into_a_trickle_costs_only_the_trickle() -> None:
+def test_a_malformed_trickle_is_dropped_and_the_rest_is_parsed() -> None:
     request = read("<msg_from_host><time>x</time><result_name></msg_from_host><hostid>3</hostid>")
     assert request.trickles == ()
     assert request.hostid == 3
 
 
 @pytest.mark.parametrize("name", REQUESTS)
-def test_a_request_that_was_cut_off_is_refused_whole(name: str) -> None:
-    """Half a list of jobs would look like lost jobs."""
+def test_a_truncated_request_is_rejected(name: str) -> None:
+    """A partial list of jobs would make the missing jobs look lost."""
     body = recorded(name).rstrip()
     for end in range(0, len(body), 97):
         with pytest.raises(ProtocolError):
@@ -203,7 +206,7 @@ def test_unknown_elements_are_ignored() -> None:
 
 @given(scheduler_requests)
 @settings(max_examples=40, deadline=None)
-def test_what_a_scripted_client_writes_is_read_as_meant(request: SchedulerRequest) -> None:
+def test_a_request_survives_a_round_trip(request: SchedulerRequest) -> None:
     assert read_request(write_request(request)) == request
 
 
@@ -215,7 +218,7 @@ def test_a_scripted_client_writes_no_element_that_a_real_one_does_not(name: str)
 
 
 def paths(body: bytes) -> set[str]:
-    """The names of all elements, with the names of those around them."""
+    """Return the paths of all elements in a request, such as "host_info/p_ncpus"."""
 
     def below(element: Element, before: str) -> set[str]:
         found: set[str] = set()
@@ -226,7 +229,7 @@ def paths(body: bytes) -> set[str]:
     return below(parse(body, "scheduler_request", limits=Limits(nbytes=100_000)), "")
 
 
-def test_the_gpus_of_a_client_have_the_names_that_replies_call_them() -> None:
+def test_gpu_types_are_mapped_to_the_names_used_in_replies() -> None:
     request = read_request(
         b"<scheduler_request><coprocs>"
         b"<coproc_cuda><count>1</count><name>a card</name><req_secs>180.5</req_secs></coproc_cuda>"

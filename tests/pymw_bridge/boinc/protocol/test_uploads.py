@@ -1,4 +1,4 @@
-"""Uploads: a header like XML, then bytes of which nothing may be touched."""
+"""Tests for the upload protocol: an XML-like header followed by raw, unmodified file content."""
 
 from __future__ import annotations
 
@@ -26,8 +26,11 @@ NAME = "py_wu_1_0_r20324583_0"
 RECORDED = Upload(NAME, 5_000_000, 20_076, "1796806e6114be8cc5c174384600d587")
 
 
-def fed(body: bytes, pieces: int = 1) -> HeaderReader:
-    """A reader that got the body in pieces of equal size until its header was complete."""
+def feed_in_chunks(body: bytes, pieces: int = 1) -> HeaderReader:
+    """Feed `body` to a new `HeaderReader` in equal chunks, and return the reader.
+
+    Once the header is complete, the remaining bytes are appended to `reader.rest`.
+    """
     reader = HeaderReader()
     length = max(1, len(body) // pieces)
     for at in range(0, len(body), length):
@@ -52,18 +55,18 @@ def header(**changed: object) -> bytes:
 
 
 @pytest.mark.parametrize("pieces", [1, 2, 7, 100, 20_515])
-def test_a_recorded_upload_is_read_however_it_arrives(pieces: int) -> None:
-    reader = fed(recorded("upload_request.bin"), pieces)
+def test_a_recorded_upload_is_parsed_at_any_chunk_size(pieces: int) -> None:
+    reader = feed_in_chunks(recorded("upload_request.bin"), pieces)
     assert reader.request == RECORDED
     assert len(reader.rest) == RECORDED.expected == 20_076
     assert reader.rest.startswith(b"result of a948904f")
 
 
-def test_a_recorded_question_for_a_size_is_read() -> None:
-    assert fed(recorded("size_query_request.txt")).request == SizeQuery(NAME)
+def test_a_recorded_size_query_is_parsed() -> None:
+    assert feed_in_chunks(recorded("size_query_request.txt")).request == SizeQuery(NAME)
 
 
-def test_our_replies_are_the_recorded_ones_but_for_spaces() -> None:
+def test_replies_match_the_recorded_ones_except_for_whitespace() -> None:
     size = write_upload_reply(UploadReply(UploadStatus.OK, file_size=0))
     assert size.split() == recorded("size_query_reply.txt").split()
     assert write_upload_reply(UploadReply(UploadStatus.OK)).split() == (
@@ -80,7 +83,7 @@ def test_our_replies_are_the_recorded_ones_but_for_spaces() -> None:
         UploadReply(UploadStatus.PERMANENT, message="<this> result is over & done"),
     ],
 )
-def test_replies_are_read_as_they_were_meant(reply: UploadReply) -> None:
+def test_an_upload_reply_survives_a_round_trip(reply: UploadReply) -> None:
     assert read_upload_reply(write_upload_reply(reply)) == reply
 
 
@@ -91,32 +94,30 @@ def test_a_reply_without_a_usable_status_means_try_again() -> None:
 
 @given(uploads(), st.integers(1, 600), st.binary(max_size=200))
 @settings(deadline=None)
-def test_what_a_scripted_client_sends_is_read_as_meant(
-    upload: Upload, pieces: int, data: bytes
-) -> None:
-    reader = fed(write_upload_header(upload) + data, pieces)
+def test_an_upload_header_survives_a_round_trip(upload: Upload, pieces: int, data: bytes) -> None:
+    reader = feed_in_chunks(write_upload_header(upload) + data, pieces)
     assert reader.request == upload
     assert reader.rest == data
 
 
-def test_a_scripted_client_asks_for_a_size() -> None:
-    assert fed(write_size_query(NAME), 20).request == SizeQuery(NAME)
+def test_a_size_query_survives_a_round_trip() -> None:
+    assert feed_in_chunks(write_size_query(NAME), 20).request == SizeQuery(NAME)
 
 
-def test_bytes_that_look_like_a_header_stay_bytes() -> None:
+def test_content_that_looks_like_a_header_is_not_parsed() -> None:
     data = b"</data_server_request>\n<data>\n<offset>5</offset>"
-    reader = fed(header() + data)
+    reader = feed_in_chunks(header() + data)
     assert reader.request is not None
     assert reader.rest == data
 
 
-def test_a_file_without_bytes_is_a_file() -> None:
-    request = fed(header(nbytes=0)).request
+def test_an_empty_file_is_accepted() -> None:
+    request = feed_in_chunks(header(nbytes=0)).request
     assert isinstance(request, Upload)
     assert request.expected == 0
 
 
-def test_a_header_that_has_not_arrived_is_waited_for() -> None:
+def test_an_incomplete_header_waits_for_more_data() -> None:
     reader = HeaderReader()
     assert not reader.feed(header()[:-1])
     assert reader.request is None
@@ -130,11 +131,11 @@ def test_a_header_that_has_not_arrived_is_waited_for() -> None:
         *["a..b", "a b", "a%2fb", "a&#47;b", "a\nb", "\u00fc", "C:x", "a|b", "n" * 256, ""],
     ],
 )
-def test_names_that_are_paths_or_tricks_are_refused(name: str) -> None:
+def test_unsafe_file_names_are_rejected(name: str) -> None:
     with pytest.raises(ProtocolError):
-        fed(header(name=name))
+        feed_in_chunks(header(name=name))
     with pytest.raises(ProtocolError):
-        fed(
+        feed_in_chunks(
             f"<data_server_request><get_file_size>{name}</get_file_size></data_server_request>".encode()
         )
 
@@ -148,9 +149,9 @@ def test_names_that_are_paths_or_tricks_are_refused(name: str) -> None:
     ],
     ids=str,
 )
-def test_sizes_and_checksums_that_cannot_be_are_refused(changed: dict[str, object]) -> None:
+def test_invalid_sizes_and_checksums_are_rejected(changed: dict[str, object]) -> None:
     with pytest.raises(ProtocolError):
-        fed(header(**changed))
+        feed_in_chunks(header(**changed))
 
 
 @pytest.mark.parametrize(
@@ -165,12 +166,12 @@ def test_sizes_and_checksums_that_cannot_be_are_refused(changed: dict[str, objec
         b" " * MOST_HEADER + b"<data>\n",
     ],
 )
-def test_what_is_no_upload_request_is_refused(body: bytes) -> None:
+def test_a_malformed_upload_request_is_rejected(body: bytes) -> None:
     with pytest.raises(ProtocolError):
-        fed(body)
+        feed_in_chunks(body)
 
 
-def test_a_header_that_never_ends_is_not_collected_for_ever() -> None:
+def test_an_endless_header_is_rejected_at_the_size_limit() -> None:
     reader = HeaderReader()
     piece = b"<nbytes>1"
     for _ in range(MOST_HEADER // len(piece)):
@@ -179,7 +180,7 @@ def test_a_header_that_never_ends_is_not_collected_for_ever() -> None:
         reader.feed(piece)
 
 
-def test_nothing_is_fed_after_the_header() -> None:
-    reader = fed(header())
+def test_feeding_after_a_complete_header_raises() -> None:
+    reader = feed_in_chunks(header())
     with pytest.raises(ValueError, match="is complete"):
         reader.feed(b"more")

@@ -1,4 +1,4 @@
-"""Clients write something like XML; whatever they mean is read, and nothing else happens."""
+"""Tests for the lenient, size-limited parser for the XML dialect that BOINC clients write."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ def read(inner: str | bytes, **options: object) -> Element:
     return parse(b"<top>" + body + b"</top>", "top", limits=LIMITS, **options)  # type: ignore[arg-type]
 
 
-def test_elements_are_found_by_name_wherever_they_stand() -> None:
+def test_elements_are_found_by_name_in_any_order() -> None:
     top = read("<b> two </b>\n<a>one</a><b>three</b>")
     assert top.text_of("a") == "one"
     assert [each.text for each in top.all("b")] == ["two", "three"]
@@ -25,7 +25,7 @@ def test_a_missing_text_has_its_default() -> None:
     assert read("").text_of("a", "none") == "none"
 
 
-def test_what_stands_around_the_root_is_skipped() -> None:
+def test_content_outside_the_root_element_is_skipped() -> None:
     body = b'<?xml version="1.0" ?>\n<top><a>1</a></top><a>2</a>'
     assert parse(body, "top", limits=LIMITS).text_of("a") == "1"
 
@@ -34,16 +34,16 @@ def test_nothing_in_cdata_is_an_element_or_an_entity() -> None:
     assert read("<a><![CDATA[<b>&lt;]]]></a>").text_of("a") == "<b>&lt;]"
 
 
-def test_a_comment_is_nothing() -> None:
+def test_comments_are_ignored() -> None:
     assert read("<!-- <a>1</a> --><a>2</a>").text_of("a") == "2"
 
 
-def test_numbered_bytes_make_utf_8_together() -> None:
+def test_numeric_entities_are_decoded_as_utf_8_bytes() -> None:
     assert read("<a>M&#195;&#188;ller</a>").text_of("a") == "Müller"
     assert read("<a>Müller</a>").text_of("a") == "Müller"
 
 
-def test_bytes_that_are_no_utf_8_become_question_marks() -> None:
+def test_invalid_utf_8_becomes_replacement_characters() -> None:
     assert read(b"<a>M\xfcller</a>").text_of("a") == "M\ufffdller"
 
 
@@ -52,18 +52,18 @@ def test_the_named_entities_are_read_and_nothing_is_expanded() -> None:
     assert read(f"<a>{text}</a>").text_of("a") == "<>\"'&lt;\n&foo;&#999;&#x41;"
 
 
-def test_a_document_type_with_entities_means_nothing() -> None:
+def test_doctype_entities_are_ignored() -> None:
     body = b'<!DOCTYPE top [<!ENTITY a "aaaa">]><top><b>&a;&a;</b></top>'
     assert parse(body, "top", limits=LIMITS).text_of("b") == "&a;&a;"
 
 
-def test_an_element_left_open_ends_with_the_one_around_it() -> None:
+def test_an_unclosed_element_ends_with_its_parent() -> None:
     top = read("<a><b>1</a><c>2</c>")
     assert top.text_of("c") == "2"
     assert [child.name for child in top.children] == ["a", "c"]
 
 
-def test_a_stray_end_tag_is_nothing() -> None:
+def test_a_stray_end_tag_is_ignored() -> None:
     assert read("</b><a>1</b></a>").text_of("a") == "1"
 
 
@@ -71,11 +71,11 @@ def test_a_lone_less_than_is_text() -> None:
     assert read("<a>1 < 2 <3</a>").text_of("a") == "1 < 2 <3"
 
 
-def test_control_characters_do_not_travel() -> None:
+def test_control_characters_are_removed() -> None:
     assert read("<a>a\0b\x1b[1mc\td\ne</a>").text_of("a") == "ab[1mc\td\ne"
 
 
-def test_raw_contents_are_taken_as_they_are() -> None:
+def test_raw_elements_are_not_parsed() -> None:
     top = read("<r><a>&lt;</r><a>1</a>", raw=frozenset({"r"}))
     assert top.text_of("r") == "<a>&lt;"
     assert top.text_of("a") == "1"
@@ -85,7 +85,7 @@ def test_raw_contents_are_taken_as_they_are() -> None:
     ("text", "number"),
     [
         *[("12", 12), ("12.000000", 12), ("1e9", 1e9), (" 5\n", 5), (".5", 0.5), ("0", 0)],
-        # None of these is a number to BOINC; the default is 7.
+        # BOINC accepts none of these as a number, so the default of 7 is returned.
         *[("", 7), ("x", 7), ("1_000", 7), ("0x10", 7), ("nan", 7), ("inf", 7), ("-3", 7)],
         *[("1e999", 7), ("9" * 60, 7), ("0" * 100_00, 7), ("\u0665", 7), ("1 2", 7)],
     ],
@@ -95,7 +95,7 @@ def test_numbers_are_plain_decimal_numbers_in_range(text: str, number: float) ->
     assert element.number_of("n", 7) == number
 
 
-def test_whole_numbers_may_be_written_with_decimals_and_signs() -> None:
+def test_integers_may_have_decimals_and_signs() -> None:
     top = read("<a>20076.000000</a><b>-186</b><c>3000000000</c>")
     assert top.integer_of("a") == 20_076
     assert top.integer_of("b", least=-1000) == -186
@@ -110,16 +110,16 @@ def test_flags_are_empty_elements(inner: str, flag: bool) -> None:
 
 
 @pytest.mark.parametrize(("text", "flag"), [("1", True), ("0", False), ("true", False)])
-def test_flags_are_numbers_but_no_words(text: str, flag: bool) -> None:
+def test_a_flag_may_be_a_number_but_not_a_word(text: str, flag: bool) -> None:
     assert read(f"<f>{text}</f>").flag_of("f") is flag
 
 
-def test_a_text_is_cut_at_a_whole_character() -> None:
+def test_text_is_truncated_at_a_character_boundary() -> None:
     assert read("<a>" + "ü" * 200 + "</a>").text_of("a") == "ü" * 127
 
 
 @pytest.mark.parametrize("name", ["", " ", "n" * 256])
-def test_a_name_is_never_cut_nor_empty(name: str) -> None:
+def test_an_empty_or_overlong_name_is_rejected(name: str) -> None:
     with pytest.raises(ProtocolError, match=r"<name> .* missing or invalid"):
         read(f"<name>{name}</name>").name_of()
 
@@ -139,11 +139,11 @@ def test_a_name_is_never_cut_nor_empty(name: str) -> None:
         (b"<top>" + b"<" * 101, "more than 100 tags"),
     ],
 )
-def test_what_cannot_be_read_is_refused_with_a_reason(body: bytes, problem: str) -> None:
+def test_unparsable_input_is_rejected_with_a_reason(body: bytes, problem: str) -> None:
     with pytest.raises(ProtocolError, match=problem):
         parse(body, "top", limits=LIMITS)
 
 
-def test_a_message_without_end_is_read_where_that_is_its_form() -> None:
+def test_an_unclosed_root_is_accepted_when_allowed() -> None:
     top = parse(b"<top><a>1</a><b>", "top", limits=LIMITS, closed=False)
     assert top.text_of("a") == "1"

@@ -1,4 +1,4 @@
-"""What is written fits into the buffers of BOINC clients and means what was meant."""
+"""Tests that the XML writer escapes values and stays within the buffer sizes of BOINC clients."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ def test_the_longest_name_fits() -> None:
 @pytest.mark.slow
 @given(st.text(st.characters(codec="utf-8"), max_size=400), st.integers(0, 300))
 @settings(deadline=None)
-def test_prose_is_cut_to_what_fits_and_stays_whole(text: str, most: int) -> None:
+def test_text_is_truncated_to_the_limit_at_a_character_boundary(text: str, most: int) -> None:
     out = Lines()
     out.prose("a", text, most=most)
     line = bytes(out).rstrip(b"\n")

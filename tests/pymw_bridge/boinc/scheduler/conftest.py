@@ -1,3 +1,5 @@
+"""Fixtures for the scheduler tests: the BOINC clients of two volunteers."""
+
 from __future__ import annotations
 
 import pytest

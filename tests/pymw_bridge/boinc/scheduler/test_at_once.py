@@ -1,4 +1,4 @@
-"""The same request several times, and several at once."""
+"""Tests for duplicate and concurrent scheduler requests."""
 
 from __future__ import annotations
 
@@ -11,44 +11,44 @@ from tests.pymw_bridge.boinc.fake_client import done
 from tests.pymw_bridge.boinc.sqlite_project import Client, World
 
 
-def test_identical_requests_at_once_get_the_same_work(world: World, ada: Client) -> None:
+def test_concurrent_identical_requests_get_the_same_work(world: World, ada: Client) -> None:
     world.submit(40, seconds_estimate=10.0)
     ada.call()
     request = ada.request(cpu_req_secs=30)
-    replies = _at_once([lambda: ada.send(request)] * 4)
+    replies = _run_concurrently([lambda: ada.send(request)] * 4)
     names = [{job.name for job in reply.results} for reply in replies]
     assert all(each == names[0] for each in names)
     assert len(world.all_in(ServerState.IN_PROGRESS)) == len(names[0]) == 3
 
 
-def test_identical_reports_at_once_count_once(world: World, ada: Client) -> None:
+def test_concurrent_identical_reports_count_once(world: World, ada: Client) -> None:
     world.submit()
     (name,) = ada.fetch()
     request = ada.request(results=(done(name, exit_status=1),), other_results=())
-    replies = _at_once([lambda: ada.send(request)] * 4)
+    replies = _run_concurrently([lambda: ada.send(request)] * 4)
     assert [reply.acks for reply in replies] == [(name,)] * 4
     host = world.store.host(ada.hostid)
     assert host is not None
     assert host.errors == 1
 
 
-def test_first_requests_at_once_make_one_host(world: World, ada: Client) -> None:
+def test_concurrent_first_requests_create_one_host(world: World, ada: Client) -> None:
     world.submit(5)
     request = ada.request(cpu_req_secs=1)
-    replies = _at_once([lambda: ada.send(request)] * 4)
+    replies = _run_concurrently([lambda: ada.send(request)] * 4)
     assert len({reply.hostid for reply in replies}) == 1
     assert world.store.counts()["hosts"] == 1
 
 
-def test_hosts_that_ask_at_once_never_get_the_same_result(world: World) -> None:
+def test_concurrent_hosts_never_get_the_same_result(world: World) -> None:
     world.submit(40, seconds_estimate=10.0)
     clients = [world.volunteer(f"v{number}") for number in range(6)]
-    replies = _at_once([lambda c=c: c.send(c.request(cpu_req_secs=60)) for c in clients])
+    replies = _run_concurrently([lambda c=c: c.send(c.request(cpu_req_secs=60)) for c in clients])
     names = [job.name for reply in replies for job in reply.results]
     assert len(names) == len(set(names)) == 36
 
 
-def test_an_old_request_that_comes_late_brings_nothing_back(world: World, ada: Client) -> None:
+def test_a_delayed_old_request_does_not_reopen_a_result(world: World, ada: Client) -> None:
     world.submit()
     ada.call()
     old = ada.request()
@@ -58,7 +58,7 @@ def test_an_old_request_that_comes_late_brings_nothing_back(world: World, ada: C
     assert world.result(name).outcome is Outcome.SUCCESS
 
 
-def _at_once(calls: list[Callable[[], SchedulerReply]]) -> list[SchedulerReply]:
+def _run_concurrently(calls: list[Callable[[], SchedulerReply]]) -> list[SchedulerReply]:
     replies: list[SchedulerReply] = []
     start = threading.Barrier(len(calls))
 

@@ -1,4 +1,4 @@
-"""Clients with wrong clocks: what they get is due when it is due by ours, read off theirs."""
+"""Tests that deadlines are shifted to compensate for a client's wrong clock."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ MINUTE, HOUR, DAY = 60.0, 3600.0, 86_400.0
 
 
 def work_for(ada: Client, fast: float) -> SchedulerReply:
-    """What a client gets whose clock is so many seconds fast."""
+    """Request work with a client clock that is `fast` seconds ahead, and return the reply."""
     return ada.call(cpu_req_secs=1.0, clock=ada.world.now + fast)
 
 
@@ -23,7 +23,7 @@ def work_for(ada: Client, fast: float) -> SchedulerReply:
         (2 * HOUR, "2 hours fast"),
         (-11 * HOUR, "11 hours slow"),
         (400 * DAY, "400 days fast"),
-        (-World.now + 5.0, "days slow"),  # it begins in 1970 whenever it is switched on
+        (-World.now + 5.0, "days slow"),  # a clock that resets to 1970 at every boot
     ],
 )
 def test_a_wrong_clock_leaves_as_much_time_as_a_right_one(
@@ -37,7 +37,7 @@ def test_a_wrong_clock_leaves_as_much_time_as_a_right_one(
 
 
 @pytest.mark.parametrize("fast", [-World.now, -20.0, 0.0, 20.0])
-def test_a_clock_that_agrees_or_is_not_told_changes_nothing(
+def test_a_correct_or_unreported_clock_changes_nothing(
     world: World, ada: Client, fast: float
 ) -> None:
     world.submit(delay_bound=600.0)
@@ -46,7 +46,7 @@ def test_a_clock_that_agrees_or_is_not_told_changes_nothing(
     assert reply.messages == ()
 
 
-def test_what_is_sent_again_is_due_by_the_clients_clock_too(world: World, ada: Client) -> None:
+def test_a_resent_result_has_a_shifted_deadline_too(world: World, ada: Client) -> None:
     world.submit(delay_bound=600.0)
     due = work_for(ada, HOUR).results[0].report_deadline
     ada.jobs.clear()

@@ -1,4 +1,4 @@
-"""An RPC has a fixed price, however much there is."""
+"""Tests that a scheduler RPC makes a bounded number of store calls, whatever the workload."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.pymw_bridge.boinc.stores import Counting
 
 
 @pytest.mark.parametrize(("running", "wanted"), [(2, 1), (10, 30), (60, 60)])
-def test_an_rpc_costs_the_same_however_much_there_is(
+def test_an_rpc_makes_the_same_store_calls_at_any_workload(
     world: World, ada: Client, running: int, wanted: int
 ) -> None:
     world.behaving(most_per_request=100)
@@ -58,7 +58,7 @@ def test_an_rpc_costs_the_same_however_much_there_is(
     }
 
 
-def test_looking_for_work_in_vain_costs_no_more_in_a_longer_queue(
+def test_an_unsuccessful_search_for_work_is_bounded_in_a_long_queue(
     world: World, ada: Client
 ) -> None:
     ada.call()

@@ -1,4 +1,4 @@
-"""Who gets which work: fairly, unforeseeably, and never the same twice."""
+"""Tests for assigning work to hosts: limits, eligibility, platforms and randomised order."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from tests.pymw_bridge.boinc.fake_client import LINUX, PC
 from tests.pymw_bridge.boinc.sqlite_project import Client, World, an_app
 
 
-def test_a_result_is_sent_with_its_deadline_and_its_taker(world: World, ada: Client) -> None:
+def test_a_sent_result_records_its_deadline_host_and_owner(world: World, ada: Client) -> None:
     world.submit(delay_bound=5000.0)
     (name,) = ada.fetch()
     result = world.result(name)
@@ -25,7 +25,7 @@ def test_a_result_is_sent_with_its_deadline_and_its_taker(world: World, ada: Cli
     assert result.app_version == 1
 
 
-def test_nothing_is_sent_to_who_asks_for_nothing(world: World, ada: Client) -> None:
+def test_no_work_is_sent_unless_requested(world: World, ada: Client) -> None:
     world.submit()
     assert ada.call().results == ()
     assert ada.call(cpu_req_secs=100, dont_send_work=True).results == ()
@@ -33,12 +33,12 @@ def test_nothing_is_sent_to_who_asks_for_nothing(world: World, ada: Client) -> N
 
 def test_a_client_gets_as_much_as_it_asks_for(world: World, ada: Client) -> None:
     world.submit(30)
-    assert len(ada.fetch(seconds=1)) == 1  # what every client asks for when it attaches
+    assert len(ada.fetch(seconds=1)) == 1  # every client requests 1 s when it attaches
     assert len(ada.fetch(seconds=100)) == 2
     assert len(ada.fetch(seconds=1, instances=1)) == 1
 
 
-def test_one_reply_is_never_too_full(world: World, ada: Client) -> None:
+def test_the_number_of_results_per_reply_is_limited(world: World, ada: Client) -> None:
     world.behaving(most_per_request=3)
     world.submit(30)
     assert len(ada.fetch()) == 3
@@ -48,11 +48,11 @@ def test_one_reply_is_never_too_full(world: World, ada: Client) -> None:
     ("seconds", "most"),
     [(1.0, 32), (30.0, 12), (60.0, 6), (89.0, 5), (90.0, 5), (600.0, 4)],
 )
-def test_a_host_hoards_no_more_than_it_needs_not_to_idle(
+def test_a_host_gets_only_enough_work_to_stay_busy(
     world: World, ada: Client, seconds: float, most: int
 ) -> None:
     world.submit(60, seconds_estimate=seconds)
-    prove(world, ada)
+    credit_valid_results(world, ada)
     taken = [ada.fetch() for _ in range(5)]
     assert sum(map(len, taken)) == most
 
@@ -76,7 +76,7 @@ def test_a_host_whose_first_job_compiled_the_image_gets_work_in_advance(
     assert len(ada.fetch()) == 7
 
 
-def test_a_host_that_did_small_jobs_is_not_taken_for_a_miracle(world: World, ada: Client) -> None:
+def test_short_past_jobs_do_not_inflate_a_hosts_estimated_speed(world: World, ada: Client) -> None:
     ada.call()
     world.store.judge_host(ada.hostid, valid=1, elapsed=1.0)
     world.submit(60, seconds_estimate=1800.0)
@@ -89,27 +89,27 @@ def test_cores_that_boinc_may_not_use_get_nothing(world: World, ada: Client) -> 
     assert len(ada.fetch()) == 2
 
 
-def test_nobody_is_believed_to_have_thousands_of_cores(world: World, ada: Client) -> None:
+def test_the_claimed_number_of_cores_is_capped(world: World, ada: Client) -> None:
     world.behaving(most_per_request=10_000)
     world.submit(300, seconds_estimate=1000.0)
     ada.host = replace(PC, p_ncpus=60_000)
-    prove(world, ada)
+    credit_valid_results(world, ada)
     assert len(ada.fetch()) == 256
 
 
 @pytest.mark.parametrize(("valid", "most"), [(0, 16), (3, 16), (5, 20), (25, 100)])
-def test_cores_that_have_proven_nothing_get_little(
+def test_the_work_limit_grows_with_a_hosts_valid_results(
     world: World, ada: Client, valid: int, most: int
 ) -> None:
-    """Else one newcomer could claim hundreds of them, and hoard a tournament."""
+    """Otherwise a new host could claim hundreds of cores and take a whole tournament's jobs."""
     world.behaving(most_per_request=10_000)
     world.submit(300, seconds_estimate=1.0)
     ada.host = replace(PC, p_ncpus=256)
-    prove(world, ada, valid)
+    credit_valid_results(world, ada, valid)
     assert len(ada.fetch()) == most
 
 
-def test_a_trusted_host_need_not_prove_its_cores(world: World, ada: Client) -> None:
+def test_a_trusted_host_gets_work_for_all_cores_at_once(world: World, ada: Client) -> None:
     world.behaving(most_per_request=10_000)
     world.submit(100, seconds_estimate=1000.0)
     ada.host = replace(PC, p_ncpus=64)
@@ -117,8 +117,8 @@ def test_a_trusted_host_need_not_prove_its_cores(world: World, ada: Client) -> N
     assert len(ada.fetch()) == 64
 
 
-def prove(world: World, client: Client, valid: int = 1000) -> None:
-    """The client's host has had so many valid results."""
+def credit_valid_results(world: World, client: Client, valid: int = 1000) -> None:
+    """Register the client's host and credit it with `valid` valid results."""
     client.call()
     world.store.judge_host(client.hostid, valid=valid)
 
@@ -126,7 +126,7 @@ def prove(world: World, client: Client, valid: int = 1000) -> None:
 def test_the_daily_quota_ends_with_the_day(world: World, ada: Client) -> None:
     world.behaving(daily_quota=1)
     world.submit(30, seconds_estimate=1.0)
-    assert len(ada.fetch()) == 4  # one a core
+    assert len(ada.fetch()) == 4  # one per core
     reply = ada.call(cpu_req_secs=100)
     assert reply.results == ()
     assert "Daily quota reached" in reply.messages[0].text
@@ -160,7 +160,7 @@ def test_a_good_host_that_failed_keeps_all_its_cores_busy(world: World, ada: Cli
         ({"delay_bound": 50.0}, "deadline"),
     ],
 )
-def test_a_host_gets_nothing_that_it_cannot_do_and_is_told_so(
+def test_a_host_gets_no_work_beyond_its_resources_and_a_reason(
     world: World, ada: Client, bound: dict[str, object], word: str
 ) -> None:
     world.submit(**bound)
@@ -169,7 +169,7 @@ def test_a_host_gets_nothing_that_it_cannot_do_and_is_told_so(
     assert word in reply.messages[0].text
 
 
-def test_what_one_host_cannot_do_does_not_hold_up_the_rest(world: World, ada: Client) -> None:
+def test_unsuitable_workunits_do_not_block_the_queue(world: World, ada: Client) -> None:
     world.submit(5, memory_bound=15e9)
     units = world.submit(1)
     assert ada.fetch() == [f"{units[0].name}_0"]
@@ -212,8 +212,8 @@ def test_an_owner_who_lost_a_workunit_may_have_it_again_after_a_while(
     assert again != name
 
 
-def test_each_time_the_wait_is_twice_as_long(world: World, ada: Client) -> None:
-    """Nobody who aborts whatever he gets may use up a workunit in an hour."""
+def test_the_retake_delay_doubles_after_each_failure(world: World, ada: Client) -> None:
+    """An owner who aborts every job must not exhaust a workunit's attempts within an hour."""
     world.submit(1, results=4)
     for wait in (300, 600, 1200):
         (name,) = ada.fetch()
@@ -224,7 +224,9 @@ def test_each_time_the_wait_is_twice_as_long(world: World, ada: Client) -> None:
     assert len(ada.fetch()) == 1
 
 
-def test_who_ever_had_an_output_of_a_workunit_never_has_it_again(world: World, ada: Client) -> None:
+def test_an_owner_who_returned_an_output_never_gets_the_workunit_again(
+    world: World, ada: Client
+) -> None:
     world.submit(1, results=3)
     (name,) = ada.fetch()
     ada.report(name, exit_status=1)
@@ -235,9 +237,7 @@ def test_who_ever_had_an_output_of_a_workunit_never_has_it_again(world: World, a
     assert ada.fetch() == []
 
 
-def test_who_computes_a_workunit_does_not_get_it_for_having_lost_it_before(
-    world: World, ada: Client
-) -> None:
+def test_an_owner_who_is_retrying_a_workunit_gets_no_second_copy(world: World, ada: Client) -> None:
     world.submit(1, results=3)
     (name,) = ada.fetch()
     ada.report(name, exit_status=1)
@@ -248,7 +248,9 @@ def test_who_computes_a_workunit_does_not_get_it_for_having_lost_it_before(
     assert second.fetch() == []
 
 
-def test_an_excluded_owner_gets_nothing_of_it(world: World, ada: Client, bob: Client) -> None:
+def test_an_excluded_owner_does_not_get_the_workunit(
+    world: World, ada: Client, bob: Client
+) -> None:
     ada.call()
     world.submit(2, excluded=(_owner(world, ada),))
     assert ada.fetch() == []
@@ -262,7 +264,7 @@ def test_private_work_goes_to_trusted_hosts_only(world: World, ada: Client, bob:
     assert len(bob.fetch()) == 2
 
 
-def test_what_is_for_trusted_hosts_waits_for_the_server_first(
+def test_trusted_only_results_are_offered_to_the_server_first(
     world: World, ada: Client, bob: Client
 ) -> None:
     world.submit(1, needs_trusted=True)
@@ -273,13 +275,13 @@ def test_what_is_for_trusted_hosts_waits_for_the_server_first(
     assert len(bob.fetch()) == 1
 
 
-def test_where_everybody_is_believed_everybody_gets_everything(world: World, ada: Client) -> None:
+def test_believe_all_sends_trusted_only_work_to_any_host(world: World, ada: Client) -> None:
     world.behaving(believe_all=True)
     world.submit(1, reach=Reach.TRUSTED)
     assert len(ada.fetch()) == 1
 
 
-def test_a_distrusted_host_gets_nothing_and_is_told_why(world: World, ada: Client) -> None:
+def test_a_distrusted_host_gets_a_notice_and_no_work(world: World, ada: Client) -> None:
     world.submit()
     ada.call()
     world.store.distrust_host(ada.hostid, reason="its results were forged")
@@ -289,7 +291,7 @@ def test_a_distrusted_host_gets_nothing_and_is_told_why(world: World, ada: Clien
     assert "forged" in reply.messages[0].text
 
 
-def test_a_workunit_that_is_decided_is_not_sent(world: World, ada: Client) -> None:
+def test_a_finished_or_cancelled_workunit_is_not_sent(world: World, ada: Client) -> None:
     done, failed, open_one = world.submit(3)
     done.canonical, failed.error_mask = 77, ErrorMask.CANCELLED
     world.store.save_workunits([done, failed])
@@ -299,7 +301,7 @@ def test_a_workunit_that_is_decided_is_not_sent(world: World, ada: Client) -> No
 # Platforms.
 
 
-def test_a_host_without_a_program_is_told_so(world: World, ada: Client) -> None:
+def test_a_host_on_an_unsupported_platform_gets_a_message(world: World, ada: Client) -> None:
     world.submit()
     ada.platforms = ("windows_x86_64",)
     reply = ada.call(cpu_req_secs=100)
@@ -318,7 +320,7 @@ def test_the_newest_version_for_the_best_platform_is_sent(world: World, ada: Cli
     assert (reply.results[0].version_num, reply.results[0].platform) == (102, LINUX)
 
 
-def test_a_lost_result_is_sent_again_with_the_version_of_today(world: World, ada: Client) -> None:
+def test_a_lost_result_is_resent_with_the_current_app_version(world: World, ada: Client) -> None:
     world.submit()
     ada.call()
     ada.send(ada.request(cpu_req_secs=1))
@@ -328,7 +330,7 @@ def test_a_lost_result_is_sent_again_with_the_version_of_today(world: World, ada
     assert world.result(job.name).app_version == newest.id
 
 
-# The order.
+# Dispatch order.
 
 
 def test_the_highest_priority_goes_first(world: World, ada: Client) -> None:
@@ -344,7 +346,7 @@ def test_the_longest_waiting_are_sent_first(world: World, ada: Client) -> None:
     assert later.isdisjoint(ada.fetch())
 
 
-def test_nobody_can_foresee_which_of_the_waiting_a_host_gets(world: World) -> None:
+def test_the_choice_among_queued_results_is_random(world: World) -> None:
     world.submit(64)
     first = [world.volunteer(f"v{n}", domain_name=f"v{n}").fetch(1)[0] for n in range(20)]
     numbers = [int(name.split("_")[1], 16) for name in first]
@@ -352,21 +354,21 @@ def test_nobody_can_foresee_which_of_the_waiting_a_host_gets(world: World) -> No
     assert max(numbers) > 20
 
 
-def test_two_friends_who_ask_one_after_the_other_rarely_share_a_workunit(world: World) -> None:
+def test_consecutive_requests_by_two_owners_rarely_share_a_workunit(world: World) -> None:
     world.submit(64, results=2, seconds_estimate=1.0)
     friends = [world.volunteer(name) for name in ("carl", "dora")]
     pairs = [tuple(each.fetch(1)[0].rsplit("_", 1)[0] for each in friends) for _ in range(10)]
     assert sum(one == other for one, other in pairs) <= 2
 
 
-def test_a_host_finds_what_it_may_do_behind_what_it_may_not(world: World, ada: Client) -> None:
+def test_a_host_finds_eligible_work_behind_ineligible_work(world: World, ada: Client) -> None:
     ada.call()
     world.submit(200, excluded=(_owner(world, ada),))
     world.submit(1)
     assert len(ada.fetch()) == 1
 
 
-def test_far_behind_work_of_others_a_host_finds_some_in_a_few_requests(
+def test_eligible_work_deep_in_the_queue_is_found_within_a_few_requests(
     world: World, ada: Client
 ) -> None:
     ada.call()
@@ -386,7 +388,7 @@ def _owner(world: World, client: Client) -> int:
 
 
 def _trust(world: World, client: Client) -> None:
-    """Let the client's host be one that an instructor trusts."""
+    """Switch the client to a trusted copy of its host record."""
     client.call()
     host = world.store.host(client.hostid)
     assert host is not None
@@ -395,6 +397,6 @@ def _trust(world: World, client: Client) -> None:
 
 def test_a_host_that_was_too_slow_once_may_try_again(world: World, ada: Client) -> None:
     ada.call()
-    world.store.judge_host(ada.hostid, elapsed=1990.0)  # somebody needed the computer
+    world.store.judge_host(ada.hostid, elapsed=1990.0)  # e.g. the owner was using the computer
     world.submit(3, delay_bound=1800.0, seconds_estimate=60.0)
     assert len(ada.fetch()) == 1

@@ -1,4 +1,4 @@
-"""What every caller is told: who the project is, its key, and why there is no work."""
+"""Tests for the parts of a scheduler reply other than work: project details, keys and messages."""
 
 from __future__ import annotations
 
@@ -11,14 +11,14 @@ from tests.pymw_bridge.boinc.fake_client import done
 from tests.pymw_bridge.boinc.sqlite_project import KEY_TEXT, Client, World
 
 
-def test_the_first_reply_greets_and_brings_the_key(ada: Client) -> None:
+def test_the_first_reply_has_the_project_details_and_signing_key(ada: Client) -> None:
     reply = ada.call()
     assert (reply.project_name, reply.user_name) == ("A project", "ada")
     assert reply.code_sign_key.strip() == KEY_TEXT.strip()
     assert (reply.request_delay, reply.next_rpc_delay) == (2.0, 30.0)
     assert reply.send_full_workload
     assert reply.scheduler_version >= 507
-    assert reply.master_url == ""  # a different one would make newer clients move
+    assert reply.master_url == ""  # a different URL would redirect newer clients
 
 
 def test_a_client_that_has_the_key_does_not_get_it_again(ada: Client) -> None:
@@ -26,7 +26,7 @@ def test_a_client_that_has_the_key_does_not_get_it_again(ada: Client) -> None:
     assert ada.call().code_sign_key == ""
 
 
-def test_the_former_key_introduces_the_new_one(world: World, ada: Client) -> None:
+def test_a_new_signing_key_is_sent_with_the_old_keys_signature(world: World, ada: Client) -> None:
     ada.call()
     world.behaving(public_key="1024\nnew\n.", key_signatures={KEY_TEXT + "\n": "5167\n."})
     reply = ada.call()
@@ -34,7 +34,7 @@ def test_the_former_key_introduces_the_new_one(world: World, ada: Client) -> Non
     assert reply.code_sign_key_signature.strip() == "5167\n."
 
 
-def test_a_key_that_nobody_can_introduce_is_not_sent(world: World, ada: Client) -> None:
+def test_a_new_signing_key_without_a_signature_is_not_sent(world: World, ada: Client) -> None:
     ada.call()
     world.behaving(public_key="1024\nnew\n.")
     reply = ada.call()
@@ -43,9 +43,7 @@ def test_a_key_that_nobody_can_introduce_is_not_sent(world: World, ada: Client) 
 
 
 @pytest.mark.parametrize("key", ["", "0" * 32, "x" * 255, "' OR 1=1 --", "é☃"])
-def test_without_a_valid_key_nothing_happens_but_a_message(
-    world: World, ada: Client, key: str
-) -> None:
+def test_an_invalid_account_key_gets_only_a_message(world: World, ada: Client, key: str) -> None:
     reply = ada.send(ada.request(authenticator=key, results=(done("some_0"),), cpu_req_secs=9))
     assert (reply.messages[0].notice, reply.request_delay) == (True, 240.0)
     assert "account key" in reply.messages[0].text
@@ -61,7 +59,7 @@ def test_a_revoked_key_is_refused(world: World, ada: Client) -> None:
     assert "account key" in ada.call().messages[0].text
 
 
-def test_who_is_not_admitted_attaches_gets_no_work_and_is_told_what_to_do(world: World) -> None:
+def test_an_unapproved_volunteer_can_attach_but_gets_no_work(world: World) -> None:
     world.submit()
     stranger = world.volunteer("eve", admitted=False)
     reply = stranger.call(cpu_req_secs=100)
@@ -71,7 +69,7 @@ def test_who_is_not_admitted_attaches_gets_no_work_and_is_told_what_to_do(world:
 
 
 @pytest.mark.parametrize("version", [(5, 10, 45), (6, 12, 34), (7, 0, 65)])
-def test_a_client_that_could_not_fetch_a_job_gets_none_and_is_told_to_renew(
+def test_an_outdated_client_gets_no_work_and_is_asked_to_upgrade(
     world: World, ada: Client, version: tuple[int, int, int]
 ) -> None:
     world.submit()
@@ -82,9 +80,7 @@ def test_a_client_that_could_not_fetch_a_job_gets_none_and_is_told_to_renew(
     assert ada.call(cpu_req_secs=100, client_version=(7, 2, 0)).results
 
 
-def test_who_asks_for_work_for_a_gpu_is_told_that_there_is_none_and_asks_no_more(
-    world: World, ada: Client
-) -> None:
+def test_a_gpu_work_request_is_declined_with_no_apps_for(world: World, ada: Client) -> None:
     world.submit()
     gpus = (GpuWish("NVIDIA", 3600.0), GpuWish("intel_gpu"))
     reply = ada.call(gpus=gpus)

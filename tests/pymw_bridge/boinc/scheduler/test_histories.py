@@ -1,4 +1,4 @@
-"""Whatever several clients do, in whatever order: nothing is sent twice, no report is lost."""
+"""Stateful property test: no sequence of RPCs sends a result to two hosts or loses a report."""
 
 from __future__ import annotations
 
@@ -22,15 +22,15 @@ CLIENTS = st.integers(0, 2)
 
 
 class Histories(RuleBasedStateMachine):
-    """Three clients of two owners; replies get lost, requests are repeated and come late."""
+    """Three clients of two owners, with lost replies and repeated or delayed requests."""
 
     def __init__(self) -> None:
         super().__init__()
         self.place = tempfile.TemporaryDirectory()
         folder = Path(self.place.name)
         self.world = World(SqliteStore(folder / "boinc.sqlite"), folder)
-        self.takers: dict[str, int] = {}  # by result, the host it was first sent to
-        self.reported: dict[str, bool] = {}  # by acknowledged result, whether as a success
+        self.takers: dict[str, int] = {}  # result name -> first host it was sent to
+        self.reported: dict[str, bool] = {}  # acknowledged result name -> succeeded
         self.old: list[tuple[Client, SchedulerRequest]] = []
 
     @initialize()
@@ -82,7 +82,7 @@ class Histories(RuleBasedStateMachine):
 
     @rule(which=CLIENTS)
     def miss_a_deadline(self, which: int) -> None:
-        """What the master does with a result in progress."""
+        """Time out the client's first result, as the transitioner would."""
         for name in self.clients[which].jobs[:1]:
             result = self.world.result(name)
             if result.server_state is ServerState.IN_PROGRESS:
@@ -111,8 +111,8 @@ class Histories(RuleBasedStateMachine):
     @invariant()
     def no_owner_computes_a_workunit_twice_at_a_time(self) -> None:
         for results in self._by_owner():
-            under_way = [r for r in results if r.server_state is ServerState.IN_PROGRESS]
-            assert len(under_way) <= 1
+            in_progress = [r for r in results if r.server_state is ServerState.IN_PROGRESS]
+            assert len(in_progress) <= 1
 
     @invariant()
     def who_has_a_workunit_again_lost_it_a_while_ago(self) -> None:
@@ -124,7 +124,7 @@ class Histories(RuleBasedStateMachine):
                 assert late or after.sent >= lost + self.world.settings.retake_delay
 
     def _by_owner(self) -> list[list[Result]]:
-        """What an owner was sent of a workunit, for all of both."""
+        """Return the sent results, grouped by workunit and owner."""
         found: dict[tuple[int, int], list[Result]] = {}
         every = self.world.store.results_of(range(1, self.world.numbers + 1))
         for result in (result for results in every.values() for result in results):

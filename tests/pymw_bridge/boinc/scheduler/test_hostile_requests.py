@@ -1,4 +1,4 @@
-"""Whatever comes in, a correct reply goes out."""
+"""Tests that the scheduler returns a well-formed reply to any request body."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from tests.pymw_bridge.boinc.stores import NoOutputs, NoStore
     ],
     ids=["nothing", "zeros", "cut off", "wrong end", "entities", "deep", "huge"],
 )
-def test_what_is_no_request_is_answered_and_changes_nothing(
+def test_a_malformed_request_gets_an_error_and_changes_nothing(
     world: World, ada: Client, body: bytes
 ) -> None:
     reply = read_reply(ada.post(body))
@@ -38,7 +38,7 @@ def test_what_is_no_request_is_answered_and_changes_nothing(
     assert world.store.counts()["hosts"] == 0
 
 
-def test_a_truncated_request_is_never_half_believed(world: World, ada: Client) -> None:
+def test_a_truncated_request_is_never_partly_applied(world: World, ada: Client) -> None:
     world.submit()
     (name,) = ada.fetch()
     world.upload(name)
@@ -51,7 +51,7 @@ def test_a_truncated_request_is_never_half_believed(world: World, ada: Client) -
 
 
 @given(data=st.data())
-def test_whatever_comes_is_answered(data: st.DataObject) -> None:
+def test_any_mutated_request_gets_a_reply(data: st.DataObject) -> None:
     body = bytearray(write_request(an_ordinary_request()))
     for _ in range(data.draw(st.integers(1, 8))):
         at = data.draw(st.integers(0, len(body) - 1))
@@ -62,12 +62,12 @@ def test_whatever_comes_is_answered(data: st.DataObject) -> None:
 
 
 @pytest.mark.parametrize("name", ["../../etc/passwd", "a" * 255, "x<y>&z", "\u00fc"])
-def test_names_that_cannot_be_ours_are_acknowledged_like_others(ada: Client, name: str) -> None:
+def test_invalid_result_names_are_still_acknowledged(ada: Client, name: str) -> None:
     ada.call()
     assert ada.call(results=(done(name, files=()),)).acks == (name,)
 
 
-def test_a_name_that_no_reply_can_hold_is_left_out(ada: Client) -> None:
+def test_a_name_too_long_for_a_reply_is_not_acknowledged(ada: Client) -> None:
     ada.call()
     request = ada.request(results=(done("too_long"), done("fine")))
     body = write_request(request).replace(
@@ -76,7 +76,7 @@ def test_a_name_that_no_reply_can_hold_is_left_out(ada: Client) -> None:
     assert read_reply(ada.post(body)).acks == ("fine",)
 
 
-def test_a_flood_of_names_is_taken_in_pieces(ada: Client) -> None:
+def test_the_number_of_reports_processed_per_request_is_limited(ada: Client) -> None:
     ada.call()
     names = tuple(f"flood_{number}" for number in range(2500))
     reply = ada.call(results=tuple(done(name, files=()) for name in names))

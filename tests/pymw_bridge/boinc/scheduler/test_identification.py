@@ -1,4 +1,4 @@
-"""Who is calling: new hosts, known hosts, copies, and hosts that lost their number."""
+"""Tests for identifying the calling host: new, known, copied, merged and reattached hosts."""
 
 from __future__ import annotations
 
@@ -14,14 +14,14 @@ from tests.pymw_bridge.boinc.fake_client import PC
 from tests.pymw_bridge.boinc.sqlite_project import Client, World
 
 
-def test_a_new_host_gets_a_number_and_keeps_it(ada: Client) -> None:
+def test_a_new_host_gets_an_id_and_keeps_it(ada: Client) -> None:
     first = ada.call()
     second = ada.call()
     assert first.hostid > 0
-    assert second.hostid == 0  # a client that gets a number begins a new life under it
+    assert second.hostid == 0  # a client resets its state when it is sent a host ID
 
 
-def test_a_host_is_described_as_its_client_describes_it(world: World, ada: Client) -> None:
+def test_the_host_record_stores_the_clients_details(world: World, ada: Client) -> None:
     ada.call()
     world.now += 100
     ada.call(host=PC, rpc_seqno=1)
@@ -33,14 +33,14 @@ def test_a_host_is_described_as_its_client_describes_it(world: World, ada: Clien
     assert (host.last_rpc, host.rpc_seqno) == (world.now, 1)
 
 
-def test_the_cpid_is_not_kept_as_the_client_sends_it(world: World, ada: Client) -> None:
+def test_the_cpid_is_not_stored_verbatim(world: World, ada: Client) -> None:
     ada.call()
     host = world.store.host(ada.hostid)
     assert host is not None
     assert host.cpid not in ("", PC.host_cpid)
 
 
-def test_the_same_request_again_is_no_copy(ada: Client) -> None:
+def test_a_repeated_request_is_not_mistaken_for_a_copied_client(ada: Client) -> None:
     ada.call()
     request = ada.request(rpc_seqno=5)
     assert [ada.send(request).hostid for _ in range(3)] == [0, 0, 0]
@@ -53,13 +53,13 @@ def test_a_copied_client_state_becomes_a_host_of_its_own(ada: Client) -> None:
     assert ada.send(ada.request(rpc_seqno=6)).hostid not in (0, number)
 
 
-def test_another_owners_number_is_worth_nothing(ada: Client, bob: Client) -> None:
+def test_another_owners_host_id_is_not_accepted(ada: Client, bob: Client) -> None:
     ada.call()
     bob.hostid = ada.hostid
     assert bob.call().hostid not in (0, ada.hostid)
 
 
-def test_an_unknown_number_is_replaced(ada: Client) -> None:
+def test_an_unknown_host_id_is_replaced(ada: Client) -> None:
     ada.hostid = 4711
     assert ada.call().hostid not in (0, 4711)
 
@@ -72,7 +72,7 @@ def test_an_unknown_number_is_replaced(ada: Client) -> None:
 def test_a_host_that_attaches_again_is_found_again(
     world: World, ada: Client, changes: dict[str, object]
 ) -> None:
-    number = _settled(ada)
+    number = _register(ada)
     again = Client(ada.key, _changed(changes), world=world)
     assert again.call().hostid == number
 
@@ -88,18 +88,18 @@ def test_a_host_that_attaches_again_is_found_again(
 def test_another_machine_of_the_same_owner_is_another_host(
     world: World, ada: Client, changes: dict[str, object]
 ) -> None:
-    number = _settled(ada)
+    number = _register(ada)
     other = Client(ada.key, _changed(changes), world=world)
     assert other.call().hostid not in (0, number)
 
 
 def test_several_clients_of_one_machine_are_several_hosts(world: World, ada: Client) -> None:
-    number = _settled(ada)
+    number = _register(ada)
     other = Client(ada.key, ada.host, world=world)
     assert other.call(allow_multiple_clients=True).hostid not in (0, number)
 
 
-def test_a_merged_host_answers_to_the_number_it_was_merged_into(world: World, ada: Client) -> None:
+def test_a_merged_host_gets_the_id_of_its_merge_target(world: World, ada: Client) -> None:
     ada.call()
     other = Client(ada.key, _changed({"domain_name": "old", "host_cpid": "d" * 32}), world=world)
     old = other.call().hostid
@@ -119,18 +119,18 @@ def test_hosts_merged_in_a_circle_do_not_hang_the_server(world: World, ada: Clie
     assert ada.call().hostid > 0
 
 
-def test_a_detached_host_has_forgotten_its_results(world: World, ada: Client) -> None:
+def test_reattaching_marks_the_hosts_results_as_detached(world: World, ada: Client) -> None:
     world.submit(2)
-    _settled(ada)
+    _register(ada)
     jobs = ada.fetch()
     again = Client(ada.key, ada.host, world=world)
     again.call()
     assert {world.result(name).outcome for name in jobs} == {Outcome.CLIENT_DETACHED}
 
 
-def test_a_host_without_a_number_but_with_jobs_is_not_detached(world: World, ada: Client) -> None:
+def test_a_host_without_an_id_but_with_jobs_is_not_detached(world: World, ada: Client) -> None:
     world.submit(2)
-    _settled(ada)
+    _register(ada)
     jobs = ada.fetch()
     again = Client(ada.key, ada.host, jobs=jobs, world=world)
     again.call()
@@ -148,7 +148,7 @@ def test_when_the_first_reply_is_lost_host_and_jobs_are_found_again(
     assert names[0] == names[1] == names[2] != set()
 
 
-def test_the_owner_and_the_sequence_number_decide_whose_number_it_is() -> None:
+def test_owner_and_sequence_number_decide_whether_a_host_id_is_genuine() -> None:
     device = Device(1, 7, "ada", "ada@example.com", True)
     host = Host(3, 7, 1, rpc_seqno=10)
 
@@ -164,8 +164,8 @@ def test_the_owner_and_the_sequence_number_decide_whose_number_it_is() -> None:
     assert claim(owner=8) is Claim.NONE
 
 
-def _settled(client: Client) -> int:
-    """The number of a host that has called under it."""
+def _register(client: Client) -> int:
+    """Register the client, make a second RPC with its new host ID, and return that ID."""
     client.call()
     client.world.now += 60
     client.call()
@@ -177,7 +177,7 @@ def _changed(changes: dict[str, object]) -> HostInfo:
 
 
 @pytest.mark.parametrize(("admitted", "most"), [(False, 50), (True, 2000)])
-def test_nobody_fills_the_store_with_hosts(world: World, admitted: bool, most: int) -> None:
+def test_new_hosts_per_owner_and_day_are_limited(world: World, admitted: bool, most: int) -> None:
     eve = world.volunteer("eve", admitted=admitted)
     first = eve.call(allow_multiple_clients=True).hostid
     (host,) = world.store.hosts([first]).values()

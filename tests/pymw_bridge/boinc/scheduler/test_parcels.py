@@ -1,4 +1,4 @@
-"""Work comes with all that it needs, described once, and addresses that open just that."""
+"""Tests for the work in a scheduler reply: app versions, files, and their URLs and tokens."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pymw_bridge.boinc.transfer.tokens import download_token, upload_token
 from tests.pymw_bridge.boinc.sqlite_project import IMAGE, SETTINGS, Client, World, task_file
 
 
-def test_work_comes_with_all_that_it_needs(world: World, ada: Client) -> None:
+def test_a_reply_describes_everything_that_a_result_needs(world: World, ada: Client) -> None:
     (unit,) = world.submit(seconds_estimate=50.0, seconds_bound=5000.0, max_output=777)
     reply = ada.call(cpu_req_secs=1)
     (result,), (workunit,), (version,) = reply.results, reply.workunits, reply.app_versions
@@ -26,7 +26,7 @@ def test_work_comes_with_all_that_it_needs(world: World, ada: Client) -> None:
     assert [ref.file_name for ref in result.file_refs] == [output.name]
 
 
-def test_addresses_carry_tokens_only_where_they_must(world: World, ada: Client) -> None:
+def test_only_private_and_upload_urls_carry_tokens(world: World, ada: Client) -> None:
     world.submit()
     reply = ada.call(cpu_req_secs=1)
     (name,) = (result.name for result in reply.results)
@@ -40,7 +40,7 @@ def test_addresses_carry_tokens_only_where_they_must(world: World, ada: Client) 
     assert reply.outputs[0].upload_urls == (f"{base}file_upload_handler/{name}/{token}",)
 
 
-def test_programs_are_signed_and_images_stay_with_the_host(world: World, ada: Client) -> None:
+def test_executables_are_signed_and_images_are_sticky(world: World, ada: Client) -> None:
     world.submit()
     reply = ada.call(cpu_req_secs=1)
     files = {file.name: file for file in reply.files}
@@ -56,10 +56,10 @@ def test_a_file_that_several_workunits_need_is_described_once(world: World, ada:
     names = Counter(file.name for file in reply.files)
     assert set(names.values()) == {1}
     (private,) = (file for file in reply.files if file.name == task_file(9).name)
-    assert len(private.urls) == 3  # it can be had as long as one of the three lives
+    assert len(private.urls) == 3  # downloadable while any of the three results is active
 
 
-def test_when_nothing_waits_the_client_is_told_so(ada: Client) -> None:
+def test_an_empty_queue_produces_a_message(ada: Client) -> None:
     reply = ada.call(cpu_req_secs=100)
     assert [message.text for message in reply.messages] == [Refusal.NOTHING_WAITS.value]
     assert not reply.messages[0].notice

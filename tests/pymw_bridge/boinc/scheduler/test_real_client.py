@@ -1,4 +1,4 @@
-"""An unmodified client computes what the scheduler hands out, and does as it is told."""
+"""Tests of the scheduler with an unmodified BOINC client: computing, aborting and resending."""
 
 from __future__ import annotations
 
@@ -23,7 +23,8 @@ from tests.pymw_bridge.boinc.real_client import RealClient
 
 pytestmark = pytest.mark.stack
 
-# Finds its files through the links in its slot; lasts as many seconds as its task says.
+# A minimal BOINC app that reverses a word. It finds its files through the soft links in its slot
+# directory, and runs for the number of seconds given in its task.
 PROGRAM = b"""#!/usr/bin/env python3
 import mmap, pathlib, re, time
 
@@ -50,7 +51,7 @@ pathlib.Path("boinc_finish_called").write_text("0\\n")
 
 @dataclass
 class Site:
-    """A stand-alone project that is being served."""
+    """A running standalone BOINC project, with a volunteer's account key."""
 
     project: Project
     key: str
@@ -73,7 +74,9 @@ class Site:
         self.project.store.add_app_version(version)
 
     def submit(self, *tasks: str, results: int = 1) -> list[str]:
-        """Workunits for tasks like "word 3"; the names of their first results."""
+        """Create a workunit for each task, such as "word 3", and return the first
+        results' names.
+        """
         now = time.time()
         files = [self._keep(task.encode()) for task in tasks]
         units = submitted(
@@ -110,7 +113,7 @@ class Site:
         return all(self.result(name).server_state is ServerState.OVER for name in names)
 
     def under_way(self, names: Collection[str]) -> str | None:
-        """One of these results whose progress is known, if there is any."""
+        """Return the first of these results that has reported progress, or None."""
         return next((name for name in names if self.result(name).progress > 0), None)
 
     def cancel(self, name: str) -> None:
@@ -147,7 +150,7 @@ def site(tmp_path: Path) -> Iterator[Site]:
     project.close()
 
 
-def test_a_client_computes_all_that_waits(tmp_path: Path, site: Site) -> None:
+def test_a_client_computes_all_queued_work(tmp_path: Path, site: Site) -> None:
     names = site.submit("drow 1", "stressed 1", "live 2", "regal 1")
     with RealClient(tmp_path / "client", cpus=2) as client:
         client.attach(site.url, site.key)
@@ -157,10 +160,13 @@ def test_a_client_computes_all_that_waits(tmp_path: Path, site: Site) -> None:
     host = site.project.store.host(site.result(names[0]).host)
     assert host is not None
     assert (host.ncpus, host.platform, host.errors) == (2, LINUX, 0)
-    assert any(site.result(name).elapsed > 0 for name in names)  # a client looks once a second
+    # the client polls only once a second
+    assert any(site.result(name).elapsed > 0 for name in names)
 
 
-def test_a_cancelled_job_is_aborted_and_costs_its_host_nothing(tmp_path: Path, site: Site) -> None:
+def test_a_cancelled_job_is_aborted_without_counting_as_a_host_error(
+    tmp_path: Path, site: Site
+) -> None:
     (name,) = site.submit("long 100")
     with RealClient(tmp_path / "client") as client:
         client.attach(site.url, site.key)
@@ -176,9 +182,9 @@ def test_a_cancelled_job_is_aborted_and_costs_its_host_nothing(tmp_path: Path, s
     assert host.errors == 0
 
 
-def test_a_client_begins_again_with_a_workunit_that_it_aborted(tmp_path: Path, site: Site) -> None:
+def test_a_client_can_retry_a_workunit_that_it_aborted(tmp_path: Path, site: Site) -> None:
     (name,) = site.submit("anew 100", results=2)
-    both = {name, f"{name.removesuffix('_0')}_1"}  # lots decide which of them it gets first
+    both = {name, f"{name.removesuffix('_0')}_1"}  # either may be sent first
     with RealClient(tmp_path / "client") as client:
         client.attach(site.url, site.key)
         first = client.wait_for(lambda: site.under_way(both), "its progress is known")
@@ -188,7 +194,7 @@ def test_a_client_begins_again_with_a_workunit_that_it_aborted(tmp_path: Path, s
     assert site.result(first).host == site.result(again).host
 
 
-def test_what_a_client_lost_it_gets_again(tmp_path: Path, site: Site) -> None:
+def test_a_lost_result_is_resent_after_a_project_reset(tmp_path: Path, site: Site) -> None:
     (name,) = site.submit("tar 6")
     with RealClient(tmp_path / "client") as client:
         client.attach(site.url, site.key)

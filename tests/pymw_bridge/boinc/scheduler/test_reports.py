@@ -1,4 +1,8 @@
-"""What clients report is written down once, acknowledged always, and believed only with proof."""
+"""Tests for processing client reports: results, progress, aborts and resending lost results.
+
+A report is stored once and always acknowledged. It counts as a success only if its output was
+uploaded.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +43,9 @@ def test_an_uploaded_result_is_a_success(world: World, ada: Client, job: str) ->
     assert result.progress == 1.0
 
 
-def test_a_report_wakes_the_workunit(world: World, ada: Client, job: str) -> None:
+def test_a_report_makes_the_workunit_due_for_the_transitioner(
+    world: World, ada: Client, job: str
+) -> None:
     world.upload(job)
     ada.report(job)
     assert [unit.id for unit in _due(world)] == [world.result(job).workunit]
@@ -48,14 +54,14 @@ def test_a_report_wakes_the_workunit(world: World, ada: Client, job: str) -> Non
 @pytest.mark.parametrize(
     "report",
     [
-        {"state": ClientState.COMPUTE_ERROR},  # a missing output comes with exit status 0
+        {"state": ClientState.COMPUTE_ERROR},  # clients report a missing output with exit status 0
         {"exit_status": 1},
         {"state": ClientState.UPLOAD_FAILED},
         {"files": ()},
         {"files": (ReportedFile("another_0", len(OUTPUT), md5(OUTPUT)),)},
     ],
 )
-def test_anything_but_a_whole_success_is_an_error(
+def test_anything_but_a_complete_success_is_an_error(
     world: World, ada: Client, job: str, report: dict[str, object]
 ) -> None:
     world.upload(job)
@@ -81,20 +87,20 @@ def test_an_error_counts_against_the_host_but_an_abort_does_not(world: World, ad
     ada.report(first, state=ClientState.COMPUTE_ERROR, exit_status=1)
     ada.report(second, state=ClientState.ABORTED, exit_status=203)
     ada.report(third, state=ClientState.ABORTED, exit_status=202)
-    ada.report(fourth, state=ClientState.FILES_UPLOADING)  # seen of a real client
+    ada.report(fourth, state=ClientState.FILES_UPLOADING)  # observed with a real client
     host = world.store.host(ada.hostid)
     assert host is not None
     assert (host.errors, host.max_jobs_per_day) == (1, world.settings.daily_quota - 1)
 
 
-def test_a_success_teaches_how_long_jobs_take_there(world: World, ada: Client, job: str) -> None:
+def test_a_success_updates_the_hosts_average_run_time(world: World, ada: Client, job: str) -> None:
     ada.compute(job)
     host = world.store.host(ada.hostid)
     assert host is not None
     assert host.elapsed == 12.0
 
 
-def test_times_that_cannot_be_are_cut(world: World, ada: Client, job: str) -> None:
+def test_impossible_run_times_are_clamped(world: World, ada: Client, job: str) -> None:
     world.upload(job)
     ada.report(job, elapsed=1e9, cpu_time=1e12)
     assert (world.result(job).elapsed, world.result(job).cpu_time) == (60.0, 240.0)
@@ -107,7 +113,7 @@ def test_only_the_end_of_long_stderr_is_kept(world: World, ada: Client, job: str
 
 
 class CountingOutputs:
-    """Outputs that are whole, and expensive to look at."""
+    """An upload folder stub that accepts every output and records each (expensive) read."""
 
     def __init__(self) -> None:
         self.read: list[str] = []
@@ -118,7 +124,7 @@ class CountingOutputs:
 
 
 @pytest.mark.parametrize(("key", "reads"), [(None, 1), ("0" * 40, 0)], ids=["own", "no"])
-def test_an_output_is_read_once_and_for_nobody_without_a_key(
+def test_an_output_is_read_once_and_only_with_a_valid_account_key(
     world: World, ada: Client, job: str, key: str | None, reads: int
 ) -> None:
     request = ada.request(results=(done(job),) * 50, authenticator=key or ada.key)
@@ -141,7 +147,7 @@ def test_a_report_of_another_hosts_result_is_acknowledged_and_changes_nothing(
     assert world.result(job).server_state is ServerState.IN_PROGRESS
 
 
-def test_a_report_of_what_nobody_was_sent_changes_nothing(world: World, ada: Client) -> None:
+def test_a_report_of_an_unsent_result_changes_nothing(world: World, ada: Client) -> None:
     (unit,) = world.submit()
     name = f"{unit.name}_0"
     ada.call()
@@ -149,7 +155,7 @@ def test_a_report_of_what_nobody_was_sent_changes_nothing(world: World, ada: Cli
     assert world.result(name).server_state is ServerState.UNSENT
 
 
-def test_a_report_comes_twice_and_counts_once(world: World, ada: Client, job: str) -> None:
+def test_a_duplicate_report_counts_once(world: World, ada: Client, job: str) -> None:
     world.upload(job)
     assert ada.report(job).acks == (job,)
     before = world.result(job)
@@ -185,7 +191,7 @@ def test_reports_of_hosts_that_get_no_work_count_as_well(world: World, ada: Clie
 # Progress.
 
 
-def test_progress_follows_from_what_remains_and_never_goes_back(
+def test_progress_is_derived_from_time_remaining_and_never_decreases(
     world: World, ada: Client, job: str
 ) -> None:
     """The job was estimated at 60 s and sent 60 s ago."""
@@ -204,23 +210,23 @@ def test_a_job_that_takes_longer_than_estimated_makes_progress_too(
     assert world.result(job).progress == pytest.approx(0.5)
 
 
-def test_a_fast_host_is_not_taken_for_nearly_done(world: World, ada: Client, job: str) -> None:
+def test_a_fast_hosts_progress_is_not_overestimated(world: World, ada: Client, job: str) -> None:
     world.now -= 50  # it was sent 10 s ago
     ada.call(in_progress=(InProgress(job, 10.0),))
     assert world.result(job).progress == pytest.approx(0.5)
 
 
-def test_nobody_reports_progress_of_another_hosts_result(
+def test_progress_for_another_hosts_result_is_ignored(
     world: World, ada: Client, bob: Client, job: str
 ) -> None:
     bob.call(in_progress=(InProgress(job, 1.0),))
     assert world.result(job).progress == 0.0
 
 
-# What is told to be dropped.
+# Aborting results on the client.
 
 
-def test_what_the_client_has_and_nobody_knows_is_aborted(ada: Client) -> None:
+def test_an_unknown_result_on_the_client_is_aborted(ada: Client) -> None:
     ada.call()
     assert ada.call(other_results=("nobody_knows_0",)).aborts == ("nobody_knows_0",)
 
@@ -230,7 +236,7 @@ def test_a_cancelled_workunit_is_aborted(world: World, ada: Client, job: str) ->
     assert ada.call().aborts == (job,)
 
 
-def test_what_is_not_needed_any_more_is_aborted_only_if_it_has_not_begun(
+def test_an_unneeded_result_is_aborted_only_if_not_started(
     world: World, ada: Client, job: str
 ) -> None:
     _change(world, job, canonical=99)
@@ -269,7 +275,7 @@ def test_a_job_returned_for_lack_of_swap_is_explained_and_reissued(
     assert after.new
 
 
-def test_a_job_under_way_goes_on(ada: Client, job: str) -> None:
+def test_a_job_in_progress_is_not_aborted(ada: Client, job: str) -> None:
     reply = ada.call()
     assert (reply.aborts, reply.aborts_if_not_started) == ((), ())
 
@@ -279,7 +285,7 @@ def test_a_distrusted_host_stops_computing(world: World, ada: Client, job: str) 
     assert ada.call().aborts == (job,)
 
 
-def test_a_copy_of_a_host_stops_computing_what_it_copied(
+def test_a_copied_client_is_told_to_abort_the_copied_jobs(
     world: World, ada: Client, job: str
 ) -> None:
     copy = Client(ada.key, ada.host, hostid=ada.hostid, seqno=0, jobs=[job], world=world)
@@ -294,7 +300,7 @@ def test_only_names_that_the_client_has_are_aborted(world: World, ada: Client, j
     assert (reply.aborts, reply.aborts_if_not_started) == ((), ())
 
 
-# What the client never got.
+# Resending results that the client never received.
 
 
 def test_a_lost_result_is_sent_again_as_it_is(world: World, ada: Client) -> None:
@@ -350,7 +356,7 @@ def _end(world: World, result: Result, outcome: Outcome) -> None:
 
 
 def _change(world: World, result_name: str, **fields: object) -> None:
-    """What the master would write on the workunit of a result."""
+    """Set fields on a result's workunit, as the master would."""
     unit = world.store.workunit(world.result(result_name).workunit)
     assert unit is not None
     for name, value in fields.items():
@@ -358,11 +364,11 @@ def _change(world: World, result_name: str, **fields: object) -> None:
     world.store.save_workunits([unit])
 
 
-def test_what_was_uploaded_but_forgotten_by_its_client_is_computed_again(
+def test_a_result_uploaded_but_lost_by_its_client_is_computed_again(
     world: World, ada: Client, job: str
 ) -> None:
     world.upload(job, b"played in 11 seconds")
-    ada.jobs = []  # "Reset project"
+    ada.jobs = []  # as after "Reset project"
     ada.call()
     assert ada.jobs == [job]
     world.upload(job, b"played in 12 seconds")
@@ -370,7 +376,7 @@ def test_what_was_uploaded_but_forgotten_by_its_client_is_computed_again(
     assert world.result(job).outcome is Outcome.SUCCESS
 
 
-def test_a_key_that_is_revoked_while_its_report_is_read_gets_nothing(
+def test_a_key_revoked_during_an_rpc_gets_no_acks_and_no_work(
     world: World, ada: Client, job: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world.submit()

@@ -1,4 +1,4 @@
-"""A database that is away, or taken by others, loses nothing."""
+"""Tests that the scheduler loses nothing when the database is down or changed concurrently."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.pymw_bridge.boinc.sqlite_project import SETTINGS, Client, World
 from tests.pymw_bridge.boinc.stores import NoOutputs, NoStore
 
 
-def test_a_store_that_is_away_makes_clients_come_back(ada: Client) -> None:
+def test_an_unavailable_store_defers_the_client(ada: Client) -> None:
     body = write_request(ada.request())
     reply = read_reply(
         handle(NoStore(), SETTINGS, body, now=1e9, ip="127.0.0.1", outputs=NoOutputs())
@@ -35,7 +35,7 @@ METHODS = (
 
 
 @pytest.mark.parametrize("method", METHODS)
-def test_a_database_that_goes_away_during_an_rpc_loses_nothing(
+def test_a_database_outage_during_an_rpc_loses_nothing(
     world: World, ada: Client, method: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world.submit(2)
@@ -53,19 +53,19 @@ def test_a_database_that_goes_away_during_an_rpc_loses_nothing(
     assert world.result(name).outcome is Outcome.SUCCESS
 
 
-def test_a_report_that_the_store_did_not_take_is_not_acknowledged(
+def test_a_report_that_was_not_stored_is_not_acknowledged(
     world: World, ada: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world.submit()
     (name,) = ada.fetch()
     world.upload(name)
-    with monkeypatch.context() as patch:  # the master has just declared it expired
+    with monkeypatch.context() as patch:  # as if the master had just timed it out
         patch.setattr(world.store, "save_results", lambda results, was: set())
         assert ada.report(name).acks == ()
     assert ada.report(name).acks == (name,)
 
 
-def test_what_another_host_was_quicker_to_get_is_not_sent(
+def test_a_result_that_another_host_took_first_is_not_sent(
     world: World, ada: Client, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     world.submit(2)

@@ -1,4 +1,4 @@
-"""A stand-alone project, served over real HTTP on this machine."""
+"""Fixtures for a standalone BOINC project, served over HTTP on the loopback interface."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def project(tmp_path):
 
 @pytest.fixture
 def server(project):
-    """The project is being served."""
+    """A running HTTP server for the project."""
     port = urlsplit(project.settings.master_url).port
     server = ProjectServer(("127.0.0.1", port), Addresses(project))
     with serving(server):
@@ -41,14 +41,17 @@ def server(project):
 
 @pytest.fixture
 def raw(server):
-    """raw(data) -> a connection on which these bytes were sent."""
+    """Provide `raw(data)`, which opens a socket to the server, sends `data` and returns it."""
     with ExitStack() as stack:
         yield lambda data=b"": stack.enter_context(connected(server, data))
 
 
 @pytest.fixture
 def ask(server):
-    """ask("GET", "scheduler", body=…, **headers) -> (response, its body), on a new connection."""
+    """Provide `ask(method, path, body, **headers)`, which returns the response and its body.
+
+    Each request uses a new connection. The path is relative to `/boinc/`.
+    """
 
     def request(method, address, body=None, **headers):
         host, port = server.server_address[:2]
@@ -69,7 +72,7 @@ def volunteer(project, ask):
 
 @pytest.fixture
 def sent(project, tmp_path, volunteer):
-    """The reply that hands the volunteer one result."""
+    """A scheduler reply that assigns one result to the volunteer."""
     publish(project, tmp_path)
     submit(project)
     reply = volunteer.fetch()

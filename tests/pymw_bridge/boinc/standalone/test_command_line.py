@@ -1,4 +1,4 @@
-"""`python -m pymw_bridge.boinc`: what it does, and what it says about bad input."""
+"""Tests for the `python -m pymw_bridge.boinc` commands and their error messages."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def folder(project):
 
 @pytest.fixture
 def run(folder, capsys):
-    """run("status") -> (exit code, what it printed, its complaint), in the project's folder."""
+    """Provide `run(*args)`, which runs a command on the project: (exit code, stdout, stderr)."""
 
     def command(*words, where=folder):
         try:
@@ -49,9 +49,9 @@ def worker(tmp_path):
     return path
 
 
-def test_a_device_gets_the_command_that_attaches_it(run, folder):
-    code, said, _ = run("device", "add", "Zoë's laptop")
-    url, key = re.search(r"boinccmd --project_attach (\S+) (\S+)", said).groups()
+def test_device_add_prints_the_attach_command(run, folder):
+    code, output, _ = run("device", "add", "Zoë's laptop")
+    url, key = re.search(r"boinccmd --project_attach (\S+) (\S+)", output).groups()
     project = Project.open(folder)
     device = project.store.device(key)
     project.close()
@@ -71,25 +71,25 @@ def test_devices_are_listed_and_revoked(run):
 
 def test_a_worker_is_signed_and_published(run, folder, worker):
     options = ("--platform", LINUX, "--number", "102")
-    code, said, _ = run("release", worker, *options)
+    code, output, _ = run("release", worker, *options)
     assert code == 0
-    assert f"pymw 1.02 for {LINUX}" in said
+    assert f"pymw 1.02 for {LINUX}" in output
     project = Project.open(folder)
     (version,) = project.store.app_versions([LINUX])
     (file,) = version.files
     project.close()
-    kept = project.files / file.name
-    assert kept.read_bytes() == worker.read_bytes()
-    assert verify_file(project.settings.public_key, kept, file.signature)
+    stored = project.files / file.name
+    assert stored.read_bytes() == worker.read_bytes()
+    assert verify_file(project.settings.public_key, stored, file.signature)
     assert (version.number, file.main_program, file.nbytes) == (102, True, 10)
 
 
-def test_a_worker_for_several_systems_is_signed_and_published_as_a_whole(run, folder, tmp_path):
+def test_a_worker_for_several_platforms_is_signed_and_published(run, folder, tmp_path):
     made = write_worker(tmp_path / "native", LINUX, WINDOWS)
     for number in ("1.00", "1.01"):
-        code, said, _ = run("release", made.folder)
+        code, output, _ = run("release", made.folder)
         assert code == 0
-        assert said.count(f"pymw {number} for ") == 2
+        assert output.count(f"pymw {number} for ") == 2
     project = Project.open(folder)
     version, _ = project.store.app_versions([WINDOWS])
     project.close()
@@ -98,28 +98,28 @@ def test_a_worker_for_several_systems_is_signed_and_published_as_a_whole(run, fo
         ("library", False),
     ]
     for file, original in zip(version.files, made.files[WINDOWS], strict=True):
-        kept = project.files / file.name
-        assert kept.suffix == Path(original.path).suffix
-        assert kept.read_bytes() == (made.folder / original.path).read_bytes()
-        assert verify_file(project.settings.public_key, kept, file.signature)
+        stored = project.files / file.name
+        assert stored.suffix == Path(original.path).suffix
+        assert stored.read_bytes() == (made.folder / original.path).read_bytes()
+        assert verify_file(project.settings.public_key, stored, file.signature)
 
 
-def test_a_worker_that_could_compute_no_task_is_not_published(run, tmp_path):
-    code, _, said = run("release", write_worker(tmp_path / "old", LINUX, wasmtime="1.0").folder)
+def test_a_worker_with_the_wrong_wasmtime_version_is_not_published(run, tmp_path):
+    code, _, output = run("release", write_worker(tmp_path / "old", LINUX, wasmtime="1.0").folder)
     assert code == 2
-    assert "wasmtime 1.0" in said
+    assert "wasmtime 1.0" in output
 
 
-def test_the_status_names_programs_and_counts(run, worker):
+def test_status_lists_app_versions_and_counts(run, worker):
     run("device", "add", "ann")
     run("release", worker, "--platform", LINUX, "--number", "7")
-    code, said, _ = run("status")
+    code, output, _ = run("status")
     assert code == 0
-    assert "Tests & Co" in said
-    assert re.search(r"^devices +1$", said, re.MULTILINE)
-    assert re.search(r"^unsent +0$", said, re.MULTILINE)
-    assert f"pymw 0.07 for {LINUX}" in said
-    assert "last contact: never" in said
+    assert "Tests & Co" in output
+    assert re.search(r"^devices +1$", output, re.MULTILINE)
+    assert re.search(r"^unsent +0$", output, re.MULTILINE)
+    assert f"pymw 0.07 for {LINUX}" in output
+    assert "last contact: never" in output
 
 
 @pytest.mark.parametrize(
@@ -144,15 +144,15 @@ def test_the_status_names_programs_and_counts(run, worker):
         (["serve", "--host", "192.0.2.1"], "--host"),
     ],
 )
-def test_bad_input_ends_with_two_and_a_sentence(run, monkeypatch, worker, words, complaint):
+def test_bad_input_exits_with_status_2_and_a_message(run, monkeypatch, worker, words, complaint):
     monkeypatch.chdir(worker.parent)
-    code, _, said = run(*words) if words else (*[main_without_words()], "", "required")
+    code, _, output = run(*words) if words else (*[main_without_arguments()], "", "required")
     assert code == 2
-    assert complaint in said
-    assert "Traceback" not in said
+    assert complaint in output
+    assert "Traceback" not in output
 
 
-def main_without_words():
+def main_without_arguments():
     with pytest.raises(SystemExit) as stop:
         main([])
     return stop.value.code
@@ -161,27 +161,27 @@ def main_without_words():
 def test_the_same_version_is_released_only_once(run, worker):
     words = ("release", worker, "--platform", LINUX, "--number", "1")
     assert run(*words)[0] == 0
-    code, _, said = run(*words)
+    code, _, output = run(*words)
     assert code == 2
-    assert "already exists" in said
+    assert "already exists" in output
 
 
 @pytest.mark.parametrize("words", [["status"], ["device", "add", "ann"]])
-def test_without_a_project_it_says_how_to_make_one(run, tmp_path, words):
-    code, _, said = run(*words, where=tmp_path / "empty")
+def test_without_a_project_the_error_explains_how_to_create_one(run, tmp_path, words):
+    code, _, output = run(*words, where=tmp_path / "empty")
     assert code == 2
-    assert "pymw_bridge.boinc serve --dir" in said
+    assert "pymw_bridge.boinc serve --dir" in output
     assert not (tmp_path / "empty").exists()
 
 
-def test_a_new_project_needs_an_address_that_clients_take(run, tmp_path):
-    code, _, said = run("serve", "--host", "localhost", where=tmp_path / "new")
+def test_a_new_project_needs_a_url_that_clients_accept(run, tmp_path):
+    code, _, output = run("serve", "--host", "localhost", where=tmp_path / "new")
     assert code == 2
-    assert "127.0.0.1 instead of localhost" in said
+    assert "127.0.0.1 instead of localhost" in output
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
-def test_serve_makes_a_project_and_serves_it_until_it_is_told_to_stop(tmp_path, number):
+def test_serve_creates_a_project_and_runs_until_a_signal(tmp_path, number):
     port = free_port()
     words = [sys.executable, "-m", "pymw_bridge.boinc", "serve", "--dir", str(tmp_path / "new")]
     with Program([*words, "--port", str(port), "--name", "Fresh"]) as program:

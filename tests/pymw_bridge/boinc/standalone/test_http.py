@@ -1,4 +1,4 @@
-"""The web server of a stand-alone project: odd heads, bodies and connections do no harm."""
+"""Tests for the standalone project's HTTP server with malformed headers and unusual connections."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from tests.subprocesses import LIMIT
         (b"Content-Length: many\r\n", b"411"),
         (b"Content-Length: 99999999999999999999\r\n", b"411"),
         (b"Content-Length: " + b"9" * 5000 + b"\r\n", b"411"),
-        (b"Content-Length: \xb2\r\n", b"411"),  # a digit, but not one of ASCII
+        (b"Content-Length: \xb2\r\n", b"411"),  # a non-ASCII digit
         (b"Content-Length: 0\r\nContent-Length: 43\r\n", b"411"),
         (b"Transfer-Encoding: chunked\r\n", b"411"),
         (b"Content-Length: 8000001\r\n", b"413"),
@@ -51,9 +51,9 @@ def test_a_truncated_request_changes_nothing(project, raw):
     ],
     ids=["nonsense", "version", "long address", "many headers", "long header"],
 )
-def test_a_head_that_is_no_head_is_refused(raw, head, status):
+def test_a_malformed_request_line_or_header_is_rejected(raw, head, status):
     connection = raw()
-    with suppress(OSError):  # it may close the connection before it has read all of it
+    with suppress(OSError):  # the server may close the connection before reading everything
         connection.sendall(head)
         connection.shutdown(socket.SHUT_WR)
     assert status in everything(connection)
@@ -74,7 +74,7 @@ def test_several_requests_may_share_a_connection(server):
             assert not response.will_close
 
 
-def test_a_body_that_nobody_reads_is_not_taken_for_a_request(raw):
+def test_an_unread_body_is_not_parsed_as_a_second_request(raw):
     smuggled = b"GET /boinc/ HTTP/1.1\r\n\r\n"
     length = str(len(smuggled)).encode()
     connection = raw(b"GET /boinc/x HTTP/1.1\r\nContent-Length: " + length + b"\r\n\r\n" + smuggled)
@@ -83,7 +83,7 @@ def test_a_body_that_nobody_reads_is_not_taken_for_a_request(raw):
     assert reply.count(b"HTTP/1.1") == 1
 
 
-def test_a_client_that_waits_for_permission_to_send_gets_it(raw):
+def test_expect_100_continue_is_honoured(raw):
     body = b"<scheduler_request>\n</scheduler_request>\n"
     head = b"POST /boinc/scheduler HTTP/1.1\r\nExpect: 100-continue\r\nConnection: close\r\n"
     connection = raw(head + b"Content-Length: " + str(len(body)).encode() + b"\r\n\r\n")

@@ -1,7 +1,7 @@
-"""How long the web server of a stand-alone project waits for anybody, and how many it bears.
+"""Tests for the timeouts and the connection limit of the standalone project's HTTP server.
 
-A connection's bytes lie ready before a server with little patience looks at it: only what a test
-holds back can be too late.
+In the timeout tests, the bytes are sent before the server starts. Only data that a test
+deliberately withholds can therefore time out.
 """
 
 from __future__ import annotations
@@ -28,12 +28,15 @@ from tests.pymw_bridge.boinc.standalone.volunteer import (
 
 GET = b"GET /boinc/ HTTP/1.1\r\n\r\n"
 GET_ONCE = b"GET /boinc/ HTTP/1.1\r\nConnection: close\r\n\r\n"
-BEGUN = b"POST /boinc/scheduler HTTP/1.1\r\nContent-Length: 500\r\n\r\n<sched"
+PARTIAL_POST = b"POST /boinc/scheduler HTTP/1.1\r\nContent-Length: 500\r\n\r\n<sched"
 
 
 @pytest.fixture
 def impatient(project):
-    """impatient(data, **patience) -> a connection to a server that finds these bytes on it."""
+    """Provide `impatient(data, **timeouts)`, which returns a connection to a new server.
+
+    `data` is sent before the server starts.
+    """
     with ExitStack() as stack:
 
         def connect(data, **patience):
@@ -49,16 +52,16 @@ def test_an_idle_connection_is_closed(impatient):
     assert everything(impatient(b"", idle=0.2)) == b""
 
 
-def test_a_head_that_does_not_come_to_an_end_is_cut_off(impatient):
+def test_incomplete_headers_time_out(impatient):
     assert everything(impatient(b"GET /boinc/ HTTP/1.1\r\nHost: a", head=0.2)) == b""
 
 
-def test_who_stops_sending_is_put_off(impatient):
-    _, _, body = everything(impatient(BEGUN, piece=0.2)).partition(b"\r\n\r\n")
+def test_a_client_that_stops_sending_is_deferred(impatient):
+    _, _, body = everything(impatient(PARTIAL_POST, piece=0.2)).partition(b"\r\n\r\n")
     assert is_put_off(read_reply(body))
 
 
-def test_an_upload_that_stops_coming_keeps_what_arrived(volunteer, sent, impatient):
+def test_a_stalled_upload_keeps_the_bytes_received(volunteer, sent, impatient):
     (expected,) = sent.outputs
     address, whole = upload_address(expected), upload_bytes(expected)
     head = f"POST /boinc/{address} HTTP/1.1\r\nContent-Length: {len(whole)}\r\n\r\n".encode()
@@ -67,7 +70,7 @@ def test_an_upload_that_stops_coming_keeps_what_arrived(volunteer, sent, impatie
     assert f"<file_size>{len(OUTPUT) - 5000}</file_size>".encode() in reply
 
 
-def test_more_connections_than_it_serves_at_a_time_wait_for_their_turn(project):
+def test_connections_beyond_the_limit_are_queued(project):
     server = ProjectServer(("127.0.0.1", 0), Addresses(project), Patience(connections=2))
     with serving(server), ExitStack() as stack:
         first, second = (stack.enter_context(connected(server, GET)) for _ in range(2))
@@ -78,7 +81,7 @@ def test_more_connections_than_it_serves_at_a_time_wait_for_their_turn(project):
         assert all(everything(each).startswith(b"HTTP/1.1 200 ") for each in waiting)
 
 
-def test_the_server_stops_although_somebody_waits_for_his_turn(project):
+def test_the_server_stops_despite_queued_connections(project):
     server = ProjectServer(("127.0.0.1", 0), Addresses(project), Patience(connections=1))
     with ExitStack() as stack:
         with serving(server):
@@ -98,8 +101,9 @@ def test_the_server_stops_although_connections_are_open(project):
     with ExitStack() as stack:
         with serving(server):
             idle, _, reading = (
-                stack.enter_context(connected(server, data)) for data in (GET, BEGUN, endless)
+                stack.enter_context(connected(server, data))
+                for data in (GET, PARTIAL_POST, endless)
             )
-            # The second one sends no more, and of the third one's reply nobody reads the rest.
+            # The second connection stops sending, and the third stops reading its reply.
             assert idle.recv(12) == reading.recv(12) == b"HTTP/1.1 200"
         assert len(everything(reading)) < nbytes

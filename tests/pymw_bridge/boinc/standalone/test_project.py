@@ -1,4 +1,4 @@
-"""The folder of a stand-alone project."""
+"""Tests for creating and opening a standalone project's folder: settings, keys and files."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ URL = "http://127.0.0.1:8080/"
 
 @pytest.fixture
 def create(tmp_path):
-    """create(…) -> a new project in `tmp_path / "deep" / "project"`; closed after the test."""
+    """Factory for a project in `tmp_path / "deep" / "project"`, which is closed at teardown."""
     made = []
 
     def make(**settings):
@@ -50,12 +50,12 @@ def test_two_projects_share_no_key(create, tmp_path):
     assert one.public_key != other.settings.public_key
 
 
-def test_its_private_key_belongs_to_the_public_one(create):
+def test_the_private_key_matches_the_public_key(create):
     project = create()
     assert project.signing_key().public_text == project.settings.public_key
 
 
-def test_nobody_else_can_read_its_secrets(create):
+def test_secrets_are_readable_only_by_their_owner(create):
     project = create()
     keys = project.folder / "keys"
     assert keys.stat().st_mode & 0o777 == 0o700
@@ -63,7 +63,7 @@ def test_nobody_else_can_read_its_secrets(create):
         assert (keys / name).stat().st_mode & 0o777 == 0o600
 
 
-def test_a_private_key_that_was_taken_away_is_missed_only_when_it_is_needed(create):
+def test_a_missing_private_key_is_an_error_only_when_signing(create):
     project = create()
     (project.folder / "keys" / "code_sign").unlink()
     assert reopened(project).settings == project.settings
@@ -73,10 +73,10 @@ def test_a_private_key_that_was_taken_away_is_missed_only_when_it_is_needed(crea
 
 def test_settings_can_be_given_and_edited(create):
     project = create(quorum=3, believe_all=False, horizon=120)
-    place = project.folder / "project.json"
-    content = json.loads(place.read_text("utf-8"))
+    path = project.folder / "project.json"
+    content = json.loads(path.read_text("utf-8"))
     content["settings"]["next_rpc_delay"] = 5
-    place.write_text(json.dumps(content), "utf-8")
+    path.write_text(json.dumps(content), "utf-8")
     settings = reopened(project).settings
     assert (settings.quorum, settings.believe_all, settings.horizon) == (3, False, 120)
     assert settings.next_rpc_delay == 5
@@ -105,14 +105,14 @@ def test_bad_settings_are_refused_and_leave_no_project(create, tmp_path, given, 
         Project.open(tmp_path / "deep" / "project")
 
 
-def test_a_project_is_made_only_once(create):
+def test_a_project_cannot_be_created_twice(create):
     project = create()
     with pytest.raises(ProjectError, match="already"):
         create(name="Another")
     assert reopened(project).settings == project.settings
 
 
-def test_a_folder_without_project_says_how_to_make_one(tmp_path):
+def test_opening_an_empty_folder_explains_how_to_create_a_project(tmp_path):
     with pytest.raises(ProjectError, match=r"pymw_bridge\.boinc serve --dir"):
         Project.open(tmp_path)
     assert list(tmp_path.iterdir()) == []
@@ -140,7 +140,7 @@ def test_a_damaged_project_is_refused_with_a_reason(create, damage):
         Project.open(project.folder)
 
 
-def test_files_are_kept_under_their_names_and_for_ever(create, tmp_path):
+def test_files_are_stored_by_name_and_never_overwritten(create, tmp_path):
     project = create()
     source = tmp_path / "source"
     source.write_bytes(b"from a file")
@@ -153,7 +153,7 @@ def test_files_are_kept_under_their_names_and_for_ever(create, tmp_path):
 
 
 @pytest.mark.parametrize("name", ["", "..", "../x", "a/b", "/etc/passwd", ".hidden", "a" * 300])
-def test_a_file_cannot_be_kept_outside(create, name):
+def test_a_file_cannot_be_stored_outside_the_files_folder(create, name):
     project = create()
     with pytest.raises((ValueError, ProtocolError)):
         project.keep(name, b"x")

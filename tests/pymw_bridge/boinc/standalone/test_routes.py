@@ -1,4 +1,4 @@
-"""What the addresses of a stand-alone project answer, files apart; and there are no others."""
+"""Tests for the URL routes of a standalone project, other than file transfers."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ def test_the_master_page_leads_to_the_scheduler(project, ask):
     assert b"Tests &amp; Co" in page
 
 
-def test_the_configuration_names_the_platforms_that_have_a_program(project, tmp_path, ask):
+def test_the_configuration_lists_platforms_with_an_app_version(project, tmp_path, ask):
     _, before = ask("GET", "get_project_config.php")
     publish(project, tmp_path)
     _, after = ask("GET", "get_project_config.php")
@@ -26,7 +26,7 @@ def test_the_configuration_names_the_platforms_that_have_a_program(project, tmp_
 
 
 @pytest.mark.parametrize(("page", "number"), [("lookup", b"-136"), ("create", b"-208")])
-def test_accounts_are_neither_found_nor_made_by_e_mail(ask, page, number):
+def test_account_lookup_and_creation_by_email_are_rejected(ask, page, number):
     response, reply = ask("GET", f"{page}_account.php?email_addr=a%40b.c&passwd_hash=" + "0" * 32)
     assert response.status == 200
     assert b"<error_num>" + number + b"</error_num>" in reply
@@ -48,11 +48,11 @@ def test_accounts_are_neither_found_nor_made_by_e_mail(ask, page, number):
         "download/%ff%00",
     ],
 )
-def test_there_is_nothing_at_other_addresses(ask, address):
+def test_unknown_paths_return_404(ask, address):
     assert ask("GET", address)[0].status == 404
 
 
-def test_there_is_nothing_outside_of_the_projects_address(raw):
+def test_paths_outside_the_project_url_return_404(raw):
     for path in (b"/", b"/scheduler", b"http://127.0.0.1/boinc/"):
         reply = everything(raw(b"GET " + path + b" HTTP/1.1\r\nConnection: close\r\n\r\n"))
         assert reply.startswith(b"HTTP/1.1 404 "), path
@@ -67,7 +67,7 @@ def test_there_is_nothing_outside_of_the_projects_address(raw):
         ("POST", "download/a", "GET, HEAD"),
     ],
 )
-def test_a_wrong_method_is_told_the_right_ones(ask, method, address, allowed):
+def test_a_wrong_method_returns_405_with_the_allowed_methods(ask, method, address, allowed):
     response, _ = ask(method, address)
     assert (response.status, response.headers["Allow"]) == (405, allowed)
 

@@ -1,4 +1,4 @@
-"""A result's whole way over HTTP, and everything that can happen to its files on it."""
+"""Tests for downloads and uploads over HTTP, including ranges, resumption and access control."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def result(project, name="pymw_0000000000000001_0"):
     return project.store.results_named([name])[name].result
 
 
-def test_a_result_goes_its_whole_way(project, tmp_path, volunteer):
+def test_a_result_is_downloaded_uploaded_and_reported(project, tmp_path, volunteer):
     publish(project, tmp_path)
     submit(project)
     reply = volunteer.fetch()
@@ -44,7 +44,7 @@ def test_a_result_goes_its_whole_way(project, tmp_path, volunteer):
     assert [path.read_bytes() for path in project.uploads.rglob(job.name)] == [OUTPUT]
 
 
-def test_a_stranger_gets_no_work(project, tmp_path, ask):
+def test_an_unknown_account_key_gets_no_work(project, tmp_path, ask):
     publish(project, tmp_path)
     submit(project)
     assert Volunteer(ask, "0" * 32).fetch().results == ()
@@ -74,7 +74,7 @@ def test_a_private_file_is_for_its_host_only_and_only_while_it_computes(project,
         ("lines=1-2", 200, 0, len(IMAGE)),
     ],
 )
-def test_a_part_of_a_file_can_be_had(volunteer, sent, asked, status, start, end):
+def test_range_requests_are_supported(volunteer, sent, asked, status, start, end):
     (url,) = (file.urls[0] for file in sent.files if file.name.startswith("image_"))
     response, content = volunteer.get(url, Range=asked)
     assert (response.status, content) == (status, IMAGE[start:end])
@@ -83,14 +83,14 @@ def test_a_part_of_a_file_can_be_had(volunteer, sent, asked, status, start, end)
         assert response.headers["Content-Range"] == f"bytes {start}-{end - 1}/{len(IMAGE)}"
 
 
-def test_the_head_of_a_file_has_no_body(volunteer, sent):
+def test_a_head_request_has_no_body(volunteer, sent):
     (file,) = (file for file in sent.files if file.name.startswith("image_"))
     response, content = volunteer.ask("HEAD", f"download/{file.name}")
     assert (response.status, content) == (200, b"")
     assert int(response.headers["Content-Length"]) == len(IMAGE)
 
 
-def test_an_upload_that_broke_off_goes_on_where_it_stopped(server, volunteer, sent):
+def test_an_interrupted_upload_can_be_resumed(server, volunteer, sent):
     (expected,) = sent.outputs
     half = len(OUTPUT) // 2
     address, whole = upload_address(expected), upload_bytes(expected)
@@ -107,7 +107,7 @@ def test_an_upload_that_broke_off_goes_on_where_it_stopped(server, volunteer, se
 
 
 @pytest.mark.parametrize("other", ["name", "token"])
-def test_an_upload_for_somebody_else_is_refused_for_good(project, volunteer, sent, other):
+def test_an_upload_with_a_wrong_name_or_token_fails_permanently(project, volunteer, sent, other):
     (expected,) = sent.outputs
     kind, name, token = upload_address(expected).split("/")
     foreign = f"{kind}/{name}x/{token}" if other == "name" else f"{kind}/{name}/{token[:-1]}x"
@@ -116,7 +116,7 @@ def test_an_upload_for_somebody_else_is_refused_for_good(project, volunteer, sen
     assert list(project.uploads.rglob("*_0*")) == []
 
 
-def test_a_database_that_is_away_is_a_trouble_that_passes(project, volunteer, sent):
+def test_a_database_outage_is_a_transient_error(project, volunteer, sent):
     (expected,) = sent.outputs
     project.store.close()
     for part in project.folder.glob("project.sqlite3*"):

@@ -1,4 +1,4 @@
-"""A project being served, and a client in a few lines that speaks to it over real HTTP."""
+"""Helpers for serving a standalone project, and a minimal BOINC client that uses real HTTP."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def md5(content):
 
 
 def publish(project, tmp_path):
-    """A program for Linux."""
+    """Release a dummy app version for Linux and return it."""
     program = tmp_path / "worker"
     program.write_bytes(PROGRAM)
     (version,) = release(project, WorkerFolder.at(program, LINUX), number=100)
@@ -39,7 +39,7 @@ def publish(project, tmp_path):
 
 
 def submit(project, number=1):
-    """A workunit with a private and a public file, and its first result in the queue."""
+    """Create a workunit with a private and a public input file, and queue its first result."""
     private, public = (hashlib.sha256(content).hexdigest() for content in (SECRET, IMAGE))
     hidden = private_name(project.settings.secret, private)
     files = (
@@ -56,7 +56,7 @@ def submit(project, number=1):
 
 @contextmanager
 def serving(server):
-    """Meanwhile a server serves; fails if it does not stop then."""
+    """Run the server in a thread during the block. Fail the test if it does not stop afterwards."""
     thread = threading.Thread(target=server.serve_forever, args=(0.01,))
     thread.start()
     try:
@@ -71,14 +71,14 @@ def serving(server):
 
 
 def connected(server, data=b""):
-    """A connection on which these bytes were sent."""
+    """Open a socket to the server, send `data` and return the socket."""
     connection = socket.create_connection(server.server_address[:2], timeout=LIMIT)
     connection.sendall(data)
     return connection
 
 
 def everything(connection):
-    """All that comes until the other side closes the connection, in whatever way."""
+    """Read from the socket until the peer closes or resets it, and return the bytes."""
     pieces = []
     with suppress(ConnectionError):
         while piece := connection.recv(1 << 16):
@@ -87,18 +87,18 @@ def everything(connection):
 
 
 def upload_address(expected):
-    """Where to upload the output that a reply expects."""
+    """Return the upload path of an `ExpectedFile`, relative to `/boinc/`."""
     return urlsplit(expected.upload_urls[0]).path.removeprefix("/boinc/")
 
 
 def upload_bytes(expected, content=OUTPUT, offset=0):
-    """What a client sends there."""
+    """Return the body of an upload request: the header, then `content` from `offset`."""
     about = Upload(expected.name, expected.max_nbytes, len(content), md5(content), offset)
     return write_upload_header(about) + content[offset:]
 
 
 class Volunteer:
-    """Its account key, the host number it was given, and what it asks."""
+    """A minimal BOINC client that tracks its account key, host ID and RPC sequence number."""
 
     def __init__(self, ask, key):
         self.ask = ask
@@ -110,7 +110,7 @@ class Volunteer:
         )
 
     def contact(self, **fields):
-        """One scheduler RPC."""
+        """Perform one scheduler RPC and return the reply."""
         request = replace(self.request, **fields)
         response, body = self.ask("POST", "scheduler", write_request(request))
         assert response.status == 200
@@ -120,15 +120,15 @@ class Volunteer:
         return reply
 
     def fetch(self):
-        """Ask for work; the reply."""
+        """Request work and return the scheduler's reply."""
         return self.contact(cpu_req_secs=1.0, cpu_req_instances=1.0)
 
     def get(self, url, **headers):
-        """Download from an address of a reply."""
+        """Download a URL from a scheduler reply, and return the response and its body."""
         return self.ask("GET", urlsplit(url).path.removeprefix("/boinc/"), **headers)
 
     def upload(self, expected, content=OUTPUT, *, offset=0):
-        """Upload the output that a reply expects, from `offset`."""
+        """Upload `content` as the `ExpectedFile`, starting at `offset`, and return the reply."""
         body = upload_bytes(expected, content, offset)
         _, reply = self.ask("POST", upload_address(expected), body)
         return read_upload_reply(reply)

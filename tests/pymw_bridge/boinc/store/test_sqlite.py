@@ -1,4 +1,4 @@
-"""The store in SQLite: the conformance suite, and what is its own."""
+"""Tests for `SqliteStore`: the store conformance suite, plus behaviour specific to SQLite."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def path(tmp_path):
 
 @pytest.fixture
 def open_store(path):
-    """open_store(wait=…) -> the store in the file of this test; closed after it."""
+    """Factory that opens a `SqliteStore` on this test's file, and closes it at teardown."""
     opened = []
 
     def make(**options):
@@ -40,7 +40,7 @@ def open_store(path):
 
 @pytest.fixture
 def connections(monkeypatch):
-    """All connections that are opened from now on."""
+    """A list that collects every SQLite connection opened during the test."""
     opened = []
     connect = sqlite3.connect
 
@@ -75,7 +75,7 @@ class TestTheStoreInSqliteUnderThreads(InSqlite, StoreUnderThreads):
 
 
 def fill(store, length):
-    """A queue of so many results for everybody, behind as many that are for trusted hosts."""
+    """Queue `length` results for any host, behind equally many for trusted hosts only."""
     for reach, priority, each_has in [(Reach.TRUSTED, 5, 10), (Reach.VOLUNTEERS, 0, 1)]:
         workunits = store.add_workunits(
             [
@@ -92,8 +92,8 @@ def fill(store, length):
         )
 
 
-def steps(connection, work):
-    """How many hundred steps SQLite takes for some work."""
+def count_vm_steps(connection, work):
+    """Return the number of SQLite VM instructions that `work()` executes, in hundreds."""
     taken = []
     connection.set_progress_handler(lambda: taken.append(1), 100)
     try:
@@ -103,7 +103,7 @@ def steps(connection, work):
     return len(taken)
 
 
-CHEAP = {
+QUERIES = {
     "queue": lambda store: store.unsent(trusted=False, limit=20),
     "queue of the trusted": lambda store: store.unsent(trusted=True, limit=20),
     "middle of the queue": lambda store: store.unsent(
@@ -125,12 +125,12 @@ CHEAP = {
 }
 LENGTHS = (1_000, 20_000)
 MIDDLE = {}
-"""By store, the id of a result in the middle of what is for everybody."""
+"""For each store, the ID of a result in the middle of the queue for untrusted hosts."""
 
 
 @pytest.fixture(scope="module")
 def short_and_long(tmp_path_factory):
-    """Two files, one with a queue twenty times as long."""
+    """Two database files by queue length, one with a queue twenty times as long as the other's."""
     files = {length: tmp_path_factory.mktemp("queue") / "project.sqlite3" for length in LENGTHS}
     for length, path in files.items():
         with closing(SqliteStore(path)) as store:
@@ -138,21 +138,21 @@ def short_and_long(tmp_path_factory):
     return files
 
 
-@pytest.mark.parametrize("asked", list(CHEAP))
-def test_a_longer_queue_costs_no_more_steps(short_and_long, connections, asked):
+@pytest.mark.parametrize("asked", list(QUERIES))
+def test_query_cost_does_not_grow_with_the_queue(short_and_long, connections, asked):
     cost = {}
     for length, path in short_and_long.items():
         with closing(SqliteStore(path)) as store:
             MIDDLE[store] = length * 3 // 2
-            ask = partial(store.atomically, partial(CHEAP[asked], store))
-            ask()  # prepares its statements
-            cost[length] = steps(connections[-1], ask)
+            ask = partial(store.atomically, partial(QUERIES[asked], store))
+            ask()  # prepares the statements
+            cost[length] = count_vm_steps(connections[-1], ask)
             del MIDDLE[store]
     short, long = cost.values()
     assert long <= 2 * short + 5
 
 
-def test_a_file_that_was_made_before_a_column_was_there_opens_whole(open_store, path):
+def test_missing_columns_are_added_when_an_old_file_is_opened(open_store, path):
     store = open_store()
     (stored,) = store.add_workunits([Workunit(0, "w", "k", "app", 1.0, 1.0, label="red : blue")])
     store.close()
@@ -162,7 +162,7 @@ def test_a_file_that_was_made_before_a_column_was_there_opens_whole(open_store, 
     assert open_store().workunit(stored.id) == replace(stored, label="")
 
 
-def test_what_was_stored_is_there_when_the_file_is_opened_again(open_store):
+def test_data_persists_after_reopening(open_store):
     store = open_store()
     device, key = store.add_device("ann", created=5.0, email="ann@example.org", admitted=False)
     store.close()
@@ -172,14 +172,14 @@ def test_what_was_stored_is_there_when_the_file_is_opened_again(open_store):
     assert (device.created, device.email, device.admitted) == (5.0, "ann@example.org", False)
 
 
-def test_a_key_is_not_in_the_file(open_store, path):
+def test_an_account_key_is_not_stored_in_plain_text(open_store, path):
     store = open_store()
     _, key = store.add_device("ann")
     store.close()
     assert key.encode() not in path.read_bytes()
 
 
-def test_a_revoked_device_is_listed_no_more(open_store):
+def test_a_revoked_device_is_not_listed(open_store):
     store = open_store()
     (one, _), (other, _) = store.add_device("ann"), store.add_device("bob")
     assert store.revoke_device(one.id)
@@ -188,7 +188,7 @@ def test_a_revoked_device_is_listed_no_more(open_store):
     assert store.devices() == [other]
 
 
-def test_a_host_is_distrusted_for_a_reason(open_store):
+def test_distrusting_a_host_requires_a_reason(open_store):
     store = open_store()
     with pytest.raises(ValueError, match="reason"):
         store.distrust_host(store.server_host().id, reason="")
@@ -213,7 +213,7 @@ def test_a_lock_outside_a_transaction_is_refused(open_store, take_lock):
     [b"no database at all" * 100, None, VERSION + 1],
     ids=["text", "another program", "another version"],
 )
-def test_a_file_that_is_something_else_is_refused_and_left_alone(path, content):
+def test_a_foreign_file_is_rejected_and_left_unchanged(path, content):
     if isinstance(content, bytes):
         path.write_bytes(content)
     else:
@@ -223,7 +223,7 @@ def test_a_file_that_is_something_else_is_refused_and_left_alone(path, content):
     before = path.read_bytes()
     with pytest.raises(ValueError, match=path.name):
         SqliteStore(path)
-    assert path.read_bytes()[100:] == before[100:]  # the header may say that WAL is used
+    assert path.read_bytes()[100:] == before[100:]  # the header may have switched to WAL mode
 
 
 def test_a_folder_that_does_not_exist_makes_the_store_unavailable(tmp_path):
@@ -231,7 +231,7 @@ def test_a_folder_that_does_not_exist_makes_the_store_unavailable(tmp_path):
         SqliteStore(tmp_path / "nowhere" / "project.sqlite3")
 
 
-def test_many_may_make_the_file_at_once(path):
+def test_several_threads_can_create_the_file_concurrently(path):
     failed = []
     start = threading.Barrier(4)
 
@@ -252,7 +252,7 @@ def test_many_may_make_the_file_at_once(path):
 
 @pytest.fixture
 def busy(path):
-    """busy() begins, in another connection, a transaction that lasts until the test ends."""
+    """Provide `busy()`, which holds a write lock on another connection until the test ends."""
     with closing(sqlite3.connect(path, isolation_level=None)) as other:
         yield lambda: other.execute("BEGIN IMMEDIATE")
         if other.in_transaction:
@@ -291,7 +291,7 @@ def test_writers_wait_for_each_other(open_store, path):
     thread.join(PLENTY)
 
 
-def test_a_transaction_that_a_lock_ended_is_run_again(open_store, busy, tmp_path):
+def test_a_transaction_is_retried_after_a_lock_error(open_store, busy, tmp_path):
     open_store()
     locked = open_store(wait=0.0)
     with closing(SqliteStore(tmp_path / "other.sqlite3")) as store:
@@ -302,7 +302,7 @@ def test_a_transaction_that_a_lock_ended_is_run_again(open_store, busy, tmp_path
             store.judge_host(host.id, valid=1)
             attempts.append(1)
             if len(attempts) < 3:
-                locked.add_host(Host(0, 6, 0))  # fails like any statement that meets a lock
+                locked.add_host(Host(0, 6, 0))  # fails because the database is locked
 
         busy()
         store.atomically(work)
@@ -322,7 +322,7 @@ def test_a_full_disk_makes_the_store_unavailable_and_changes_nothing(open_store,
     assert store.add_workunits([workunit])[0].id == 1
 
 
-def test_a_thousand_names_and_more_fit_one_question(open_store):
+def test_thousands_of_names_can_be_looked_up_in_one_call(open_store):
     store = open_store()
     fill(store, 1500)
     names = [f"w{Reach.VOLUNTEERS:d}_{n}_0" for n in range(3000)]
@@ -331,7 +331,7 @@ def test_a_thousand_names_and_more_fit_one_question(open_store):
     assert all(each.result.server_state is ServerState.UNSENT for each in found.values())
 
 
-def test_threads_give_their_connections_back(open_store, connections):
+def test_threads_reuse_pooled_connections(open_store, connections):
     store = open_store()
     for _ in range(20):
         thread = threading.Thread(target=store.counts)

@@ -1,3 +1,5 @@
+"""Fixtures for the upload and download tests."""
+
 from __future__ import annotations
 
 import pytest
@@ -7,7 +9,7 @@ from tests.pymw_bridge.boinc.sqlite_project import World
 
 @pytest.fixture
 def job(world: World) -> str:
-    """The name of a result that somebody's host is computing."""
+    """The name of a result that is in progress on a volunteer's host."""
     world.submit()
     (name,) = world.volunteer("ada").fetch()
     return name

@@ -1,4 +1,4 @@
-"""Uploads as bytes, whole, in pieces or wrong, and what is found in the folder afterwards."""
+"""Helpers for sending raw upload requests and inspecting the upload folder afterwards."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def header(job: str, content: bytes, **fields: Any) -> bytes:
 def send(
     world: World, job: str, body: bytes, *, length: int | None = -1, token: str = ""
 ) -> UploadReply:
-    """Send a body as it is; its Content-Length is right unless another is given."""
+    """Send `body` unchanged and return the reply. `length` overrides the Content-Length."""
     read = io.BytesIO(body).read
     return receive(world, job, read, len(body) if length == -1 else length, token=token)
 

@@ -1,4 +1,4 @@
-"""Outputs arrive whole or not at all, at once, in pieces, or twice."""
+"""Tests that outputs are stored atomically, whether uploads are chunked, resumed or repeated."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from tests.pymw_bridge.boinc.uploads.sending import (
 )
 
 
-def test_an_output_arrives(world: World, job: str) -> None:
+def test_an_uploaded_output_is_stored(world: World, job: str) -> None:
     assert world.upload(job).status is OK
     assert stored(world, job) == OUTPUT
     assert world.uploads.holds(job, len(OUTPUT), md5(OUTPUT))
@@ -42,14 +42,14 @@ def test_outputs_of_any_size_arrive_as_they_are(world: World, job: str, size: in
     assert stored(world, job) == content
 
 
-def test_bytes_that_come_one_by_one_are_as_good_as_any(world: World, job: str) -> None:
+def test_an_upload_may_arrive_one_byte_at_a_time(world: World, job: str) -> None:
     body = header(job, OUTPUT) + OUTPUT
     stream = io.BytesIO(body)
     assert receive(world, job, lambda n: stream.read(1), len(body)).status is OK
     assert stored(world, job) == OUTPUT
 
 
-def test_a_body_without_a_length_is_read_to_what_its_header_says(world: World, job: str) -> None:
+def test_without_content_length_the_size_in_the_header_is_used(world: World, job: str) -> None:
     assert send(world, job, header(job, OUTPUT) + OUTPUT, length=None).status is OK
     assert stored(world, job) == OUTPUT
 
@@ -70,7 +70,7 @@ def test_the_body_is_never_in_memory_as_a_whole(world: World, job: str) -> None:
 # Resuming.
 
 
-def test_an_upload_that_broke_off_goes_on_where_it_stopped(world: World, job: str) -> None:
+def test_an_interrupted_upload_can_be_resumed(world: World, job: str) -> None:
     content = os.urandom(50_000)
     assert (
         send(world, job, header(job, content) + content[:20_000], length=None).status is TRANSIENT
@@ -82,7 +82,7 @@ def test_an_upload_that_broke_off_goes_on_where_it_stopped(world: World, job: st
     assert stored(world, job) == content
 
 
-def test_a_dead_connection_costs_only_what_had_not_come(world: World, job: str) -> None:
+def test_a_reset_connection_keeps_the_bytes_received(world: World, job: str) -> None:
     content = os.urandom(30_000)
     body = header(job, content) + content
     pieces = iter([body[:10_000], body[10_000:20_000]])
@@ -98,7 +98,7 @@ def test_a_dead_connection_costs_only_what_had_not_come(world: World, job: str) 
     assert send(world, job, body).status is OK
 
 
-def test_nothing_has_arrived_of_what_was_never_sent(world: World, job: str) -> None:
+def test_the_size_of_a_file_never_uploaded_is_zero(world: World, job: str) -> None:
     assert size_of(world, job) == 0
 
 
@@ -117,23 +117,23 @@ def test_an_offset_before_the_end_writes_over_it(world: World, job: str) -> None
     assert stored(world, job) == content
 
 
-# Complete is complete.
+# Completed and concurrent uploads.
 
 
-def test_what_is_complete_can_be_sent_again_and_is_not_changed(world: World, job: str) -> None:
+def test_a_repeated_upload_does_not_change_a_complete_output(world: World, job: str) -> None:
     world.upload(job)
     assert world.upload(job, b"something else").status is OK
     assert stored(world, job) == OUTPUT
     assert size_of(world, job) == len(OUTPUT)
 
 
-def test_what_is_complete_answers_also_when_its_result_isover(world: World, job: str) -> None:
+def test_a_repeated_upload_succeeds_after_the_result_is_over(world: World, job: str) -> None:
     world.upload(job)
     over(world, job, Outcome.SUCCESS)
     assert world.upload(job).status is OK
 
 
-def test_two_uploads_of_one_output_at_once_make_one(world: World, job: str) -> None:
+def test_concurrent_uploads_of_one_output_store_it_once(world: World, job: str) -> None:
     content = os.urandom(200_000)
     replies: list[UploadReply] = []
     start = threading.Barrier(4)
@@ -154,7 +154,7 @@ def test_two_uploads_of_one_output_at_once_make_one(world: World, job: str) -> N
     assert leftovers(world) == []
 
 
-def test_while_somebody_writes_it_nobody_else_does(world: World, job: str) -> None:
+def test_an_upload_is_deferred_while_another_holds_the_file_lock(world: World, job: str) -> None:
     send(world, job, header(job, OUTPUT) + OUTPUT[:5], length=None)
     (temporary,) = leftovers(world)
     with temporary.open("rb") as file:

@@ -1,4 +1,4 @@
-"""What download addresses lead to, and which part of a file is sent."""
+"""Tests for resolving download URLs: public and private files, compression and byte ranges."""
 
 from __future__ import annotations
 
@@ -30,14 +30,14 @@ def downloads(world: World) -> Downloads:
     return Downloads(world.store, SETTINGS, locate)
 
 
-def test_public_files_are_there_for_everybody(downloads: Downloads, job: str) -> None:
+def test_public_files_need_no_token(downloads: Downloads, job: str) -> None:
     for name in (IMAGE.name, an_app().files[0].name):
         found = downloads.public(name)
         assert found is not None
         assert (found.path.name, found.nbytes, found.private) == (name, 10, False)
 
 
-def test_a_file_that_many_fetch_can_be_had_compressed(downloads: Downloads, job: str) -> None:
+def test_a_public_file_is_available_gzipped_once_compressed(downloads: Downloads, job: str) -> None:
     (original,) = (found.path for found in [downloads.public(IMAGE.name)] if found)
     assert downloads.public(IMAGE.name + ".gz") is None
     assert downloads.gzipped_nbytes(IMAGE) == 0
@@ -65,18 +65,18 @@ def test_compressing_twice_changes_nothing_and_small_files_stay_as_they_are(tmp_
     assert compressed(small) is None
 
 
-def test_where_no_copy_can_be_kept_the_original_travels(
+def test_a_file_is_served_uncompressed_if_the_copy_cannot_be_stored(
     tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     (tmp_path / "image").write_bytes(b"x" * 100_000)
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("tempfile.mkstemp", _no_room)
+        patch.setattr("tempfile.mkstemp", _raise_disk_full)
         compress(tmp_path / "image")
     assert "uncompressed: No space left" in caplog.text
     assert compressed(tmp_path / "image") is None
 
 
-def _no_room(**_: object) -> None:
+def _raise_disk_full(**_: object) -> None:
     raise OSError(errno.ENOSPC, "No space left on device")
 
 
@@ -91,7 +91,7 @@ def test_a_token_opens_the_private_files_of_its_result(downloads: Downloads, job
     assert (found.nbytes, found.private) == (10, True)
 
 
-def test_a_token_dies_with_its_result(world: World, downloads: Downloads) -> None:
+def test_a_token_expires_when_its_result_is_over(world: World, downloads: Downloads) -> None:
     world.submit()
     ada = world.volunteer("ada")
     (job,) = ada.fetch()
@@ -125,7 +125,7 @@ def test_the_token_of_another_result_opens_nothing(world: World, downloads: Down
 
 
 @pytest.mark.parametrize("name", ["../boinc.sqlite", "..", "", "a/b", "/etc/passwd", "\x00", "é"])
-def test_path_tricks_lead_nowhere(downloads: Downloads, job: str, name: str) -> None:
+def test_path_traversal_finds_no_file(downloads: Downloads, job: str, name: str) -> None:
     token = download_token(SETTINGS.secret, job)
     assert downloads.public(name) is None
     assert downloads.private(job, token, name) is None
@@ -156,23 +156,23 @@ def test_a_file_that_has_gone_is_not_found(world: World, downloads: Downloads, j
         ("bytes=٣-", Part(200, 0, 10)),
     ],
 )
-def test_a_range_asks_for_a_part(wanted: str, part: Part) -> None:
+def test_range_headers_are_parsed(wanted: str, part: Part) -> None:
     assert part_of(10, wanted) == part
 
 
-def test_the_parts_of_an_empty_file_are_outside_of_it() -> None:
+def test_a_range_of_an_empty_file_is_unsatisfiable() -> None:
     assert part_of(0, "") == Part(200, 0, 0)
     assert part_of(0, "bytes=0-").status == 416
 
 
-def test_the_range_is_told_as_http_wants_it() -> None:
+def test_content_range_is_formatted_correctly() -> None:
     assert part_of(10, "bytes=4-6").content_range(10) == "bytes 4-6/10"
     assert part_of(10, "bytes=10-").content_range(10) == "bytes */10"
     assert part_of(10, "").content_range(10) == ""
 
 
 @given(nbytes=st.integers(0, 10**12), wanted=st.text(max_size=40))
-def test_no_header_asks_for_bytes_outside(nbytes: int, wanted: str) -> None:
+def test_a_parsed_range_never_exceeds_the_file(nbytes: int, wanted: str) -> None:
     for header in (wanted, f"bytes={wanted}"):
         part = part_of(nbytes, header)
         assert 0 <= part.start <= part.end <= nbytes

@@ -1,4 +1,4 @@
-"""What others ask of the folder of outputs."""
+"""Tests for the upload folder: safe paths, checking stored outputs and discarding them."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def test_no_name_leads_out_of_the_folder(world: World, name: str) -> None:
         output_path(world.folder, name)
 
 
-def test_holding_means_all_of_it(world: World, job: str) -> None:
+def test_holds_requires_a_complete_file_with_matching_size_and_md5(world: World, job: str) -> None:
     send(world, job, header(job, OUTPUT) + OUTPUT[:5], length=None)
     assert not world.uploads.holds(job, len(OUTPUT), md5(OUTPUT))
     world.upload(job)
@@ -35,7 +35,7 @@ def test_holding_means_all_of_it(world: World, job: str) -> None:
     assert not world.uploads.holds(job, len(OUTPUT) + 1, md5(OUTPUT))
 
 
-def test_an_output_is_discarded_with_what_is_left_of_others(world: World, job: str) -> None:
+def test_discarding_an_output_also_removes_partial_uploads(world: World, job: str) -> None:
     send(world, job, header(job, OUTPUT) + OUTPUT[:5], length=None)
     discard(world.uploads.path(job))
     assert leftovers(world) == []

@@ -1,4 +1,4 @@
-"""What is no output of a result under way is refused, and stores nothing."""
+"""Tests that invalid or unauthorised uploads are rejected and store nothing."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ from tests.pymw_bridge.boinc.uploads.sending import (
 )
 
 
-def test_a_wrong_checksum_is_sent_again_from_the_start(world: World, job: str) -> None:
+def test_a_wrong_checksum_restarts_the_upload(world: World, job: str) -> None:
     assert world.upload(job, checksum="0" * 32).status is TRANSIENT
     assert (stored(world, job), size_of(world, job)) == (None, 0)
     assert world.upload(job).status is OK
@@ -62,7 +62,7 @@ def test_a_size_beyond_the_clients_own_limit_is_refused(world: World, job: str) 
 @pytest.mark.parametrize(
     "token", ["0" * 32, "x", "é", "../..", upload_token(SETTINGS.secret, "another_0")]
 )
-def test_without_its_token_no_upload_is_even_read(world: World, job: str, token: str) -> None:
+def test_an_upload_with_a_wrong_token_is_not_read(world: World, job: str, token: str) -> None:
     def read(n: int) -> bytes:
         raise AssertionError("nobody should read this")
 
@@ -86,7 +86,7 @@ def test_only_the_results_own_output_is_taken(world: World, job: str, name: str)
     assert leftovers(world) == []
 
 
-def test_a_result_that_nobody_computes_takes_no_output(world: World) -> None:
+def test_an_unsent_or_unknown_result_accepts_no_output(world: World) -> None:
     (unit,) = world.submit()
     assert world.upload(f"{unit.name}_0").status is PERMANENT
     assert world.upload("nobody_knows_0").status is PERMANENT
@@ -116,7 +116,7 @@ def test_a_late_output_is_still_taken(world: World, job: str, outcome: Outcome) 
         write_size_query("x")[:-20],
     ],
 )
-def test_what_is_no_upload_is_answered_and_stores_nothing(
+def test_a_malformed_upload_gets_an_error_and_stores_nothing(
     world: World, job: str, body: bytes
 ) -> None:
     assert send(world, job, body).status in (TRANSIENT, PERMANENT)
@@ -124,7 +124,7 @@ def test_what_is_no_upload_is_answered_and_stores_nothing(
 
 
 @given(data=st.data())
-def test_whatever_comes_is_answered(data: st.DataObject) -> None:
+def test_any_mutated_upload_gets_a_reply(data: st.DataObject) -> None:
     body = bytearray(header("job_0", OUTPUT) + OUTPUT)
     for _ in range(data.draw(st.integers(1, 6))):
         at = data.draw(st.integers(0, len(body) - 1))

@@ -1,4 +1,4 @@
-"""When the server is in trouble, or the client, an upload ends in an answer."""
+"""Tests that an upload gets a reply despite server failures or a slow or restarted client."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ from tests.pymw_bridge.boinc.uploads.sending import (
 )
 
 
-def test_a_database_that_is_away_makes_clients_come_back(world: World, job: str) -> None:
+def test_a_database_outage_is_a_transient_error(world: World, job: str) -> None:
     world.uploads = Uploads(world.folder / "uploads", NoStore(), SETTINGS)
     assert world.upload(job).status is TRANSIENT
 
 
-def test_a_full_disk_makes_clients_come_back(world: World, job: str) -> None:
+def test_a_full_disk_is_a_transient_error(world: World, job: str) -> None:
     content = os.urandom(300_000)
     with _files_no_larger_than(100_000):
         reply = send(world, job, header(job, content) + content)
@@ -40,7 +40,7 @@ def test_a_full_disk_makes_clients_come_back(world: World, job: str) -> None:
     assert send(world, job, header(job, content) + content).status is OK
 
 
-def test_a_folder_that_cannot_be_written_makes_clients_come_back(world: World, job: str) -> None:
+def test_an_unwritable_folder_is_a_transient_error(world: World, job: str) -> None:
     (world.folder / "uploads").write_text("this is no folder")
     assert world.upload(job).status is TRANSIENT
 
@@ -87,8 +87,10 @@ def test_a_slow_but_steady_upload_is_let_through(world: World, job: str) -> None
     assert receive(world, job, read, len(body)).status is OK
 
 
-def test_a_refused_client_gets_to_read_why(world: World, job: str) -> None:
-    """What it still sends is read, up to a limit."""
+def test_a_rejected_upload_is_drained_so_the_client_can_read_the_reply(
+    world: World, job: str
+) -> None:
+    """The server drains the rest of the request body, up to a limit."""
     over(world, job, Outcome.CLIENT_ERROR)
     content = bytes(500_000)
     stream = io.BytesIO(header(job, content) + content)
@@ -102,7 +104,7 @@ def test_a_refused_client_gets_to_read_why(world: World, job: str) -> None:
 
 @contextmanager
 def _files_no_larger_than(nbytes: int) -> Iterator[None]:
-    """Writes beyond that fail, as they do on a full disk."""
+    """Make writes beyond `nbytes` in any file fail, as on a full disk."""
     before = signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
     soft, hard = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (nbytes, hard))
@@ -113,8 +115,8 @@ def _files_no_larger_than(nbytes: int) -> Iterator[None]:
         signal.signal(signal.SIGXFSZ, before)
 
 
-def test_an_upload_that_was_overtaken_does_not_end_the_next_one(world: World, job: str) -> None:
-    """Its client began anew ("Reset project") while it was still on the line."""
+def test_a_superseded_upload_does_not_complete_the_newer_one(world: World, job: str) -> None:
+    """The client restarted ("Reset project") while its earlier upload was still in progress."""
     old, new = b"played in 11 seconds", b"played in 12 seconds"
     half = header(job, new) + new[:10]
 

@@ -1,4 +1,4 @@
-"""A running project in a folder of its own."""
+"""Fixtures for the validator and transitioner tests."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from tests.pymw_bridge.boinc.validation.running_project import Running
 
 @pytest.fixture
 def project(tmp_path):
-    """Makes running projects; options as for `Running`."""
+    """Factory for a `RunningProject` in its own folder. Keyword arguments go to the constructor."""
     made = []
 
     def make(**options):

@@ -1,4 +1,4 @@
-"""Workunits, results and hosts in a few words."""
+"""Factories for in-memory workunits, results and hosts."""
 
 from __future__ import annotations
 
@@ -31,13 +31,13 @@ def a_workunit(**fields) -> Workunit:
 
 
 def a_result(number: int, **fields) -> Result:
-    """The result app_1_<number - 1>, with the id `number`."""
+    """Return a result with the ID `number` and the name `app_1_<number - 1>`."""
     known = {"id": number, "name": f"app_1_{number - 1}", "workunit": 1, "created": NOW - 900}
     return Result(**{**known, **fields})
 
 
 def a_success(number: int, digest: str = "truth", *, owner: int | None = None, **fields) -> Result:
-    """A result that its host (of the same number) reported."""
+    """Return a successful, unvalidated result. Its ID and its host's ID are both `number`."""
     known = {
         "server_state": ServerState.OVER,
         "outcome": Outcome.SUCCESS,
@@ -57,8 +57,8 @@ def a_host(number: int, owner: int | None = None, **fields) -> Host:
 
 
 def after(results: list[Result], move: Transition) -> list[Result]:
-    """The results as they are when a transition has been written."""
+    """Return the results as they would be after storing the transition `move`."""
     changed = {result.id: result for result in move.changed}
     stored = [changed.get(result.id, result) for result in results]
     first = max((result.id for result in results), default=0) + 1
-    return stored + [replace(new, id=first + place) for place, new in enumerate(move.new)]
+    return stored + [replace(new, id=first + offset) for offset, new in enumerate(move.new)]

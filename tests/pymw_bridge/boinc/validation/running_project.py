@@ -1,4 +1,4 @@
-"""A project that runs: a store, a daemon, and hosts that take and report results."""
+"""A simulated BOINC project: a store, the daemon, and hosts that take and report results."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ SERVER = 0
 
 
 class Running:
-    """`now` is its clock; `store` may be reopened, `daemon` restarted."""
+    """An SQLite store and a daemon, with methods that act as the master and as hosts.
+
+    `now` is the manual clock. Tests may replace `store` and `daemon` to simulate a restart.
+    """
 
     def __init__(self, folder: Path, *, settings=SETTINGS, **options) -> None:
         self.folder = folder
@@ -41,7 +44,7 @@ class Running:
         self.now += seconds
         return self.daemon.step(self.now)
 
-    # What a master's program does.
+    # Actions of the master.
 
     def submit(self, count: int = 1, **fields) -> list[Workunit]:
         fields = {"min_quorum": 2, "target_nresults": 2, "delay_bound": 600.0, **fields}
@@ -54,12 +57,12 @@ class Running:
         )
 
     def assimilate(self) -> list[str]:
-        """Names of the workunits whose outcome was taken."""
+        """Mark all finished workunits as assimilated, and return their names."""
         ready = self.store.to_assimilate(limit=1000)
         self.store.save_workunits([assimilated(workunit, now=self.now) for workunit in ready])
         return [workunit.name for workunit in ready]
 
-    # What hosts do.
+    # Actions of hosts.
 
     def host(self, owner: int, *, valid: int = 0, trusted: bool = False) -> Host:
         host = self.store.add_host(Host(0, owner, 1, trusted=trusted, max_jobs_per_day=100))
@@ -67,7 +70,7 @@ class Running:
         return host
 
     def take(self, host: Host, *, limit: int = 1000) -> list[Result]:
-        """Results that become this host's, one of a workunit and owner."""
+        """Assign unsent results to the host and return them, at most one per workunit and owner."""
         taken = []
         for each in self.store.unsent(trusted=host.trusted, limit=1000):
             taken_by = self.store.takers([each.workunit.id]).get(each.workunit.id, [])
@@ -89,7 +92,7 @@ class Running:
         return sent
 
     def report(self, result: Result, value=None, *, content: bytes | None = None) -> None:
-        """Hand in a result with this value (default: the name of its workunit)."""
+        """Write the output and report success. `value` defaults to the workunit's name."""
         value = value or result.name.rpartition("_")[0]
         document = ResultDocument(ok=True, value=value)
         self.output(result).write_bytes(content or pack_output(document))
@@ -113,7 +116,7 @@ class Running:
             self.report(result, value(result))
         return len(taken)
 
-    # What there is.
+    # Queries.
 
     def all_workunits(self) -> list[Workunit]:
         found, number = [], 1
@@ -133,7 +136,7 @@ class Running:
 
 
 class Failing:
-    """A store whose `fatal`-th call raises `error` before anything is done."""
+    """A store wrapper whose call number `fatal` raises `error` instead of reaching the store."""
 
     def __init__(self, store, fatal, error) -> None:
         self._store, self._fatal, self._error = store, fatal, error

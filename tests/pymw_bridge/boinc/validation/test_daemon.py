@@ -1,4 +1,4 @@
-"""The daemon over a real store: bulk, trouble, deletion."""
+"""Tests for the BOINC daemon on a real store: batching, error handling and file deletion."""
 
 from __future__ import annotations
 
@@ -20,10 +20,10 @@ from pymw_bridge.boinc.validation.daemon import Workload
 from pymw_bridge.boinc.validation.transitioner import cancelled
 from tests.pymw_bridge.boinc.validation.factories import SETTINGS
 
-ALONE = replace(SETTINGS, believe_all=True)
+TRUST_ALL = replace(SETTINGS, believe_all=True)
 
 
-def test_a_workunit_lives_from_its_first_result_to_the_end_of_its_files(project):
+def test_a_workunit_goes_from_first_result_to_file_deletion(project):
     running = project()
     old, new = running.host(1, valid=1), running.host(2)
     running.submit()
@@ -54,8 +54,8 @@ def test_a_step_that_finds_nothing_to_do_does_nothing(project):
     assert not progress.more
 
 
-def test_a_step_does_a_bounded_amount_of_work_whatever_waits(project):
-    running = project(workload=Workload(batch=10, batches=3, validations=5), settings=ALONE)
+def test_a_step_does_a_bounded_amount_of_work(project):
+    running = project(workload=Workload(batch=10, batches=3, validations=5), settings=TRUST_ALL)
     running.submit(100)
     progress = running.step()
     assert (progress.transitioned, progress.more) == (30, True)
@@ -92,7 +92,7 @@ def test_a_missed_deadline_is_noticed_without_any_report(project):
     assert running.results()[0].validate_state == ValidateState.INCONCLUSIVE
 
 
-def test_a_workunit_that_cannot_be_moved_on_stops_no_other(project, caplog):
+def test_a_failing_transition_does_not_block_other_workunits(project, caplog):
     running = project()
     running.submit(3)
     running.store.add_results([Result(0, "a name without a number", 2, running.now)])
@@ -102,8 +102,8 @@ def test_a_workunit_that_cannot_be_moved_on_stops_no_other(project, caplog):
     assert "could not process" in caplog.text
 
 
-def test_a_cancelled_workunit_ends_and_its_late_result_is_not_looked_at(project):
-    running = project(settings=ALONE)
+def test_a_cancelled_workunit_ends_and_its_late_result_is_not_validated(project):
+    running = project(settings=TRUST_ALL)
     running.submit()
     running.step()
     (result,) = running.take(running.host(1))
@@ -116,7 +116,7 @@ def test_a_cancelled_workunit_ends_and_its_late_result_is_not_looked_at(project)
     assert running.results()[0].validate_state == ValidateState.NO_CHECK
 
 
-def test_what_changed_while_it_was_decided_on_is_decided_on_again(project):
+def test_a_transition_is_retried_after_a_concurrent_change(project):
     running = project()
     running.submit()
     running.step()
@@ -147,9 +147,9 @@ def files_are_due(running, **fields):
     running.step()
 
 
-def test_input_files_are_left_to_those_who_know_whether_others_need_them(project):
+def test_input_files_are_passed_to_the_delete_callback(project):
     gone = []
-    running = project(settings=ALONE, delete=gone.append)
+    running = project(settings=TRUST_ALL, delete=gone.append)
     file = InputFile("task_1", "task", "0" * 64, "0" * 32, 1)
     files_are_due(running, files=(file,))
     assert gone == [running.output(running.results()[0]), file]
@@ -159,7 +159,7 @@ def test_files_that_cannot_be_deleted_stop_nothing(project, caplog):
     def refuse(file):
         raise PermissionError("not yours")
 
-    running = project(settings=ALONE, delete=refuse)
+    running = project(settings=TRUST_ALL, delete=refuse)
     files_are_due(running)
     assert running.workunit().file_delete_state == FileDeleteState.ERROR
     assert running.step().deleted == 0
@@ -167,7 +167,7 @@ def test_files_that_cannot_be_deleted_stop_nothing(project, caplog):
 
 
 @pytest.mark.parametrize("waiting", [0, 2000])
-def test_a_step_costs_the_same_however_many_wait(project, waiting):
+def test_a_step_reads_a_bounded_number_of_rows(project, waiting):
     running = project(workload=Workload(batch=10, batches=1))
     running.submit(waiting)
     running.store.save_workunits(

@@ -1,4 +1,4 @@
-"""Output files read as evidence."""
+"""Tests for `DocumentJudge`, which reads output files and computes the digests to compare."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ FAILURE = {"type": "ValueError", "message": "no", "traceback": "line 1"}
 
 @pytest.fixture
 def examined(tmp_path):
-    """Findings on outputs with these contents; None = the file is missing."""
+    """Provide `examined(*contents)`, which returns a `Finding` per output. None = missing file."""
 
     def examine(*contents, **options):
         jobs = []
@@ -41,7 +41,7 @@ def test_equal_values_have_equal_digests_whatever_was_printed(examined):
     assert one == Finding(one.digest)
 
 
-def test_an_error_of_the_task_is_evidence_too():
+def test_a_task_error_has_a_digest_that_ignores_the_traceback():
     failed = ResultDocument(ok=False, error=FAILURE)
     elsewhere = ResultDocument(ok=False, error={**FAILURE, "traceback": "line 2"})
     another = ResultDocument(ok=False, error={**FAILURE, "type": "KeyError"})
@@ -64,7 +64,7 @@ def test_an_error_of_the_task_is_evidence_too():
     ],
     ids=["missing", "empty", "text", "cut off", "too long", "no document", "bytes", "deep"],
 )
-def test_what_cannot_be_read_is_refused_and_is_no_proof_of_a_lie(examined, content):
+def test_an_unreadable_output_is_rejected_but_not_marked_as_forged(examined, content):
     fine = pack_output(ResultDocument(ok=True))
     bad, good = examined(content, fine)
     assert bad.problem
@@ -81,6 +81,6 @@ def test_a_decompression_bomb_is_refused(examined):
 @pytest.mark.parametrize(
     "fields", [{}, {"digest": "x", "problem": "y"}, {"digest": "x", "forged": True}]
 )
-def test_a_finding_that_contradicts_itself_cannot_be_made(fields):
+def test_an_inconsistent_finding_cannot_be_created(fields):
     with pytest.raises(ValueError, match=r"Finding"):
         Finding(**fields)

@@ -1,4 +1,4 @@
-"""What is done with is forgotten after a while, and nothing else ever is."""
+"""Tests that finished workunits are purged after the retention period, and no others are."""
 
 from __future__ import annotations
 
@@ -21,13 +21,13 @@ from tests.pymw_bridge.boinc.validation.factories import NOW, SETTINGS, a_succes
 from tests.pymw_bridge.boinc.validation.running_project import Failing
 
 DAY = 86_400.0
-KEEP = 3 * DAY
-OLD, RECENT = NOW - KEEP - 1, NOW - KEEP
-FORGETFUL = replace(SETTINGS, purge_delay=KEEP)
+RETENTION = 3 * DAY
+OLD, RECENT = NOW - RETENTION - 1, NOW - RETENTION
+PURGING = replace(SETTINGS, purge_delay=RETENTION)
 MASKS = (ErrorMask.NONE, *ErrorMask)
 ENDED = {"assimilate_state": AssimilateState.DONE, "file_delete_state": FileDeleteState.DONE}
-DONE_WITH = {**ENDED, "created": OLD}
-FORGOTTEN = {
+PURGEABLE_WORKUNIT = {**ENDED, "created": OLD}
+PURGEABLE_RESULT = {
     "created": OLD,
     "deadline": OLD,
     "received": OLD,
@@ -35,13 +35,13 @@ FORGOTTEN = {
 }
 
 
-def test_a_workunit_goes_only_when_it_is_over_in_every_respect():
+def test_a_workunit_is_purged_only_when_completely_finished():
     may = [
         fields
         for fields in product(
             (0, 1), MASKS, AssimilateState, FileDeleteState, (False, True), (OLD, RECENT)
         )
-        if may_go(a_workunit_with(*fields), [a_success(1, **FORGOTTEN)], before=RECENT)
+        if may_go(a_workunit_with(*fields), [a_success(1, **PURGEABLE_RESULT)], before=RECENT)
     ]
     done = (AssimilateState.DONE, FileDeleteState.DONE, False, OLD)
     ends = [(canonical, mask) for canonical in (0, 1) for mask in MASKS if canonical or mask]
@@ -59,14 +59,16 @@ def a_workunit_with(canonical, mask, assimilated, files, unread, created):
     )
 
 
-def test_one_result_that_somebody_may_still_speak_of_keeps_all():
-    workunit = a_workunit(canonical=1, **DONE_WITH)
+def test_one_active_or_recent_result_prevents_the_purge():
+    workunit = a_workunit(canonical=1, **PURGEABLE_WORKUNIT)
     times = list(product((OLD, RECENT), repeat=3))
     may = [
         (state, files, *when)
         for state, files, when in product(ServerState, FileDeleteState, times)
         if may_go(
-            workunit, [a_success(1, **FORGOTTEN), result_with(state, files, *when)], before=RECENT
+            workunit,
+            [a_success(1, **PURGEABLE_RESULT), result_with(state, files, *when)],
+            before=RECENT,
         )
     ]
     assert may == [(ServerState.OVER, FileDeleteState.DONE, OLD, OLD, OLD)]
@@ -77,14 +79,18 @@ def result_with(state, files, created, deadline, received):
     return a_success(2, server_state=state, file_delete_state=files, **times)
 
 
-def test_a_workunit_that_nobody_computed_goes_too():
-    assert may_go(a_workunit(error_mask=ErrorMask.CANCELLED, **DONE_WITH), [], before=RECENT)
+def test_a_workunit_without_results_is_purged_too():
+    assert may_go(
+        a_workunit(error_mask=ErrorMask.CANCELLED, **PURGEABLE_WORKUNIT), [], before=RECENT
+    )
 
 
 @pytest.fixture
 def lived(project):
-    """A project in which three workunits have ended: agreed on, cancelled, and missed by one."""
-    running = project(settings=FORGETFUL)
+    """A project with three finished workunits: one validated, one cancelled, one with a missed
+    deadline.
+    """
+    running = project(settings=PURGING)
     ann, bob, vanished = running.host(1, valid=1), running.host(2), running.host(3)
     running.submit(3)
     running.step()
@@ -110,46 +116,46 @@ def settle(running, seconds=0.0):
 
 
 def purge(running, purger=None):
-    """A whole round; the names of the workunits that are left."""
+    """Run a complete purge and return the names of the remaining workunits."""
     purger = purger or Purger(running.store, running.settings)
     while purger.step(running.now):
         pass
-    return [each.name for each in everything(running)]
+    return [each.name for each in stored_workunits(running)]
 
 
-def everything(running):
+def stored_workunits(running):
     found = (running.store.workunit(number) for number in range(1, 20))
     return [each for each in found if each is not None]
 
 
-def test_a_purged_project_knows_whom_to_believe_and_what_they_earned(lived):
+def test_a_purge_keeps_host_statistics_and_credit(lived):
     owners = {1, 2, 3}
     before = lived.hosts(), lived.store.established(owners)
     assert any(host.credit for host in lived.hosts())
     assert any(host.missed for host in lived.hosts())
-    lived.now += KEEP + DAY
+    lived.now += RETENTION + DAY
     assert purge(lived) == []
     assert (lived.hosts(), lived.store.established(owners)) == before
     assert lived.store.counts()["over"] == 0
 
 
 def latest_time(running):
-    """Until when hosts had something to say."""
-    results = (result for each in everything(running) for result in running.results(each.id))
+    """Return the latest deadline or report time of any result."""
+    results = (result for each in stored_workunits(running) for result in running.results(each.id))
     return max(max(result.deadline, result.received) for result in results)
 
 
-def test_nothing_is_forgotten_before_its_time(lived):
-    names = [each.name for each in everything(lived)]
+def test_nothing_is_purged_before_the_retention_period_ends(lived):
+    names = [each.name for each in stored_workunits(lived)]
     latest = latest_time(lived)
     assert purge(lived) == names
-    lived.now = latest + KEEP
+    lived.now = latest + RETENTION
     assert purge(lived) != []
     lived.now += 1
     assert purge(lived) == []
 
 
-def test_what_is_under_way_stays_however_old_it_is(lived):
+def test_unfinished_workunits_are_never_purged(lived):
     (waiting,) = lived.submit()
     lived.step()
     (sent, *_) = lived.take(lived.host(9), limit=1)
@@ -160,15 +166,15 @@ def test_what_is_under_way_stays_however_old_it_is(lived):
 
 
 def test_a_project_that_keeps_everything_is_never_purged(lived):
-    names = [each.name for each in everything(lived)]
-    lived.settings = replace(FORGETFUL, purge_delay=0.0)
+    names = [each.name for each in stored_workunits(lived)]
+    lived.settings = replace(PURGING, purge_delay=0.0)
     lived.now += 10_000 * DAY
     assert purge(lived) == names
 
 
-def test_a_purge_comes_once_an_hour(lived):
+def test_the_purge_runs_once_an_hour(lived):
     purger = Purger(lived.store, lived.settings)
-    lived.now = latest_time(lived) + KEEP
+    lived.now = latest_time(lived) + RETENTION
     left = purge(lived, purger)
     lived.now += 3599
     assert purge(lived, purger) == left != []
@@ -176,11 +182,11 @@ def test_a_purge_comes_once_an_hour(lived):
     assert purge(lived, purger) == []
 
 
-def test_many_go_in_small_batches(project):
-    running = project(settings=FORGETFUL)
+def test_workunits_are_purged_in_small_batches(project):
+    running = project(settings=PURGING)
     running.submit(250, canonical=1, **ENDED)
     lived_on = running.submit(1)
-    running.now += KEEP + DAY
+    running.now += RETENTION + DAY
     purger, left = Purger(running.store, running.settings), []
     while purger.step(running.now):
         left.append(len(running.store.done_with(created_before=1e12, after=0, limit=1000)))
@@ -189,19 +195,19 @@ def test_many_go_in_small_batches(project):
     assert running.store.done_with(created_before=1e12, after=0, limit=1000) == []
 
 
-def test_what_stays_is_passed_over(project):
-    """A hundred old workunits that must stay do not hide those behind them."""
-    running = project(settings=FORGETFUL)
+def test_workunits_that_must_be_kept_are_skipped(project):
+    """A hundred old workunits that must be kept do not hide the purgeable ones behind them."""
+    running = project(settings=PURGING)
     running.submit(100, canonical=1, need_validate=True, **ENDED)
     running.submit(3, canonical=1, **ENDED)
-    running.now += KEEP + DAY
+    running.now += RETENTION + DAY
     purge(running)
     assert len(running.store.done_with(created_before=1e12, after=0, limit=1000)) == 100
 
 
-def test_a_late_report_of_what_is_forgotten_changes_nothing(lived):
+def test_a_late_report_for_a_purged_workunit_changes_nothing(lived):
     (result, *_) = lived.results(1)
-    lived.now += KEEP + DAY
+    lived.now += RETENTION + DAY
     purge(lived)
     was = {result.id: (int(result.server_state), int(result.outcome))}
     lived.store.wake([result.workunit], now=lived.now)
@@ -219,12 +225,12 @@ def rows_of(running):
 
 
 class Killed(BaseException):
-    """The process is gone."""
+    """Simulates the process being killed."""
 
 
 @pytest.mark.parametrize("error", [Killed(), StoreUnavailable("away")], ids=["killed", "away"])
-def test_a_purge_that_breaks_anywhere_leaves_workunits_whole_or_gone(lived, error):
-    lived.now += KEEP + DAY
+def test_an_interrupted_purge_leaves_no_partial_workunits(lived, error):
+    lived.now += RETENTION + DAY
     before = rows_of(lived)
     calls = 0
     for fatal in range(1, 100):
@@ -239,12 +245,12 @@ def test_a_purge_that_breaks_anywhere_leaves_workunits_whole_or_gone(lived, erro
         lived.store = SqliteStore(lived.folder / "project.sqlite3")
         assert rows_of(lived) == before
     assert calls > 4
-    assert everything(lived) == []
+    assert stored_workunits(lived) == []
     assert lived.store.results_of(range(1, 20)) == {}
 
 
-def test_trouble_with_a_purge_does_not_stop_the_master(lived, caplog):
-    lived.now += KEEP + DAY
+def test_an_error_during_a_purge_does_not_stop_the_master(lived, caplog):
+    lived.now += RETENTION + DAY
     purger = Purger(Failing(lived.store, 3, RuntimeError("odd")), lived.settings)
     assert not purger.step(lived.now)
     assert "could not delete" in caplog.text

@@ -1,4 +1,4 @@
-"""Whom to believe, when everybody may have any number of accounts and hosts."""
+"""Tests for the quorum rules, given that one person may have many accounts and hosts."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ UNLUCKY = next(n for n in range(99) if lot(SETTINGS.secret, f"app_1_{n}") < 0.1)
 
 
 def the_decision(results, workunit=None, *, trusted=(), established=(), **more):
-    """The decision on results whose hosts are as their ids and owners say."""
+    """Run `decide` on the results, with a host built from each result's host ID and owner."""
     rules = more.pop("rules", SETTINGS)
     streaks, distrusted = more.pop("streaks", {}), more.pop("distrusted", ())
     hosts = {
@@ -49,7 +49,7 @@ def test_many_first_time_owners_are_no_quorum_either():
     assert the_decision(crowd).verdict is Verdict.TRUSTED_NEEDED
 
 
-def test_two_owners_of_whom_one_was_right_before_are_a_quorum():
+def test_two_owners_are_a_quorum_if_one_is_established():
     decision = the_decision([a_success(1), a_success(2)], established={2})
     assert (decision.verdict, decision.canonical) == (Verdict.CANONICAL, 1)
     assert decision.valid == {1, 2}
@@ -75,7 +75,7 @@ def test_a_workunit_may_ask_for_a_larger_quorum():
     assert the_decision(three, established={1}, min_quorum=3).verdict is Verdict.CANONICAL
 
 
-def test_a_result_of_somebody_who_became_a_party_meanwhile_counts_for_nothing():
+def test_a_result_from_an_owner_excluded_later_does_not_count():
     both = [a_success(1), a_success(2)]
     decision = the_decision(both, established={1, 2}, trusted={2}, excluded=(2,))
     assert (decision.verdict, decision.discounted) == (Verdict.MORE, {2})
@@ -87,7 +87,7 @@ def test_a_distrusted_host_counts_for_nothing():
     assert decision.discounted == {2}
 
 
-def test_a_distrusted_host_is_not_trusted_whatever_was_said_before():
+def test_distrust_overrides_trust_and_a_long_streak():
     results = [a_success(1), a_success(2)]
     decision = the_decision(results, trusted={1}, distrusted={1}, streaks={1: 1000})
     assert decision.verdict is Verdict.MORE
@@ -109,12 +109,12 @@ def test_without_results_there_is_nothing_to_decide():
     assert the_decision([a_success(1)], distrusted={1}).verdict is Verdict.NONE
 
 
-def test_disagreement_calls_a_trusted_host():
+def test_disagreement_requires_a_trusted_host():
     results = [a_success(1), a_success(2, "lie"), a_success(3)]
     assert the_decision(results, established={1, 2, 3}).verdict is Verdict.TRUSTED_NEEDED
 
 
-def test_the_word_of_the_server_decides_at_once():
+def test_the_servers_result_decides_at_once():
     results = [a_success(1, "lie"), a_success(2, "lie"), a_success(3, owner=SERVER)]
     decision = the_decision(results, established={1, 2})
     assert (decision.canonical, decision.invalid) == (3, {1, 2})
@@ -128,11 +128,11 @@ def test_a_trusted_host_and_another_owner_win_against_those_who_disagree():
     assert (decision.invalid, decision.refuted) == ({1, 3}, True)
 
 
-def test_a_trusted_host_that_has_not_shown_itself_reliable_does_not_go_alone():
+def test_a_trusted_host_without_a_streak_needs_confirmation():
     assert the_decision([a_success(LUCKY)], trusted={LUCKY}).verdict is Verdict.MORE
 
 
-def test_a_reliable_host_goes_alone():
+def test_a_reliable_host_needs_no_confirmation():
     decision = the_decision([a_success(LUCKY)], trusted={LUCKY}, streaks={LUCKY: 10})
     assert decision.canonical == LUCKY
     assert not decision.confirmed
@@ -143,7 +143,7 @@ def test_a_reliable_host_is_spot_checked():
     assert check.verdict is Verdict.MORE
 
 
-def test_a_reliable_host_does_not_go_alone_against_others():
+def test_a_reliable_host_cannot_override_a_disagreement_alone():
     results = [a_success(LUCKY), a_success(LUCKY + 1, "other")]
     decision = the_decision(results, trusted={LUCKY}, streaks={LUCKY: 10})
     assert decision.verdict is Verdict.TRUSTED_NEEDED
@@ -160,7 +160,7 @@ def test_spot_checks_become_rarer_but_never_end():
     assert shares[1] > 0
 
 
-def test_a_share_of_all_workunits_is_drawn_for_a_replay():
+def test_a_share_of_workunits_is_picked_for_a_rerun():
     rules = replace(SETTINGS, replay_share=0.05)
     drawn = sum(needs_replay(f"app_{number}", rules) for number in range(4000))
     assert drawn / 4000 == pytest.approx(0.05, abs=0.015)
@@ -178,7 +178,7 @@ def test_faults_are_confirmed_by_a_trusted_host_only():
     assert the_decision(charges, established={1, 2}, trusted={2}).canonical == 2
 
 
-def test_a_workunit_drawn_for_a_replay_needs_a_trusted_host():
+def test_a_workunit_picked_for_a_rerun_needs_a_trusted_host():
     results = [a_success(1), a_success(2)]
     decision = the_decision(results, established={1, 2}, needs_trusted=True)
     assert decision.verdict is Verdict.TRUSTED_NEEDED
@@ -195,18 +195,18 @@ def test_trusted_hosts_that_contradict_each_other_need_one_more():
     assert the_decision(results, trusted={1, 3}).verdict is Verdict.TRUSTED_NEEDED
 
 
-def test_ones_own_hosts_are_believed_where_the_operator_says_so():
+def test_believe_all_accepts_a_single_result():
     rules = replace(SETTINGS, believe_all=True)
     assert the_decision([a_success(1, faults=True)], rules=rules).canonical == 1
 
 
-def test_even_believed_hosts_yield_to_the_server():
+def test_the_server_overrides_hosts_even_with_believe_all():
     rules = replace(SETTINGS, believe_all=True)
     results = [a_success(1, "lie"), a_success(2, owner=SERVER)]
     assert the_decision(results, rules=rules).canonical == 2
 
 
-def test_late_results_are_compared_with_a_canonical_one_that_is_vouched_for():
+def test_late_results_are_compared_with_a_confirmed_canonical_result():
     canonical = a_success(1, validate_state=ValidateState.VALID)
     results = [canonical, a_success(2), a_success(3, "lie")]
     decision = the_decision(results, canonical=1, trusted={2})
@@ -215,7 +215,7 @@ def test_late_results_are_compared_with_a_canonical_one_that_is_vouched_for():
 
 
 @pytest.mark.parametrize("trusted", [(), (1,)], ids=["two volunteers", "one trusted host"])
-def test_a_late_result_contests_what_nobody_vouched_for(trusted):
+def test_a_late_result_can_challenge_an_unconfirmed_canonical_result(trusted):
     canonical = a_success(1, "lie", validate_state=ValidateState.VALID)
     others = [] if trusted else [replace(canonical, id=2, host=2, owner=2)]
     decision = the_decision([canonical, *others, a_success(3)], canonical=1, trusted=trusted)
@@ -230,19 +230,19 @@ def test_the_server_overturns_a_canonical_result():
     assert decision.refuted
 
 
-def test_nobody_is_measured_by_a_canonical_result_that_nobody_vouches_for_any_more():
+def test_a_distrusted_canonical_result_is_not_used_to_judge_others():
     results = [a_success(1, "lie", validate_state=ValidateState.VALID), a_success(2)]
     decision = the_decision(results, canonical=1, distrusted={1})
     assert not decision.valid | decision.invalid
 
 
-def test_what_was_found_invalid_or_was_not_examined_has_no_voice():
+def test_invalid_and_unexamined_results_do_not_count():
     refused = a_success(1, validate_state=ValidateState.INVALID)
     decision = the_decision([refused, a_success(2, ""), a_success(3)], established={1, 2, 3})
     assert decision.verdict is Verdict.MORE
 
 
-def test_lots_are_a_pure_function_of_secret_and_name():
+def test_the_keyed_random_number_depends_only_on_secret_and_name():
     assert lot(b"s", "name") == lot(b"s", "name")
     assert len({lot(b"s", "name"), lot(b"t", "name"), lot(b"s", "other")}) == 3
     assert all(0 <= lot(b"s", str(number)) < 1 for number in range(100))
@@ -255,7 +255,7 @@ votes = st.lists(
 
 @settings(max_examples=60, deadline=None)
 @given(votes, st.sets(st.integers(1, 4)), st.sets(st.integers(1, 5)))
-def test_the_order_of_results_decides_nothing(votes, trusted, established):
+def test_the_order_of_results_does_not_matter(votes, trusted, established):
     results = [
         a_success(number, digest, owner=owner, faults=faults)
         for number, (owner, digest, faults) in enumerate(votes, start=1)

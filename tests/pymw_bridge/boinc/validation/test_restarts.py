@@ -1,4 +1,4 @@
-"""A daemon that is killed, or loses its database, between any two calls of the store."""
+"""Tests that the daemon recovers from being killed, or losing its database, at any store call."""
 
 from __future__ import annotations
 
@@ -14,34 +14,37 @@ from tests.pymw_bridge.boinc.validation.factories import SETTINGS
 from tests.pymw_bridge.boinc.validation.running_project import Failing, Running
 
 ROUNDS = 6
-A_ROUND = 650.0  # seconds; deadlines of 600 are missed by then
+ROUND_SECONDS = 650.0  # seconds; long enough to miss a 600 s deadline
 
 
 class Killed(BaseException):
-    """The process is gone."""
+    """Simulates the process being killed."""
 
 
-def a_story(folder, fatal=0, error=None):
-    """Honest hosts, a liar, one that vanishes, a cancelled workunit, and a daemon that breaks
-    once. Returns how it ended, and how often the daemon called its store."""
+def run_scenario(folder, fatal=0, error=None):
+    """Run a scenario in which the daemon's store call number `fatal` raises `error`.
+
+    The scenario has honest hosts, a lying host, a disappearing host and a cancelled workunit.
+    Return `((final rows, assimilated names, distrust notifications), number of store calls)`.
+    """
     running = Running(folder)
-    told = set()
-    running.options["on_distrust"] = lambda host, why, work: told.add((host, why))
+    notifications = set()
+    running.options["on_distrust"] = lambda host, why, work: notifications.add((host, why))
     store = Failing(running.store, fatal, error)
     running.daemon = running.a_daemon(store)
-    taken = tell_it(running)
-    end = [rows(all_of_it) for all_of_it in all_rows(running)]
+    taken = play_rounds(running)
+    end = [rows(table) for table in all_rows(running)]
     running.store.close()
-    return (end, taken, told), store.calls
+    return (end, taken, notifications), store.calls
 
 
-def tell_it(running):
+def play_rounds(running):
     honest, second = running.host(1, valid=1), running.host(2)
     liar, vanishing = running.host(3, valid=1), running.host(4)
     server, taken = running.store.server_host(), []
     running.submit(3)
     for number in range(ROUNDS):
-        stubborn_step(running)
+        step_until_idle(running)
         running.take(vanishing, limit=2)
         running.compute(server)
         running.compute(liar, lambda result: "lie")
@@ -50,15 +53,17 @@ def tell_it(running):
         if number == 1:
             running.store.save_workunits([cancelled(running.workunit(3), now=running.now)])
         taken += running.assimilate()
-        running.now += A_ROUND
+        running.now += ROUND_SECONDS
     running.now += SETTINGS.delete_delay
-    stubborn_step(running)
-    stubborn_step(running)
+    step_until_idle(running)
+    step_until_idle(running)
     return taken
 
 
-def stubborn_step(running):
-    """Steps until nothing is left for now, as the master's loop does."""
+def step_until_idle(running):
+    """Step the daemon until it is idle, as the master's loop does, and restart it if it
+    is killed.
+    """
     for _ in range(20):
         try:
             progress = running.step()
@@ -86,11 +91,11 @@ def rows(things):
 
 @pytest.fixture(scope="module")
 def undisturbed(tmp_path_factory):
-    return a_story(tmp_path_factory.mktemp("undisturbed"))
+    return run_scenario(tmp_path_factory.mktemp("undisturbed"))
 
 
-def test_the_story_has_every_kind_of_end(undisturbed):
-    ((workunits, results, hosts), taken, told), calls = undisturbed
+def test_the_scenario_covers_every_kind_of_outcome(undisturbed):
+    ((workunits, results, hosts), taken, notifications), calls = undisturbed
     assert {each["assimilate_state"] for each in workunits} == {AssimilateState.DONE}
     masks = [each["error_mask"] for each in workunits]
     assert ErrorMask.CANCELLED in masks
@@ -98,23 +103,25 @@ def test_the_story_has_every_kind_of_end(undisturbed):
     assert sorted(taken) == sorted(each["name"] for each in workunits)
     assert any(host["missed"] for host in hosts)
     assert any(host["distrusted"] for host in hosts)
-    assert {host for host, _ in told} == {h["id"] for h in hosts if h["distrusted"]}
+    assert {host for host, _ in notifications} == {h["id"] for h in hosts if h["distrusted"]}
     assert len({(r["outcome"], r["validate_state"]) for r in results}) >= 4
     assert calls > 100
 
 
-BREAKS = [
+FAILURES = [
     *(pytest.param(part, Killed(), id=f"killed-{part}") for part in range(8)),
     *(pytest.param(part, StoreUnavailable("away"), id=f"away-{part}") for part in (2, 5)),
 ]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("part", "error"), BREAKS)
-def test_a_daemon_that_breaks_anywhere_comes_to_the_same_end(tmp_path, undisturbed, part, error):
+@pytest.mark.parametrize(("part", "error"), FAILURES)
+def test_a_daemon_interrupted_at_any_call_reaches_the_same_final_state(
+    tmp_path, undisturbed, part, error
+):
     end, calls = undisturbed
     for fatal in range(1 + part, calls + 1, 8):
         folder = tmp_path / str(fatal)
         folder.mkdir()
-        found, _ = a_story(folder, fatal, error)
+        found, _ = run_scenario(folder, fatal, error)
         assert found == end, f"broken at call {fatal}"

@@ -1,4 +1,7 @@
-"""Every small world: whatever states the results of a workunit are in, the next step is sound."""
+"""Exhaustive tests of the transitioner's invariants over all states of up to four results.
+
+With four results, only the common states are combined.
+"""
 
 from __future__ import annotations
 
@@ -75,21 +78,21 @@ def the_results(kinds):
 @pytest.mark.slow
 @pytest.mark.parametrize("end", ENDS, ids=lambda end: "-".join(end) or "open")
 @pytest.mark.parametrize("limits", LIMITS, ids=lambda limits: "-".join(map(str, limits.values())))
-def test_every_world_of_up_to_two_results_has_a_sound_next_step(limits, end):
+def test_invariants_hold_for_all_states_of_up_to_two_results(limits, end):
     for count in range(3):
         for kinds in combinations_with_replacement(KINDS, count):
             check(a_workunit(**limits, **end), the_results(kinds))
 
 
 @pytest.mark.parametrize("end", ENDS[:4], ids=lambda end: "-".join(end) or "open")
-def test_every_world_of_three_results_has_a_sound_next_step(end):
+def test_invariants_hold_for_all_states_of_three_results(end):
     for kinds in combinations_with_replacement(KINDS, 3):
         check(a_workunit(max_total_results=4, max_error_results=1, **end), the_results(kinds))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("end", ENDS[:2], ids=lambda end: "-".join(end) or "open")
-def test_every_world_of_four_common_results_has_a_sound_next_step(end):
+def test_invariants_hold_for_common_states_of_four_results(end):
     for kinds in combinations_with_replacement(FEW_KINDS, 4):
         for limits in LIMITS:
             check(a_workunit(**limits, **end), the_results(kinds))

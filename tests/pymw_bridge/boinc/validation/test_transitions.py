@@ -1,4 +1,4 @@
-"""What the transitioner decides, rule by rule."""
+"""Tests for each rule of the BOINC transitioner."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def over(number, outcome, **fields):
     return a_result(number, server_state=ServerState.OVER, outcome=outcome, **fields)
 
 
-def test_a_new_workunit_gets_its_results_side_by_side():
+def test_a_new_workunit_gets_all_its_target_results_at_once():
     new = move(a_workunit(target_nresults=3, priority=7, reach=Reach.TRUSTED)).new
     assert [result.name for result in new] == ["app_1_0", "app_1_1", "app_1_2"]
     assert {(result.priority, result.reach, result.created) for result in new} == {
@@ -58,7 +58,7 @@ def test_a_result_that_fails_is_replaced_under_a_new_name():
     assert new.name == "app_1_5"
 
 
-def test_a_missed_deadline_ends_a_result_and_is_held_against_its_host():
+def test_a_missed_deadline_ends_a_result_and_counts_against_its_host():
     step = move(a_workunit(), [in_progress(1), in_progress(2, deadline=NOW)])
     (missed,) = step.changed
     assert (missed.id, missed.server_state, missed.outcome) == (
@@ -71,7 +71,7 @@ def test_a_missed_deadline_ends_a_result_and_is_held_against_its_host():
     assert len(step.new) == 1
 
 
-def test_each_miss_doubles_the_time_of_the_next_up_to_a_limit():
+def test_each_missed_deadline_doubles_the_delay_bound_up_to_a_limit():
     workunit, results = a_workunit(target_nresults=1, max_total_results=99), []
     now, bounds = NOW, []
     while len(bounds) < 15:
@@ -90,17 +90,17 @@ def test_a_delay_bound_above_the_limit_is_left_as_it_is():
     assert move(long, [in_progress(1, deadline=NOW - 1)]).workunit.delay_bound == 3 * LONGEST_DELAY
 
 
-def test_nobody_is_blamed_for_missing_what_nobody_needs():
+def test_a_missed_deadline_on_a_cancelled_workunit_is_not_penalised():
     step = move(a_workunit(error_mask=ErrorMask.CANCELLED), [in_progress(1, deadline=NOW - 1)])
     assert step.changed[0].outcome == Outcome.NO_REPLY
     assert not step.marks
 
 
-def test_the_first_result_that_comes_is_looked_at():
+def test_the_first_successful_result_triggers_validation():
     assert move(a_workunit(), [a_success(1), in_progress(2)]).workunit.need_validate
 
 
-def test_what_was_looked_at_is_not_looked_at_again():
+def test_an_already_validated_result_does_not_trigger_validation():
     seen = a_success(1, validate_state=ValidateState.INCONCLUSIVE)
     assert not move(a_workunit(need_validate=True), [seen, in_progress(2)]).workunit.need_validate
 
@@ -115,7 +115,7 @@ def test_too_many_errors_end_a_workunit():
 
 
 @pytest.mark.parametrize("exit_status", [202, 203])
-def test_an_abort_is_nobodys_error(exit_status):
+def test_an_abort_does_not_count_as_an_error(exit_status):
     aborted = [over(n, Outcome.CLIENT_ERROR, exit_status=exit_status) for n in (1, 2, 3)]
     step = move(a_workunit(max_error_results=0), aborted)
     assert not step.workunit.error_mask
@@ -135,20 +135,20 @@ def test_there_are_never_more_results_than_allowed():
     assert not step.new
 
 
-def test_a_result_that_may_be_the_end_is_looked_at_before_a_workunit_is_given_up():
+def test_a_pending_success_is_validated_before_a_workunit_fails():
     results = [over(number, Outcome.CLIENT_ERROR) for number in (1, 2)] + [a_success(3)]
     step = move(a_workunit(max_error_results=1, max_total_results=3), results)
     assert step.workunit.need_validate
     assert not step.workunit.error_mask
 
 
-def test_the_end_of_a_workunit_ends_what_was_not_sent():
+def test_unsent_results_of_a_finished_workunit_are_not_needed():
     unsent = a_result(3)
     step = move(a_workunit(canonical=1), [a_success(1, validate_state=ValidateState.VALID), unsent])
     assert [(r.id, r.outcome) for r in step.changed] == [(3, Outcome.DIDNT_NEED)]
 
 
-def test_what_is_under_way_goes_on_until_its_client_aborts_it():
+def test_a_result_in_progress_stays_so_until_its_client_aborts_it():
     running = in_progress(2)
     step = move(a_workunit(error_mask=ErrorMask.CANCELLED), [a_result(1), running])
     assert [result.id for result in step.changed] == [1]
@@ -167,7 +167,7 @@ def test_a_cancelled_workunit_ends_and_a_finished_one_cannot_be_cancelled():
     assert cancelled(finished, now=NOW + 1) == finished
 
 
-def test_a_trusted_host_is_asked_once_the_validator_has_looked():
+def test_a_trusted_result_is_requested_only_once_after_validation():
     seen = [a_success(n, validate_state=ValidateState.INCONCLUSIVE) for n in (1, 2)]
     workunit = a_workunit(needs_trusted=True, target_nresults=3)
     first = move(workunit, seen)
@@ -175,7 +175,7 @@ def test_a_trusted_host_is_asked_once_the_validator_has_looked():
     assert not move(first.workunit, after(seen, first)).new
 
 
-def test_nobody_else_is_asked_while_a_trusted_host_is():
+def test_no_other_result_is_created_while_a_trusted_one_is_pending():
     seen = a_success(1, validate_state=ValidateState.INCONCLUSIVE)
     asked = in_progress(2, for_trusted=True)
     workunit = a_workunit(needs_trusted=True, target_nresults=5)
@@ -188,7 +188,7 @@ def test_a_workunit_that_will_be_replayed_goes_to_volunteers_first():
     assert not any(result.for_trusted for result in move(a_workunit(needs_trusted=True)).new)
 
 
-def test_a_late_result_of_a_finished_workunit_is_looked_at():
+def test_a_late_result_of_a_finished_workunit_is_validated():
     results = [a_success(1, validate_state=ValidateState.VALID), a_success(2)]
     assert move(a_workunit(canonical=1), results).workunit.need_validate
 
@@ -209,7 +209,7 @@ def test_a_late_result_comes_too_late_once_the_files_are_gone():
     assert [(r.id, r.file_delete_state) for r in later.changed] == [(2, FileDeleteState.READY)]
 
 
-def test_files_go_when_all_is_over_and_a_while_has_passed():
+def test_files_are_deleted_after_the_delete_delay():
     valid = a_success(1, validate_state=ValidateState.VALID)
     finished = assimilated(a_workunit(canonical=1), now=NOW)
     waiting = move(finished, [valid])
@@ -222,7 +222,7 @@ def test_files_go_when_all_is_over_and_a_while_has_passed():
     assert ready.workunit.transition_time == NEVER
 
 
-def test_files_stay_while_anybody_needs_them():
+def test_files_are_kept_until_assimilation_and_all_results_are_over():
     valid = a_success(1, validate_state=ValidateState.VALID)
     much_later = NOW + 10 * SETTINGS.delete_delay
     wanted = a_workunit(canonical=1, assimilate_state=AssimilateState.READY)

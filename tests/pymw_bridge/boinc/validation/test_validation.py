@@ -1,4 +1,7 @@
-"""The daemon's validator over a real store: judges that fail, and liars that are caught."""
+"""Tests for the daemon's validator on a real store, with failing judges and dishonest hosts.
+
+A judge is the object that examines output files.
+"""
 
 from __future__ import annotations
 
@@ -12,11 +15,11 @@ from pymw_bridge.boinc.states import Outcome, Reach, ServerState, ValidateState
 from pymw_bridge.boinc.validation.output_check import DocumentJudge, Finding
 from tests.pymw_bridge.boinc.validation.factories import SETTINGS
 
-ALONE = replace(SETTINGS, believe_all=True)
+TRUST_ALL = replace(SETTINGS, believe_all=True)
 
 
 class BusyJudge(DocumentJudge):
-    """Writes to the project while it examines, as a web process does."""
+    """A judge that writes to the store while examining outputs, as a web process might."""
 
     store = None
 
@@ -28,7 +31,7 @@ class BusyJudge(DocumentJudge):
 
 def test_web_processes_can_write_while_the_judge_examines(project):
     judge = BusyJudge()
-    running = project(judge=judge, settings=ALONE)
+    running = project(judge=judge, settings=TRUST_ALL)
     judge.store = SqliteStore(running.folder / "project.sqlite3", wait=0.1)
     running.submit()
     running.step()
@@ -40,7 +43,7 @@ def test_web_processes_can_write_while_the_judge_examines(project):
 
 
 class FailingJudge(DocumentJudge):
-    """Fails on results of these workunits."""
+    """A judge that raises on the results of the workunits named in `bad`."""
 
     bad = frozenset()
 
@@ -51,10 +54,10 @@ class FailingJudge(DocumentJudge):
         return super().examine(jobs)
 
 
-def test_a_result_on_which_the_judge_fails_stops_no_other(project, caplog):
+def test_a_judge_failure_on_one_result_does_not_block_others(project, caplog):
     judge = FailingJudge()
     judge.bad = {"app_2"}
-    running = project(judge=judge, settings=ALONE)
+    running = project(judge=judge, settings=TRUST_ALL)
     running.submit(3, target_nresults=1)
     running.step()
     running.compute(running.host(1))
@@ -70,7 +73,7 @@ def test_a_result_on_which_the_judge_fails_stops_no_other(project, caplog):
 def test_a_result_on_which_the_judge_fails_every_time_is_refused(project):
     judge = FailingJudge()
     judge.bad = {"app_1"}
-    running = project(judge=judge, settings=ALONE)
+    running = project(judge=judge, settings=TRUST_ALL)
     running.submit(2, target_nresults=1)
     running.step()
     other, bad = sorted(running.take(running.host(1)), key=lambda result: -result.workunit)
@@ -84,10 +87,10 @@ def test_a_result_on_which_the_judge_fails_every_time_is_refused(project):
     assert running.results()[1].server_state == ServerState.UNSENT
 
 
-def test_a_judge_that_is_broken_costs_nobody_a_result(project):
+def test_a_judge_that_fails_on_everything_invalidates_no_result_at_first(project):
     judge = FailingJudge()
     judge.bad = {"app_1", "app_2"}
-    running = project(judge=judge, settings=ALONE)
+    running = project(judge=judge, settings=TRUST_ALL)
     running.submit(2, target_nresults=1)
     running.step()
     running.compute(running.host(1))
@@ -98,10 +101,10 @@ def test_a_judge_that_is_broken_costs_nobody_a_result(project):
     assert all(workunit.canonical for workunit in running.all_workunits())
 
 
-def test_no_result_waits_for_a_broken_judge_for_ever(project):
+def test_a_result_is_eventually_rejected_if_the_judge_stays_broken(project):
     judge = FailingJudge()
     judge.bad = {"app_1"}
-    running = project(judge=judge, settings=ALONE)
+    running = project(judge=judge, settings=TRUST_ALL)
     running.submit(target_nresults=1)
     running.step()
     running.compute(running.host(1))
@@ -111,7 +114,7 @@ def test_no_result_waits_for_a_broken_judge_for_ever(project):
 
 
 class ForgeryJudge(DocumentJudge):
-    """Takes the value "forged" for a forgery."""
+    """A judge that reports any output containing "forged" as a forgery."""
 
     def examine(self, jobs):
         return [
@@ -121,7 +124,7 @@ class ForgeryJudge(DocumentJudge):
 
 
 def a_liar_is_caught(running, *, seen):
-    """A reliable host went alone with app_1 and forges app_2; returns it."""
+    """Let a trusted host finish app_1 unconfirmed and then forge app_2. Return the host."""
     liar = running.host(1, trusted=True, valid=1000)
     running.submit(2, target_nresults=1, min_quorum=1, reach=Reach.TRUSTED)
     running.step()
@@ -134,7 +137,7 @@ def a_liar_is_caught(running, *, seen):
     return liar
 
 
-def test_a_host_that_lies_is_distrusted_and_what_rests_on_it_is_named(project):
+def test_a_lying_host_is_distrusted_and_affected_workunits_are_reported(project):
     seen = []
     running = project(
         judge=ForgeryJudge(), on_distrust=lambda host, why, work: seen.append((host, why, work))
@@ -148,15 +151,15 @@ def test_a_host_that_lies_is_distrusted_and_what_rests_on_it_is_named(project):
     assert (known.distrusted, known.trusted, known.consecutive_valid) == (why, False, 0)
 
 
-def test_distrust_is_written_together_with_what_follows_from_it(project):
+def test_distrust_is_rolled_back_if_the_callback_fails(project):
     attempts = []
 
-    def tell(host, why, work):
+    def on_distrust(host, why, work):
         attempts.append(host)
         if len(attempts) == 1:
             raise RuntimeError("the site cannot hear it now")
 
-    running = project(judge=ForgeryJudge(), on_distrust=tell)
+    running = project(judge=ForgeryJudge(), on_distrust=on_distrust)
     a_liar_is_caught(running, seen=attempts)
     assert not running.hosts()[0].distrusted
     running.step(60)
@@ -165,7 +168,7 @@ def test_distrust_is_written_together_with_what_follows_from_it(project):
     assert len(attempts) == 2
 
 
-def test_a_liar_who_is_caught_twice_is_named_once(project):
+def test_a_host_caught_twice_is_reported_once(project):
     seen = []
     running = project(judge=ForgeryJudge(), on_distrust=lambda *news: seen.append(news))
     liar = running.host(1)
@@ -204,8 +207,8 @@ def test_hosts_of_people_who_are_not_admitted_decide_nothing(project):
     assert len(running.results()) == 3
 
 
-def test_a_host_record_is_not_a_place_to_hide(project):
-    running = project(settings=ALONE)
+def test_a_result_from_an_unknown_host_is_invalid(project):
+    running = project(settings=TRUST_ALL)
     running.submit(target_nresults=1)
     running.step()
     (result,) = running.take(Host(77, 5, 1))
@@ -215,10 +218,11 @@ def test_a_host_record_is_not_a_place_to_hide(project):
     assert not running.workunit().canonical
 
 
-def an_argument(project, lying, late, *, dismissed=frozenset(), meanwhile=frozenset()):
-    """Two hosts made a result canonical; then a third one, too late, says something else.
+def late_disagreement(project, lying, late, *, dismissed=frozenset(), meanwhile=frozenset()):
+    """Let two hosts agree on the value `lying`, and a third host report `late` after its deadline.
 
-    Owners in `dismissed` do not count; those in `meanwhile` are dismissed between the two.
+    Owners in `dismissed` are not admitted. Owners in `meanwhile` lose their admission just before
+    the late report. Return the project and a list of `(distrusted host ID, affected workunits)`.
     """
     caught = []
     running = project(
@@ -244,8 +248,8 @@ def an_argument(project, lying, late, *, dismissed=frozenset(), meanwhile=frozen
     return running, caught
 
 
-def test_one_honest_host_that_comes_late_brings_accomplices_down(project):
-    running, caught = an_argument(project, "a lie", None)
+def test_a_late_honest_result_exposes_colluding_hosts(project):
+    running, caught = late_disagreement(project, "a lie", None)
     assert not caught
     running.compute(running.store.server_host())
     running.step()
@@ -256,9 +260,11 @@ def test_one_honest_host_that_comes_late_brings_accomplices_down(project):
 
 
 @pytest.mark.parametrize("meanwhile", [{1, 2}, set()], ids=["before the truth", "after it"])
-def test_the_lie_of_people_who_are_dismissed_is_found_out_all_the_same(project, meanwhile):
+def test_a_lie_is_detected_even_if_its_owners_lose_their_admission(project, meanwhile):
     dismissed = set()
-    running, caught = an_argument(project, "a lie", None, dismissed=dismissed, meanwhile=meanwhile)
+    running, caught = late_disagreement(
+        project, "a lie", None, dismissed=dismissed, meanwhile=meanwhile
+    )
     dismissed |= {1, 2}
     running.compute(running.store.server_host())
     running.step()
@@ -266,8 +272,8 @@ def test_the_lie_of_people_who_are_dismissed_is_found_out_all_the_same(project, 
     assert [unit.id for _, units in caught for unit in units] == [1, 1]
 
 
-class Confused(DocumentJudge):
-    """Calls everything forged until it has come to its senses."""
+class FaultyJudge(DocumentJudge):
+    """A faulty judge that reports every output as forged while `confused` is true."""
 
     confused = True
 
@@ -277,8 +283,8 @@ class Confused(DocumentJudge):
         return super().examine(jobs)
 
 
-def test_a_defect_of_the_judge_does_not_end_trust_in_the_server(project, caplog):
-    judge = Confused()
+def test_a_faulty_judge_does_not_make_the_server_distrusted(project, caplog):
+    judge = FaultyJudge()
     running = project(judge=judge)
     running.submit(2, needs_trusted=True, min_quorum=1, target_nresults=1)
     running.step()
@@ -295,7 +301,7 @@ def test_a_defect_of_the_judge_does_not_end_trust_in_the_server(project, caplog)
 
 
 def test_a_liar_that_comes_late_changes_nothing(project):
-    running, caught = an_argument(project, None, "a lie")
+    running, caught = late_disagreement(project, None, "a lie")
     before = running.workunit().canonical
     running.compute(running.store.server_host())
     running.step()
@@ -304,8 +310,8 @@ def test_a_liar_that_comes_late_changes_nothing(project):
     assert running.workunit().canonical == before
 
 
-def test_an_argument_that_the_server_cannot_settle_ends_too(project):
-    running, caught = an_argument(project, None, "another")
+def test_a_disagreement_ends_even_if_the_server_cannot_resolve_it(project):
+    running, caught = late_disagreement(project, None, "another")
     server = running.store.server_host()
     for _ in range(20):
         for result in running.take(server):

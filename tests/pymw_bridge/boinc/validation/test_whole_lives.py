@@ -1,4 +1,4 @@
-"""Whole lives of a workunit among hosts that vanish, lie, abort, and come late."""
+"""Stateful property test of a workunit's lifecycle, with hosts that fail, lie or report late."""
 
 from __future__ import annotations
 
@@ -45,7 +45,9 @@ CAME_TOO_LATE = (Outcome.NO_REPLY, Outcome.CLIENT_DETACHED)
 
 
 class WholeLife(RuleBasedStateMachine):
-    """The daemon's part is played by `settle`, hosts and time by the rules."""
+    """A state machine for one workunit. The rules act as hosts and clock, `settle` as
+    the daemon.
+    """
 
     @initialize(
         wanted=st.integers(1, 3),
@@ -71,10 +73,10 @@ class WholeLife(RuleBasedStateMachine):
         )
         self.settle()
 
-    # What the daemon does.
+    # Actions of the daemon.
 
     def settle(self):
-        """Everything that can be done now."""
+        """Run the transitioner and the validator until nothing is due."""
         for _ in range(9):
             if self.workunit.transition_time <= self.now:
                 self.write(transition(self.workunit, self.results, now=self.now, settings=SETTINGS))
@@ -107,7 +109,7 @@ class WholeLife(RuleBasedStateMachine):
         if was_ready == AssimilateState.INIT != self.workunit.assimilate_state:
             self.assimilations += 1
 
-    # What hosts do.
+    # Actions of hosts.
 
     def takeable(self, host):
         owners = {result.owner for result in self.results if result.host} - {SERVER}
@@ -161,7 +163,7 @@ class WholeLife(RuleBasedStateMachine):
     def wait(self, seconds):
         self.now += seconds
         if any(result.deadline <= self.now for result in self.under_way()):
-            self.workunit.transition_time = self.now  # `wake_expired`
+            self.workunit.transition_time = self.now  # as `wake_expired` would
         self.settle()
 
     @precondition(lambda self: self.workunit.assimilate_state == AssimilateState.READY)
@@ -182,7 +184,7 @@ class WholeLife(RuleBasedStateMachine):
 
     def report(self, result, *, faults=False):
         lie = result.owner == LIAR
-        if lie and self.hosts[result.host].consecutive_valid:  # one of its hosts cannot even lie
+        if lie and self.hosts[result.host].consecutive_valid:  # this host returns garbage
             self.outputs[result.id] = Finding(problem="nonsense", forged=faults)
         else:
             self.outputs[result.id] = Finding("lie" if lie else "truth", faults=lie and faults)
@@ -194,7 +196,7 @@ class WholeLife(RuleBasedStateMachine):
         self.workunit.transition_time = min(self.workunit.transition_time, self.now)
         self.settle()
 
-    # What always holds.
+    # Invariants.
 
     @invariant()
     def it_waits_for_something(self):
@@ -217,7 +219,7 @@ class WholeLife(RuleBasedStateMachine):
         assert not any(self.hosts[number].distrusted for number in (3, 4, 5, 9))
 
     def teardown(self):
-        """With nothing but the server at work and time passing, it comes to its end."""
+        """Check that the workunit finishes when only the server computes and time passes."""
         for _ in range(60):
             if self.workunit.file_delete_state == FileDeleteState.READY:
                 return
@@ -231,7 +233,8 @@ class WholeLife(RuleBasedStateMachine):
             if result.host == 9:
                 self.report(result)
         if unsent and not any(result.for_trusted for result in unsent):
-            self.workunit = cancelled(self.workunit, now=self.now)  # as `fallback` does
+            # as the `fallback` interface does
+            self.workunit = cancelled(self.workunit, now=self.now)
         if self.workunit.assimilate_state == AssimilateState.READY:
             self.workunit = assimilated(self.workunit, now=self.now)
         self.now += self.workunit.delay_bound + SETTINGS.delete_delay

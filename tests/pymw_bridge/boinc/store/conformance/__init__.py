@@ -1,18 +1,20 @@
-"""The conformance suite: every sentence of `Store`, as tests for whatever implements it.
+"""The conformance suite, which tests any implementation of `Store` against its contract.
 
-A test module of an implementation derives from the two classes and gives them its fixtures:
+To use it, subclass the two exported classes and provide three fixtures:
 
     class TestTheStoreInDjango(StoreConformance):
         @pytest.fixture
         def store(self): ...
+
         @pytest.fixture
         def make_device(self, store): ...   # make_device("ann") -> (Device, account key)
+
         @pytest.fixture
         def revoke(self, store): ...        # revoke(device)
 
     class TestTheStoreInDjangoUnderThreads(StoreUnderThreads): ...
 
-`StoreUnderThreads` has the tests in which two threads meet in real transactions.
+`StoreUnderThreads` contains the tests that run real transactions in concurrent threads.
 """
 
 from __future__ import annotations
@@ -33,4 +35,4 @@ __all__ = ["StoreConformance", "StoreUnderThreads"]
 class StoreConformance(
     PeopleTests, HostTests, QueueTests, ReportTests, WorkunitTests, TransactionTests
 ):
-    """All that can be tested in one thread."""
+    """All store conformance tests that run in a single thread."""

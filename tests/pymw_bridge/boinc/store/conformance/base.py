@@ -1,4 +1,4 @@
-"""What all tests of stores start from: a project with people, hosts and work."""
+"""The row factory and base class shared by the store conformance tests."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ ODD_TEXTS = [
 
 
 class World:
-    """Makes rows that are there for real, so that every reference in them leads somewhere."""
+    """A factory that inserts real rows into a store, so that all foreign keys are valid."""
 
     def __init__(self, store, make_device):
         self.store = store
@@ -30,12 +30,12 @@ class World:
         self._numbers = count(1)
 
     def owner(self, name="ann"):
-        """A person with a device."""
+        """Create a device for the volunteer `name` and return the device."""
         device, _key = self.make_device(name)
         return device
 
     def host(self, device=None, **fields):
-        """A stored host, of a person of its own unless a device is given."""
+        """Store and return a host. It gets a new owner unless `device` is given."""
         device = device or self.owner(f"owner {next(self._numbers)}")
         return self.store.add_host(Host(0, device.owner, device.id, **fields))
 
@@ -47,7 +47,7 @@ class World:
         )
 
     def workunits(self, how_many, **fields):
-        """Stored workunits, each with an own file."""
+        """Store and return `how_many` workunits, each with its own input file."""
         made = []
         for _ in range(how_many):
             number = next(self._numbers)
@@ -60,7 +60,7 @@ class World:
         return self.workunits(1, **fields)[0]
 
     def results(self, workunit, how_many=1, **fields):
-        """Stored results of a workunit, unsent unless told otherwise."""
+        """Store and return `how_many` results of the workunit, which are unsent by default."""
         names = [f"{workunit.name}_r{next(self._numbers)}" for _ in range(how_many)]
         about = {"priority": workunit.priority, "reach": workunit.reach, "created": 1000.0}
         self.store.add_results([Result(0, name, workunit.id, **(about | fields)) for name in names])
@@ -71,18 +71,18 @@ class World:
         return self.results(workunit or self.workunit(), 1, **fields)[0]
 
     def sent(self, host, workunit=None, *, sent=2000.0, deadline=5000.0, **fields):
-        """A result that the host is computing."""
-        under_way = {"server_state": ServerState.IN_PROGRESS, "sent": sent, "deadline": deadline}
+        """Store and return a result that is in progress on the host."""
+        in_progress = {"server_state": ServerState.IN_PROGRESS, "sent": sent, "deadline": deadline}
         taken = {"host": host.id, "owner": host.owner}
-        return self.result(workunit, **(under_way | taken | fields))
+        return self.result(workunit, **(in_progress | taken | fields))
 
     def over(self, host, workunit=None, *, outcome=Outcome.SUCCESS, **fields):
-        """A result that the host has reported."""
+        """Store and return a result that the host has reported."""
         ended = {"server_state": ServerState.OVER, "outcome": outcome}
         return self.sent(host, workunit, **(ended | fields))
 
     def canonical(self, host, workunit=None, **fields):
-        """A workunit whose canonical result is this host's, and that result."""
+        """Give a workunit a canonical result from the host, and return `(workunit, result)`."""
         workunit = workunit or self.workunit()
         result = self.over(host, workunit, validate_state=ValidateState.VALID, **fields)
         workunit.canonical = result.id
@@ -90,11 +90,11 @@ class World:
         return workunit, result
 
     def read(self, result):
-        """The result as it is in the store now."""
+        """Reload the result from the store."""
         return self.store.results_named([result.name])[result.name].result
 
     def save(self, result, was=None):
-        """Save one result; whether it was written."""
+        """Save the result and return True if the row was updated."""
         stored = self.read(result)
         state = was or (stored.server_state, stored.outcome)
         return self.store.save_results([result], was={result.id: state}) == {result.id}
@@ -106,7 +106,10 @@ class World:
 
 
 class WorldTests:
-    """The fixtures of the suite; `store`, `make_device` and `revoke` are the implementation's."""
+    """Base class of the conformance tests.
+
+    Each store implementation overrides the `store`, `make_device` and `revoke` fixtures.
+    """
 
     @pytest.fixture
     def store(self):

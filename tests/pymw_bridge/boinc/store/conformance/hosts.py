@@ -1,4 +1,4 @@
-"""Hosts: what clients say of them, what is counted, whom to believe."""
+"""Store conformance tests for hosts: client-reported fields, statistics and trust."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pymw_bridge.boinc.rows import Host
 from pymw_bridge.boinc.states import Outcome, ValidateState
 from tests.pymw_bridge.boinc.store.conformance.base import ODD_TEXTS, WorldTests
 
-NOT_SAID_BY_CLIENTS = {
+SERVER_MANAGED_FIELDS = {
     *("id", "owner", "created", "trusted", "distrusted", "consecutive_valid", "max_jobs_per_day"),
     *("valid", "invalid", "errors", "missed", "elapsed", "credit"),
 }
@@ -24,7 +24,7 @@ LOOKS = {
 
 
 def filled(host, step):
-    """The same host with every other field set to something of its own."""
+    """Return a copy of the host with every field changed, except for its IDs and references."""
     change = {
         str: lambda value: f"text {step}",
         bool: lambda value: not value,
@@ -42,7 +42,7 @@ def filled(host, step):
 
 
 class HostTests(WorldTests):
-    def test_a_host_is_stored_whole(self, store, world):
+    def test_every_field_of_a_host_is_stored(self, store, world):
         device = world.owner()
         other = world.host(device)
         host = filled(Host(0, device.owner, device.id, merged_into=other.id), 1)
@@ -52,29 +52,29 @@ class HostTests(WorldTests):
         assert store.host(stored.id) == stored
 
     @pytest.mark.parametrize("text", ODD_TEXTS)
-    def test_texts_of_hosts_come_back_as_they_were(self, store, world, text):
+    def test_unusual_text_in_hosts_survives_a_round_trip(self, store, world, text):
         host = world.host(domain_name=text, cpu_model=text, os_version=text)
         assert store.host(host.id) == host
         assert store.host_like(host) == host
 
-    def test_there_is_no_host_that_nobody_added(self, store, world):
+    def test_an_unknown_host_id_returns_none(self, store, world):
         host = world.host()
         assert store.host(host.id + 1) is None
         assert store.host(0) is None
         assert store.hosts([]) == {}
 
-    def test_hosts_come_by_their_numbers(self, store, world):
+    def test_hosts_are_fetched_by_id(self, store, world):
         one, two, three = (world.host() for _ in range(3))
         assert store.hosts([one.id, three.id, three.id + 99]) == {one.id: one, three.id: three}
         assert store.hosts({two.id}) == {two.id: two}
 
-    def test_saving_a_host_writes_what_clients_say_and_nothing_else(self, store, world):
+    def test_saving_a_host_writes_only_client_reported_fields(self, store, world):
         host = world.host()
         into = world.host()
-        said = replace(filled(host, 2), merged_into=into.id)
-        store.save_host(said)
-        kept = {name: getattr(host, name) for name in NOT_SAID_BY_CLIENTS}
-        assert store.host(host.id) == replace(said, **kept)
+        reported = replace(filled(host, 2), merged_into=into.id)
+        store.save_host(reported)
+        kept = {name: getattr(host, name) for name in SERVER_MANAGED_FIELDS}
+        assert store.host(host.id) == replace(reported, **kept)
 
     def test_saving_one_host_leaves_the_others(self, store, world):
         one, other = world.host(), world.host()
@@ -135,12 +135,12 @@ class HostTests(WorldTests):
             expected = expected | {"max_jobs_per_day": after.max_jobs_per_day}
         assert after == replace(host, **expected)
 
-    def test_the_first_time_of_a_host_is_its_average(self, store, world):
+    def test_a_hosts_first_run_time_becomes_its_average(self, store, world):
         host = world.host()
         store.judge_host(host.id, elapsed=10.0)
         assert store.host(host.id).elapsed == 10.0
 
-    def test_counts_of_a_host_come_on_top_of_what_others_counted(self, store, world):
+    def test_saving_a_stale_host_does_not_overwrite_its_counters(self, store, world):
         host = world.host()
         stale = store.host(host.id)
         store.judge_host(host.id, valid=1, credit=1.0)
@@ -158,7 +158,7 @@ class HostTests(WorldTests):
         assert store.device(key).credit == pytest.approx(3.5)
         assert store.device(other_key).credit == 0.0
 
-    def test_judging_one_host_leaves_the_others(self, store, world):
+    def test_recording_outcomes_for_one_host_leaves_the_others(self, store, world):
         one, other = world.host(), world.host()
         store.judge_host(one.id, valid=1, errors=1, credit=5.0, elapsed=1.0)
         store.distrust_host(one.id, reason="forged")
@@ -171,14 +171,14 @@ class HostTests(WorldTests):
         after = store.host(host.id)
         assert (after.trusted, after.distrusted) == (False, reason)
 
-    def test_the_server_is_one_trusted_host_of_nobody(self, store, world):
+    def test_the_server_is_a_single_trusted_host_without_an_owner(self, store, world):
         world.host()
         server = store.server_host()
         assert (server.owner, server.trusted, server.distrusted) == (0, True, "")
         assert store.server_host() == server
         assert store.host(server.id) == server
 
-    def test_the_server_host_is_judged_like_any_other(self, store):
+    def test_outcomes_are_recorded_for_the_server_host_too(self, store):
         server = store.server_host()
         store.judge_host(server.id, valid=2, credit=5.0)
         assert store.server_host().consecutive_valid == 2
@@ -197,25 +197,25 @@ class HostTests(WorldTests):
         assert store.unconfirmed_without(world.host().id) == []
 
     def confirmed(self, world, first, *others):
-        """A workunit with valid results of these hosts."""
+        """Create and return a workunit with a valid result from each of the hosts."""
         workunit, _ = world.canonical(first)
         for host in others:
             world.over(host, workunit, validate_state=ValidateState.VALID)
         return workunit
 
-    def test_another_host_of_the_same_owner_supports_nothing(self, store, world):
+    def test_a_host_of_the_same_owner_is_no_confirmation(self, store, world):
         device = world.owner()
         liar, twin = world.host(device), world.host(device, trusted=True)
         workunit = self.confirmed(world, liar, twin)
         assert [found.id for found in store.unconfirmed_without(liar.id)] == [workunit.id]
 
-    def test_what_the_server_confirms_needs_nobody_else(self, store, world):
+    def test_the_servers_confirmation_is_sufficient(self, store, world):
         liar = world.host()
         self.confirmed(world, liar, store.server_host())
         assert store.unconfirmed_without(liar.id) == []
 
-    def test_a_distrusted_host_supports_nothing(self, store, world):
-        """Two accomplices are found out one after the other."""
+    def test_a_distrusted_host_is_no_confirmation(self, store, world):
+        """Two colluding hosts are distrusted one after the other."""
         first, second, third = (world.host() for _ in range(3))
         workunit = self.confirmed(world, first, second, third)
         store.distrust_host(first.id, reason="forged")
@@ -232,7 +232,7 @@ class HostTests(WorldTests):
         assert store.new_hosts(owner=device.owner, since=20.0) == 2
         assert store.new_hosts(owner=device.owner, since=31.0) == 0
 
-    def test_who_had_a_valid_result_is_established(self, store, world):
+    def test_an_owner_with_a_valid_result_is_established(self, store, world):
         seasoned, beginner = world.host(), world.host()
         world.canonical(seasoned)
         store.judge_host(seasoned.id, valid=1)
@@ -245,7 +245,7 @@ class HostTests(WorldTests):
         assert store.established({beginner.owner}) == set()
         assert store.established([]) == set()
 
-    def test_who_has_a_distrusted_host_is_not_established_by_another(self, store, world):
+    def test_an_owner_with_a_distrusted_host_is_not_established(self, store, world):
         device = world.owner()
         liar, honest = world.host(device), world.host(device)
         for host in (liar, honest):
@@ -267,15 +267,15 @@ class HostTests(WorldTests):
         assert store.last_contact() == 100.0
         assert store.last_contact(trusted=True) == 50.0
 
-    def test_a_host_without_a_program_is_no_contact(self, store, world):
-        """Unless it has computed before: it may use one of another platform."""
+    def test_last_contact_ignores_hosts_without_an_app_version(self, store, world):
+        """A host with earlier valid results does count, as it may run another platform's app."""
         world.app_version(platform="windows_x86_64", deprecated=True)
         host = world.host(last_rpc=100.0, platform="windows_x86_64")
         assert store.last_contact() == 0.0
         store.judge_host(host.id, valid=1)
         assert store.last_contact() == 100.0
 
-    def test_the_server_itself_is_no_contact(self, store):
+    def test_last_contact_ignores_the_server_host(self, store):
         server = store.server_host()
         store.save_host(replace(server, last_rpc=500.0))
         assert store.last_contact() == 0.0

@@ -1,4 +1,4 @@
-"""Devices and app versions."""
+"""Store conformance tests for devices, account keys, app versions and public files."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from tests.pymw_bridge.boinc.store.conformance.base import ODD_TEXTS, WorldTests
 
 
 class PeopleTests(WorldTests):
-    def test_an_account_key_opens_its_own_device(self, store, make_device):
+    def test_an_account_key_finds_its_device(self, store, make_device):
         anns, anns_key = make_device("ann")
         bobs, bobs_key = make_device("bob")
         assert store.device(anns_key) == anns
@@ -25,27 +25,25 @@ class PeopleTests(WorldTests):
     @pytest.mark.parametrize(
         "key", ["", "0" * 40, "f" * 32, "x_y", *ODD_TEXTS, "\udcff", "a" * 9999]
     )
-    def test_an_unknown_account_key_opens_nothing(self, store, make_device, key):
+    def test_an_unknown_account_key_finds_no_device(self, store, make_device, key):
         make_device("ann")
         assert store.device(key) is None
 
-    def test_a_key_that_is_nearly_right_opens_nothing(self, store, make_device):
+    def test_a_nearly_correct_key_finds_no_device(self, store, make_device):
         _, key = make_device("ann")
         changed = key[:-1] + ("0" if key[-1] != "0" else "1")
         assert store.device(changed) is None
         assert store.device(key[:-1]) is None
         assert store.device(key + "0") is None
 
-    def test_a_revoked_account_key_opens_nothing(self, store, make_device, revoke):
+    def test_a_revoked_account_key_finds_no_device(self, store, make_device, revoke):
         device, key = make_device("ann")
         _, other_key = make_device("ann")
         revoke(device)
         assert store.device(key) is None
         assert store.device(other_key) is not None
 
-    def test_app_versions_come_in_the_order_of_the_platforms_and_the_newest_first(
-        self, store, world
-    ):
+    def test_app_versions_are_ordered_by_platform_then_newest_first(self, store, world):
         old, new = world.app_version(99), world.app_version(102)
         arm = world.app_version(101, "aarch64-unknown-linux-gnu")
         world.app_version(103, "windows_x86_64")

@@ -1,4 +1,4 @@
-"""The queue: what is unsent, in which order, and for whom."""
+"""Store conformance tests for the queue of unsent results: order, paging and eligibility."""
 
 from __future__ import annotations
 
@@ -12,7 +12,9 @@ from tests.pymw_bridge.boinc.store.conformance.base import WorldTests
 class QueueTests(WorldTests):
     @pytest.fixture
     def unsent(self, store):
-        """unsent(trusted=…, limit=…, after=…) -> names of results."""
+        """Provide `unsent(trusted=..., limit=..., after=...)`, which returns queued
+        result names.
+        """
 
         def ask(*, trusted=False, limit=100, after=None):
             def work():
@@ -50,7 +52,7 @@ class QueueTests(WorldTests):
         assert unsent(trusted=False) == [ordinary.name]
         assert unsent(trusted=True) == [ordinary.name, confirming.name, private.name]
 
-    def test_what_waits_for_trusted_hosts_is_found_behind_everything_else(self, store, world):
+    def test_results_for_trusted_hosts_can_be_listed_separately(self, store, world):
         workunit, urgent = world.workunit(), world.workunit(priority=9)
         world.results(urgent, 3)
         late = world.result(workunit, for_trusted=True, created=9.0)
@@ -61,13 +63,13 @@ class QueueTests(WorldTests):
         assert names == [first.name, early.name, late.name]
         assert [each.workunit.id for each in store.unsent_for_trusted(limit=1)] == [urgent.id]
 
-    def test_no_more_come_than_were_asked_for(self, world, unsent):
+    def test_the_limit_is_respected(self, world, unsent):
         names = [result.name for result in world.results(world.workunit(), 5)]
         assert unsent(limit=3) == names[:3]
         assert unsent(limit=0) == []
 
     @pytest.mark.parametrize("trusted", [False, True])
-    def test_paging_through_the_queue_meets_every_result_once(self, store, world, trusted):
+    def test_paging_returns_every_result_once(self, store, world, trusted):
         for priority in (0, 5, -5):
             workunit = world.workunit(priority=priority)
             for created in (100.25, 100.5, 100.25):
@@ -83,13 +85,13 @@ class QueueTests(WorldTests):
         assert len(keys) == 18
         assert keys == sorted(set(keys))
 
-    def test_what_comes_after_a_result_that_was_sent_meanwhile_is_still_there(self, world, unsent):
+    def test_paging_continues_after_a_result_that_has_left_the_queue(self, world, unsent):
         first, second = world.results(world.workunit(), 2)
         first.server_state = ServerState.IN_PROGRESS
         assert world.save(first)
         assert unsent(after=(first.priority, first.created, first.id)) == [second.name]
 
-    def test_results_of_the_queue_come_with_their_workunits_without_files(self, store, world):
+    def test_queued_results_include_their_workunits_without_files(self, store, world):
         workunit = world.workunit(priority=3, excluded=(4, 5))
         result = world.result(workunit)
         (found,) = store.atomically(lambda: store.unsent(trusted=True, limit=5))
@@ -103,7 +105,7 @@ class QueueTests(WorldTests):
         assert world.save(one)
         assert unsent() == [other.name]
 
-    def test_who_ever_took_a_result_of_a_workunit_is_known(self, store, world):
+    def test_all_recipients_of_a_workunit_are_listed(self, store, world):
         ann, bob = world.host(), world.host()
         one, two, three = world.workunits(3)
         world.sent(ann, one)
@@ -119,15 +121,15 @@ class QueueTests(WorldTests):
         assert not store.takers([])
 
     @pytest.mark.parametrize("outcome", list(Outcome))
-    def test_when_a_result_was_lost_is_known(self, store, world, outcome):
-        """By its report, else by its deadline."""
+    def test_a_recipient_records_when_its_result_was_lost(self, store, world, outcome):
+        """The time of loss is the time of the report, or the deadline if there was no report."""
         ann, workunit = world.host(), world.workunit()
         world.over(ann, workunit, outcome=outcome, received=4000.0)
         world.over(ann, workunit, outcome=outcome)
         expected = [4000.0, 5000.0] if outcome in LOST_OUTCOMES else [0.0, 0.0]
         assert sorted(taker.lost for taker in store.takers([workunit.id])[workunit.id]) == expected
 
-    def test_the_server_takes_like_any_host(self, store, world):
+    def test_the_server_is_listed_as_a_recipient_too(self, store, world):
         workunit, server = world.workunit(), store.server_host()
         world.sent(server, workunit)
         assert store.takers([workunit.id]) == {workunit.id: [Taker(0, server.id)]}
@@ -149,12 +151,12 @@ class QueueTests(WorldTests):
         found = store.input_files([one.id, two.id])
         assert found == {one.id: (shared, shared), two.id: (shared, shared)}
 
-    def test_a_queue_of_a_thousand_workunits_is_made_in_one_go(self, store, world, unsent):
+    def test_a_thousand_workunits_can_be_queued_in_bulk(self, store, world, unsent):
         made = world.workunits(1000)
         store.add_results(
             [
-                Result(0, f"{workunit.name}_0", workunit.id, created=float(place))
-                for place, workunit in enumerate(made)
+                Result(0, f"{workunit.name}_0", workunit.id, created=float(index))
+                for index, workunit in enumerate(made)
             ]
         )
         assert len({workunit.id for workunit in made}) == 1000

@@ -1,4 +1,4 @@
-"""Results under way and after: compare and set, late reports, names."""
+"""Store conformance tests for results: compare-and-set updates, late reports and look-ups."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class ReportTests(WorldTests):
     def host(self, world):
         return world.host()
 
-    def test_a_result_is_written_whole(self, store, world, host):
+    def test_every_field_of_a_result_is_saved(self, store, world, host):
         version = world.app_version()
         result = replace(
             world.result(),
@@ -58,7 +58,7 @@ class ReportTests(WorldTests):
         assert store.save_results([result], was={result.id: UNSENT}) == {result.id}
         assert world.read(result) == result
 
-    def test_a_new_result_is_stored_whole(self, store, world, host):
+    def test_every_field_of_a_new_result_is_stored(self, store, world, host):
         workunit = world.workunit(priority=9)
         given = {"priority": 9, "created": 7.5, "for_trusted": True, "digest": "d", "stderr": "é"}
         result = world.sent(host, workunit, **given)
@@ -81,7 +81,7 @@ class ReportTests(WorldTests):
         assert store.save_results([late], was={result.id: MISSED}) == set()
         assert world.read(result) == result
 
-    def test_of_several_results_those_are_written_that_are_as_they_were(self, store, world, host):
+    def test_a_bulk_save_skips_results_whose_state_has_changed(self, store, world, host):
         one, two, three = world.results(world.workunit(), 3)
         for result in (one, two, three):
             result.server_state = ServerState.IN_PROGRESS
@@ -98,7 +98,7 @@ class ReportTests(WorldTests):
         assert store.save_results([result], was={result.id: UNDER_WAY}) == {result.id}
         assert store.save_results([result], was={result.id: UNDER_WAY}) == {result.id}
 
-    def test_a_late_report_turns_no_reply_into_what_it_was(self, store, world, host):
+    def test_a_late_report_replaces_the_no_reply_outcome(self, store, world, host):
         missed = world.over(host, outcome=Outcome.NO_REPLY)
         report = replace(missed, outcome=Outcome.SUCCESS, received=9.0, elapsed=8.0)
         assert store.save_results([report], was={report.id: MISSED}) == {report.id}
@@ -121,9 +121,9 @@ class ReportTests(WorldTests):
         refuted = replace(valid, validate_state=ValidateState.INVALID, problem="forged", credit=0.0)
         assert store.save_results([refuted], was={result.id: DONE}) == {result.id}
         assert world.read(result) == refuted
-        anew = replace(result, validate_state=ValidateState.INIT)
-        assert store.save_results([anew], was={result.id: DONE}) == {result.id}
-        assert world.read(result) == anew
+        reset = replace(result, validate_state=ValidateState.INIT)
+        assert store.save_results([reset], was={result.id: DONE}) == {result.id}
+        assert world.read(result) == reset
 
     def test_a_result_that_the_validator_could_not_read_changes_its_outcome(
         self, store, world, host
@@ -139,12 +139,12 @@ class ReportTests(WorldTests):
         assert world.read(result) == unread
 
     @pytest.mark.parametrize("text", ODD_TEXTS)
-    def test_texts_of_results_come_back_as_they_were(self, store, world, host, text):
+    def test_unusual_text_in_results_survives_a_round_trip(self, store, world, host, text):
         result = replace(world.sent(host), stderr=text, problem=text)
         assert world.save(result)
         assert world.read(result) == result
 
-    def test_what_a_host_computes_comes_with_workunits_and_files(self, store, world, host):
+    def test_assigned_results_include_their_workunits_and_files(self, store, world, host):
         files = (world.file(), world.file(open_name="in_1", private=True))
         workunit = world.workunit(files=files)
         first, second = world.sent(host, workunit), world.sent(host)
@@ -169,7 +169,7 @@ class ReportTests(WorldTests):
     @pytest.mark.parametrize(
         "change", [str.upper, lambda name: f"{name} ", lambda name: f"{name}\0"]
     )
-    def test_a_name_that_is_nearly_right_names_no_result(self, store, world, change):
+    def test_result_names_must_match_exactly(self, store, world, change):
         result = world.result()
         assert store.results_named([change(result.name)]) == {}
 
@@ -200,7 +200,7 @@ class ReportTests(WorldTests):
         assert not found.get(empty.id)
         assert not store.results_of([])
 
-    def test_counts_say_where_everything_is(self, store, world):
+    def test_counts_cover_hosts_and_each_result_state(self, store, world):
         names = {"hosts", "unsent", "in_progress", "over"}
         names |= {"waiting_validation", "waiting_assimilation"}
         assert store.counts() == dict.fromkeys(names, 0)

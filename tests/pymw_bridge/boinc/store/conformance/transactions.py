@@ -1,4 +1,4 @@
-"""All or nothing, one after the other."""
+"""Store conformance tests for transactions: atomicity, nesting and locking."""
 
 from __future__ import annotations
 
@@ -13,11 +13,11 @@ from tests.pymw_bridge.boinc.store.conformance.base import WorldTests
 from tests.timeouts import PLENTY
 
 GRACE = 0.2
-"""Seconds in which a store without locks would have got past them."""
+"""Seconds to wait, long enough for the second thread to proceed if the store had no locks."""
 
 
-class Refused(Exception):
-    """What the tests raise in the middle of a transaction."""
+class Abort(Exception):
+    """Raised by the tests to abort a transaction."""
 
 
 class TransactionTests(WorldTests):
@@ -47,9 +47,9 @@ class TransactionTests(WorldTests):
             store.save_workunits([replace(workunit, target_nresults=8)])
             sent = replace(result, server_state=ServerState.IN_PROGRESS)
             store.save_results([sent], was={result.id: (result.server_state, result.outcome)})
-            raise Refused
+            raise Abort
 
-        with pytest.raises((Refused, ValueError)):
+        with pytest.raises((Abort, ValueError)):
             store.atomically(work)
         assert store.host(host.id) == host
         assert store.workunit(workunit.id) == workunit
@@ -61,9 +61,9 @@ class TransactionTests(WorldTests):
 
         def work():
             store.atomically(lambda: store.judge_host(host.id, valid=1))
-            raise Refused
+            raise Abort
 
-        with pytest.raises(Refused):
+        with pytest.raises(Abort):
             store.atomically(work)
         assert store.host(host.id) == host
 
@@ -72,11 +72,11 @@ class TransactionTests(WorldTests):
 
         def inner():
             store.judge_host(host.id, errors=1)
-            raise Refused
+            raise Abort
 
         def outer():
             store.judge_host(host.id, valid=1)
-            with pytest.raises(Refused):
+            with pytest.raises(Abort):
                 store.atomically(inner)
             store.judge_host(host.id, valid=1)
 
@@ -84,7 +84,7 @@ class TransactionTests(WorldTests):
         after = store.host(host.id)
         assert (after.valid, after.errors) == (2, 0)
 
-    def test_a_transaction_goes_on_after_a_key_that_is_taken(self, store, world):
+    def test_a_transaction_continues_after_a_duplicate_key_error(self, store, world):
         world.workunit(key="k")
         host = world.host()
 
@@ -97,14 +97,14 @@ class TransactionTests(WorldTests):
         store.atomically(work)
         assert store.host(host.id).valid == 2
 
-    def test_after_an_error_the_next_transaction_is_whole(self, store, world):
+    def test_a_failed_transaction_does_not_affect_the_next_one(self, store, world):
         host = world.host()
 
         def fail():
             store.judge_host(host.id, errors=1)
-            raise Refused
+            raise Abort
 
-        with pytest.raises(Refused):
+        with pytest.raises(Abort):
             store.atomically(fail)
         store.atomically(lambda: store.judge_host(host.id, valid=1))
         after = store.host(host.id)
@@ -112,14 +112,18 @@ class TransactionTests(WorldTests):
 
 
 class StoreUnderThreads(WorldTests):
-    """`thread_ends` may be overridden: called at the end of every thread that used the store."""
+    """Conformance tests in which several threads run transactions concurrently.
+
+    Subclasses may override `thread_ends`, which is called whenever a thread finishes using the
+    store.
+    """
 
     def thread_ends(self):
-        """Let go of what this thread holds of the database."""
+        """Release the current thread's database resources."""
 
     @pytest.fixture
     def threads(self):
-        """threads(work) -> a future of `work` in a thread."""
+        """Provide `threads(work)`, which runs `work` in a thread and returns a future."""
         with ThreadPoolExecutor(4) as pool:
 
             def run(work):
@@ -131,13 +135,16 @@ class StoreUnderThreads(WorldTests):
             yield lambda work: pool.submit(run, work)
 
     def assert_waits(self, store, threads, *, lock, write, read):
-        """A second `lock` waits for the transaction of the first, and then sees what it wrote."""
-        locked, at_the_door, inside = (threading.Event() for _ in range(3))
+        """Call `lock` in two concurrent transactions, and return what the second one reads.
+
+        If locking works, the second transaction waits for the first and sees the result of `write`.
+        """
+        locked, second_started, inside = (threading.Event() for _ in range(3))
 
         def first():
             lock()
             locked.set()
-            assert at_the_door.wait(PLENTY)
+            assert second_started.wait(PLENTY)
             inside.wait(GRACE)
             write()
 
@@ -146,12 +153,12 @@ class StoreUnderThreads(WorldTests):
             inside.set()
             return read()
 
-        def come_second():
+        def run_second():
             assert locked.wait(PLENTY)
-            at_the_door.set()
+            second_started.set()
             return store.atomically(second)
 
-        done = [threads(lambda: store.atomically(first)), threads(come_second)]
+        done = [threads(lambda: store.atomically(first)), threads(run_second)]
         done[0].result(PLENTY)
         return done[1].result(PLENTY)
 
@@ -177,7 +184,7 @@ class StoreUnderThreads(WorldTests):
         )
         assert seen == 7
 
-    def test_a_reader_sees_nothing_half_done(self, store, world, threads):
+    def test_a_reader_sees_no_uncommitted_changes(self, store, world, threads):
         host = world.host()
         written, looked = threading.Event(), threading.Event()
 
@@ -193,7 +200,7 @@ class StoreUnderThreads(WorldTests):
         done.result(PLENTY)
         assert (before, store.host(host.id).valid) == (0, 1)
 
-    def test_many_threads_lose_no_count(self, store, world, threads):
+    def test_concurrent_counter_updates_are_not_lost(self, store, world, threads):
         host = world.host()
 
         def count():
@@ -232,7 +239,7 @@ class StoreUnderThreads(WorldTests):
             host.id for host in hosts
         }
 
-    def test_the_server_host_is_made_once(self, store, threads):
+    def test_the_server_host_is_created_only_once(self, store, threads):
         start = threading.Barrier(4)
 
         def ask():

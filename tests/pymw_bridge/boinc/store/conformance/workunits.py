@@ -1,4 +1,6 @@
-"""Workunits: adding them, finding what the master must look at."""
+"""Store conformance tests for workunits: adding, saving, removing and finding those
+with work due.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +18,9 @@ NEVER = float(2**53)
 class WorkunitTests(WorldTests):
     @pytest.fixture
     def due(self, store):
-        """due(now=…, limit=…) -> ids of workunits."""
+        """Provide `due(now=..., limit=...)`, which returns the IDs of the workunits
+        that are due.
+        """
 
         def ask(*, now, limit=100):
             found = store.atomically(lambda: store.due(now=now, limit=limit))
@@ -24,7 +28,7 @@ class WorkunitTests(WorldTests):
 
         return ask
 
-    def test_a_workunit_is_stored_whole(self, store, world):
+    def test_every_field_of_a_workunit_is_stored(self, store, world):
         workunit = Workunit(
             0,
             name="app_whole",
@@ -60,7 +64,7 @@ class WorkunitTests(WorldTests):
         assert store.workunit(stored.id) == stored
 
     @pytest.mark.parametrize("text", ODD_TEXTS)
-    def test_texts_of_workunits_come_back_as_they_were(self, store, world, text):
+    def test_unusual_text_in_workunits_survives_a_round_trip(self, store, world, text):
         workunit = world.workunit(label=text, batch=text, key=text)
         assert store.workunit(workunit.id) == workunit
         assert store.workunits_by_key([text])[text].id == workunit.id
@@ -72,13 +76,13 @@ class WorkunitTests(WorldTests):
         assert ids == sorted(set(ids))
         assert store.add_workunits([]) == []
 
-    def test_there_is_no_workunit_that_nobody_added(self, store, world):
+    def test_an_unknown_workunit_id_returns_none(self, store, world):
         workunit = world.workunit()
         assert store.workunit(workunit.id + 1) is None
         assert store.atomically(lambda: store.lock_workunit(workunit.id + 1)) is None
 
     @pytest.mark.parametrize("taken", [{"name": "one"}, {"key": "k1"}], ids=["name", "key"])
-    def test_a_name_or_key_that_is_taken_adds_nothing_at_all(self, store, world, taken):
+    def test_a_duplicate_name_or_key_rejects_the_whole_batch(self, store, world, taken):
         world.workunit(name="one", key="k1")
         free = Workunit(0, "free", "free", "app", 1.0, 1.0, files=(world.file(),))
         clash = replace(free, **({"name": "two", "key": "k2"} | taken))
@@ -119,7 +123,7 @@ class WorkunitTests(WorldTests):
         locked = store.atomically(lambda: store.lock_workunit(workunit.id))
         assert locked == replace(workunit, files=())
 
-    def test_the_longest_due_come_first(self, world, due):
+    def test_the_most_overdue_workunits_come_first(self, world, due):
         three, one, two = (world.workunit(transition_time=time) for time in (30.0, 10.0, 20.0))
         late = world.workunit(transition_time=40.0)
         world.workunit(transition_time=NEVER)
@@ -164,7 +168,7 @@ class WorkunitTests(WorldTests):
         store.save_workunits(waiting)
         assert store.to_validate(limit=10) == waiting[1:]
 
-    def test_workunits_whose_outcome_is_awaited_are_found(self, store, world):
+    def test_workunits_ready_for_assimilation_are_found(self, store, world):
         ready = world.workunits(3, assimilate_state=AssimilateState.READY)
         world.workunit(assimilate_state=AssimilateState.DONE)
         world.workunit()
@@ -174,14 +178,14 @@ class WorkunitTests(WorldTests):
         store.save_workunits([ready[0]])
         assert store.to_assimilate(limit=10) == [replace(each, files=()) for each in ready[1:]]
 
-    def test_workunits_whose_files_may_go_come_with_files(self, store, world):
+    def test_workunits_ready_for_file_deletion_include_their_files(self, store, world):
         ready = world.workunits(2, file_delete_state=FileDeleteState.READY)
         for state in (FileDeleteState.INIT, FileDeleteState.DONE, FileDeleteState.ERROR):
             world.workunit(file_delete_state=state)
         assert store.to_delete(limit=10) == ready
         assert store.to_delete(limit=1) == ready[:1]
 
-    def test_what_is_done_with_comes_by_its_number(self, store, world):
+    def test_purge_candidates_are_paged_by_id(self, store, world):
         done = {
             "assimilate_state": AssimilateState.DONE,
             "file_delete_state": FileDeleteState.DONE,
@@ -196,7 +200,7 @@ class WorkunitTests(WorldTests):
         assert store.done_with(created_before=100.0, after=old[0], limit=2) == old[1:3]
         assert store.done_with(created_before=50.0, after=0, limit=9) == []
 
-    def test_a_workunit_is_removed_with_all_that_is_its_own(self, store, world):
+    def test_removing_a_workunit_removes_its_results_and_unshared_files(self, store, world):
         host, shared = world.host(), world.file()
         gone, stays = world.workunits(2, files=(shared,))
         own = world.workunit()
@@ -232,7 +236,7 @@ class WorkunitTests(WorldTests):
         assert store.workunit(workunit.id) == workunit
         assert world.read(result) == result
 
-    def test_saving_a_workunit_writes_what_may_change(self, store, world):
+    def test_saving_a_workunit_writes_its_mutable_fields(self, store, world):
         host = world.host()
         workunit = world.workunit()
         result = world.over(host, workunit, outcome=Outcome.SUCCESS)
@@ -255,7 +259,7 @@ class WorkunitTests(WorldTests):
         store.save_workunits([replace(changed, files=())])
         assert store.workunit(workunit.id) == changed
 
-    def test_a_canonical_result_can_be_taken_back(self, store, world):
+    def test_a_canonical_result_can_be_cleared(self, store, world):
         workunit, _ = world.canonical(world.host())
         workunit.canonical = 0
         store.save_workunits([workunit])
