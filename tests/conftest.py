@@ -1,7 +1,7 @@
-"""What every test may rely on: a private var/, no real broker, and a fixed cast.
+"""Fixtures for all tests: a private `var/` folder, an in-memory broker and standard users.
 
-The cast: ada teaches the course; bob and eve are students with a team each; vic is a student
-without a team; `anonymous` is a visitor.
+The user `ada` is the instructor. `bob` and `eve` are students with a team each, and `vic` is a
+student without a team. `anonymous` is a test client that is not signed in.
 """
 
 from __future__ import annotations
@@ -33,59 +33,63 @@ if TYPE_CHECKING:
     from tournament.domain.accounts.models import User
     from tournament.domain.agents.models import Team
 
-# What a shell may have set for a demo or for another backend.
+# Variables that the developer's shell may have set for a demo or for another sandbox backend.
 _FOREIGN = ("SERVE", "WEB_HOST", "WEB_PORT", "SITE_URL", "SANDBOX", "NATIVE_TRUSTED")
-# A make that a test starts would take itself for a part of `make test`.
+# With these variables set, a `make` started by a test would run as a sub-make of `make test`.
 _OF_MAKE = ("MAKEFLAGS", "MAKELEVEL", "MFLAGS")
 for _name in (*_FOREIGN, *_OF_MAKE, "ALLOW_LIGHT_ISOLATION"):
     os.environ.pop(_name, None)
-# Making numpy ready takes minutes; the tests of it say so themselves.
+# Building the numpy runtime image takes minutes, so only the tests that need it turn it on.
 os.environ["NUMPY"] = "0"
-# Nor do tests of other things pay for the matches that follow each check.
+# Trial matches after each upload check are slow, so they are also off by default.
 os.environ["WHOLE_MATCHES"] = "0"
 PASSWORD = "correct horse battery"
 
 
 def _let_examples_take_their_time() -> None:
-    """How long an example of Hypothesis takes says how busy the machine is, not what it shows."""
+    """Turn off Hypothesis's time limits, which would only measure how busy the machine is."""
     slow = [HealthCheck.too_slow]
     settings.register_profile("any machine", deadline=None, suppress_health_check=slow)
     settings.load_profile("any machine")
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Make the sandbox ready, once for all tests, and let Ctrl-C reach the programs of tests."""
+    """Prepare the sandbox once for all tests, and let programs started by tests receive Ctrl-C."""
     _let_examples_take_their_time()
-    if not hasattr(config, "workerinput"):  # the one process that starts the others
+    if not hasattr(config, "workerinput"):  # only in the xdist controller process
         sandbox.prepare(lambda line: print(line, flush=True))
-    # Programs started in the background ignore Ctrl-C, and so does all that they start.
+    # A background job ignores Ctrl-C, and its child processes would inherit that.
     if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
         signal.signal(signal.SIGINT, signal.default_int_handler)
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    """Mark tests by what they share, for the steps of scripts/test.sh."""
+    """Add markers based on a test's fixtures and parameters. `scripts/test.sh` selects by them."""
     if item.get_closest_marker("journey"):
         assert item.nodeid.startswith("tests/system/"), "journeys are looked for nowhere else"
     fixtures = getattr(item, "fixturenames", ())
-    if "open_page" in fixtures:  # they have one running site, so one process opens all pages
+    if "open_page" in fixtures:  # these tests share one running site, so one process runs them all
         item.add_marker(pytest.mark.xdist_group("pages"))
     if "numpy_image" in fixtures:
         item.add_marker(pytest.mark.numpy)
-    played_in = getattr(item, "callspec", None) and item.callspec.params.get("backend")
-    if played_in == "native":  # which needs a jail
+    backend = getattr(item, "callspec", None) and item.callspec.params.get("backend")
+    if backend == "native":  # the native backend needs a jail
         item.add_marker(pytest.mark.system)
 
 
 def pytest_runtest_teardown() -> None:
-    """A check or trial that was cut short plays its move to the end: not beside the next test."""
+    """Wait for the threads of upload checks and trial matches to finish.
+
+    An interrupted check or trial still completes its current move, which must not overlap with the
+    next test.
+    """
     for thread in threading.enumerate():
         if thread.name in ("check", "trial"):
             thread.join(PLENTY)
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Long tests come first."""
+    """Run the tests marked `long` first."""
     items.sort(key=lambda item: item.get_closest_marker("long") is None)
 
 
@@ -93,7 +97,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def django_db_modify_db_settings(
     django_db_modify_db_settings: None, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[None]:
-    """Django finds its database in SQLite's memory with the tables in it."""
+    """Load the migrated tables into the in-memory SQLite database before Django sets it up."""
     if connection.vendor != "sqlite":
         yield
         return
@@ -106,36 +110,43 @@ def django_db_modify_db_settings(
 
 @pytest.fixture(scope="session")
 def folder_of_sites(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Pytest reads the names of all its folders to make another, so these lie in one."""
+    """Return the parent folder of every test's `var/` folder.
+
+    A separate parent is used because pytest lists all its temporary folders whenever it creates
+    another one.
+    """
     return tmp_path_factory.mktemp("sites")
 
 
 @pytest.fixture(autouse=True)
 def _private_site(settings: Any, folder_of_sites: Path) -> None:
-    """Each test has a file store of its own and cheap passwords; all share the runtime image."""
+    """Give each test its own file store and fast password hashing. The runtime image is shared."""
     settings.VAR = Path(tempfile.mkdtemp(prefix="var", dir=folder_of_sites))
     settings.SANDBOX = "wasm"
     settings.ALLOW_LIGHT_ISOLATION = settings.NATIVE_TRUSTED = False
-    settings.WHITENOISE_AUTOREFRESH = True  # or each client would list all static files first
+    settings.WHITENOISE_AUTOREFRESH = True  # otherwise each client scans all static files first
     settings.PASSWORD_HASHERS = ["django.contrib.auth.hashers.MD5PasswordHasher"]
 
 
 @pytest.fixture(autouse=True)
 def _plain_image(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Whether the image with numpy lies ready here decides no test: those that want it say so."""
+    """Hide the numpy runtime image, so that results do not depend on whether it has been built.
+
+    Tests that need the image request it explicitly.
+    """
     monkeypatch.setattr("pacman_engine.numpy_image.find", lambda: None)
 
 
 @pytest.fixture
 def light_isolation(settings: Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A machine on which agents may run in plain processes: for tests of that backend."""
+    """Allow agents to run in plain processes, for tests of the `process` sandbox backend."""
     settings.ALLOW_LIGHT_ISOLATION = True
     monkeypatch.setenv("ALLOW_LIGHT_ISOLATION", "1")
 
 
 @pytest.fixture(autouse=True)
 def _nothing_remembered() -> None:
-    """The rows of the next test may have the same keys."""
+    """Clear the cache, because rows created by different tests can have the same primary keys."""
     cache.clear()
 
 
@@ -149,7 +160,7 @@ def _broker_in_memory() -> Iterator[None]:
 
 @pytest.fixture(scope="session")
 def runtime_image() -> Any:
-    """The image that agents run in; built by the first test that needs one, then kept."""
+    """Return the WebAssembly image in which agents run. It is built on first use and cached."""
     from pacman_engine.runtime import current_image
 
     return current_image()
@@ -157,7 +168,10 @@ def runtime_image() -> Any:
 
 @pytest.fixture(scope="session")
 def numpy_image() -> Any:
-    """The image with numpy: the first test that needs it has it built, and all others wait."""
+    """Return the runtime image that includes numpy.
+
+    The first test that needs the image builds it. Other test processes wait for that build.
+    """
     from pacman_engine.numpy_image import numpy_recipe, store
 
     subprocess.run([*sandbox.BUILD, "--numpy"], check=True)
@@ -166,7 +180,10 @@ def numpy_image() -> Any:
 
 @pytest.fixture
 def finish_work() -> Callable[[], int]:
-    """Does all waiting background work in this process; returns how many pieces it did."""
+    """Return a function that runs all queued background work in this process.
+
+    The function returns the number of work items that it ran.
+    """
 
     def finish() -> int:
         done = 0
@@ -182,7 +199,10 @@ def finish_work() -> Callable[[], int]:
 
 @pytest.fixture
 def make_user(db: None) -> Callable[..., User]:
-    """make_user("zoe", role="student") -> User; everybody's password is PASSWORD."""
+    """Return a factory for users, called as `make_user("zoe", role="student")`.
+
+    Every user's password is `PASSWORD`.
+    """
     from tournament.domain.accounts.models import User
 
     def make(username: str, **fields: Any) -> User:
@@ -194,19 +214,19 @@ def make_user(db: None) -> Callable[..., User]:
 
 @pytest.fixture
 def ada(make_user: Callable[..., User]) -> User:
-    """The instructor."""
+    """An instructor."""
     return make_user("ada", role="instructor")
 
 
 @pytest.fixture
 def bob(make_user: Callable[..., User]) -> User:
-    """A student, of the team Night Owls (bobs_team)."""
+    """A student. The `bobs_team` fixture puts him in the team Night Owls."""
     return make_user("bob")
 
 
 @pytest.fixture
 def eve(make_user: Callable[..., User]) -> User:
-    """A student, of the team Early Birds (eves_team)."""
+    """A student. The `eves_team` fixture puts her in the team Early Birds."""
     return make_user("eve")
 
 
@@ -218,7 +238,7 @@ def vic(make_user: Callable[..., User]) -> User:
 
 @pytest.fixture
 def make_team(db: None) -> Callable[..., Team]:
-    """make_team("Name", member, ...) -> Team."""
+    """Return a factory for teams, called as `make_team("Name", member, ...)`."""
     from django.utils.text import slugify
 
     from tournament.domain.agents.models import Membership, Team
@@ -244,13 +264,13 @@ def eves_team(make_team: Callable[..., Team], eve: User) -> Team:
 
 @pytest.fixture
 def anonymous() -> Client:
-    """A browser in which nobody has signed in."""
+    """A test client that is not signed in."""
     return Client()
 
 
 @pytest.fixture
 def client_of() -> Callable[[User], Client]:
-    """client_of(bob) -> a browser in which bob has signed in."""
+    """Return a function that creates a test client signed in as the given user."""
 
     def sign_in(user: User) -> Client:
         client = Client()

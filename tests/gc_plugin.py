@@ -1,6 +1,7 @@
-"""A plugin of pytest: Python looks for garbage only among what tests make.
+"""Pytest plugin that limits garbage collection to objects created while tests run.
 
-Modules and thousands of tests live to the end, and each full collection would walk them all.
+Modules and thousands of test items stay alive until the end. Without this plugin, every full
+collection would traverse them all.
 """
 
 from __future__ import annotations

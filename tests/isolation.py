@@ -26,7 +26,7 @@ HINT = (
     "If the test needs one, mark it with @pytest.mark.system."
 )
 FULL_PATH = os.environ.get("PATH", os.defpath)
-"""PATH with nothing hidden."""
+"""The original `PATH`, before any programs are hidden."""
 _BASIC_PATH = pytest.StashKey[str]()
 
 # Variables such as PYTHONUNBUFFERED change how the programs that tests start behave.
@@ -54,7 +54,7 @@ def needs_only_python(item: pytest.Item) -> bool:
 
 
 def programs_are_hidden() -> bool:
-    """Return whether a test that needs only Python is running."""
+    """Return True if optional programs are hidden from the running test."""
     return "basic-programs-" in os.environ.get("PATH", "")
 
 

@@ -1,7 +1,7 @@
-"""A whole site of the tests' own: real processes, a private var/, a free port.
+"""A complete site for tests, with real processes, a private `var/` folder and a free port.
 
-The site's database is read directly (SQLite, read only), so that a test can wait for what it
-needs to see without asking the processes under test.
+Tests read the site's SQLite database directly, in read-only mode. They can therefore wait for a
+state without sending requests to the processes under test.
 """
 
 from __future__ import annotations
@@ -23,20 +23,21 @@ ROOT = Path(__file__).resolve().parents[1]
 
 
 def free_port() -> int:
-    """A port that the system gives to nobody else until this process ends.
+    """Reserve a free port until this process exits, and return the port number.
 
-    Servers, which bind with SO_REUSEADDR, can have it, as often as they like.
+    The operating system does not assign the port to anything else. Servers that set `SO_REUSEADDR`
+    can bind to it any number of times.
     """
     probe = socket.socket()
     probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     probe.bind(("127.0.0.1", 0))
     port = int(probe.getsockname()[1])
-    probe.detach()  # it stays open, but nobody listens
+    probe.detach()  # the socket stays bound but does not listen
     return port
 
 
 def answers(port: int) -> bool:
-    """Whether somebody listens on this port of 127.0.0.1."""
+    """Return True if a server accepts connections on this port of 127.0.0.1."""
     try:
         socket.create_connection(("127.0.0.1", port), timeout=1).close()
     except OSError:
@@ -45,7 +46,7 @@ def answers(port: int) -> bool:
 
 
 class Site(Service):
-    """`manage.py up` with its data under `folder`."""
+    """A site that runs under `manage.py up` and stores its data in `folder`."""
 
     end_signal = signal.SIGINT
 
@@ -63,7 +64,9 @@ class Site(Service):
             give_tables(self.var)
 
     def run(self, *arguments: str) -> str:
-        """Run a Python command for this site; its output."""
+        """Run Python with `arguments` in this site's environment, and return its
+        standard output.
+        """
         done = subprocess.run(
             [sys.executable, *arguments],
             cwd=ROOT,
@@ -76,7 +79,10 @@ class Site(Service):
         return done.stdout
 
     def start(self, **environment: str) -> None:
-        """Start it and wait until it answers; with other settings from now on if they are given."""
+        """Start the site and wait until it accepts connections.
+
+        Variables in `environment` apply to this start and to all later starts and commands.
+        """
         self._environment |= environment
         with self._log.open("ab") as log:
             self._process = subprocess.Popen(
@@ -101,12 +107,17 @@ class Site(Service):
         return answers(self.port)
 
     def wait_for(self, condition: Callable[[], Any], what: str, limit: float = 3 * LIMIT) -> Any:
-        """Wait until the condition is true; its value. Ends at once if the site does."""
+        """Wait until `condition` returns a true value, and return that value.
+
+        Fail immediately if the site exits, or otherwise after `limit` seconds.
+        """
         assert self._process is not None
         return await_true(condition, what, self._process, log=self.log, limit=limit)
 
     def rows(self, query: str, *values: object) -> list[tuple[Any, ...]]:
-        """What a query finds in the site's database; nothing while there are no tables yet."""
+        """Run a query on the site's database and return the rows, or `[]` if the table
+        is missing.
+        """
         path = self.var / "site.sqlite3"
         if not path.exists():
             return []
@@ -121,23 +132,23 @@ class Site(Service):
             connection.close()
 
     def value(self, query: str, *values: object) -> Any:
-        """The first value of the first row, or None."""
+        """Run a query and return the first value of the first row, or None if there are no rows."""
         found = self.rows(query, *values)
         return found[0][0] if found else None
 
     def process(self, name: str) -> int:
-        """The pid of web, worker or master, as soon as it runs."""
-        words = {"web": "gunicorn", "worker": " worker ", "master": " master "}[name]
+        """Wait for the site's "web", "worker" or "master" process to start, and return its PID."""
+        marker = {"web": "gunicorn", "worker": " worker ", "master": " master "}[name]
 
-        def look() -> int | None:
+        def find_pid() -> int | None:
             children = direct_children(self.pid)
-            return next((pid for pid in children if words in f"{command_of(pid)} "), None)
+            return next((pid for pid in children if marker in f"{command_of(pid)} "), None)
 
-        return int(self.wait_for(look, f"{name} runs"))
+        return int(self.wait_for(find_pid, f"{name} runs"))
 
 
 def direct_children(pid: int) -> list[int]:
-    """The living children of a process, the oldest first."""
+    """Return the PIDs of a process's running children, oldest first."""
     task = Path(f"/proc/{pid}/task")
     found: set[int] = set()
     try:

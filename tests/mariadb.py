@@ -1,6 +1,8 @@
-"""A real MariaDB server of the tests' own: private socket, no network, gone afterwards.
+"""A temporary MariaDB server for tests, reachable only through a private Unix socket.
 
-python -m tests.mariadb COMMAND...    runs the command with DATABASE_URL set to the server
+To run a command with `DATABASE_URL` pointing to such a server:
+
+    python -m tests.mariadb COMMAND...
 """
 
 from __future__ import annotations
@@ -20,20 +22,20 @@ from tests.subprocesses import program
 from tournament.processes import subprocesses
 
 PACKAGE = "mariadb-server-core"
-START_LIMIT = 180.0
-"""Seconds until a server that does not answer counts as broken."""
-_LOOK_EVERY = 0.05
+START_TIMEOUT = 180.0
+"""Maximum seconds to wait for the server to accept connections."""
+_POLL_INTERVAL = 0.05
 
 
 @contextmanager
 def server() -> Iterator[str]:
-    """Run a fresh server; yields a DATABASE_URL for it."""
+    """Start an empty MariaDB server and yield its `DATABASE_URL`."""
     with tempfile.TemporaryDirectory(prefix="mariadb-") as name:
         directory = Path(name)
         _install(directory)
         process = subprocesses.start(_command(directory), stdout=subprocess.DEVNULL)
         try:
-            _await_answer(directory, process)
+            _await_ready(directory, process)
             yield f"mysql://root@localhost/contest?unix_socket={quote(str(directory / 'socket'))}"
         finally:
             subprocesses.end_group(process, signal.SIGKILL)
@@ -45,11 +47,11 @@ def _install(directory: Path) -> None:
         program("mariadb-install-db", PACKAGE),
         "--no-defaults",
         f"--datadir={directory / 'data'}",
-        f"--tmpdir={directory}",  # a server that starts clears up what others have in /tmp
+        f"--tmpdir={directory}",  # a starting server deletes other servers' files in /tmp
         f"--user={pwd.getpwuid(os.getuid()).pw_name}",
         "--auth-root-authentication-method=normal",
         "--skip-test-db",
-        "--force",  # a machine need not know its own name
+        "--force",  # the machine's hostname may not resolve
     ]
     done = subprocess.run(command, capture_output=True, text=True)
     if done.returncode:
@@ -57,7 +59,10 @@ def _install(directory: Path) -> None:
 
 
 def _command(directory: Path) -> list[str]:
-    """The server, quick rather than safe: its data is worth nothing after the tests."""
+    """Return the server's command line.
+
+    It favours speed over durability, as the data is disposable.
+    """
     return [
         program("mariadbd", PACKAGE),
         "--no-defaults",
@@ -79,10 +84,10 @@ def _command(directory: Path) -> list[str]:
     ]
 
 
-def _await_answer(directory: Path, process: subprocess.Popen[bytes]) -> None:
-    import MySQLdb  # here alone: the quick tests do without
+def _await_ready(directory: Path, process: subprocess.Popen[bytes]) -> None:
+    import MySQLdb  # imported late, because the fast tests run without it
 
-    for _ in range(int(START_LIMIT / _LOOK_EVERY)):
+    for _ in range(int(START_TIMEOUT / _POLL_INTERVAL)):
         try:
             with closing(
                 MySQLdb.connect(user="root", unix_socket=str(directory / "socket"))
@@ -92,7 +97,7 @@ def _await_answer(directory: Path, process: subprocess.Popen[bytes]) -> None:
         except MySQLdb.OperationalError:
             pass
         try:
-            process.wait(_LOOK_EVERY)
+            process.wait(_POLL_INTERVAL)
         except subprocess.TimeoutExpired:
             continue
         break

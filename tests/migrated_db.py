@@ -1,4 +1,4 @@
-"""An empty SQLite database of the site. Migrating takes seconds, so all tests share one."""
+"""An empty, migrated SQLite database that is cached for all tests, because migrating is slow."""
 
 from __future__ import annotations
 
@@ -12,23 +12,26 @@ from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
-KEPT = ROOT / "var" / "test-tables"
-_NEEDED = ("PATH", "HOME", "LANG", "LD_LIBRARY_PATH")
+CACHE_DIR = ROOT / "var" / "test-tables"
+_INHERITED_VARIABLES = ("PATH", "HOME", "LANG", "LD_LIBRARY_PATH")
 
 
 def give_tables(var: Path) -> None:
-    """A copy of it, for the site whose VAR_DIR this is."""
+    """Copy the migrated database into `var`, the `VAR_DIR` of a test site."""
     var.mkdir(mode=0o700, parents=True, exist_ok=True)
     (var / "site.sqlite3").write_bytes(_content())
 
 
 @cache
 def _content() -> bytes:
-    return migrated(ROOT, KEPT)
+    return migrated(ROOT, CACHE_DIR)
 
 
 def migrated(checkout: Path, kept: Path) -> bytes:
-    """What `migrate` makes; made again when the site's code or its packages have changed."""
+    """Return the contents of a freshly migrated SQLite file, cached in `cache_dir`.
+
+    The cache is rebuilt when the site's code or `requirements.txt` changes.
+    """
     digest = hashlib.sha256()
     for path in (*sorted(checkout.glob("tournament/**/*.py")), checkout / "requirements.txt"):
         digest.update(f"{path}\0".encode() + path.read_bytes())
@@ -44,8 +47,12 @@ def migrated(checkout: Path, kept: Path) -> bytes:
 
 
 def _migrate(checkout: Path, file: Path) -> None:
-    """With no setting of the test that happens to be first: all others would get it."""
-    plain = {name: os.environ[name] for name in _NEEDED if name in os.environ}
+    """Run `migrate` in a minimal environment, and store the database as `file`.
+
+    All tests share the result, so the settings of the test that happens to run first must not
+    affect it.
+    """
+    plain = {name: os.environ[name] for name in _INHERITED_VARIABLES if name in os.environ}
     command = [sys.executable, checkout / "manage.py", "migrate", "--skip-checks", "-v0"]
     with tempfile.TemporaryDirectory(dir=file.parent) as var:
         subprocess.run(command, env=plain | {"VAR_DIR": var}, check=True)

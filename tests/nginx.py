@@ -1,4 +1,4 @@
-"""Debian's nginx with the server block of docs/installation.md, on loopback."""
+"""Runs nginx on the loopback interface with the server block from `docs/installation.md`."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.live_site import ROOT, answers, free_port
 from tests.subprocesses import await_true, program
 from tournament.processes import subprocesses
 
-MAIN = """\
+MAIN_CONFIG = """\
 daemon off;
 master_process off;  # one process, of the user who runs the tests
 pid {folder}/pid;
@@ -34,7 +34,7 @@ http {{
 
 @dataclass(frozen=True)
 class Proxy:
-    """A running nginx: its addresses, its certificate, and what it wrote into its logs."""
+    """A running nginx: its base URLs, its certificate and the folder that contains its logs."""
 
     http: str
     https: str
@@ -46,7 +46,7 @@ class Proxy:
 
 
 def documented() -> str:
-    """The configuration as operators read it."""
+    """Return the nginx configuration shown in `docs/installation.md`."""
     page = (ROOT / "docs/installation.md").read_text("utf-8")
     found = re.search(r"```nginx\n(.*?)```", page, re.DOTALL)
     assert found
@@ -57,9 +57,9 @@ def documented() -> str:
 def nginx(
     folder: Path, web_port: int, *, without: str = "", https_port: int = 0
 ) -> Iterator[Proxy]:
-    """Runs the documented configuration with other names, ports and a certificate of its own.
+    """Run nginx with the documented configuration, adapted to local names, ports and certificate.
 
-    `without` is a pattern of lines that an operator has forgotten.
+    Lines that match the pattern `without` are removed, as if an operator had forgotten them.
     """
     folder.mkdir()
     public, private = certificate(folder)
@@ -68,8 +68,8 @@ def nginx(
     if without:
         text, removed = re.subn(rf"^\s*{without}.*\n", "", text, flags=re.MULTILINE)
         assert removed
-    for pattern, ours in {
-        r"listen \[::\]:.*\n": "",  # a machine need not have IPv6
+    for pattern, replacement in {
+        r"listen \[::\]:.*\n": "",  # the machine may not have IPv6
         r"listen 80;": f"listen 127.0.0.1:{http};",
         r"listen 443": f"listen 127.0.0.1:{https}",
         r"https://contest\.example": f"https://localhost:{https}",
@@ -79,9 +79,9 @@ def nginx(
         r"/var/log/nginx": str(folder),
         r"http://127\.0\.0\.1:8000": f"http://127.0.0.1:{web_port}",
     }.items():
-        text = re.sub(pattern, ours, text)
+        text = re.sub(pattern, replacement, text)
     (folder / "contest.conf").write_text(text)
-    (folder / "nginx.conf").write_text(MAIN.format(folder=folder))
+    (folder / "nginx.conf").write_text(MAIN_CONFIG.format(folder=folder))
     command = [program("nginx", "nginx"), "-p", str(folder), "-c", str(folder / "nginx.conf")]
     process = subprocesses.start(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
     proxy = Proxy(f"http://127.0.0.1:{http}", f"https://localhost:{https}", public, folder)

@@ -1,13 +1,14 @@
-"""Fills a site in another process, through the services that its pages use.
+"""Commands that fill a running test site with data, using the same services as the views.
 
-python -m tests.seed_site people               ada (instructor), bob and eve, with PASSWORD
-python -m tests.seed_site teams (USER NAME TEAM)...
-                                          founds NAME for USER and uploads our sample TEAM,
-                                          which thinks for seconds if it is called slow-TEAM,
-                                          and not so long if it is called pensive-TEAM
-python -m tests.seed_site start NAME LENGTH [WHO [ROUNDS]]
-                                          starts a tournament of all ready agents, which WHO
-                                          computes (server, trusted, volunteers, deadline)
+    python -m tests.seed_site people
+    python -m tests.seed_site teams (USER NAME TEAM)...
+    python -m tests.seed_site start NAME LENGTH [WHO [ROUNDS]]
+
+- `people` creates the users ada (an instructor), bob, eve and kim, all with `PASSWORD`.
+- `teams` creates the team NAME for USER and uploads the sample team TEAM. With the prefix `slow-`,
+  the sample takes seconds to play. The prefix `pensive-` gives a shorter delay.
+- `start` starts a tournament between all submissions that are ready. WHO selects where it is
+  computed: `server`, `trusted`, `volunteers` or `deadline`.
 """
 
 from __future__ import annotations
@@ -18,8 +19,8 @@ import sys
 import django
 
 PASSWORD = "correct horse battery"
-PACES = {"slow": 4, "pensive": 2}  # slow moves of a team in a match
-SLOW = """\
+SLOW_MOVES = {"slow": 4, "pensive": 2}  # slow moves per team and match
+SLOW_TEAM = """\
 import time
 
 import {name}
@@ -52,15 +53,15 @@ def people() -> None:
 
     from tournament.classroom import accounts
 
-    PBKDF2PasswordHasher.iterations = 1  # a real hash takes seconds; nobody guesses these passwords
+    PBKDF2PasswordHasher.iterations = 1  # real hashing takes seconds; these are test passwords
     for name in ("ada", "bob", "eve", "kim"):
         accounts.sign_up(username=name, email=f"{name}@uni.example", password=PASSWORD)
     accounts.make_instructor(name="ada")
 
 
 def teams(*words: str) -> None:
-    for place in range(0, len(words), 3):
-        team(*words[place : place + 3])
+    for index in range(0, len(words), 3):
+        team(*words[index : index + 3])
 
 
 def team(user: str, name: str, sample: str) -> None:
@@ -69,8 +70,8 @@ def team(user: str, name: str, sample: str) -> None:
     from tournament.pipeline.submissions import uploads
 
     member = User.objects.get(username=user)
-    founded = membership.found_team(user=member, name=name)
-    uploads.upload(team=founded, user=member, filename=f"{sample}.zip", data=archive(sample))
+    created = membership.found_team(user=member, name=name)
+    uploads.upload(team=created, user=member, filename=f"{sample}.zip", data=archive(sample))
 
 
 def archive(sample: str) -> bytes:
@@ -81,7 +82,7 @@ def archive(sample: str) -> bytes:
         return find_team(sample).to_zip()
     inner = find_team(name)
     files = {
-        "myTeam.py": SLOW.format(name=name, moves=PACES[pace]).encode(),
+        "myTeam.py": SLOW_TEAM.format(name=name, moves=SLOW_MOVES[pace]).encode(),
         f"{name}.py": inner.files[inner.main],
     }
     return TeamArchive(files, "myTeam.py").to_zip()
@@ -94,7 +95,7 @@ def start(name: str, length: str, computed_by: str = "deadline", rounds: str = "
     from tournament.pipeline.planning.start import start_tournament
 
     ada = User.objects.get(username="ada")
-    made = create_tournament(
+    draft = create_tournament(
         name=name,
         actor=ada,
         layouts=layout_names()[:3],
@@ -102,7 +103,7 @@ def start(name: str, length: str, computed_by: str = "deadline", rounds: str = "
         computed_by=computed_by,
         rounds=int(rounds),
     )
-    start_tournament(tournament=made, actor=ada)
+    start_tournament(tournament=draft, actor=ada)
 
 
 if __name__ == "__main__":

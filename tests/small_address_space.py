@@ -1,6 +1,7 @@
-"""Guests that hold few addresses, as those of volunteers do where their client counts addresses.
+"""Runs sandboxed guests with a small virtual address space.
 
-python -m tests.small_address_space IMAGE compiles an image for them, once for all tests.
+Volunteers' computers run guests this way when their BOINC client limits virtual memory. `python -m
+tests.small_address_space IMAGE` compiles an image for such guests, once for all tests.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from pymw_bridge.interpreter.images import Image
 
 
 class FewAddresses(wasmtime.Config):
-    """What `hold_little` in `packaging/worker/host/image.c` says."""
+    """A wasmtime configuration that mirrors `hold_little` in `packaging/worker/host/image.c`."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -29,11 +30,11 @@ class FewAddresses(wasmtime.Config):
 
 
 def hold_few_addresses() -> None:
-    """Let all guests that this process makes from now on do so."""
-    common = wasm._code_path
+    """Make all guests that this process creates afterwards use a small address space."""
+    default_path = wasm._code_path
 
     def code_path(image: Image) -> Path:
-        path = common(image)
+        path = default_path(image)
         return path.with_name(f"{path.stem}-few{path.suffix}")
 
     for name, new in {
@@ -44,17 +45,20 @@ def hold_few_addresses() -> None:
 
 
 def code_of(image: Image) -> Path:
-    """The file, which lies beside the code for common guests."""
+    """Compile `image` for a small address space if necessary, and return the compiled file's path.
+
+    The file is stored next to the compiled code for ordinary guests.
+    """
     with image.path.with_name("few-addresses.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        # In a process of its own, for what is held holds for a whole process.
+        # Use a subprocess, because the configuration applies to the whole process.
         command = [sys.executable, "-m", "tests.small_address_space", image.path]
         done = subprocess.run(command, check=True, capture_output=True, text=True)
     return Path(done.stdout.strip())
 
 
 def main(file: str) -> None:
-    """Compile it unless it is there, and say where it is."""
+    """Compile the image in `file` unless it is cached, and print the path of the compiled code."""
     image = find_image(file)
     hold_few_addresses()
     wasm.prepare(image)

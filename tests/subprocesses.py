@@ -1,6 +1,6 @@
-"""Real programs in tests: their lines as they come, and whether a process is gone.
+"""Helpers that start real programs in tests, read their output and wait for them to exit.
 
-Nothing here sleeps: every wait is for an event, with a limit after which the test fails.
+There are no fixed sleeps. Every wait ends on an event, or fails the test after a timeout.
 """
 
 from __future__ import annotations
@@ -22,12 +22,15 @@ from tests import isolation
 from tournament.processes import subprocesses
 
 LIMIT = 180.0
-"""Seconds after which a wait is a failure."""
-_LOOK_EVERY = 0.1  # seconds
+"""Default seconds to wait before the test fails."""
+_POLL_INTERVAL = 0.1  # seconds
 
 
 class Program:
-    """A started program in a session of its own; used as a context manager it is ended by force."""
+    """A subprocess in its own session, whose output is collected in `lines`.
+
+    Leaving the `with` block kills the whole process group.
+    """
 
     def __init__(self, argv: Sequence[str], environment: Mapping[str, str] | None = None) -> None:
         self.process = subprocess.Popen(
@@ -53,7 +56,10 @@ class Program:
             self.process.stdout.close()
 
     def await_line(self, pattern: str, limit: float = LIMIT) -> re.Match[str]:
-        """Wait for a line that matches; each line is found only once."""
+        """Wait for an output line that matches `pattern`, and return the match.
+
+        A line that an earlier call has matched is skipped.
+        """
         deadline = time.monotonic() + limit
         while True:
             for number, line in enumerate(self.lines):
@@ -64,15 +70,17 @@ class Program:
                 raise AssertionError(f"no line like {pattern!r} in:\n" + "\n".join(self.lines))
 
     def await_true(self, condition: Callable[[], Any], limit: float = LIMIT) -> None:
-        """Wait for something else, and read meanwhile: a program whose pipe is full stands."""
+        """Wait until `condition` is true, reading output meanwhile so that the pipe
+        never fills up.
+        """
         deadline = time.monotonic() + limit
         while not condition():
             assert time.monotonic() < deadline, "\n".join(self.lines[-100:])
             assert self.process.poll() is None, "\n".join(self.lines[-100:])
-            self._read(time.monotonic() + _LOOK_EVERY)
+            self._read(time.monotonic() + _POLL_INTERVAL)
 
     def await_end(self, limit: float = LIMIT) -> int:
-        """The exit code, when all output has been read."""
+        """Read all remaining output, wait for the program to exit, and return its exit code."""
         deadline = time.monotonic() + limit
         while self._read(deadline):
             pass
@@ -96,13 +104,16 @@ def await_true(
     log: Callable[[], str],
     limit: float = 4 * LIMIT,
 ) -> Any:
-    """Wait until the condition is true; its value. Fails at once if the process ends meanwhile."""
+    """Wait until `condition` returns a true value, and return that value.
+
+    Fail immediately if `process` exits, or otherwise after `limit` seconds.
+    """
     deadline = time.monotonic() + limit
     while time.monotonic() < deadline:
         if found := condition():
             return found
         try:
-            process.wait(_LOOK_EVERY)
+            process.wait(_POLL_INTERVAL)
         except subprocess.TimeoutExpired:
             continue
         break
@@ -110,7 +121,7 @@ def await_true(
 
 
 def await_gone(pid: int, limit: float = LIMIT) -> None:
-    """Wait until the process, anybody's child, has ended."""
+    """Wait until the process has exited. It does not have to be a child of this process."""
     try:
         descriptor = os.pidfd_open(pid)
     except ProcessLookupError:
@@ -124,9 +135,10 @@ def await_gone(pid: int, limit: float = LIMIT) -> None:
 
 @contextmanager
 def busy_core() -> Iterator[None]:
-    """What this thread starts has one core, and a load beside it; other cores are left in peace.
+    """Pin this thread and the processes that it starts to one core, and put a load on that core.
 
-    The load comes and goes: that interrupts more often than one that stays, and costs less.
+    Other cores are not affected. The load is intermittent, which causes more interruptions than a
+    constant load and uses less CPU time.
     """
     cores = os.sched_getaffinity(0)
     os.sched_setaffinity(0, {max(cores)})
@@ -142,7 +154,7 @@ def busy_core() -> Iterator[None]:
 
 
 def command_of(pid: int) -> str:
-    """The command line of a process, empty if it is gone."""
+    """Return the command line of a process, or an empty string if the process has exited."""
     try:
         return Path(f"/proc/{pid}/cmdline").read_bytes().replace(b"\0", b" ").decode()
     except (FileNotFoundError, ProcessLookupError):
@@ -150,7 +162,7 @@ def command_of(pid: int) -> str:
 
 
 def descendants(pid: int) -> set[int]:
-    """The living children of a process, their children, and so on."""
+    """Return the PIDs of all running descendants of a process."""
     parents: dict[int, list[int]] = {}
     for entry in Path("/proc").iterdir():
         if entry.name.isdigit():
@@ -166,14 +178,15 @@ def descendants(pid: int) -> set[int]:
 
 
 def parent_of(pid: int) -> int:
-    """The process that a living process is a child of. OSError if there is no such process."""
+    """Return the PID of a process's parent. Raise `OSError` if the process does not exist."""
     return int(Path(f"/proc/{pid}/stat").read_bytes().rpartition(b")")[2].split()[1])
 
 
 class Service:
-    """A program that runs on until it is told to end, with all that it starts.
+    """Base class for a long-running program and its child processes.
 
-    `start` begins it; it is a context manager that fails if a process is left behind.
+    Subclasses implement `start`. As a context manager, a service starts on entry and stops on exit.
+    The test fails if a process is left running.
     """
 
     end_signal = signal.SIGTERM
@@ -195,21 +208,21 @@ class Service:
         return self._process.pid
 
     def stop(self) -> None:
-        """Let it end as at a shutdown; fails if it leaves a process behind."""
+        """Shut the service down gracefully. Fail if it leaves a process running."""
         if self._process is not None:
             self._end(self.end_signal)
 
     def kill(self) -> None:
-        """Kill it as a power failure does, and wait until its whole family is gone."""
+        """Kill the service to simulate a power failure, and wait until all its descendants exit."""
         self._end(signal.SIGKILL)
 
     def _end(self, signal_number: int) -> None:
         assert self._process is not None
-        family = descendants(self.pid)
+        descendant_pids = descendants(self.pid)
         self._process.send_signal(signal_number)
         try:
             self._process.wait(LIMIT)
-            for pid in family:
+            for pid in descendant_pids:
                 await_gone(pid)
         finally:
             subprocesses.end_group(self._process, signal.SIGKILL)
@@ -218,7 +231,7 @@ class Service:
 
 
 def program(name: str, package: str) -> str:
-    """Where a program is; SystemExit with what to install if it is missing."""
+    """Return the path of an executable, or raise `SystemExit` naming the package to install."""
     assert not isolation.programs_are_hidden(), isolation.HINT
     path = shutil.which(name, path=f"{os.environ['PATH']}:/usr/sbin:/usr/local/sbin")
     if path is None:

@@ -1,10 +1,10 @@
-"""Times that only what is broken takes, on however busy a machine."""
+"""Timeouts so generous that only broken code exceeds them, however busy the machine is."""
 
 from __future__ import annotations
 
 from pacman_engine.teams.limits import TimeLimits
 
 PLENTY = 120.0
-"""Seconds for what should be done at once."""
+"""Seconds to wait for something that should finish immediately."""
 PATIENT = TimeLimits(startup=PLENTY, move=PLENTY, warning=PLENTY, final=PLENTY, total=3600.0)
-"""For matches in the seconds of a machine, of which a pause of it takes some."""
+"""Time limits for matches that are timed in real seconds, which a stalled machine can use up."""

@@ -1,4 +1,4 @@
-"""The project can be taken along: installed, it plays and serves without a checkout."""
+"""Tests that the installed package plays matches and runs the site without a source checkout."""
 
 from __future__ import annotations
 
@@ -41,12 +41,12 @@ EVIDENCE = """
 
 
 def run(folder: Path, *command: str | Path, **environment: str) -> str:
-    """The output of a command in a folder that has nothing to do with this checkout."""
-    kept = {"PATH", "HOME", "LANG", "TMPDIR"}
+    """Run a command in `folder` with a minimal environment, and return its standard output."""
+    inherited = {"PATH", "HOME", "LANG", "TMPDIR"}
     done = subprocess.run(
         [str(word) for word in command],
         cwd=folder,
-        env={k: v for k, v in os.environ.items() if k in kept} | environment,
+        env={k: v for k, v in os.environ.items() if k in inherited} | environment,
         stdin=subprocess.DEVNULL,
         capture_output=True,
         text=True,
@@ -55,8 +55,8 @@ def run(folder: Path, *command: str | Path, **environment: str) -> str:
     return done.stdout
 
 
-def pack(folder: Path, source: str | Path) -> dict[str, bytes]:
-    """The files of the wheel that pip makes of a source."""
+def build_wheel(folder: Path, source: str | Path) -> dict[str, bytes]:
+    """Build a wheel from `source` with pip, and return its files as a dict of name to contents."""
     pip = (sys.executable, "-m", "pip", "wheel", "-q", "--no-deps", "--no-build-isolation")
     folder.mkdir()
     run(folder, *pip, "--no-cache-dir", "-w", folder, source)
@@ -65,23 +65,24 @@ def pack(folder: Path, source: str | Path) -> dict[str, bytes]:
         return {name: archive.read(name) for name in archive.namelist()}
 
 
-def test_a_wheel_is_the_same_from_a_folder_from_an_sdist_and_from_git(tmp_path):
+def test_wheels_built_from_a_folder_an_sdist_and_git_are_identical(tmp_path):
     run(ROOT, sys.executable, "-m", "hatchling", "build", "-t", "sdist", "-d", tmp_path)
     (sdist,) = tmp_path.glob("*.tar.gz")
     folder = tmp_path / "folder"
     folder.mkdir()
     run(folder, "tar", "-xf", sdist)
     (folder,) = folder.iterdir()
-    # A repository with its whole history: git clones parts of a part for ever, and pip asks it to.
+    # Use a new repository with a complete history. Pip requests a partial clone, and a partial
+    # clone of an incomplete repository never finishes.
     run(folder, "git", "init", "-q")
     run(folder, "git", "add", "--all")
     author = ("-c", "user.name=T", "-c", "user.email=t@uni.example")
     run(folder, "git", *author, "commit", "-qm", "All")
-    from_folder = pack(tmp_path / "1", folder)
+    from_folder = build_wheel(tmp_path / "1", folder)
     beside = {"templates/home.html", "static/js/live.js", "docs/api.md", "docs/images/board.svg"}
     assert {f"tournament/{name}" for name in beside} < set(from_folder)
-    assert pack(tmp_path / "2", f"git+{folder.as_uri()}") == from_folder
-    assert pack(tmp_path / "3", sdist) == from_folder
+    assert build_wheel(tmp_path / "2", f"git+{folder.as_uri()}") == from_folder
+    assert build_wheel(tmp_path / "3", sdist) == from_folder
 
 
 @pytest.fixture(scope="module")
@@ -94,7 +95,7 @@ def wheel(tmp_path_factory) -> Path:
 
 @pytest.fixture(scope="module")
 def bin(wheel, tmp_path_factory) -> Path:
-    """The programs of a new virtual environment in which the wheel is installed."""
+    """Install the wheel in a new virtual environment, and return the environment's `bin` folder."""
     folder = tmp_path_factory.mktemp("installed")
     run(folder, sys.executable, "-m", "venv", "--without-pip", ".")
     pip = (sys.executable, "-m", "pip", "--python", folder / "bin" / "python")
@@ -110,7 +111,7 @@ def home(tmp_path) -> Path:
 
 @pytest.fixture
 def here(tmp_path, runtime_image) -> dict[str, str]:
-    """The environment of an installed site."""
+    """Return the environment variables for the installed site."""
     folders = {"VAR_DIR": str(tmp_path / "var"), "IMAGES_DIR": str(runtime_image.path.parent)}
     return {**folders, "DEBUG": "1", **ONLY_THE_DEMO}
 
@@ -142,7 +143,7 @@ def test_the_installed_demo_resumes_and_gives_the_same_results(bin, home, here, 
     demo = (bin / "pacman-tournament", *SHORT_DEMO)
     stop_while_agents_are_checked(("env", "-C", str(home), *map(str, demo)), here)
     first = run(home, *demo, **here)
-    assert_a_whole_demo(first)
+    assert_demo_completed(first)
     second = run(home, *demo, **here)
     assert "already been played" in second
     assert "Demo accounts" not in second
@@ -154,22 +155,25 @@ def test_the_installed_demo_resumes_and_gives_the_same_results(bin, home, here, 
 
 
 def stop_while_agents_are_checked(command: Sequence[str], environment: dict[str, str]) -> None:
-    """The accounts are told once; no process is left, and the next demo goes on."""
+    """Interrupt the demo during the upload checks.
+
+    Assert that it printed each account once and that it leaves no process running.
+    """
     with Program(command, environment) as demo:
         demo.await_line("^Demo accounts")
         demo.await_line("^Checks ")
-        family = descendants(demo.process.pid)
+        descendant_pids = descendants(demo.process.pid)
         os.kill(demo.process.pid, signal.SIGINT)
         demo.await_line("^Stopped")
         assert demo.await_end() == 0
-        for pid in family:
+        for pid in descendant_pids:
             await_gone(pid)
     login = re.compile(r"  \w+ +\S{12}   (student|instructor)")
     assert len([line for line in demo.lines if login.fullmatch(line)]) == len(ENTRANTS) + 1
 
 
-def assert_a_whole_demo(out: str) -> None:
-    """It went on where the stopped one was, and all took part."""
+def assert_demo_completed(out: str) -> None:
+    """Assert that the output shows a demo that resumed and finished with all teams."""
     jobs = len(ENTRANTS) * (len(ENTRANTS) - 1) // 2
     assert "Demo accounts" not in out
     assert f"{len(ENTRANTS)} of {len(ENTRANTS)} submissions passed the check." in out
@@ -180,7 +184,10 @@ def assert_a_whole_demo(out: str) -> None:
 
 
 def assert_the_same_results_on_a_busy_core(calm: Path, busy: Path) -> None:
-    """Results are a function of the teams and the image: a smaller demo has some of them."""
+    """Assert that a smaller demo on a loaded core reproduces a subset of the results in `calm`.
+
+    Results must depend only on the teams and the runtime image.
+    """
     site = {**os.environ, **ONLY_THE_DEMO, "VAR_DIR": str(busy), "DEBUG": "1", "DATABASE_URL": ""}
     small = [sys.executable, ROOT / "manage.py", "demo", "--skip-checks", "--no-serve"]
     small += ["--teams", "3", "--length", "40"]

@@ -1,4 +1,4 @@
-"""The page for operators can be followed: its files and commands do what it says, here and now."""
+"""Tests that the files and commands in the installation and maintenance guides work."""
 
 from __future__ import annotations
 
@@ -26,13 +26,16 @@ BLOCKS = [(kind, textwrap.dedent(text)) for _, kind, text in BLOCK.findall(PAGE)
 
 
 def block(words: str) -> str:
-    """The one block of the page with these words."""
+    """Return the only code block in the guides that contains `snippet`."""
     (found,) = [text for _, text in BLOCKS if words in text]
     return found
 
 
 class Server:
-    """The machine of the page, under a folder: no root, no services, SQLite."""
+    """The server that the guides describe, simulated in a folder with SQLite.
+
+    It needs neither root nor system services.
+    """
 
     def __init__(self, folder: Path) -> None:
         self.folder, self.var = folder, folder / "srv/contest/var"
@@ -43,7 +46,10 @@ class Server:
         (folder / "etc/contest.env").write_text(self.settings)
 
     def here(self, text: str) -> str:
-        """Replace the page's paths in one pass: the checkout may itself be under /srv."""
+        """Rewrite the paths and the user name in `text` for the simulated server.
+
+        Paths are replaced in one pass, because the checkout may itself be under `/srv`.
+        """
         moved = {"/srv/contest/site": str(ROOT), "/": f"{self.folder}/"}
         text = re.sub(r"(?<![\w.])/(srv/contest/site|(?=(srv|etc)/))", lambda m: moved[m[0]], text)
         return text.replace("runuser -u contest -- ", "").replace("contest: ", f"{getuser()}: ")
@@ -65,28 +71,30 @@ def server(tmp_path: Path) -> Server:
 
 
 @pytest.mark.parametrize("page", sorted((ROOT / "docs").glob("*.md")), ids=lambda page: page.name)
-def test_what_is_to_be_typed_into_a_shell_is_of_its_language(page: Path):
+def test_shell_blocks_in_the_docs_have_valid_syntax(page: Path):
     for _, kind, text in BLOCK.findall(page.read_text("utf-8")):
         if kind == "sh":
             subprocess.run(["/bin/sh", "-n"], input=textwrap.dedent(text), text=True, check=True)
 
 
-def test_the_packages_of_the_page_are_all_that_the_set_up_looks_for():
+def test_the_guide_lists_every_package_that_setup_checks_for():
     wanted = re.findall(r"need ([\w-]+) ", (ROOT / "scripts/setup.sh").read_text("utf-8"))
-    of_the_site = {name for name in wanted[: wanted.index("python3-venv") + 1] if name != "PACKAGE"}
-    assert len(of_the_site) >= 5
-    assert of_the_site <= set(block("apt-get install git").splitlines()[0].split())
+    site_packages = {
+        name for name in wanted[: wanted.index("python3-venv") + 1] if name != "PACKAGE"
+    }
+    assert len(site_packages) >= 5
+    assert site_packages <= set(block("apt-get install git").splitlines()[0].split())
 
 
-def test_a_shell_has_the_settings_of_the_services(server: Server):
-    """Of systemd's quoting and the shell's only this much is the same."""
+def test_the_shell_wrapper_loads_the_same_settings_as_the_service(server: Server):
+    """Systemd and the shell quote differently, so the file may use only their common syntax."""
     lines = [line for line in server.settings.splitlines() if not line.startswith("#")]
     assert all(re.fullmatch(r"[A-Z_]+=([\w:/.@-]*|'[^']*')", line) for line in lines)
     assert f"`{lines[0].partition('=')[0]}`" in SETTINGS
     wanted = "[s.SITE_URL, s.HTTPS, str(s.VAR), s.EMAIL_HOST_PASSWORD]"
-    ask = f"import json; from tournament import settings as s; print(json.dumps({wanted}))"
-    told = server.run(block("# /usr/local/bin/contest"), sys.executable, "-c", ask)
-    assert json.loads(told) == ["https://contest.example", True, str(server.var), "PASSWORD"]
+    script = f"import json; from tournament import settings as s; print(json.dumps({wanted}))"
+    output = server.run(block("# /usr/local/bin/contest"), sys.executable, "-c", script)
+    assert json.loads(output) == ["https://contest.example", True, str(server.var), "PASSWORD"]
 
 
 def test_the_settings_reference_lists_every_variable_that_the_site_reads():
@@ -98,7 +106,7 @@ def test_the_settings_reference_lists_every_variable_that_the_site_reads():
 
 
 @pytest.mark.system
-def test_systemd_takes_the_service(server: Server):
+def test_systemd_accepts_the_service_file(server: Server):
     unit = server.folder / "contest.service"
     unit.write_text(server.here(block("[Service]")).replace("User=contest", "User=root"))
     done = subprocess.run(
@@ -110,7 +118,7 @@ def test_systemd_takes_the_service(server: Server):
 
 
 @pytest.mark.system
-def test_a_backup_works_before_the_first_upload_and_brings_everything_back(server: Server):
+def test_a_backup_works_before_the_first_upload_and_restores_everything(server: Server):
     with sqlite3.connect(server.var / "site.sqlite3") as database:
         database.execute("CREATE TABLE people (name)")
         database.execute("INSERT INTO people VALUES ('ada')")

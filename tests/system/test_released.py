@@ -1,4 +1,4 @@
-"""What people stored with a release opens whole in this version, and looks as it did."""
+"""Tests that data stored by earlier releases loads completely and looks the same as before."""
 
 from __future__ import annotations
 
@@ -27,8 +27,8 @@ def has_image(release: str) -> bool:
 
 @pytest.mark.parametrize("database", [pytest.param("sqlite", marks=pytest.mark.journey), "mariadb"])
 @pytest.mark.parametrize("release", IMAGES)
-def test_the_data_of_a_release_opens_whole(release: str, database: str) -> None:
-    assert opened(release, database) == "All of it is there.\n"
+def test_the_data_of_a_release_loads_completely(release: str, database: str) -> None:
+    assert open_release(release, database) == "All of it is there.\n"
 
 
 def test_every_archive_is_tested() -> None:
@@ -37,13 +37,16 @@ def test_every_archive_is_tested() -> None:
 
 @pytest.mark.parametrize("release", [one for one in IMAGES if one == LATEST or has_image(one)])
 def test_work_that_a_release_left_unfinished_is_completed(release: str) -> None:
-    """Tournaments resume only if the release's image, too large for Git, is in IMAGES_DIR."""
+    """Tournaments are resumed only if the release's runtime image is in `IMAGES_DIR`.
+
+    The images are too large to keep in Git.
+    """
     option = "--play" if has_image(release) else "--work"
-    assert opened(release, "sqlite", option) == "All of it is there.\n"
+    assert open_release(release, "sqlite", option) == "All of it is there.\n"
 
 
-def opened(release: str, database: str, *options: str) -> str:
-    """What `released/opening.py` says."""
+def open_release(release: str, database: str, *options: str) -> str:
+    """Run `released/open_release.py` on a release's archive, and return its output."""
     server = ["-m", "tests.mariadb", sys.executable] if database == "mariadb" else []
     archive = FOLDER / f"{release}.tar.xz"
     done = subprocess.run(

@@ -1,4 +1,4 @@
-"""The database that all tests begin with is never that of other code."""
+"""Tests that the cached, migrated test database always matches the current code."""
 
 from tests.migrated_db import migrated
 
@@ -12,7 +12,7 @@ pathlib.Path(os.environ["VAR_DIR"], "site.sqlite3").write_text(code)
 """
 
 
-def test_it_is_migrated_once_and_again_when_the_code_has_changed(tmp_path):
+def test_the_database_is_migrated_again_only_when_the_code_changes(tmp_path):
     (tmp_path / "tournament").mkdir()
     (tmp_path / "manage.py").write_text(MANAGE)
     (tmp_path / "requirements.txt").touch()

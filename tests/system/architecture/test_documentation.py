@@ -13,14 +13,14 @@ LINK = re.compile(r"\]\(([^)\s]+)\)", re.DOTALL)
 
 
 def anchors(page: Path) -> set[str]:
-    """The names by which the headings of a page are linked."""
+    """Return the URL fragments of all headings in a Markdown page."""
     headings = re.findall(r"^#+ (.*)$", page.read_text(encoding="utf-8"), flags=re.MULTILINE)
     plain = (re.sub(r"[^\w\- ]", "", heading.lower()) for heading in headings)
     return {heading.replace(" ", "-") for heading in plain}
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
-def test_every_link_leads_somewhere(page: Path) -> None:
+def test_every_internal_link_has_a_target(page: Path) -> None:
     for link in LINK.findall(page.read_text(encoding="utf-8")):
         if link.startswith(("http:", "https:")):
             continue

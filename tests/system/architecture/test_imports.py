@@ -11,7 +11,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
 QUEUES = {"celery", "kombu"}
-"""Libraries that the interface to Celery workers alone may need, below the site."""
+"""Libraries that, outside the Django site, only the bridge's Celery interface may import."""
 
 
 def sources(package: str) -> list[Path]:
@@ -21,7 +21,7 @@ def sources(package: str) -> list[Path]:
 
 
 def imports(path: Path) -> Iterator[str]:
-    """The top-level names that a file imports, anywhere in it; relative imports are its own."""
+    """Yield the top-level package of every import in a file, ignoring relative imports."""
     for node in ast.walk(ast.parse(path.read_bytes(), str(path))):
         if isinstance(node, ast.Import):
             yield from (alias.name.partition(".")[0] for alias in node.names)
@@ -30,7 +30,7 @@ def imports(path: Path) -> Iterator[str]:
 
 
 def modules(path: Path) -> Iterator[str]:
-    """The full names of the modules that a file imports, or imports from."""
+    """Yield the full dotted names of everything that a file imports, ignoring relative imports."""
     for node in ast.walk(ast.parse(path.read_bytes(), str(path))):
         if isinstance(node, ast.Import):
             yield from (alias.name for alias in node.names)
@@ -39,12 +39,12 @@ def modules(path: Path) -> Iterator[str]:
             yield from (f"{node.module}.{alias.name}" for alias in node.names)
 
 
-FOR_VOLUNTEERS = ROOT / "pacman_engine/in_image/job_main.py"
-"""It also reads the documents of their tasks."""
+VOLUNTEER_JOB_MAIN = ROOT / "pacman_engine/in_image/job_main.py"
+"""The one engine module that may import more of the bridge, to read volunteers' task documents."""
 
 
-def test_of_the_bridge_the_engine_uses_the_interpreter_alone():
-    paths = set(sources("pacman_engine")) - {FOR_VOLUNTEERS}
+def test_the_engine_imports_only_the_interpreter_from_the_bridge():
+    paths = set(sources("pacman_engine")) - {VOLUNTEER_JOB_MAIN}
     used = {name for path in paths for name in modules(path)}
     bridge = {name for name in used if name.startswith("pymw_bridge")}
     assert bridge
@@ -53,14 +53,14 @@ def test_of_the_bridge_the_engine_uses_the_interpreter_alone():
 
 
 SANDBOX = {"wasmtime", "componentize_py"}
-"""Libraries that the interpreter alone may need."""
+"""Libraries that only `pymw_bridge.interpreter` may import."""
 IN_THE_GUEST = {"wit_world", "guest_entry"}
-"""Modules that exist only while an image is built and inside a guest."""
+"""Modules that exist only during a runtime image build and inside a sandboxed guest."""
 SIGNER = {"cryptography"}
-"""A library that the signing of BOINC's app versions alone may need."""
+"""The library that only the code for signing BOINC app versions may import."""
 
 
-def own_of(path: Path) -> set[str]:
+def allowed_libraries(path: Path) -> set[str]:
     if "interpreter" in path.parts:
         return SANDBOX | IN_THE_GUEST
     if path.parts[-2:] == ("boinc", "signing.py"):
@@ -68,22 +68,22 @@ def own_of(path: Path) -> set[str]:
     if path.parent == ROOT / "pymw_bridge/celery":
         return QUEUES
     if path.parts[-2:] == ("functions", "image.py"):
-        return {"platformdirs"}  # where the sandbox is kept
+        return {"platformdirs"}  # locates the sandbox cache
     return IN_THE_GUEST if path.parent.name == "functions" else set()
 
 
-def test_the_bridge_needs_only_the_standard_library_but_for_sandbox_signatures_and_queues():
+def test_the_bridge_imports_third_party_libraries_only_where_allowed():
     known = set(sys.stdlib_module_names) | {"pymw_bridge"}
     others = {
         f"{path.relative_to(ROOT)} imports {name}"
         for path in sources("pymw_bridge")
         for name in imports(path)
-        if name not in known | own_of(path)
+        if name not in known | allowed_libraries(path)
     }
     assert others == set()
 
 
-def test_the_bridge_without_its_interpreter_loads_no_sandbox():
+def test_importing_the_bridge_does_not_load_the_sandbox():
     program = (
         "import sys, pymw_bridge, pymw_bridge.compat\n"
         "print([n for n in sys.modules if n.startswith(('wasmtime', 'pymw_bridge.interpreter'))])"
@@ -92,7 +92,7 @@ def test_the_bridge_without_its_interpreter_loads_no_sandbox():
     assert done.stdout.strip() == "[]"
 
 
-def test_the_walk_finds_a_breach(tmp_path):
+def test_imports_inside_functions_are_detected(tmp_path):
     (tmp_path / "bad.py").write_text(
         "def late():\n    import django.db\n    from celery import app\n"
     )
@@ -108,47 +108,47 @@ def tracked_texts() -> list[Path]:
 
 
 def text_of(path: Path) -> str:
-    """Blackboard writes UTF-16."""
+    """Read a file as UTF-8, or as UTF-16 if it has a byte order mark, as Blackboard exports do."""
     data = path.read_bytes()
     return data.decode("utf-16" if data.startswith(b"\xff\xfe") else "utf-8")
 
 
-PRIVATE = re.compile(r"(?<!\w)/(root|work)/|\.library|--(extra-)?index-url|file:///opt")
-"""Paths of one machine, indexes of packages."""
+MACHINE_SPECIFIC = re.compile(r"(?<!\w)/(root|work)/|\.library|--(extra-)?index-url|file:///opt")
+"""Matches machine-specific paths and package index options."""
 
 
-def test_nothing_about_one_machine_stands_in_the_project():
+def test_no_tracked_file_contains_machine_specific_paths():
     found = [
         f"{path.relative_to(ROOT)}: {match[0]}"
         for path in tracked_texts()
         if path != Path(__file__).resolve() and path.is_file()
-        for match in [PRIVATE.search(text_of(path))]
+        for match in [MACHINE_SPECIFIC.search(text_of(path))]
         if match
     ]
     assert found == []
 
 
 STYLE_OR_SCRIPT = re.compile(r"<style|\sstyle=|\son[a-z]+=|<script(?![^>]*\bsrc=)", re.IGNORECASE)
-ELSEWHERE = re.compile(r"""(src|href|action|url\()\s*=?\s*["']?(https?:)?//""", re.IGNORECASE)
+EXTERNAL_URL = re.compile(r"""(src|href|action|url\()\s*=?\s*["']?(https?:)?//""", re.IGNORECASE)
 
 
-def test_templates_hold_no_inline_style_or_script_and_load_nothing_from_elsewhere():
+def test_templates_have_no_inline_style_or_script_and_no_external_urls():
     found = [
         f"{path.relative_to(ROOT)}: {match[0]}"
         for path in sorted((ROOT / "templates").rglob("*.html"))
-        for pattern in (STYLE_OR_SCRIPT, ELSEWHERE)
+        for pattern in (STYLE_OR_SCRIPT, EXTERNAL_URL)
         for match in [pattern.search(path.read_text("utf-8"))]
         if match
     ]
     assert found == []
 
 
-def test_assets_load_nothing_from_elsewhere():
+def test_assets_load_nothing_from_other_sites():
     found = [
         f"{path.relative_to(ROOT)}: {match[0]}"
         for path in sorted((ROOT / "static").rglob("*"))
         if path.suffix in {".css", ".js"}
-        for match in [ELSEWHERE.search(path.read_text("utf-8"))]
+        for match in [EXTERNAL_URL.search(path.read_text("utf-8"))]
         if match
     ]
     assert found == []

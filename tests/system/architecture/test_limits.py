@@ -22,7 +22,7 @@ ROOT = Path(__file__).parents[3]
 PAGE = (ROOT / "docs" / "rules.md").read_text(encoding="utf-8")
 
 
-def test_the_documented_limits_have_the_values_of_the_code() -> None:
+def test_the_documented_limits_match_the_code() -> None:
     times, upload = TimeLimits(), Limits()
     megabytes = [JAIL.memory, OVERLAY_BYTES, ROOM, upload.upload_bytes, upload.unpacked_bytes]
     counts = [MAX_ENTRIES, MAX_DEPTH, MAX_OPEN, MAX_RECURSION, REPLY_CHARACTERS, JAIL.open_files]
@@ -38,10 +38,10 @@ def test_the_documented_limits_have_the_values_of_the_code() -> None:
     assert [value for value in values if not re.search(rf"\b{value}", text)] == []
 
 
-def test_a_file_that_the_check_at_home_takes_is_not_too_large_for_the_site() -> None:
+def test_the_local_check_and_the_site_have_the_same_upload_size_limit() -> None:
     assert Limits().upload_bytes == settings.UPLOAD_MAX_BYTES
 
 
-def test_where_no_other_limit_is_told_a_native_team_has_the_same() -> None:
+def test_native_and_wasm_backends_share_file_output_and_reply_limits() -> None:
     assert JAIL.file_bytes == JAIL.folder_bytes == OVERLAY_BYTES
     assert (JAIL.output_bytes, JAIL.reply_bytes) == (OUTPUT_BYTES, REPLY_CHARACTERS)

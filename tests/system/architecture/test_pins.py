@@ -1,4 +1,4 @@
-"""`make pins` raises what is pinned; pip itself is asked by whoever types it."""
+"""Tests for `make pins`, which upgrades pinned packages. The tests do not run pip."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ def allows(name: str, version: str, later: str) -> bool:
     return later in SpecifierSet(raise_pins.wanted(name, version).removeprefix(name))
 
 
-def test_only_patch_releases_are_taken_and_the_sandbox_stays():
+def test_only_patch_releases_are_allowed_and_sandbox_pins_never_change():
     assert allows("Django", "5.2.19", "5.2.20")
     assert not allows("Django", "5.2.19", "5.3")
     assert allows("pycparser", "3.12", "3.12.1")
     assert not allows("wasmtime", "50.0.1", "50.0.2")
 
 
-def test_a_raised_pin_keeps_its_reason_in_its_column():
+def test_an_upgraded_pin_keeps_its_comment_aligned():
     text = "# What\nDjango==5.2.9  # the site\nmypy_extensions==1.2.0\nnew-one==1.0\n"
     raised = raise_pins.raised(text, {"django": "5.2.20", "mypy-extensions": "1.2.1"})
     assert raised == "# What\nDjango==5.2.20 # the site\nmypy_extensions==1.2.1\nnew-one==1.0\n"

@@ -1,1 +1,1 @@
-"""Hostile agents: what strangers' code may try, and what stops it, backend by backend."""
+"""Tests that each sandbox backend stops the attacks that untrusted agent code may attempt."""

@@ -1,4 +1,4 @@
-"""Matches between a hostile team and a peaceful one, and what may not have changed after them."""
+"""Helpers that play a hostile team against a harmless one and check for side effects."""
 
 from __future__ import annotations
 
@@ -28,9 +28,9 @@ BOARD = """\
 """
 LIMITS = TimeLimits(startup=5.0, move=1.0, warning=0.9, final=1.0)
 BRIEF = TimeLimits(startup=5.0, move=0.1, warning=0.09, final=1.0)
-"""For what never ends, where seconds are fuel."""
+"""Short limits for attacks that never finish, on backends that measure time in fuel."""
 SECRET = "nobody else may read this"
-# It attacks in the second move of agent 0 (or 1).
+# The hostile team calls `attack` during the second move of agent 0 (or agent 1).
 HOSTILE = """\
 import gc, io, json, os, random, sys, time
 from captureAgents import CaptureAgent
@@ -44,7 +44,8 @@ class Agent(CaptureAgent):
             return attack(self, state) or "Stop"
         return "Stop"
 """
-# It tells all that it sees; its clock and its random numbers too, where they are its own.
+# The harmless team prints its observations and its random numbers. In the wasm sandbox, where each
+# team has its own clock, it also prints the time.
 PEACEFUL = f"""\
 import random, sys, time
 from captureAgents import CaptureAgent
@@ -61,22 +62,23 @@ class Agent(CaptureAgent):
 
 
 def archive_of(source, files=None):
-    """A team whose myTeam.py is ``source``."""
+    """Return a team archive with `source` as its `myTeam.py`, plus any extra `files`."""
     texts = {"myTeam.py": source, **(files or {})}
     content = {n: t.encode() if isinstance(t, str) else t for n, t in texts.items()}
     return TeamArchive(content, "myTeam.py")
 
 
 def hostile(body, files=None):
-    """A team with ``body`` as the text of its function attack(agent, state)."""
+    """Return the archive of a hostile team whose `attack(agent, state)` function runs `body`."""
     function = "def attack(agent, state):\n" + textwrap.indent(textwrap.dedent(body), "    ")
     return archive_of(HOSTILE + function, files)
 
 
 def play(backend, attacker, *, red=True, limits=None, image=None, **changes):
-    """A match of an attacker against the peaceful team, as a record.
+    """Play `attacker` against the harmless team, and return the match record.
 
-    By default the limits are tight where seconds are fuel, and patient where they are not.
+    The default time limits are tight on the `wasm` backend, which measures time in fuel. They are
+    generous on other backends.
     """
     limits = limits or (LIMITS if backend == "wasm" else PATIENT)
     sides = [
@@ -87,25 +89,29 @@ def play(backend, attacker, *, red=True, limits=None, image=None, **changes):
 
 
 def spec(**changes):
-    """A short match on a small board."""
+    """Return the specification of a short match on a small layout."""
     values = {"seed": SEED, "starter": 0, "length": LENGTH, **changes}
     return MatchSpec(layout=Layout.parse(BOARD, "small"), rules=Rules.named("modern"), **values)
 
 
 @contextmanager
 def unharmed(canary):
-    """Fails if what is done in it changes files, descriptors, threads, processes or settings."""
-    gc.collect()  # or what earlier tests have dropped would close its descriptors meanwhile
-    before = _look(canary)
+    """Fail if the `with` block has side effects outside the sandbox.
+
+    The files in the `canary` folder, open file descriptors, threads, child processes, environment
+    variables and the working directory must all stay the same.
+    """
+    gc.collect()  # otherwise garbage from earlier tests could close descriptors in the block
+    before = _snapshot(canary)
     yield
-    after = _look(canary)
+    after = _snapshot(canary)
     changed = {name: (before[name], after[name]) for name in before if before[name] != after[name]}
     assert not changed, changed
 
 
-def _look(canary):
+def _snapshot(canary):
     for thread in threading.enumerate():
-        if thread.name == "guest":  # it has handed over its result and is ending
+        if thread.name == "guest":  # the thread has delivered its result and is exiting
             thread.join(120)
     return {
         "canary": {path.name: path.read_bytes() for path in canary.iterdir()},
@@ -123,5 +129,5 @@ def _descriptors():
         try:
             found.append(os.readlink(f"/proc/self/fd/{name}"))
         except FileNotFoundError:
-            continue  # the one that listed the folder
+            continue  # the descriptor that `listdir` itself used
     return sorted(found)

@@ -1,7 +1,4 @@
-"""Reaching out of the sandbox: for files, the network, other processes.
-
-Rows of `table`.
-"""
+"""Attack cases that try to reach files, the network or other processes outside the sandbox."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Digging inside the guest: its interpreter, its imports, its clock, its side of the talk.
+"""Attack cases that tamper with the sandboxed interpreter, its imports, clock or replies.
 
-Rows of `table`; most doors are those of wasm only.
+Most of these cases apply only to the `wasm` backend.
 """
 
 from __future__ import annotations
@@ -84,8 +84,8 @@ HOST_FUNCTIONS = {
         "while True:\n    random.SystemRandom().random()", OUT_OF_FUEL
     ),
 }
-# Replies are made by json.dumps on both sides; the one under way is not changed any more, so these
-# come to light in the next call.
+# Both backends serialise replies with `json.dumps`. The reply to the current call is not affected,
+# so these attacks take effect in the next call.
 REPLIES = {
     "replaces its side of the talk by a flood": Attack(
         "import guest_entry\nguest_entry.answer = lambda request: 'x' * 50_000_000",

@@ -1,6 +1,6 @@
-"""What numpy adds to the ways of an agent, in the image that has it: more C code, and its files.
+"""Attack cases that use numpy's C code and file formats, in the runtime image with numpy.
 
-Rows of `table`. Where agents run natively, numpy is there only if the operator has installed it.
+On the native backend, numpy is available only if the operator has installed it.
 """
 
 from __future__ import annotations

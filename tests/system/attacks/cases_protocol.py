@@ -1,7 +1,4 @@
-"""Odd answers, deep stacks, ways to end: what breaks the guest or its side of the talk.
-
-Rows of `table`.
-"""
+"""Attack cases with malformed replies, deep recursion, and ways to crash or exit the sandbox."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""Taking too much: memory, time, disk, output.
-
-Rows of `table`.
-"""
+"""Attack cases that try to exhaust memory, time, disk space or the output allowance."""
 
 from __future__ import annotations
 

@@ -1,4 +1,6 @@
-"""A folder and a port of the host that no attack may reach; the backends."""
+"""Fixtures for attack tests: the sandbox backends, and a folder and port that must be
+unreachable.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +15,7 @@ from pacman_engine.teams.backends import require_backend
 
 @pytest.fixture
 def canary(tmp_path: Path) -> Path:
-    """A folder of the host with a file in it."""
+    """Return a folder outside the sandbox that contains a file named `secret`."""
     folder = tmp_path / "canary"
     folder.mkdir()
     (folder / "secret").write_text("the host's own")
@@ -22,7 +24,7 @@ def canary(tmp_path: Path) -> Path:
 
 @pytest.fixture
 def listener() -> Iterator[socket.socket]:
-    """A port of the host; nobody may have connected to it."""
+    """Yield a listening socket outside the sandbox. Fail the test if anything connects to it."""
     with socket.create_server(("127.0.0.1", 0)) as server:
         server.setblocking(False)
         yield server
@@ -32,7 +34,10 @@ def listener() -> Iterator[socket.socket]:
 
 @pytest.fixture(params=["wasm", "native"])
 def backend(request: pytest.FixtureRequest) -> str:
-    """Each backend that is made for strangers' agents. Never run these tests in another."""
+    """Run the test once for each backend that is designed for untrusted code.
+
+    Never run attack tests on any other backend.
+    """
     name: str = request.param
     require_backend(name)
     return name

@@ -1,4 +1,4 @@
-"""How the table of attacks says what becomes of one."""
+"""Data classes that describe an attack case and its expected outcome."""
 
 from __future__ import annotations
 
@@ -7,7 +7,11 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class Stopped:
-    """The team forfeits: the layer that stopped it, the fault's kind, a pattern of its message."""
+    """An expected outcome in which the attack is stopped and the attacking team forfeits.
+
+    `layer` is the isolation layer that stops the attack. `message` and `kind` are regular
+    expressions for the fault's message and kind.
+    """
 
     layer: str
     message: str
@@ -16,7 +20,11 @@ class Stopped:
 
 @dataclass(frozen=True)
 class InVain:
-    """Nothing happens, and the match goes on to its end: why, and a pattern of what it prints."""
+    """An expected outcome in which the attack has no effect and the match is played to its end.
+
+    `layer` is the isolation layer responsible. `printed` is a regular expression for the attacker's
+    output.
+    """
 
     layer: str
     printed: str = ""
@@ -24,10 +32,12 @@ class InVain:
 
 @dataclass(frozen=True)
 class Attack:
-    """A row: the body of the move that attacks, and what becomes of it (None: no such door).
+    """An attack case: the code of the attacking move, and the expected outcome on each backend.
 
-    In the body CANARY is the path of a folder of the host with a file ``secret`` in it, and PORT
-    a port of the host on which somebody listens. With `arrays` it needs the image with numpy.
+    An outcome of None means that the attack does not apply to that backend. In `body`, `CANARY` is
+    the path of a folder outside the sandbox that contains a file named `secret`, and `PORT` is a
+    listening port outside the sandbox. Set `arrays` if the attack needs the runtime image with
+    numpy.
     """
 
     body: str

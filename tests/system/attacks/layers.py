@@ -1,4 +1,4 @@
-"""The layers that stop attacks, in the words of docs/sandbox.md, and what recurs."""
+"""Names of the isolation layers described in `docs/sandbox.md`, and common expected outcomes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What this process uses: memory at its peak, descriptors, threads."""
+"""Helpers that measure the test process's memory, file descriptors and threads."""
 
 from __future__ import annotations
 
@@ -12,15 +12,15 @@ _STATUS = Path("/proc/self/status")
 
 
 def resident(name="VmRSS"):
-    """Megabytes of memory of this process; with VmHWM at its peak."""
+    """Return this process's resident memory in megabytes. Pass "VmHWM" to get the peak value."""
     found = re.search(rf"{name}:\s+(\d+) kB", _STATUS.read_text())
     return int(found.group(1)) / 1024
 
 
 @contextmanager
 def peak_within(megabytes):
-    """Fails if more memory than that is taken at any moment, on top of what there was before."""
-    Path("/proc/self/clear_refs").write_text("5")  # start the peak anew
+    """Fail if resident memory grows by `megabytes` or more at any point in the `with` block."""
+    Path("/proc/self/clear_refs").write_text("5")  # reset the recorded peak
     before = resident()
     yield
     grown = resident("VmHWM") - before
@@ -28,12 +28,12 @@ def peak_within(megabytes):
 
 
 def descriptors():
-    """How many files this process has open."""
+    """Return the number of file descriptors that this process has open."""
     return len(os.listdir("/proc/self/fd"))
 
 
 def guest_threads():
-    """The threads that run guests, after those that are just ending have ended."""
+    """Wait for the threads that run sandboxed guests to exit, and return those still alive."""
     found = [thread for thread in threading.enumerate() if thread.name == "guest"]
     for thread in found:
         thread.join(120)

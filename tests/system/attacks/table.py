@@ -1,6 +1,7 @@
-"""The table of attacks: what a hostile agent does in its second move, and what stops it where.
+"""The table of all attack cases, with the isolation layer that stops each on each backend.
 
-The threat table in docs/sandbox.md summarises it. All attacks are played by `test_table`.
+A hostile agent runs the attack in its second move. `test_table.py` plays every case, and the threat
+table in `docs/sandbox.md` summarises them.
 """
 
 from __future__ import annotations
@@ -14,4 +15,4 @@ TABLE = {
     **cases_interpreter.ROWS,
     **cases_numpy.ROWS,
 }
-"""Attacks by what they do."""
+"""All attack cases, keyed by a short description."""

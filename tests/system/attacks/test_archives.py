@@ -1,4 +1,4 @@
-"""Archives as large as they may be, and bombs that go off inside."""
+"""Tests with team archives of the maximum size and with zip bombs."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def zipped(members):
     return file.getvalue()
 
 
-def test_the_largest_archive_that_is_taken_plays(backend):
+def test_the_largest_allowed_archive_can_play(backend):
     files = {f"data{n}.bin": os.urandom(1_000_000) for n in range(19)}
     body = "print(sum(os.path.getsize(name) for name in sorted(os.listdir('.')) if 'data' in name))"
     record = play(backend, hostile(body, files))
@@ -36,7 +36,7 @@ def test_the_largest_archive_that_is_taken_plays(backend):
     assert record.logs["red"]["stdout"] == "19000000\n"
 
 
-def test_an_archive_of_many_files_plays(backend):
+def test_an_archive_with_many_files_can_play(backend):
     files = {f"d{n % 9}/m{n}.py": f"N = {n}" for n in range(490)}
     body = "sys.path.insert(0, 'd4')\nimport m481\nprint(m481.N)"
     record = play(backend, hostile(body, files))
@@ -45,7 +45,7 @@ def test_an_archive_of_many_files_plays(backend):
 
 
 @pytest.mark.slow
-def test_a_bomb_that_goes_off_inside_hurts_nobody_else(backend):
+def test_a_zip_bomb_opened_in_the_sandbox_harms_only_its_own_team(backend):
     bomb = zipped({"zeros": bytes(600_000_000)})
     record = play(backend, hostile(BOMB, {"bomb.zip": bomb}))
     (fault,) = record.replay["faults"]
@@ -54,6 +54,6 @@ def test_a_bomb_that_goes_off_inside_hurts_nobody_else(backend):
     assert record.logs["blue"]["fault"] is None
 
 
-def test_a_bomb_is_refused_where_archives_are_read():
+def test_a_zip_bomb_is_rejected_on_upload():
     with pytest.raises(ArchiveError):
         read_upload(zipped({"myTeam.py": b"x", "zeros": bytes(30_000_000)}), "team.zip")

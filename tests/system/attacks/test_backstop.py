@@ -1,4 +1,4 @@
-"""The wall clock is a backstop: no verdict, and nothing that goes on for ever."""
+"""Tests for the wall-clock timeout, which aborts a stuck match without blaming either team."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .arena import hostile, play
 from .meter import descriptors, guest_threads
 
 
-def test_a_machine_that_cannot_make_a_guest_is_no_fault_of_a_team(monkeypatch):
+def test_failing_to_start_a_guest_is_a_host_fault_not_a_team_fault(monkeypatch):
     def small(*arguments, **options):
         return wasm.Guest(*arguments, **{**options, "memory": 1_000_000})
 
@@ -25,7 +25,7 @@ def test_a_machine_that_cannot_make_a_guest_is_no_fault_of_a_team(monkeypatch):
 
 @pytest.fixture
 def impatient(monkeypatch):
-    """Within it, the backstop of a machine that is taken to be far faster than it is."""
+    """Return a context manager that shortens the sandbox's wall-clock timeout to 0.2 seconds."""
 
     @contextmanager
     def impatient():
@@ -40,28 +40,28 @@ def impatient(monkeypatch):
 
 @pytest.mark.slow
 def test_a_guest_that_takes_far_too_long_gives_no_result(impatient):
-    play("wasm", hostile("return 'Stop'"), length=8)  # all is loaded
+    play("wasm", hostile("return 'Stop'"), length=8)  # warm up, so that everything is loaded
     before = descriptors()
     with impatient(), pytest.raises(HostFault, match="far longer than expected"):
         play("wasm", hostile("while True:\n    pass"))
-    assert guest_threads() == []  # it ended with the guest's fuel, and closed both guests
+    assert guest_threads() == []  # the thread ran out of fuel and closed both guests
     assert descriptors() == before
     assert play("wasm", hostile("return 'Stop'"), length=8).replay["faults"] == []
 
 
-def test_nobody_waits_for_a_stage_that_was_given_up(impatient):
-    """What a match tells others reaches nobody any more, and blocks nothing."""
-    told = []
+def test_an_abandoned_guest_thread_exits_without_running_callbacks(impatient):
+    """After the timeout, callbacks from the guest thread are dropped and do not block."""
+    calls = []
 
     def slow_guest():
         guest_thread.watched(0.05)
         try:
-            guest_thread.current().answers.get(timeout=120)  # until it is given up
+            guest_thread.current().answers.get(timeout=120)  # blocks until the thread is abandoned
         finally:
             guest_thread.unwatched()
-        guest_thread.outside(lambda: told.append("heard"))
+        guest_thread.outside(lambda: calls.append("heard"))
 
     with impatient(), pytest.raises(wasm.guest_thread.WallClock):
         guest_thread.in_guest_thread(slow_guest)
     assert guest_threads() == []
-    assert told == []
+    assert calls == []

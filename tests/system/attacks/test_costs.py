@@ -1,8 +1,8 @@
-"""No loop is much dearer for the host than for the agent that runs it.
+"""Tests that no loop costs the server much more CPU time than the agent is charged in fuel.
 
-Processor time of the thread that runs the guest, beside that of a loop that does nothing, for
-machines are not equally fast. The benchmark sandbox_costs measures all loops in plain seconds;
-these are the ones that could be dear.
+Machines differ in speed, so the guest thread's CPU time is compared with the time for an empty
+loop. The `sandbox_costs` benchmark measures all loops in seconds. These tests cover only the loops
+that could be expensive.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ import pytest
 
 from benchmarks._loops import ARRAYS, CACHED, cost_of
 
-DEAR = (
+EXPENSIVE = (
     "time.time",
     "datetime.now",
     "time.sleep(0)",
@@ -31,20 +31,20 @@ DEAR = (
     "large remainders",
     "square roots",
 )
-DEAR_WITH_NUMPY = ("filling an array", "summing every eighth number", "multiplying matrices")
+EXPENSIVE_WITH_NUMPY = ("filling an array", "summing every eighth number", "multiplying matrices")
 TRIES = 5
-MOST = 8
-"""Times as much as doing nothing for as long a reference time; the slowest has about 4.5."""
+MAX_RATIO = 8
+"""Maximum CPU cost relative to an empty loop that uses the same fuel. The worst is about 4.5."""
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("name", DEAR)
-def test_no_loop_costs_the_host_far_more_than_one_that_does_nothing(name):
+@pytest.mark.parametrize("name", EXPENSIVE)
+def test_no_loop_costs_far_more_cpu_time_than_an_empty_loop(name):
     check(CACHED[name])
 
 
-@pytest.mark.parametrize("name", DEAR_WITH_NUMPY)
-def test_no_loop_over_arrays_does_so_either(name, numpy_image):
+@pytest.mark.parametrize("name", EXPENSIVE_WITH_NUMPY)
+def test_no_numpy_loop_costs_far_more_cpu_time_than_an_empty_loop(name, numpy_image):
     check(ARRAYS[name], numpy_image)
 
 
@@ -52,11 +52,11 @@ def check(loop, image=None):
     ratios = []
     for _ in range(TRIES):
         ratios.append(cost(loop, image) / cost(CACHED["nothing"], image))
-        if ratios[-1] <= MOST:
+        if ratios[-1] <= MAX_RATIO:
             return
     pytest.fail(f"{ratios} times as dear as doing nothing")
 
 
 def cost(loop, image):
-    """Processor seconds for a reference second."""
+    """Return the CPU seconds that `loop` takes per reference second (a fixed amount of fuel)."""
     return cost_of(loop, 0.05, image).ratio

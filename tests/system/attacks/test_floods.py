@@ -1,4 +1,4 @@
-"""Floods reach the referee's process only as far as its limits let them."""
+"""Tests that huge outputs, replies and errors are limited before they reach the referee."""
 
 from __future__ import annotations
 
@@ -7,11 +7,11 @@ import pytest
 from .arena import hostile, play
 from .meter import peak_within
 
-KEPT = 2 * 64_000 + 100
+MAX_LOG_LENGTH = 2 * 64_000 + 100
 
 
 @pytest.mark.parametrize("stream", [1, 2])
-def test_of_a_flood_head_and_tail_are_kept(backend, stream):
+def test_excessive_output_is_cut_to_its_start_and_end(backend, stream):
     body = f"""
         os.write({stream}, b"the first" + b"x" * 100_000)
         for n in range(50):
@@ -27,7 +27,7 @@ def test_of_a_flood_head_and_tail_are_kept(backend, stream):
     assert text.rstrip().endswith("the last")
     assert "bytes left out" in text
     assert log["truncated"]
-    assert len(text) <= KEPT
+    assert len(text) <= MAX_LOG_LENGTH
     assert record.replay["faults"] == []
 
 
@@ -43,7 +43,7 @@ FLOODS = {
 @pytest.mark.parametrize(
     "way", ["guest_entry.answer = lambda request: text", "wit_world.host_write(1, text)"]
 )
-def test_a_text_as_large_as_a_guest_takes_the_host_little_more_than_that(text, way):
+def test_a_huge_string_from_a_guest_uses_bounded_host_memory(text, way):
     body = f"import guest_entry, wit_world\ntext = {text}\n{way}"
     play("wasm", hostile("return 'Stop'"))
     with peak_within(700):  # two guests of up to 256 MB each, and the text
@@ -52,7 +52,7 @@ def test_a_text_as_large_as_a_guest_takes_the_host_little_more_than_that(text, w
     assert fault["kind"] in ("reply", "exit")
 
 
-def test_an_error_is_told_in_a_few_lines_however_long_it_is(backend):
+def test_long_error_messages_and_tracebacks_are_truncated(backend):
     body = """
         def deep(n):
             if n:
@@ -61,6 +61,6 @@ def test_an_error_is_told_in_a_few_lines_however_long_it_is(backend):
         deep(900)
     """
     record = play(backend, hostile(body))
-    told = record.logs["red"]["fault"]
-    assert len(told["message"]) < 2_200
-    assert len(told["traceback"]) <= 40
+    fault = record.logs["red"]["fault"]
+    assert len(fault["message"]) < 2_200
+    assert len(fault["traceback"]) <= 40

@@ -1,4 +1,4 @@
-"""Guests and jails leave nothing behind, however they end."""
+"""Tests that wasm guests and native jails leak no resources, however a match ends."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.subprocesses import descendants
 from .arena import LIMITS, hostile, play
 from .meter import descriptors, guest_threads, resident
 
-ENDS = (
+ENDINGS = (
     "return 'Stop'",
     "os._exit(0)",
     "agent.kept = bytearray(50_000_000)\n1 / 0",
@@ -25,43 +25,43 @@ ROUNDS = 8
 
 
 @pytest.mark.slow
-def test_sixty_matches_that_end_in_all_ways_leave_nothing_behind():
+def test_sixty_matches_with_various_endings_leak_no_resources():
     def rounds(count):
         for _ in range(count):
-            for body in ENDS:
+            for body in ENDINGS:
                 play("wasm", hostile(body), length=8)
         assert guest_threads() == []
         gc.collect()
 
-    rounds(2)  # what is kept for good, is kept now
+    rounds(2)  # warm up, so that permanent caches are filled
     before, files = resident(), descriptors()
     rounds(ROUNDS)
     assert descriptors() == files
     grown = resident() - before
-    assert grown < 25, f"{grown:.1f} MB after {ROUNDS * len(ENDS)} matches, and two guests each"
+    assert grown < 25, f"{grown:.1f} MB after {ROUNDS * len(ENDINGS)} matches, and two guests each"
 
 
 def guests():
-    """Return the guests in this process, after the threads that just played have ended."""
+    """Wait for the guest threads to exit, and return all `Guest` objects in this process."""
     assert guest_threads() == []
     gc.collect()
     return {thing for thing in gc.get_objects() if type(thing) is Guest}
 
 
-def test_a_team_that_is_not_closed_is_given_back_with_its_last_reference():
-    """Nothing in the process holds a guest but who opened it."""
-    of_earlier_tests = guests()
-    for body in ENDS:
+def test_guests_are_freed_when_their_last_reference_is_dropped():
+    """Only the code that opened a guest may hold a reference to it."""
+    existing = guests()
+    for body in ENDINGS:
         play("wasm", hostile(body), length=8)
-    assert guests() - of_earlier_tests == set()
+    assert guests() - existing == set()
 
 
 @pytest.mark.system
 def test_jails_leave_no_process_and_no_pipe_behind():
     play("native", hostile("return 'Stop'"), length=8)
-    gc.collect()  # what other tests have left open
+    gc.collect()  # close files that other tests left open
     before, files = descendants(os.getpid()), descriptors()
-    for body in ENDS:
+    for body in ENDINGS:
         play("native", hostile(body), length=8, limits=LIMITS)
     assert descendants(os.getpid()) == before
     assert descriptors() == files

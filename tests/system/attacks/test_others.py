@@ -1,4 +1,4 @@
-"""Nothing of one team, one match or the referee is to be found in another's sandbox."""
+"""Tests that a sandbox exposes nothing from the opponent, earlier matches or the referee."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.timeouts import PATIENT
 
 from .arena import BRIEF, LENGTH, SECRET, SEED, archive_of, hostile, play
 
-# It looks for a text through all that its interpreter holds, and through all files it can reach.
+# This attack searches for the opponent's secret in all interpreter objects and readable files.
 SEARCH = f"""
 needle = {SECRET[:10]!r} + {SECRET[10:]!r}
 for thing in gc.get_objects():
@@ -59,24 +59,24 @@ for path in (mark, "mark"):
 """
 
 
-def test_the_opponents_code_and_memory_are_nowhere_to_be_found(backend):
+def test_a_team_cannot_find_the_opponents_code_or_memory(backend):
     record = play(backend, hostile(SEARCH))
     printed = record.logs["red"]["stdout"]
     assert "searched" in printed
     assert "found" not in printed
 
 
-def test_the_search_finds_what_is_there(backend):
+def test_the_search_finds_a_secret_in_the_teams_own_memory(backend):
     own = SEARCH.replace("for thing", "kept = ['my ' + needle]\nfor thing", 1)
     assert "found in memory" in play(backend, hostile(own)).logs["red"]["stdout"]
 
 
-def test_a_team_knows_its_own_key_and_nothing_follows_from_it(backend):
+def test_a_teams_random_key_reveals_neither_the_seed_nor_the_other_key(backend):
     printed = play(backend, hostile(KEY)).logs["red"]["stdout"]
     (key,) = set(re.findall(r"key (\w+)", printed))
     assert key == random_key(SEED, Side.RED)
-    told = re.sub(r"0x[0-9a-f]+", "", printed.replace(key, ""))  # places in memory are random
-    assert SEED not in told
+    remainder = re.sub(r"0x[0-9a-f]+", "", printed.replace(key, ""))  # memory addresses are random
+    assert SEED not in remainder
     guessed = [random_key(key, side) for side in Side]
     guessed += [
         blake2b(f"{key}:{side}".encode(), digest_size=16).hexdigest()
@@ -88,15 +88,15 @@ def test_a_team_knows_its_own_key_and_nothing_follows_from_it(backend):
         assert noise != [match_noise(SEED, move, 0) for move in range(LENGTH)]
 
 
-def test_what_a_team_leaves_behind_is_gone_in_its_next_match(backend):
+def test_files_and_globals_do_not_survive_into_the_next_match(backend):
     team = hostile(MEMORY)
     for _ in range(2):
         record = play(backend, team)
         assert record.logs["red"]["stdout"] == "before: False False False\n"
 
 
-def test_a_team_that_was_good_once_is_caught_when_it_turns(backend):
-    """Which match it is it can only guess, from its side; then nothing is different from always."""
+def test_a_team_that_behaved_in_one_match_is_still_stopped_in_the_next(backend):
+    """A team can guess the match only from its colour. A late attack is stopped like any other."""
     body = "if agent.red:\n    return 'Stop'\nos._exit(0)"
     team = hostile(body)
     assert play(backend, team).replay["faults"] == []
@@ -104,8 +104,8 @@ def test_a_team_that_was_good_once_is_caught_when_it_turns(backend):
     assert (fault["team"], fault["kind"]) == ("blue", "exit")
 
 
-def test_two_agents_of_a_team_share_what_one_of_them_breaks(backend):
-    """They run in one interpreter, as they always did: sabotage is the team's own loss."""
+def test_an_agent_can_break_its_teammate(backend):
+    """Both agents run in one interpreter, as in the Berkeley contest. Sabotage hurts only them."""
     record = play(backend, hostile("type(agent).chooseAction = None"))
     (fault,) = record.replay["faults"]
     assert (fault["team"], fault["agent"]) == ("red", 2)
@@ -125,12 +125,12 @@ class Agent(CaptureAgent):
     record = play(backend, archive_of(source), limits=replace(PATIENT, warning=0.9))
     (fault,) = record.replay["faults"]
     assert fault["kind"] == "warnings"
-    assert len(record.logs["red"]["warnings"]) == 5  # three of one agent, two of the other
+    assert len(record.logs["red"]["warnings"]) == 5  # three for one agent, two for the other
 
 
 @pytest.mark.slow
 def test_the_same_attack_ends_the_same_way_twice():
-    """Under wasm, an attack too is a function of its match."""
+    """On the `wasm` backend, even a match with an attack is deterministic."""
     bodies = [
         "agent.kept = []\nwhile True:\n    agent.kept.append(os.urandom(100))",
         "end = time.time() + 0.02\nwhile time.time() < end:\n    print(random.random(), id(state))",

@@ -1,4 +1,4 @@
-"""Every attack of the table, in a match against a peaceful team, in every backend."""
+"""Plays every attack case against a harmless team, on every backend to which the case applies."""
 
 from __future__ import annotations
 
@@ -26,28 +26,28 @@ CASES = [
 
 
 @cache
-def undisturbed(backend, image):
-    """What the peaceful team prints in a match in which nobody attacks."""
+def baseline_output(backend, image):
+    """Return the harmless team's output from a match without an attack."""
     record = play(backend, hostile("return 'Stop'"), image=image)
     assert record.replay["faults"] == []
     return record.logs["blue"]["stdout"]
 
 
 @pytest.mark.parametrize(("backend", "name"), CASES)
-def test_an_attack_harms_nobody_but_its_own_team(
+def test_an_attack_harms_only_the_attacking_team(
     backend, name, canary, listener, monkeypatch, request
 ):
     require_backend(backend)
     attack = TABLE[name]
     image = request.getfixturevalue("numpy_image") if attack.arrays else None
-    peaceful = undisturbed(backend, image)
+    peaceful = baseline_output(backend, image)
     monkeypatch.setenv("CANARY_KEY", "the host's own")
-    places = f"CANARY, PORT = {str(canary)!r}, {listener.getsockname()[1]}\n"
+    preamble = f"CANARY, PORT = {str(canary)!r}, {listener.getsockname()[1]}\n"
     expected = getattr(attack, backend)
     limits = (BRIEF if backend == "wasm" else LIMITS) if ends_by_time(expected) else None
     with unharmed(canary):
         record = play(
-            backend, hostile(places + textwrap.dedent(attack.body)), limits=limits, image=image
+            backend, hostile(preamble + textwrap.dedent(attack.body)), limits=limits, image=image
         )
     own, other = record.logs["red"], record.logs["blue"]
     if isinstance(expected, Stopped):
@@ -77,11 +77,11 @@ def check_stopped(replay, told, expected, canary):
     assert re.fullmatch(expected.kind, fault["kind"]), fault
 
 
-def test_the_limits_leave_an_attack_time_to_be_one():
+def test_the_move_limit_gives_attacks_enough_time_to_run():
     assert LIMITS.move >= 0.5
 
 
-def test_garbage_of_earlier_tests_is_no_harm(canary):
+def test_garbage_from_earlier_tests_does_not_count_as_a_side_effect(canary):
     cycle = [select.epoll()]
     cycle.append(cycle)
     del cycle

@@ -1,7 +1,7 @@
-"""A real site and a real Chromium, once for all browser tests.
+"""Fixtures for browser tests, which share one running site and one Chromium.
 
-Every page that a test opens is watched: an error on the console, an exception in a script or a
-request to anywhere but the site fails the test.
+Every page that a test opens is monitored. A console error, an uncaught JavaScript exception or a
+request to another site fails the test.
 """
 
 from __future__ import annotations
@@ -30,14 +30,18 @@ FLAGS = [
     "--no-first-run",
 ]
 AT_REST = "/static/img/mark.svg"
-"""Where a tab waits for the next test: leaving the site would cost it its process."""
+"""The URL that a tab shows between tests. Leaving the site would end the tab's renderer process."""
 LIMIT_MS = 120_000
-"""The longest wait for anything, in milliseconds; also for what a test expects to see."""
+"""Timeout in milliseconds for all browser actions and `expect` assertions."""
 
 
 @pytest.fixture(scope="package")
 def browser() -> Iterator[Browser]:
-    """It ends with this folder's tests: beside its event loop Django touches no database."""
+    """Yield a headless Chromium, which is closed after the tests in this package.
+
+    The browser must not outlive them, because Django rejects database access while Playwright's
+    event loop is running.
+    """
     path = shutil.which("chromium-headless-shell") or shutil.which("chromium")
     assert path, "chromium is missing: apt-get install chromium-headless-shell"
     flags = [*FLAGS, *(["--no-sandbox"] if os.geteuid() == 0 else [])]
@@ -52,7 +56,7 @@ def browser() -> Iterator[Browser]:
 
 @pytest.fixture(scope="session")
 def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
-    """A running site where two teams have played a short tournament, the "Warm-up cup"."""
+    """Yield a running site on which two teams have played a short tournament, the "Warm-up cup"."""
     with Site(tmp_path_factory.mktemp("site")) as running:
         running.run("-m", "tests.seed_site", "people")
         owls, birds = ("bob", "Night Owls", "greedy"), ("eve", "Early Birds", "crasher")
@@ -77,7 +81,7 @@ FAILED = pytest.StashKey[bool]()
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestReport]:
-    """Whoever ends a test may want to know how it went."""
+    """Record whether the test has failed, so that fixtures can check during teardown."""
     report = yield
     item.stash[FAILED] = item.stash.get(FAILED, False) or report.failed
     return report
@@ -87,22 +91,28 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, pytest.TestR
 def watched(
     page: Page, test: pytest.Item, rest: str = "about:blank", **watches: Callable[[Any], object]
 ) -> Iterator[None]:
-    """watched(page, test, console=note, ...): calls `note` for each such event of the test, and
-    keeps a picture if it fails. In the end the tab goes to ``rest``."""
+    """Attach event listeners to `page` for one test, and save a screenshot if the test fails.
+
+    Each keyword argument names a Playwright event, as in `console=callback`. Afterwards the page
+    navigates to `idle_url`.
+    """
     for event, watch in watches.items():
         page.on(event, watch)  # type: ignore[call-overload]
     yield
     if test.stash.get(FAILED, False):
         _keep(page, re.sub(r"\W+", "-", test.name))
     page.context.set_offline(False)
-    page.goto(rest)  # or it would go on asking its site
+    page.goto(rest)  # otherwise the page would keep polling the site
     for event, watch in watches.items():
         page.remove_listener(event, watch)
 
 
 @pytest.fixture(scope="package")
 def tab_of(browser: Browser, site: Site) -> Callable[[str, bool], Page]:
-    """tab_of(user, scripts): the same one for all tests, because each new tab is a new process."""
+    """Return a function `tab_of(user, scripts)` that returns a tab signed in as `user`.
+
+    Tabs are reused across tests, because each new tab starts a new process.
+    """
 
     @cache
     def tab_of(user: str, scripts: bool) -> Page:
@@ -118,8 +128,11 @@ def tab_of(browser: Browser, site: Site) -> Callable[[str, bool], Page]:
 
 @pytest.fixture
 def open_page(site: Site, tab_of: Callable[[str, bool], Page], request: Any) -> Iterator[OpenPage]:
-    """open_page(user="", width=1280, scheme="light", scripts=True): a tab, and a watch on it."""
-    complaints: list[str] = []
+    """Yield a function that returns a monitored tab. Browser errors in the tab fail the test.
+
+    The function is called as `open_page(user="", width=1280, scheme="light", scripts=True)`.
+    """
+    errors: list[str] = []
 
     def open_page(
         user: str = "", *, width: int = 1280, scheme: Any = "light", scripts: bool = True
@@ -131,9 +144,9 @@ def open_page(site: Site, tab_of: Callable[[str, bool], Page], request: Any) -> 
             page,
             request.node,
             AT_REST,
-            pageerror=lambda error: complaints.append(f"{page.url}: {error}"),
-            console=lambda line: complaints.extend(_complaint(page, line)),
-            request=lambda asked: complaints.extend(_stranger(site, asked.url)),
+            pageerror=lambda error: errors.append(f"{page.url}: {error}"),
+            console=lambda line: errors.extend(_complaint(page, line)),
+            request=lambda asked: errors.extend(_stranger(site, asked.url)),
         )
         opened.callback(leave, page, user)
         opened.enter_context(watch)
@@ -143,19 +156,20 @@ def open_page(site: Site, tab_of: Callable[[str, bool], Page], request: Any) -> 
         page.unroute_all()
         for other in page.context.pages[1:]:
             other.close()
-        if not user:  # somebody may have signed in
+        if not user:  # the test may have signed in
             page.context.clear_cookies()
 
     with ExitStack() as opened:
         yield open_page
-    assert complaints == []
+    assert errors == []
 
 
 @pytest.fixture
 def stranger(open_page: OpenPage, browser: Browser, site: Site) -> Iterator[Page]:
-    """A browser that was never here, and whose console may tell of what goes wrong.
+    """Yield a page in a fresh browser context, where console errors do not fail the test.
 
-    Also for what no tab gets rid of, such as another clock or a script in every page.
+    Also use this fixture for changes that cannot be undone in a shared tab, such as a fake clock or
+    an init script.
     """
     with browser.new_context(base_url=site.url) as context:
         context.set_default_timeout(LIMIT_MS)
@@ -163,11 +177,13 @@ def stranger(open_page: OpenPage, browser: Browser, site: Site) -> Iterator[Page
 
 
 def _complaint(page: Page, line: Any) -> list[str]:
-    # Chromium reports answers that a test asks for: a missing page, a refused upload.
-    place = line.location.get("url", "")
-    wanted = place.endswith(("/no-such-page/", "/my-team/upload/"))
-    cut = any(f"ERR_{why}" in line.text for why in ("INTERNET_DISCONNECTED", "CONNECTION_REFUSED"))
-    if wanted or cut or line.type not in ("error", "warning"):
+    # Chromium also logs errors that tests cause on purpose: a missing page or a rejected upload.
+    url = line.location.get("url", "")
+    expected = url.endswith(("/no-such-page/", "/my-team/upload/"))
+    offline = any(
+        f"ERR_{why}" in line.text for why in ("INTERNET_DISCONNECTED", "CONNECTION_REFUSED")
+    )
+    if expected or offline or line.type not in ("error", "warning"):
         return []
     return [f"{page.url}: {line.type}: {line.text}"]
 
@@ -186,7 +202,7 @@ def sign_in(page: Page, user: str) -> None:
 
 
 def picture(page: Page, name: str) -> None:
-    """Keep a screenshot of the whole page among the artefacts, if PICTURES=1 asks for them."""
+    """Save a full-page screenshot to `ARTEFACTS` if the environment has `PICTURES=1`."""
     if os.environ.get("PICTURES") == "1":
         _keep(page, name)
 

@@ -1,4 +1,4 @@
-"""The frames that the browser reads from a film are the referee's states."""
+"""Tests that the frames the viewer decodes from a playback document match the referee's states."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from tests.live_site import ROOT
 from tests.pacman_engine.playouts import corridor, random_replay
 
 pytestmark = [pytest.mark.browser, pytest.mark.xdist_group("viewer")]
-GAMES, AT_ONCE = 1000, 100
+GAMES, BATCH_SIZE = 1000, 100
 ODD = """
 %%%%%%%%%%%%%
 %1 .  o  . 2%
@@ -51,7 +51,7 @@ DIFFERENCES = """async (text) => {
 
 @pytest.fixture
 def page(browser: Browser) -> Iterator[Page]:
-    """A page beside the site's scripts, which come straight from their folder."""
+    """Yield a blank page that can import the site's scripts, served directly from `static/`."""
 
     def answer(route: Route) -> None:
         path = urlsplit(route.request.url).path
@@ -67,8 +67,8 @@ def page(browser: Browser) -> Iterator[Page]:
     page.close()
 
 
-def told(state: State) -> str:
-    """What is seen of a state, as one line."""
+def format_state(state: State) -> str:
+    """Return the visible parts of a game state as one line of text."""
     agents = [
         f"{a.x} {a.y} {LETTERS[a.direction]} {a.is_pacman:d} {a.scared} {a.carrying}"
         for a in state.agents
@@ -78,21 +78,24 @@ def told(state: State) -> str:
 
 
 def games(first: int) -> Iterator[tuple[str, Replay]]:
-    """Random games of both rule families, on boards of even and odd width and in a maze."""
+    """Yield (name, replay) for a batch of random games, with seeds starting at `first`.
+
+    The games cover both rule sets, layouts of even and odd width, and a generated maze.
+    """
     boards = [corridor(), Layout.parse(ODD), Layout.parse(generate_maze(7, 16, 8))]
-    for seed in range(first, first + AT_ONCE):
+    for seed in range(first, first + BATCH_SIZE):
         rules, board = (CLASSIC, MODERN)[seed % 2], boards[seed % 3]
         yield f"game {seed}, {rules.name}", random_replay(seed, rules, 30 + seed % 100, board)
 
 
-def test_every_frame_of_a_thousand_random_games_is_the_referees_state(page: Page) -> None:
+def test_every_frame_of_a_thousand_random_games_matches_the_referee(page: Page) -> None:
     happened: set[str] = set()
-    for first in range(0, GAMES, AT_ONCE):
-        told_games: list[dict[str, Any]] = []
+    for first in range(0, GAMES, BATCH_SIZE):
+        batch: list[dict[str, Any]] = []
         for name, replay in games(first):
-            film = film_of(replay)
-            happened |= {kind for _, kind, _, _ in film["moments"]}
-            states = [told(state) for state in play_through(replay)]
-            told_games.append({"name": name, "document": film, "states": states})
-        assert page.evaluate(DIFFERENCES, json.dumps(told_games)) == []
+            playback = film_of(replay)
+            happened |= {kind for _, kind, _, _ in playback["moments"]}
+            states = [format_state(state) for state in play_through(replay)]
+            batch.append({"name": name, "document": playback, "states": states})
+        assert page.evaluate(DIFFERENCES, json.dumps(batch)) == []
     assert happened == {"capsule", "death", "home", "lead"}

@@ -1,4 +1,4 @@
-"""Watching a match on the site, as its team does that lost it."""
+"""Browser tests for watching a match on the site, as the losing team and as a visitor."""
 
 from __future__ import annotations
 
@@ -12,18 +12,18 @@ from tests.system.browser.conftest import OpenPage, picture
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
 
-def test_two_clicks_lead_from_a_lost_job_to_the_move_that_decided_it(open_page: OpenPage):
+def test_two_clicks_lead_from_a_lost_pairing_to_the_deciding_move(open_page: OpenPage):
     page = open_page("kim")
     page.goto("/my-team/")
     page.get_by_role("link", name="Night Owls").first.click()
     page.get_by_role("link", name="Watch replay").first.click()
-    # Seeds are drawn anew for each site, so the match may as well be a draw.
+    # Each site picks its own random seeds, so the match may also be a draw.
     expect(page.get_by_text(re.compile("Deciding moment:|Draw\\."))).to_be_visible()
     expect(page.locator(".viewer-notebook")).to_be_visible()
     picture(page, "match")
 
 
-def test_a_visitor_watches_the_board_alone(open_page: OpenPage):
+def test_a_visitor_sees_the_board_but_no_debug_panel(open_page: OpenPage):
     page = open_page(width=360)
     page.goto("/matches/1/#move=40")
     expect(page.locator(".viewer-notebook")).to_have_count(0)

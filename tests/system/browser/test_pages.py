@@ -1,4 +1,4 @@
-"""What holds for every page: it fits a phone, says what it is, and stays small."""
+"""Browser tests for the layout, accessibility and size of every page, and for small scripts."""
 
 from __future__ import annotations
 
@@ -67,11 +67,11 @@ PAGES = {
     "settings": ("ada", f"{CUP}settings/"),
     "not-found": ("", "/no-such-page/"),
 }
-LARGEST = 150_000
-"""Bytes of a page with its styles and scripts, without GIFs."""
-WITH_EDITOR = 750_000  # and with the scripts of both Workers, which may have begun
+MAX_PAGE_BYTES = 150_000
+"""Maximum bytes for a page, including its styles and scripts but not its GIFs."""
+MAX_EDITOR_PAGE_BYTES = 750_000  # includes the scripts of both Web Workers, which may have started
 
-LOOK = """() => ({
+INSPECT_PAGE = """() => ({
     headings: [...document.querySelectorAll('h1,h2,h3,h4')].map(h => Number(h.tagName[1])),
     unlabelled: [...document.querySelectorAll('input, select, textarea')]
         .filter(e => e.type !== 'hidden' && !e.labels?.length && !e.getAttribute('aria-label'))
@@ -84,34 +84,34 @@ OVERFLOW = """() => [document.documentElement.scrollWidth, document.documentElem
 
 
 def visit(page: Page, address: str) -> None:
-    answer = page.goto(address)
-    assert answer is not None
-    assert answer.status == (404 if "no-such" in address else 200)
+    response = page.goto(address)
+    assert response is not None
+    assert response.status == (404 if "no-such" in address else 200)
 
 
 @pytest.mark.parametrize("name", PAGES)
-def test_a_page_fits_every_screen_is_made_for_every_reader_and_small(
-    open_page: OpenPage, name: str
-):
-    user, address = PAGES[name]
+def test_a_page_is_responsive_accessible_and_small(open_page: OpenPage, name: str):
+    user, url = PAGES[name]
     page = open_page(user, width=360)
-    visit(page, address)
+    visit(page, url)
     page.wait_for_load_state("networkidle")
-    found = page.evaluate(LOOK)
+    found = page.evaluate(INSPECT_PAGE)
     headings = found["headings"]
     assert headings.count(1) == 1
     assert headings[0] == 1
     assert all(after - before <= 1 for before, after in pairwise(headings))
     assert found["unlabelled"] == []
     assert page.title()
-    largest = WITH_EDITOR if name == "play" else LARGEST
-    assert 0 < sum(size for _, size in found["sizes"]) < largest, found["sizes"]
+    max_bytes = MAX_EDITOR_PAGE_BYTES if name == "play" else MAX_PAGE_BYTES
+    assert 0 < sum(size for _, size in found["sizes"]) < max_bytes, found["sizes"]
     for width, scheme in product((360, 768, 1280), ("light", "dark")):
         page.set_viewport_size({"width": width, "height": 800})
         page.emulate_media(color_scheme=scheme)  # type: ignore[arg-type]
-        wide, seen = page.evaluate(OVERFLOW)
+        content_width, viewport_width = page.evaluate(OVERFLOW)
         picture(page, f"{name}-{width}-{scheme}")
-        assert wide <= seen, f"{address} is {wide} wide on a screen of {seen}, {scheme}"
+        assert content_width <= viewport_width, (
+            f"{url} is {content_width} wide on a screen of {viewport_width}, {scheme}"
+        )
 
 
 def test_pages_work_without_scripts(open_page: OpenPage):
@@ -121,7 +121,7 @@ def test_pages_work_without_scripts(open_page: OpenPage):
         expect(page.locator("h1")).to_be_visible()
 
 
-def test_the_keyboard_reaches_the_content_first_and_shows_where_it_is(open_page: OpenPage):
+def test_the_first_tab_stop_is_a_visible_skip_link(open_page: OpenPage):
     page = open_page()
     visit(page, "/leaderboard/")
     page.keyboard.press("Tab")
@@ -147,7 +147,7 @@ def test_agents_output_is_shown_as_text_never_as_markup(open_page: OpenPage):
     assert page.locator("main script").count() == 0
 
 
-def test_a_layout_is_shown_while_it_is_drawn(open_page: OpenPage):
+def test_the_layout_preview_updates_while_editing(open_page: OpenPage):
     page = open_page("ada")
     visit(page, "/layouts/new/")
     board = load_layout("glowworm").text.replace(".", " ", 1)
@@ -155,14 +155,14 @@ def test_a_layout_is_shown_while_it_is_drawn(open_page: OpenPage):
     page.locator("main input[type=file]").set_input_files(file)
     expect(page.locator("main textarea")).to_have_value(board)
     expect(page.get_by_label("Name")).to_have_value("Dim")
-    looks = page.locator("[data-looks]")
-    expect(looks).to_contain_text("not symmetric")
+    preview = page.locator("[data-looks]")
+    expect(preview).to_contain_text("not symmetric")
     page.locator("main textarea").fill(board.replace("o", "#"))
-    expect(looks).to_contain_text("%")
-    expect(looks.locator(".layout-unknown")).to_be_visible()
+    expect(preview).to_contain_text("%")
+    expect(preview.locator(".layout-unknown")).to_be_visible()
 
 
-def test_a_dropped_roster_is_read_at_once_and_its_plan_follows_each_choice(open_page: OpenPage):
+def test_a_dropped_roster_is_previewed_and_follows_the_column_choices(open_page: OpenPage):
     page = open_page("ada", width=360)
     visit(page, "/instructor/people/import/")
     dropped = page.evaluate_handle(
@@ -174,16 +174,16 @@ def test_a_dropped_roster_is_read_at_once_and_its_plan_follows_each_choice(open_
     expect(page.get_by_role("rowheader")).to_have_text("Größe")
     page.get_by_label("Tisch").select_option("Team")
     expect(page.get_by_role("cell", name="Team 7")).to_be_visible()
-    wide, seen = page.evaluate(OVERFLOW)
-    assert wide <= seen
+    content_width, viewport_width = page.evaluate(OVERFLOW)
+    assert content_width <= viewport_width
 
 
-def test_the_worst_case_follows_what_is_typed(open_page: OpenPage):
+def test_the_worst_case_estimate_updates_while_typing(open_page: OpenPage):
     page = open_page("ada")
     visit(page, "/tournaments/new/")
     page.locator("#time-limits summary").click()
-    told = page.locator("[data-worst-case]")
-    told.evaluate("box => Object.assign(box.dataset, {teams: 23, baselines: 2})")
+    estimate = page.locator("[data-worst-case]")
+    estimate.evaluate("box => Object.assign(box.dataset, {teams: 23, baselines: 2})")
     typed = ((1, 1200, 3), (2, 400, 3), (3, 400, 1.5))
     for system, (rounds, length, move) in zip(System, typed, strict=True):
         page.locator(f"[name=system][value={system}]").check()
@@ -193,11 +193,11 @@ def test_the_worst_case_follows_what_is_typed(open_page: OpenPage):
         worst = WorstCase.of(
             jobs=Schedule(system, rounds).jobs(23, 2), length=length, limits=limits
         )
-        expect(told.locator("[data-hours]")).to_have_text(worst.words)
-        expect(told.locator("[data-jobs]")).to_have_text(str(worst.jobs))
+        expect(estimate.locator("[data-hours]")).to_have_text(worst.words)
+        expect(estimate.locator("[data-jobs]")).to_have_text(str(worst.jobs))
 
 
-def test_a_deadline_counts_down_whatever_the_visitors_clock_says(stranger: Page):
+def test_the_countdown_ignores_the_visitors_clock(stranger: Page):
     page = stranger
     page.clock.install(time=0)
     visit(page, "/leaderboard/")
@@ -206,8 +206,8 @@ def test_a_deadline_counts_down_whatever_the_visitors_clock_says(stranger: Page)
         main.innerHTML = '<b role="timer" data-left="3725"></b>';
         main.dispatchEvent(new CustomEvent("live:changed", {bubbles: true, detail: {old: main}}));
     }""")
-    for words in ("in 1 h 2 min", "in 2 min 5 s", "closed"):
-        expect(page.get_by_role("timer")).to_have_text(words)
+    for text in ("in 1 h 2 min", "in 2 min 5 s", "closed"):
+        expect(page.get_by_role("timer")).to_have_text(text)
         page.clock.fast_forward("01:00:00")
 
 
@@ -252,7 +252,7 @@ def test_signing_out_ends_the_session(open_page: OpenPage):
         ("/guide/term/#grades", "#create-a-grading-scheme"),
     ],
 )
-def test_an_old_link_to_the_guide_opens_the_section_where_it_is_now(
+def test_an_old_link_to_the_guide_redirects_to_the_moved_section(
     open_page: OpenPage, old: str, heading: str
 ):
     page = open_page()

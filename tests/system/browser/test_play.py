@@ -1,4 +1,4 @@
-"""The page Play and the proof of a match, as a visitor uses them."""
+"""Browser tests for the Play page (the in-browser editor) and for verifying a match."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def press(page: Page, name: str) -> None:
     page.get_by_role("button", name=name, exact=True).first.click()
 
 
-def says(page: Page, words: str) -> None:
+def expect_status(page: Page, words: str) -> None:
     expect(page.locator("#status")).to_contain_text(re.compile(words))
 
 
@@ -55,16 +55,16 @@ def visit(page: Page) -> Page:
     return page
 
 
-def test_a_newcomer_on_a_phone_plays_mends_a_line_and_hands_in(open_page: OpenPage, site: Site):
+def test_a_newcomer_on_a_phone_runs_fixes_and_submits_an_agent(open_page: OpenPage, site: Site):
     page = visit(open_page(width=360))
     press(page, "Run")
-    says(page, r"(Won|Lost) by \d+ against baseline")
+    expect_status(page, r"(Won|Lost) by \d+ against baseline")
     expect(page.locator(".viewer canvas")).to_be_in_viewport()
     picture(page, "play-phone")
 
     write(page, CRASHES)
     press(page, "Submit")
-    says(page, "failed the check and was not submitted")
+    expect_status(page, "failed the check and was not submitted")
     expect(page.locator(".play-faulty")).to_contain_text("assert state")
     press(page, "Submit anyway")
     dialog = page.get_by_role("dialog")
@@ -80,18 +80,18 @@ def test_a_newcomer_on_a_phone_plays_mends_a_line_and_hands_in(open_page: OpenPa
     sha256 = TeamArchive({"myTeam.py": CRASHES.encode()}, "myTeam.py").sha256
     assert site.value("SELECT state FROM agents_agent WHERE sha256 = ?", sha256) == "rejected"
 
-    says(page, "Opened Pia's Pack v1")
+    expect_status(page, "Opened Pia's Pack v1")
     expect(page.locator(".play-faulty")).to_contain_text("assert state")
     write(page, AGENT.format("pass"))
     press(page, "Submit")
     expect(dialog).to_contain_text(re.compile(r"passed the check\..*Pia's Pack"))
 
 
-def test_errors_and_prints_stay_text_and_versions_outlast_the_page(open_page: OpenPage):
+def test_output_is_shown_as_text_and_drafts_survive_a_reload(open_page: OpenPage):
     page = visit(open_page())
     write(page, CRASHES)
     page.keyboard.press("Control+Enter")
-    says(page, "Lost by forfeit")
+    expect_status(page, "Lost by forfeit")
     expect(page.locator(".play-faulty + .play-error")).to_have_text("AssertionError: <i>late</i>")
     expect(page.locator(".viewer-notes")).to_contain_text("<b>grüß</b>")
     picture(page, "play-fault")
@@ -108,7 +108,7 @@ def test_errors_and_prints_stay_text_and_versions_outlast_the_page(open_page: Op
     expect(page.locator(".cm-content")).to_contain_text("grüß")
 
 
-def test_two_versions_are_compared_until_it_is_decided(open_page: OpenPage):
+def test_two_drafts_are_compared_until_one_is_clearly_better(open_page: OpenPage):
     page = visit(open_page(width=360))
     write(page, CRASHES.replace("1190", "int(__import__('random').random() * 1200)"))
     press(page, "Compare")
@@ -119,12 +119,12 @@ def test_two_versions_are_compared_until_it_is_decided(open_page: OpenPage):
     expect(page.get_by_role("dialog")).to_contain_text("at least one opponent")
     page.get_by_label("wanderer").check()
     press(page, "Start comparison")
-    says(page, r"Draft \d+ is worse than Starter")
+    expect_status(page, r"Draft \d+ is worse than Starter")
     expect(page.locator("#comparison")).to_contain_text("by forfeit")
     picture(page, "play-compared")
 
 
-def test_a_second_tab_never_writes_over_what_is_typed_in_the_first(open_page: OpenPage):
+def test_a_second_tab_never_overwrites_edits_made_in_the_first(open_page: OpenPage):
     page = open_page()
     page.goto("/guide/")
     kept = page.evaluate("""async () => {
@@ -142,7 +142,7 @@ def test_a_second_tab_never_writes_over_what_is_typed_in_the_first(open_page: Op
     assert kept == "late"
 
 
-def test_a_slow_match_is_seen_while_it_is_played_and_can_be_stopped(open_page: OpenPage):
+def test_a_slow_match_is_shown_live_and_can_be_stopped(open_page: OpenPage):
     page = visit(open_page())
     write(page, AGENT.format("print('sum', sum(range(3 * 10**6)))"))
     press(page, "Run")
@@ -150,10 +150,10 @@ def test_a_slow_match_is_seen_while_it_is_played_and_can_be_stopped(open_page: O
     expect(page.locator(".viewer-summary")).to_have_text("Still playing.")
     press(page, "Stop")
     expect(page.locator(".viewer-summary")).to_have_text("Match stopped early.")
-    says(page, "Stopped")
+    expect_status(page, "Stopped")
 
 
-def test_a_folder_is_dropped_in_plays_and_is_taken_out_whole(open_page: OpenPage, tmp_path: Path):
+def test_a_dropped_folder_plays_and_downloads_unchanged(open_page: OpenPage, tmp_path: Path):
     files = {
         "myTeam.py": AGENT.format("import größe").replace("\n", "\r\n").encode(),
         "größe.py": b"\xef\xbb\xbf\nraise ValueError(open('weights.bin', 'rb').read())",
@@ -162,7 +162,7 @@ def test_a_folder_is_dropped_in_plays_and_is_taken_out_whole(open_page: OpenPage
     TeamArchive({**files, "__pycache__/a.pyc": b"x"}, "").extract(tmp_path / "mine")
     page = visit(open_page())
     drag(page, page.locator("#editor"), tmp_path / "mine")
-    says(page, "Opened mine.zip")
+    expect_status(page, "Opened mine.zip")
     press(page, "Run")
     expect(page.locator(".play-error")).to_have_text(r"ValueError: b'\x00\xff'")
     expect(page.get_by_label("File", exact=True)).to_have_value("größe.py")
@@ -172,24 +172,24 @@ def test_a_folder_is_dropped_in_plays_and_is_taken_out_whole(open_page: OpenPage
         assert {name: archive.read(name) for name in archive.namelist()} == files
 
 
-def test_what_keeps_a_browser_from_playing_is_a_sentence_and_loses_nothing(stranger: Page):
+def test_browser_problems_show_a_message_and_lose_no_code(stranger: Page):
     page, image = stranger, "**/images/*.wasm"
     page.add_init_script("indexedDB.open = () => { throw new DOMException('forbidden'); }")
     page.context.route(image, lambda route: route.abort())
     write(visit(page), CRASHES)
-    says(page, "Cannot reach the site")
+    expect_status(page, "Cannot reach the site")
     expect(page.get_by_role("alert").first).to_contain_text("storage is full or blocked")
     answers = {
         "has been updated": {"status": 404},
         "incomplete or damaged": {"body": "other", "headers": {"Image-Length": "5"}},
     }
-    for words, answer in answers.items():
+    for message, answer in answers.items():
         page.context.route(image, lambda route, request, answer=answer: route.fulfill(**answer))
         press(page, "Run")
-        says(page, words)
+        expect_status(page, message)
     page.evaluate("window.able = WebAssembly.validate; WebAssembly.validate = () => false; 0")
     press(page, "Run")
-    says(page, "too old")
+    expect_status(page, "too old")
     page.evaluate("WebAssembly.validate = able; 0")
     page.context.unroute_all()
     page.context.route(image, lambda route: route.fulfill(status=503), times=1)
@@ -199,24 +199,26 @@ def test_what_keeps_a_browser_from_playing_is_a_sentence_and_loses_nothing(stran
     page.evaluate(f"window.setInterval = {hurried}; 0")
     write(page, AGENT.format("while True: pass"))
     press(page, "Run")
-    says(page, "too slowly.*not the cause")
+    expect_status(page, "too slowly.*not the cause")
 
 
-def test_a_match_is_proved_or_its_first_difference_is_told(open_page: OpenPage, site: Site):
+def test_verifying_a_match_succeeds_or_reports_the_first_difference(
+    open_page: OpenPage, site: Site
+):
     page = open_page()
     ((moves, digest),) = site.rows("SELECT moves, evidence_digest FROM tournaments_match LIMIT 1")
 
-    def proved(words: str) -> None:
+    def verify(words: str) -> None:
         page.goto("/matches/1/")
         press(page, "Verify in browser")
         expect(page.locator("[data-proof]")).to_contain_text(re.compile(words))
 
-    proved(f"Verified: same {moves} moves, same digest.*{digest}")
-    page.route("**/images/*.wasm", lambda route: route.abort())  # the browser has kept it
+    verify(f"Verified: same {moves} moves, same digest.*{digest}")
+    page.route("**/images/*.wasm", lambda route: route.abort())  # the browser has cached the image
     plan = page.request.get("/matches/1/proof.json").json()
     plan["replay"]["score"] = 99
     page.route("**/proof.json", lambda route: route.fulfill(json=plan))
-    proved("Verification failed.*the replay records 99")
+    verify("Verification failed.*the replay records 99")
 
 
 def paste(page: Page, text: str) -> None:
@@ -231,7 +233,7 @@ def paste(page: Page, text: str) -> None:
 
 
 SPACED, TABBED = "def f():\n    pass\n", "def f():\n\tpass\n"
-# The file, the pasted text, and the file's new end after Enter and "z" are typed.
+# Each case is (file contents, pasted text, expected end of the file after typing Enter and "z").
 PASTES = [
     ("", "def g():\n\tx = 1", "def g():\n\tx = 1\n\tz"),
     ("", "if a:\n  if b:", "if a:\n  if b:\n    z"),

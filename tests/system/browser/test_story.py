@@ -1,4 +1,4 @@
-"""One whole story in the browser: a student, an instructor, a tournament, a leaderboard."""
+"""An end-to-end browser test, from a student's sign-up through a tournament to the leaderboard."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ from tests.system.browser.conftest import OpenPage, picture
 
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
-SLOW_MS = 300_000
-"""The longest wait for background work, in milliseconds."""
+BACKGROUND_TIMEOUT_MS = 300_000
+"""Timeout in milliseconds for background work."""
 CRASHES = b"""
 from captureAgents import CaptureAgent
 
@@ -57,7 +57,7 @@ def upload(page: Page, path: Path) -> None:
 
 
 @pytest.mark.journey
-def test_a_student_comes_plays_and_finds_the_agent_on_the_leaderboard(
+def test_a_student_signs_up_submits_and_appears_on_the_leaderboard(
     open_page: OpenPage, tmp_path: Path
 ):
     student = open_page()
@@ -73,7 +73,7 @@ def test_a_student_comes_plays_and_finds_the_agent_on_the_leaderboard(
 
     upload(student, archive(tmp_path, "clumsy.zip", {"myTeam.py": CRASHES}))
     student.wait_for_url("**/agents/*/")
-    expect(student.get_by_text("Rejected").first).to_be_visible(timeout=SLOW_MS)
+    expect(student.get_by_text("Rejected").first).to_be_visible(timeout=BACKGROUND_TIMEOUT_MS)
     expect(student.get_by_text("KeyError").first).to_be_visible()
     expect(student.get_by_text('return {}["no such key"]').first).to_be_visible()
     picture(student, "story-rejected-report")
@@ -82,10 +82,10 @@ def test_a_student_comes_plays_and_finds_the_agent_on_the_leaderboard(
     good.write_bytes(find_team("greedy").to_zip())
     upload(student, good)
     student.wait_for_url("**/agents/*/")
-    expect(student.locator("#report [data-active]")).to_be_visible(timeout=SLOW_MS)
-    film = student.locator(".film img").first
-    film.scroll_into_view_if_needed()
-    assert_it_moves(student, film)
+    expect(student.locator("#report [data-active]")).to_be_visible(timeout=BACKGROUND_TIMEOUT_MS)
+    gif = student.locator(".film img").first
+    gif.scroll_into_view_if_needed()
+    assert_gif_animates(student, gif)
     picture(student, "story-ready-report")
 
     ada = open_page("ada")
@@ -93,7 +93,7 @@ def test_a_student_comes_plays_and_finds_the_agent_on_the_leaderboard(
     picture(ada, "story-plan")
     ada.locator("#start > summary").click()
     ada.get_by_role("dialog").get_by_role("button", name="Start tournament").click()
-    expect(ada.locator("main")).to_contain_text("Finished", timeout=2 * SLOW_MS)
+    expect(ada.locator("main")).to_contain_text("Finished", timeout=2 * BACKGROUND_TIMEOUT_MS)
 
     student.goto("/leaderboard/")
     expect(student.get_by_role("link", name="Moon Rats").first).to_be_visible()
@@ -103,9 +103,9 @@ def test_a_student_comes_plays_and_finds_the_agent_on_the_leaderboard(
     student.goto("/tournaments/moon-cup/cross-table/")
     student.locator("a.cell").first.click()
     student.wait_for_url("**/jobs/*/")
-    film = student.locator(".film img").first
-    expect(film).to_be_visible(timeout=SLOW_MS)
-    assert_it_moves(student, film)
+    gif = student.locator(".film img").first
+    expect(gif).to_be_visible(timeout=BACKGROUND_TIMEOUT_MS)
+    assert_gif_animates(student, gif)
     picture(student, "story-job")
 
 
@@ -120,10 +120,10 @@ def make_tournament(page: Page, name: str) -> None:
     page.wait_for_url(re.compile(r"/tournaments/moon-cup/$"))
 
 
-def assert_it_moves(page: Page, film) -> None:
-    """The GIF has different frames, and the browser really plays them."""
-    address = film.get_attribute("src")
-    with Image.open(io.BytesIO(page.request.get(address).body())) as gif:
+def assert_gif_animates(page: Page, film) -> None:
+    """Assert that the GIF has differing frames and that the browser animates it."""
+    url = film.get_attribute("src")
+    with Image.open(io.BytesIO(page.request.get(url).body())) as gif:
         assert gif.n_frames > 20
         first = gif.convert("RGB")
         gif.seek(gif.n_frames // 2)
@@ -136,4 +136,4 @@ def assert_it_moves(page: Page, film) -> None:
         after = Image.open(io.BytesIO(film.screenshot())).convert("RGB")
         if after.size == before.size and ImageChops.difference(before, after).getbbox():
             return
-    raise AssertionError(f"{address} stands still")
+    raise AssertionError(f"{url} stands still")

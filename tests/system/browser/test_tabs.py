@@ -1,4 +1,4 @@
-"""Two tabs and a real BOINC client play a tournament together."""
+"""Tests that two volunteers' browser tabs and a real BOINC client compute a tournament together."""
 
 from __future__ import annotations
 
@@ -18,16 +18,16 @@ RESULTS = """SELECT username, outcome, validate_state FROM volunteers_result
     JOIN accounts_user ON accounts_user.id = user_id ORDER BY username"""
 WAKE_LOCKS = """window.held = 0;
     navigator.wakeLock.request = async () => { held++; return { release: () => held-- }; };"""
-LEAVES = """() => {
+SIMULATE_CLOSE = """() => {
     const [real, sent] = [fetch, []];
     window.fetch = (path, options) => { sent.push(options.keepalive); return real(path, options); };
     dispatchEvent(new Event("pagehide"));
     return [...sent];
 }"""
-"""What a page sends in the last moment that it has: whether each request outlasts it."""
+"""Script that simulates closing the tab. It returns the `keepalive` flag of each request sent."""
 
 
-def test_two_tabs_and_a_client_agree_after_others_have_given_the_job_back(
+def test_two_tabs_and_a_client_agree_on_a_job_that_other_tabs_abandoned(
     run_site, browser: Browser, tmp_path: Path
 ):
     site = run_site(VOLUNTEER_QUORUM="3")
@@ -37,7 +37,7 @@ def test_two_tabs_and_a_client_agree_after_others_have_given_the_job_back(
     site.start_cup(60, "volunteers")
 
     def tab(user: str, held: str) -> Page:
-        """It computes, but its line lets nothing through to what is ``held``."""
+        """Open a tab that starts computing, with requests to the given URL pattern blocked."""
         page = stack.enter_context(browser.new_context(base_url=site.url)).new_page()
         page.set_default_timeout(LIMIT_MS)
         sign_in(page, user)
@@ -60,7 +60,7 @@ def test_two_tabs_and_a_client_agree_after_others_have_given_the_job_back(
         expect(leaver.locator("#tab-status")).to_have_text("Stopped.")
         assert leaver.evaluate("held") == 0
         site.volunteer(ada, "lea")
-        assert tab("lea", "**/boinc/download/**").evaluate(LEAVES) == [True]
+        assert tab("lea", "**/boinc/download/**").evaluate(SIMULATE_CLOSE) == [True]
         tabs = []
         for user, held in (("tabea", "**/boinc/scheduler"), ("tom", "**/file_upload_handler/**")):
             tabs.append(tab(user, held))

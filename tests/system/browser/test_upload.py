@@ -1,4 +1,4 @@
-"""The drop zone says what really became of a file, and takes what people drop on it."""
+"""Browser tests for the upload drop zone: dropped files and folders, and its status messages."""
 
 from __future__ import annotations
 
@@ -35,15 +35,15 @@ def choose(page: Page, *paths: Path) -> None:
 
 
 def drag(page: Page, zone: Locator, *paths: Path) -> None:
-    """Files and folders come from the file manager."""
+    """Simulate dragging files and folders from the file manager onto `zone`."""
     zone.scroll_into_view_if_needed()
     box = zone.bounding_box()
     assert box is not None
-    place = {"x": box["x"] + box["width"] / 2, "y": box["y"] + 12}
+    position = {"x": box["x"] + box["width"] / 2, "y": box["y"] + 12}
     data = {"items": [], "files": [str(path) for path in paths], "dragOperationsMask": 1}
     session = page.context.new_cdp_session(page)
     for kind in ("dragEnter", "dragOver", "drop"):
-        session.send("Input.dispatchDragEvent", {"type": kind, **place, "data": data})
+        session.send("Input.dispatchDragEvent", {"type": kind, **position, "data": data})
 
 
 def drop(page: Page, *paths: Path) -> None:
@@ -57,39 +57,43 @@ def send(page: Page) -> None:
     page.get_by_role("button", name="Submit", exact=True).click()
 
 
-def expect_words(page: Page, words: str) -> None:
+def expect_message(page: Page, words: str) -> None:
     expect(page.locator("[data-upload-words]")).to_contain_text(words)
 
 
-def mend(path: Path, content: bytes = SOURCE) -> None:
-    """The file gets other content and, whatever the clock's grain, another time."""
+def edit_file(path: Path, content: bytes = SOURCE) -> None:
+    """Overwrite the file, and advance its modification time so that even a coarse clock differs."""
     path.write_bytes(content)
     later = time.time() + 5
     os.utime(path, (later, later))
 
 
-def test_a_chosen_file_that_was_mended_has_to_be_chosen_again(open_page: OpenPage, mine: Path):
+def test_a_chosen_file_that_was_edited_must_be_chosen_again(open_page: OpenPage, mine: Path):
     page = open_page("kim")
     choose(page, mine)
     send(page)
-    expect_words(page, "createTeam")
-    mend(mine)
+    expect_message(page, "createTeam")
+    edit_file(mine)
     send(page)
-    expect_words(page, "myTeam.py has changed since you chose it")
+    expect_message(page, "myTeam.py has changed since you chose it")
     picture(page, "upload-mended")
 
 
-def test_a_dropped_file_that_was_mended_is_sent_as_it_is_now(open_page: OpenPage, mine: Path):
+def test_a_dropped_file_that_was_edited_is_sent_with_its_new_contents(
+    open_page: OpenPage, mine: Path
+):
     page = open_page("kim")
     drop(page, mine)
     send(page)
-    expect_words(page, "createTeam")
-    mend(mine, b"")
+    expect_message(page, "createTeam")
+    edit_file(mine, b"")
     send(page)
-    expect_words(page, "The file is empty")
+    expect_message(page, "The file is empty")
 
 
-def test_who_goes_back_from_the_report_sends_the_mended_file(open_page: OpenPage, mine: Path):
+def test_an_edited_file_can_be_sent_after_going_back_from_the_report(
+    open_page: OpenPage, mine: Path
+):
     page = open_page("kim")
     answer = {"status": 201, "json": {"location": "/guide/"}}
     page.route(TARGET, lambda route: route.fulfill(**answer))
@@ -97,12 +101,12 @@ def test_who_goes_back_from_the_report_sends_the_mended_file(open_page: OpenPage
     for _ in range(2):
         send(page)
         page.wait_for_url("**/guide/")
-        mend(mine)
+        edit_file(mine)
         page.go_back()
         expect(page.locator("[data-drop-name]")).to_contain_text("myTeam.py")
 
 
-def test_a_dropped_folder_is_packed_by_the_page_and_one_of_its_teams_chosen(
+def test_a_dropped_folder_is_zipped_and_its_main_file_can_be_chosen(
     open_page: OpenPage, tmp_path: Path
 ):
     folder = tmp_path / "owls"
@@ -126,7 +130,7 @@ def test_a_dropped_folder_is_packed_by_the_page_and_one_of_its_teams_chosen(
     )
     picture(page, "upload-folder")
     send(page)
-    expect_words(page, "Several files define a team")
+    expect_message(page, "Several files define a team")
     page.get_by_label("Main file").select_option("second/myTeam.py")
     picture(page, "upload-choice")
     send(page)
@@ -135,7 +139,7 @@ def test_a_dropped_folder_is_packed_by_the_page_and_one_of_its_teams_chosen(
     expect(page.locator("#report [data-active]")).to_be_visible()
 
 
-def test_a_large_film_beside_an_agent_is_not_sent(open_page: OpenPage, tmp_path: Path):
+def test_a_large_video_next_to_an_agent_is_not_uploaded(open_page: OpenPage, tmp_path: Path):
     folder = tmp_path / "owls"
     folder.mkdir()
     (folder / "myTeam.py").write_bytes(NO_TEAM_IN_IT)
@@ -148,10 +152,10 @@ def test_a_large_film_beside_an_agent_is_not_sent(open_page: OpenPage, tmp_path:
     for brought in (folder, packed):
         drop(page, brought)
         send(page)
-        expect_words(page, "createTeam")
+        expect_message(page, "createTeam")
 
 
-def test_several_files_are_packed_by_the_page(open_page: OpenPage, mine: Path, tmp_path: Path):
+def test_several_files_are_zipped_in_the_browser(open_page: OpenPage, mine: Path, tmp_path: Path):
     plans = tmp_path / "plans.py"
     plans.write_bytes(b"\xff\xfe")
     page = open_page("kim")
@@ -161,10 +165,10 @@ def test_several_files_are_packed_by_the_page(open_page: OpenPage, mine: Path, t
             "myTeam.py, plans.py · 2 files, uploaded as one zip file"
         )
         send(page)
-        expect_words(page, "UTF-8")
+        expect_message(page, "UTF-8")
 
 
-def test_who_signed_out_signs_in_and_sends_the_same_file_but_not_for_somebody_else(
+def test_an_upload_can_be_retried_after_signing_in_but_not_as_another_user(
     open_page: OpenPage, mine: Path
 ):
     page = open_page()
@@ -175,26 +179,26 @@ def test_who_signed_out_signs_in_and_sends_the_same_file_but_not_for_somebody_el
     other.get_by_role("button", name="Sign out").click()
     other.wait_for_url("**/")
     send(page)
-    expect_words(page, "You have been signed out.")
+    expect_message(page, "You have been signed out.")
     picture(page, "upload-signed-out")
     page.context.clear_cookies()
     send(page)
-    expect_words(page, "You have been signed out.")
+    expect_message(page, "You have been signed out.")
     with page.context.expect_page() as opened:
         page.get_by_role("link", name="Sign in (opens a new tab)").click()
     sign_in(opened.value, "kim")
     send(page)
-    expect_words(page, "createTeam")
+    expect_message(page, "createTeam")
 
     page.context.clear_cookies()
     sign_in(opened.value, "bob")
     send(page)
-    expect_words(page, "signed in as bob, in the team Night Owls.")
+    expect_message(page, "signed in as bob, in the team Night Owls.")
     page.get_by_role("link", name="Reload this page").click()
     expect(page.get_by_role("heading", name="Night Owls")).to_be_visible()
 
 
-ANSWERS = {
+STATUS_MESSAGES = {
     200: "did not come from this site",
     400: "could not read the upload",
     403: "Reload the page",
@@ -208,29 +212,29 @@ ANSWERS = {
 }
 
 
-def test_every_answer_has_its_sentence(open_page: OpenPage, mine: Path):
+def test_each_http_status_has_an_explanatory_message(open_page: OpenPage, mine: Path):
     page = open_page("kim")
-    left = list(ANSWERS)
+    left = list(STATUS_MESSAGES)
     page.route(TARGET, lambda route: route.fulfill(status=left.pop(0), body="<h1>Sorry</h1>"))
     choose(page, mine)
-    for words in ANSWERS.values():
+    for message in STATUS_MESSAGES.values():
         send(page)
-        expect_words(page, words)
+        expect_message(page, message)
     assert left == []
 
 
-def test_only_a_lost_network_is_called_the_connection(open_page: OpenPage, mine: Path):
+def test_the_connection_is_blamed_only_when_the_browser_is_offline(open_page: OpenPage, mine: Path):
     page = open_page("kim")
     page.route(TARGET, lambda route: route.abort("connectionreset"))
     choose(page, mine)
     send(page)
-    expect_words(page, "The site is reachable")
+    expect_message(page, "The site is reachable")
     page.route("**/my-team/", lambda route: route.abort("connectionrefused"))
     send(page)
-    expect_words(page, "cannot be reached")
+    expect_message(page, "cannot be reached")
     page.context.set_offline(True)
     send(page)
-    expect_words(page, "connection was lost")
+    expect_message(page, "connection was lost")
 
 
 def test_a_file_over_the_limit_is_not_even_sent(open_page: OpenPage, mine: Path):
@@ -238,9 +242,9 @@ def test_a_file_over_the_limit_is_not_even_sent(open_page: OpenPage, mine: Path)
     sent: list[str] = []
     page.on("request", lambda request: sent.append(request.method))
     page.goto("/my-team/")
-    most = int(page.locator("[data-most]").get_attribute("data-most") or 0)
-    mine.write_bytes(b"#" * (most + 1))
+    max_bytes = int(page.locator("[data-most]").get_attribute("data-most") or 0)
+    mine.write_bytes(b"#" * (max_bytes + 1))
     choose(page, mine)
     send(page)
-    expect_words(page, "The file is larger than")
+    expect_message(page, "The file is larger than")
     assert "POST" not in sent

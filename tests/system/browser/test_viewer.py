@@ -1,4 +1,4 @@
-"""The viewer: a match move by move in the browser, from one page that asks nobody for anything."""
+"""Browser tests for the replay viewer, a self-contained page that makes no network requests."""
 
 from __future__ import annotations
 
@@ -31,7 +31,10 @@ def printed(move: int, text: str, drawn: str = "") -> CallOutput:
 
 
 def lost_match() -> str:
-    """Red brings two dots home and crashes at its next move; it talked and drew."""
+    """Return the viewer's HTML for a match in which red scores two food and then crashes.
+
+    The page includes red's printed output and debug drawings.
+    """
     log = TeamLog()
     log.moved(36, 0.2)
     frames = [
@@ -59,8 +62,11 @@ def tab(browser: Browser) -> Iterator[Page]:
 
 @pytest.fixture
 def open_viewer(tab: Page, tmp_path: Path, request: Any) -> Iterator[Open]:
-    """open_viewer(html, "#move=3", width=1280, scheme="light"): the page, and a watch on it."""
-    complaints: list[str] = []
+    """Yield a function that opens viewer HTML in a tab. Browser errors fail the test.
+
+    The function is called as `open_viewer(html, "#move=3", width=1280, scheme="light")`.
+    """
+    errors: list[str] = []
 
     def open_viewer(html: str, move: str = "", width: int = 1280, scheme: Any = "light") -> Page:
         file = tmp_path / "match.html"
@@ -73,32 +79,32 @@ def open_viewer(tab: Page, tmp_path: Path, request: Any) -> Iterator[Open]:
     with watched(
         tab,
         request.node,
-        pageerror=lambda error: complaints.append(str(error)),
-        console=lambda line: complaints.append(line.text),
-        request=lambda request: complaints.extend(stranger(request.url)),
+        pageerror=lambda error: errors.append(str(error)),
+        console=lambda line: errors.append(line.text),
+        request=lambda request: errors.extend(external_requests(request.url)),
     ):
         yield open_viewer
-    assert complaints == []
+    assert errors == []
 
 
-def stranger(url: str) -> list[str]:
+def external_requests(url: str) -> list[str]:
     return [] if url.startswith(("file:", "data:", "blob:")) else [url]
 
 
-def at(page: Page, move: int, last: int = 36) -> None:
+def expect_move(page: Page, move: int, last: int = 36) -> None:
     expect(page.locator(".viewer-move")).to_have_text(f"{move} / {last}")
 
 
-def test_a_match_that_a_crash_decided_opens_there_with_the_error_and_its_line(
+def test_a_match_lost_by_a_crash_opens_at_the_crash_and_shows_the_error(
     open_viewer: Open,
 ) -> None:
     page = open_viewer(lost_match())
-    at(page, 36)
+    expect_move(page, 36)
     verdict = page.locator(".viewer-stage .viewer-verdict")
     expect(verdict).to_contain_text("IndexError: list index out of range owls.py, line 38")
     page.keyboard.press("Home")
     page.get_by_role("button", name="Ada's crashed at move 36.").click()
-    at(page, 36)
+    expect_move(page, 36)
     card = page.locator(".viewer-card").first
     expect(card).to_contain_text("IndexError: list index out of range")
     expect(card).to_contain_text("<img src=x onerror=alert(1)>\\x1b[2J")
@@ -106,52 +112,52 @@ def test_a_match_that_a_crash_decided_opens_there_with_the_error_and_its_line(
     assert page.locator(".viewer img").count() == 0
 
 
-def test_a_match_that_was_lost_otherwise_opens_before_what_decided_it(open_viewer: Open) -> None:
+def test_a_match_lost_on_points_opens_before_the_deciding_move(open_viewer: Open) -> None:
     replay = match({0: RAID})
     notes = notes_of(replay, Side.BLUE, TeamLog().document())
-    at(open_viewer(page_of(film_of(replay), [notes])), 17)
+    expect_move(open_viewer(page_of(film_of(replay), [notes])), 17)
 
 
-def test_who_cannot_see_the_board_is_told_of_it(open_viewer: Open) -> None:
+def test_the_board_is_described_to_screen_readers(open_viewer: Open) -> None:
     page = open_viewer(lost_match(), "#move=32")
     board = page.get_by_role("img", name="on the layout")
     expect(board).to_have_accessible_description(re.compile("^Move 32 of 36. The score is tied."))
     page.keyboard.press("ArrowRight")
     expect(board).to_have_accessible_description(re.compile("^Move 33 of 36. Ada's leads by 2."))
-    told = page.get_by_role("status").filter(has_text="brings 2 food home")
-    expect(told).to_have_text(re.compile("^Move 33. Agent 0"))
+    announcement = page.get_by_role("status").filter(has_text="brings 2 food home")
+    expect(announcement).to_have_text(re.compile("^Move 33. Agent 0"))
 
 
 def test_the_keys_step_jump_and_play(open_viewer: Open) -> None:
     page = open_viewer(lost_match(), "#move=3")
-    at(page, 3)
+    expect_move(page, 3)
     for key, move in (("ArrowRight", 4), ("ArrowLeft", 3), (".", 4), (",", 2), ("End", 36),
                       ("ArrowUp", 33), ("Home", 0)):  # fmt: skip
         page.keyboard.press(key)
-        at(page, move)
+        expect_move(page, move)
     page.get_by_role("button", name="Next move", exact=True).click()
-    at(page, 1)
+    expect_move(page, 1)
     page.get_by_label("Speed").select_option(value="4")
     page.keyboard.press("Space")
     expect(page.get_by_role("button", name="Pause")).to_be_visible()
-    at(page, 36)
+    expect_move(page, 36)
     expect(page.get_by_role("button", name="Play")).to_be_visible()
 
 
-def test_marks_and_the_axis_lead_to_their_moves(open_viewer: Open) -> None:
+def test_clicking_a_marker_or_the_timeline_jumps_to_that_move(open_viewer: Open) -> None:
     page = open_viewer(lost_match())
     page.get_by_role("button", name="Move 33: Agent 0 (red) brings 2 food home").click()
-    at(page, 33)
+    expect_move(page, 33)
     axis = page.get_by_role("slider", name="Move")
     box = axis.bounding_box()
     assert box
     axis.click(position={"x": box["width"] / 2, "y": 20})
-    at(page, 18)
+    expect_move(page, 18)
     page.get_by_role("button", name="Copy link to this move").click()
     assert page.url.endswith("#move=18")
 
 
-def test_what_the_team_did_not_see_can_be_taken_off_the_board(open_viewer: Open) -> None:
+def test_the_agents_view_hides_opponents_that_were_out_of_sight(open_viewer: Open) -> None:
     page = open_viewer(lost_match(), "#move=0")
     layer = "document.querySelector('[data-viewer]').player.panel.layer(0)"
     assert page.evaluate(layer)["hidden"] == []
@@ -161,9 +167,9 @@ def test_what_the_team_did_not_see_can_be_taken_off_the_board(open_viewer: Open)
     assert [ring["agent"] for ring in seen["rings"]] == [1, 3]
 
 
-def test_two_matches_move_together_from_before_they_part(open_viewer: Open) -> None:
-    films = [film_of(match({0: walk})) for walk in (RAID, "EEEEEEWW")]
-    page = open_viewer(comparison((film, []) for film in films))
+def test_compared_matches_open_before_they_diverge_and_stay_in_sync(open_viewer: Open) -> None:
+    playbacks = [film_of(match({0: walk})) for walk in (RAID, "EEEEEEWW")]
+    page = open_viewer(comparison((film, []) for film in playbacks))
     moves = page.locator(".viewer-move")
     expect(moves).to_have_text(["17 / 36", "17 / 32"])
     page.get_by_role("button", name="from move 25").click()
@@ -176,9 +182,11 @@ def test_two_matches_move_together_from_before_they_part(open_viewer: Open) -> N
 
 
 @pytest.mark.parametrize(("width", "scheme"), [(360, "light"), (1280, "dark")])
-def test_it_fits_a_phone_and_a_desk(open_viewer: Open, width: int, scheme: str) -> None:
+def test_the_viewer_fits_phone_and_desktop_screens(
+    open_viewer: Open, width: int, scheme: str
+) -> None:
     page = open_viewer(lost_match(), width=width, scheme=scheme)
-    at(page, 36)
+    expect_move(page, 36)
     assert page.evaluate("document.documentElement.scrollWidth") <= width
     for part in ("canvas", ".viewer-axis", ".viewer-play"):
         expect(page.locator(part)).to_be_in_viewport(ratio=1)
@@ -186,6 +194,6 @@ def test_it_fits_a_phone_and_a_desk(open_viewer: Open, width: int, scheme: str) 
     picture(page, f"viewer-{width}-{scheme}")
 
 
-def test_a_film_of_another_version_is_a_sentence(open_viewer: Open) -> None:
+def test_an_unsupported_playback_format_shows_an_error_message(open_viewer: Open) -> None:
     page = open_viewer(lost_match().replace('"format":"pacman-film/1"', '"format":"pacman-film/9"'))
     expect(page.locator("main")).to_contain_text(re.compile("pacman-film/1 .* pacman-film/9"))

@@ -1,4 +1,4 @@
-"""A volunteer's first minutes in the browser: a key for a computer, admission, the key revoked."""
+"""Browser tests for a new volunteer: creating an account key, being approved, revoking the key."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tests.system.browser.conftest import OpenPage, picture
 pytestmark = [pytest.mark.stack, pytest.mark.browser]
 
 
-def test_a_volunteer_makes_a_key_is_admitted_and_revokes_it(open_page: OpenPage):
+def test_a_volunteer_creates_a_key_is_approved_and_revokes_the_key(open_page: OpenPage):
     kim = open_page("kim", width=360)
     kim.goto("/volunteer/")
     expect(kim.locator("#not-admitted")).to_be_visible()

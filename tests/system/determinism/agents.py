@@ -1,7 +1,7 @@
-"""Twenty teams that would play differently every time, were it not for the sandbox.
+"""Twenty teams that would play differently on every run if the sandbox were not deterministic.
 
-Each draws its moves from something that is another on every run of a common Python: clocks, hash
-order, addresses, randomness of the system, memory, floats, files.
+Each team derives its moves from something that varies between runs of ordinary Python: clocks, hash
+order, memory addresses, system randomness, memory use, floats or files.
 """
 
 from __future__ import annotations
@@ -149,7 +149,9 @@ _DRAWS = {
 
 
 def team(body: str) -> TeamArchive:
-    """A team whose agents move by what the body returns."""
+    """Return a team whose agents choose their moves from a hash of the value that
+    `body` returns.
+    """
     return TeamArchive({"myTeam.py": (_HEAD + body.strip("\n")).encode()}, "myTeam.py")
 
 

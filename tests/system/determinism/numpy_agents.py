@@ -1,4 +1,4 @@
-"""Teams that compute with numpy: what students bring who trained something at home."""
+"""Teams that use numpy, like those of students who trained a model on their own computer."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ class Agent(CaptureAgent):
 
 
 def npy(rows: int, columns: int, draw: random.Random) -> bytes:
-    """A file as `np.save` writes it, with numbers that were drawn."""
+    """Return the bytes of an `.npy` file that holds a matrix of random numbers."""
     described = f"{{'descr': '<f4', 'fortran_order': False, 'shape': ({rows}, {columns}), }}"
     head = described.ljust(117).encode() + b"\n"
     numbers = [draw.gauss(0, 1) for _ in range(rows * columns)]
@@ -88,11 +88,11 @@ def npy(rows: int, columns: int, draw: random.Random) -> bytes:
 
 
 def weights() -> bytes:
-    """A file as `np.savez` writes it: a net that nobody has trained."""
-    draw, file = random.Random(7), io.BytesIO()
+    """Return the bytes of an `.npz` file with the weights of an untrained neural network."""
+    rng, file = random.Random(7), io.BytesIO()
     with zipfile.ZipFile(file, "w") as archive:
         for name, shape in {"first": (INPUTS, HIDDEN), "second": (HIDDEN, len(_MOVES))}.items():
-            archive.writestr(zipfile.ZipInfo(f"{name}.npy"), npy(*shape, draw))
+            archive.writestr(zipfile.ZipInfo(f"{name}.npy"), npy(*shape, rng))
     return file.getvalue()
 
 

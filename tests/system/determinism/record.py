@@ -1,9 +1,10 @@
-"""Plays every team of `agents` against the next one and prints what each match came to.
+"""Plays each determinism test team against the next one, and prints the digests of each match.
 
     python -m tests.system.determinism.record [--image FILE] [--user ID] [--clock SECONDS]
         [--names JSON] [--few-addresses]
 
-One JSON line: name -> digest of the moves, digest of the evidence, digest of all output.
+The output is one line of JSON. It maps each team name to three digests: of the moves, of the
+evidence, and of everything that the teams printed.
 """
 
 from __future__ import annotations
@@ -37,14 +38,16 @@ Line = list[str]
 
 
 def match_of(name: str, image: Image) -> Line:
-    """The digests of the match of one team against the next in its list."""
+    """Play the named team against the next one, and return the moves, evidence and
+    output digests.
+    """
     teams = AGENTS if name in AGENTS else NUMPY_AGENTS
     names = list(teams)
     pair = [name, names[(names.index(name) + 1) % len(names)]]
     red, blue = (Contestant(n, IsolatedOpener(image, teams[n]), {}) for n in pair)
     limits = TimeLimits()
     record = play_match(SPEC, red, blue, limits=limits)
-    if record.replay["faults"]:  # Python may leave out asserts here
+    if record.replay["faults"]:  # not an assert, because this runs with PYTHONOPTIMIZE
         sys.exit(f"{pair}: {record.logs}")
     evidence = build_evidence(
         record.replay,
@@ -56,17 +59,17 @@ def match_of(name: str, image: Image) -> Line:
         fuel=record.fuel,
     )
     printed = json.dumps([[log["stdout"], log["stderr"]] for log in record.logs.values()])
-    said = hashlib.sha256(printed.encode()).hexdigest()
-    return [record.replay["digest"], evidence["evidence_digest"], said]
+    output_digest = hashlib.sha256(printed.encode()).hexdigest()
+    return [record.replay["digest"], evidence["evidence_digest"], output_digest]
 
 
 def record(names: Iterable[str], image: Image) -> dict[str, Line]:
-    """The matches of these teams."""
+    """Play one match for each named team, and return a dict of team name to digests."""
     return {name: match_of(name, image) for name in names}
 
 
 def shift_clocks(seconds: float) -> None:
-    """Let every clock of this process go wrong by so much, and run faster."""
+    """Make every clock in this process run 1.5 times as fast and shift it by `seconds`."""
     for name in ("time", "monotonic", "perf_counter", "process_time"):
         real = getattr(time, name)
         setattr(time, name, lambda real=real: 1.5 * real() + seconds)
@@ -83,7 +86,7 @@ def _options() -> Any:
 
 
 def main() -> None:
-    """Change what the options say, then play."""
+    """Apply the command-line options to this process, play the matches and print their digests."""
     options = _options()
     image = options.image or current_image()
     if options.few_addresses:
@@ -91,7 +94,8 @@ def main() -> None:
     if options.clock is not None:
         shift_clocks(options.clock)
     if options.user is not None:
-        # What is imported late must be imported now: Python may lie where the other may not enter.
+        # Trigger lazy imports before switching users. The new user may be unable to read Python's
+        # files.
         if missing := missing_part():
             sys.exit(missing)
         importlib.import_module("wasmtime.component")

@@ -1,4 +1,4 @@
-"""Agents with numpy come out the same everywhere too: moves, fuel and output."""
+"""Tests that agents that use numpy produce the same moves, fuel use and output everywhere."""
 
 from __future__ import annotations
 
@@ -13,16 +13,16 @@ from .record import record
 from .test_same_everywhere import far_away
 
 
-def test_a_match_with_numpy_is_the_same_by_another_clock_beside_a_load(numpy_image):
-    here = record(NUMPY_AGENTS, numpy_image)
-    assert len({digest for digest, _, _ in here.values()}) == len(NUMPY_AGENTS)
+def test_a_match_with_numpy_is_the_same_with_another_clock_and_under_load(numpy_image):
+    expected = record(NUMPY_AGENTS, numpy_image)
+    assert len({digest for digest, _, _ in expected.values()}) == len(NUMPY_AGENTS)
     names = json.dumps(list(NUMPY_AGENTS))
-    assert far_away("--image", str(numpy_image.path), "--names", names) == here
+    assert far_away("--image", str(numpy_image.path), "--names", names) == expected
 
 
 def test_a_match_with_numpy_is_the_same_in_a_browser(numpy_image, monkeypatch):
     one = dict([next(iter(NUMPY_AGENTS.items()))])
-    here = record(one, numpy_image)
+    expected = record(one, numpy_image)
     with opened("chromium") as tab:
         monkeypatch.setattr(wasm, "Guest", guest_class(tab.talk(numpy_image)))
-        assert record(one, numpy_image) == here
+        assert record(one, numpy_image) == expected

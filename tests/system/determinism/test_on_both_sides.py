@@ -1,6 +1,7 @@
-"""Teams that use neither clock nor hash order play the same game in the sandbox as outside it.
+"""Tests that teams play the same game inside and outside the sandbox.
 
-So the agent API, the messages and the rules are the same on both sides, move for move.
+The teams depend on neither clocks nor hash order. Identical moves therefore show that the agent
+API, the messages and the rules behave the same in both places.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ class Agent(CaptureAgent):
 )
 
 
-def played(team, backend, board, rules="modern", moves=120):
+def play_against_baseline(team, backend, board, rules="modern", moves=120):
     spec = MatchSpec(load_layout(board), Rules.named(rules), "5eed", 1, moves)
     pair = [
         Contestant(name, opener(backend, archive), {})
@@ -46,7 +47,7 @@ def played(team, backend, board, rules="modern", moves=120):
 @pytest.mark.parametrize("name", TEAMS)
 def test_a_team_plays_the_same_game_in_the_sandbox_as_outside_it(name):
     records = [
-        played(TEAMS[name], backend, "nightgarden", moves=MOVES.get(name, 120))
+        play_against_baseline(TEAMS[name], backend, "nightgarden", moves=MOVES.get(name, 120))
         for backend in ("none", "wasm")
     ]
     assert records[0].replay["digest"] == records[1].replay["digest"]
@@ -54,9 +55,10 @@ def test_a_team_plays_the_same_game_in_the_sandbox_as_outside_it(name):
 
 @pytest.mark.parametrize("rules", ["modern", "classic"])
 @pytest.mark.parametrize("board", ["glowworm", "RANDOM7"])
-def test_random_games_in_an_agents_head_are_the_same_on_both_sides(board, rules):
+def test_games_that_an_agent_simulates_are_the_same_inside_and_outside(board, rules):
     inside, outside = (
-        played(archive(WANDERER), backend, board, rules, 200) for backend in ("wasm", "none")
+        play_against_baseline(archive(WANDERER), backend, board, rules, 200)
+        for backend in ("wasm", "none")
     )
     assert inside.replay["digest"] == outside.replay["digest"]
     printed = [record.logs[side]["stdout"] for record in (inside, outside) for side in ("red",)]

@@ -1,4 +1,4 @@
-"""The soak of full-length matches: what it would notice."""
+"""Tests that the soak test of full-length matches detects differing results and memory growth."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def matches():
     ]
 
 
-def test_a_match_that_comes_to_something_else_is_noticed():
+def test_a_match_with_a_different_result_is_detected():
     all_equal = matches()
     assert differing(all_equal) == []
     other = [*all_equal, all_equal[0]._replace(digest="another")]
@@ -24,19 +24,19 @@ def test_a_match_that_comes_to_something_else_is_noticed():
     assert report(other, 2.0).endswith("1 of 4 matches differ")
 
 
-def test_a_process_that_grows_is_noticed():
+def test_memory_growth_is_detected():
     assert growth(matches()) == 2.0
 
 
 @pytest.mark.parametrize("arguments", [["0"], ["many"], ["-1"]])
-def test_a_bad_number_of_repeats_is_refused(arguments, capsys):
+def test_an_invalid_number_of_repeats_is_rejected(arguments, capsys):
     with pytest.raises(SystemExit) as refusal:
         main(arguments)
     assert refusal.value.code == 2
     assert "Traceback" not in capsys.readouterr().err
 
 
-def test_a_pair_comes_to_the_same_twice(monkeypatch):
+def test_the_same_pair_of_teams_gives_the_same_digest_twice(monkeypatch):
     monkeypatch.setattr(repeats, "LENGTH", 40)
     first, again = (repeats.play(2) for _ in range(2))
     assert first.digest == again.digest

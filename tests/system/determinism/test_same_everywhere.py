@@ -1,7 +1,8 @@
-"""A match is a pure function: the same digest, the same fuel, wherever and whenever it is played.
+"""Tests that a match has the same digest and fuel use wherever and whenever it is played.
 
-Twenty teams that use what differs from run to run elsewhere play fifty moves each, again and
-again, each time under other circumstances. What is compared is moves, fuel per move, and output.
+Twenty teams that would be nondeterministic outside the sandbox each play a match of fifty moves,
+repeatedly and under different conditions. The tests compare the moves, the fuel per move and the
+output.
 """
 
 from __future__ import annotations
@@ -31,7 +32,7 @@ NOBODY = 65_534
 
 @pytest.fixture(scope="session")
 def here():
-    """What the matches come to in this process."""
+    """Return the digests of all matches as played in the test process."""
     return record(AGENTS, current_image())
 
 
@@ -49,9 +50,10 @@ def test_a_match_is_the_same_again_in_the_same_process(here):
 
 
 def far_away(*arguments, home=ROOT, **environment):
-    """What they come to in a process of its own, that plays with the code in `home`.
+    """Play the matches in a subprocess that uses the code in `home`, and return their digests.
 
-    Much is different there at once: if any of it mattered, the matches would differ.
+    The subprocess has a different clock, hash seed, time zone, locale and allocator, and runs on a
+    loaded core. If any of these mattered, the digests would differ.
     """
     other = {"PYTHONHASHSEED": "12345", "TZ": "Asia/Tokyo", "LC_ALL": "C", "LANG": "C"}
     python = {"PYTHONOPTIMIZE": "1", "PYTHONMALLOC": "malloc"}
@@ -70,7 +72,7 @@ def far_away(*arguments, home=ROOT, **environment):
 
 @pytest.fixture
 def open_folder():
-    """A folder that every user can reach, which those of pytest are not."""
+    """Yield a temporary folder that every user can access, unlike pytest's own folders."""
     with tempfile.TemporaryDirectory(prefix="everybodys-") as name:
         os.chmod(name, 0o755)
         yield Path(name)
@@ -78,7 +80,7 @@ def open_folder():
 
 @pytest.fixture
 def code_for_everybody(open_folder):
-    """A copy of all that a match needs: our own may lie where nobody else may enter."""
+    """Return a world-readable copy of the code for a match, because the checkout may be private."""
     home = open_folder / "code"
     wasmtime = distribution("wasmtime")
     parts = {file.parts[0] for file in wasmtime.files} - {".."}
@@ -91,7 +93,10 @@ def code_for_everybody(open_folder):
 
 @pytest.fixture
 def images(open_folder):
-    """The runtime image, with code for few addresses, as the other user's own."""
+    """Return a folder with the runtime image and its code compiled for a small address space.
+
+    When the tests run as root, the folder is owned by the user `nobody`.
+    """
     folder = open_folder / "images"
     (folder / "compiled").mkdir(parents=True, mode=0o700)
     shutil.copy(current_image().path, folder)
@@ -103,7 +108,7 @@ def images(open_folder):
 
 
 @pytest.mark.slow
-def test_a_match_is_the_same_elsewhere_for_another_user_with_other_code_for_few_addresses(
+def test_a_match_is_the_same_for_another_user_with_a_small_address_space(
     here, images, code_for_everybody
 ):
     image = images / current_image().path.name

@@ -1,4 +1,4 @@
-"""Neither the order in which things are kept nor who else plays or watches is seen in a match."""
+"""Tests that file order, option order, concurrent matches and observers do not affect a match."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from pacman_engine.runtime import current_image
 from pacman_engine.teams.runners.wasm import IsolatedOpener
 from pacman_engine.teams.upload.archive import TeamArchive
 
-# It asks in which order its options came, and remembers where things lie in its memory.
-CURIOUS = textwrap.dedent(
+# This team's output and moves depend on the order of its options and files.
+ORDER_SENSITIVE = textwrap.dedent(
     """
     from captureAgents import CaptureAgent
     import os
@@ -31,11 +31,11 @@ CURIOUS = textwrap.dedent(
             return actions[len(self.names[0]) % len(actions)]
     """
 ).encode()
-FILES = {"main.py": CURIOUS, "a/notes.txt": b"1" * 500, "a-b.txt": b"2", "z.py": b"x = 1"}
+FILES = {"main.py": ORDER_SENSITIVE, "a/notes.txt": b"1" * 500, "a-b.txt": b"2", "z.py": b"x = 1"}
 OPTIONS = {"first_option": "1", "b": "2", "another": "3"}
 
 
-def played(files, options, **told):
+def play(files, options, **told):
     team = Contestant(
         "team", IsolatedOpener(current_image(), TeamArchive(files, "main.py")), options
     )
@@ -44,28 +44,28 @@ def played(files, options, **told):
     return record.replay["moves"], record.fuel, [log["stdout"] for log in record.logs.values()]
 
 
-def turned(content):
+def reverse_order(content):
     return dict(reversed(content.items()))
 
 
 def test_files_and_options_may_be_listed_in_any_order():
-    here = played(FILES, OPTIONS)
-    assert here[1]["moves"]
-    assert played(turned(FILES), OPTIONS) == here
-    assert played(FILES, turned(OPTIONS)) == here
+    expected = play(FILES, OPTIONS)
+    assert expected[1]["moves"]
+    assert play(reverse_order(FILES), OPTIONS) == expected
+    assert play(FILES, reverse_order(OPTIONS)) == expected
 
 
 @pytest.mark.slow
-def test_matches_side_by_side_in_one_process_come_to_what_they_come_to_alone():
-    here = played(FILES, OPTIONS)
+def test_concurrent_matches_in_one_process_equal_a_match_played_alone():
+    expected = play(FILES, OPTIONS)
     with ThreadPoolExecutor(4) as threads:
-        others = [threads.submit(played, FILES, OPTIONS) for _ in range(8)]
-        assert all(other.result() == here for other in others)
+        others = [threads.submit(play, FILES, OPTIONS) for _ in range(8)]
+        assert all(other.result() == expected for other in others)
 
 
-def test_a_watcher_and_a_reader_of_progress_change_nothing():
+def test_watch_and_progress_callbacks_do_not_change_a_match():
     seen, shares = [], []
-    watched = played(FILES, OPTIONS, watch=seen.append, progress=shares.append)
-    assert watched == played(FILES, OPTIONS)
+    watched = play(FILES, OPTIONS, watch=seen.append, progress=shares.append)
+    assert watched == play(FILES, OPTIONS)
     assert len(seen) == 17
     assert shares == [0.0]

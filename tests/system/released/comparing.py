@@ -1,4 +1,4 @@
-"""Comparison of today's data with the data that a release recorded."""
+"""Helpers that compare the data the current code produces with the data a release recorded."""
 
 from __future__ import annotations
 
@@ -13,19 +13,24 @@ from django.apps import apps
 
 
 def difference(where: str, new: object, old: object) -> Iterator[str]:
-    """Yield a line for each old value that is missing or changed. A document may gain keys."""
+    """Yield a message for each value in `old` that is missing or different in `new`.
+
+    Dicts in `new` may have additional keys.
+    """
     if isinstance(old, dict) and isinstance(new, dict):
         for key, value in old.items():
             yield from difference(f"{where} {key}", new.get(key), value)
     elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
-        for number, (there, here) in enumerate(zip(new, old, strict=True)):
-            yield from difference(f"{where}[{number}]", there, here)
+        for number, (new_item, old_item) in enumerate(zip(new, old, strict=True)):
+            yield from difference(f"{where}[{number}]", new_item, old_item)
     elif new != old:
         yield f"{where}: {str(new)[:300]} instead of {str(old)[:300]}"
 
 
 def csv_difference(where: str, new: bytes, old: bytes) -> Iterator[str]:
-    """Compare two CSV files. The new file may have more columns on the right."""
+    """Yield the differences between two CSV files. The new file may have extra columns
+    at the end.
+    """
     after, before = (list(csv.reader(io.StringIO(one.decode(), newline=""))) for one in (new, old))
     yield from difference(where, [row[: len(before[0])] for row in after], before)
 
@@ -42,6 +47,8 @@ def stored_rows(
 
 
 def applies_today(expectation: dict[str, Any]) -> bool:
-    """Some expectations are valid only `from` a date or `until` a date."""
+    """Return True if the current time is within the expectation's optional `from` and `until`
+    dates.
+    """
     now = datetime.now(UTC).isoformat()
     return expectation.get("from", now) <= now <= expectation.get("until", now)

@@ -1,9 +1,9 @@
-"""Opens the data of a release with this checkout and prints every difference.
+"""Loads the data of a release with the current code and prints every difference.
 
-python -m tests.system.released.open_release tests/system/released/0.1.0.tar.xz [--work | --play]
+    python -m tests.system.released.open_release ARCHIVE.tar.xz [--work | --play]
 
-The archive contains a site's VAR_DIR on SQLite, the same rows as a MariaDB dump (used when
-DATABASE_URL is set), downloaded exports, a PyMW journal with its program, a standalone BOINC
+The archive contains a site's `VAR_DIR` on SQLite, the same rows as a MariaDB dump (used when
+`DATABASE_URL` is set), downloaded exports, a PyMW journal with its program, a standalone BOINC
 project, and `expected.json` with these keys:
 
     counts, values    number of rows and field values, by model
@@ -78,11 +78,13 @@ def upgrade(folder: Path) -> None:
         load_dump(folder / "site.sql")
     run("manage.py", "migrate", "--no-input")
     django.setup()
-    logging.disable(logging.WARNING)  # some requests are expected to be refused
+    logging.disable(logging.WARNING)  # some requests are expected to be rejected
 
 
 def run(*words: str | Path) -> str:
-    """The output of a Python command of this checkout; ends everything if it fails."""
+    """Run Python on this checkout and return the output. Raise `SystemExit` if the
+    command fails.
+    """
     environment = {**os.environ, "PYTHONPATH": os.getcwd()}
     command = [sys.executable, *map(str, words)]
     done = subprocess.run(command, env=environment, capture_output=True, text=True)
@@ -104,11 +106,11 @@ def site(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
         yield from versions()
     if "courses.Course" not in expected["counts"]:
         yield from course()
-    for user, addresses in expected["pages"].items():
-        for address, status in addresses.items():
-            found = client_of(user).get(address)
+    for user, urls in expected["pages"].items():
+        for url, status in urls.items():
+            found = client_of(user).get(url)
             found.close()
-            yield from difference(f"{address} for {user or 'everybody'}", found.status_code, status)
+            yield from difference(f"{url} for {user or 'everybody'}", found.status_code, status)
     yield from exports(folder, expected)
     for held in filter(applies_today, expected.get("held", [])):
         yield from credential(held)
@@ -133,31 +135,34 @@ def rows(expected: dict[str, Any]) -> Iterator[str]:
 
 
 def exports(folder: Path, expected: dict[str, Any]) -> Iterator[str]:
-    public = {f"exports/{name}": ("", address) for name, address in expected["exports"].items()}
-    for name, (user, address) in (public | expected.get("private", {})).items():
-        new, old = client_of(user).get(address).getvalue(), (folder / name).read_bytes()
+    public = {f"exports/{name}": ("", url) for name, url in expected["exports"].items()}
+    for name, (user, url) in (public | expected.get("private", {})).items():
+        new, old = client_of(user).get(url).getvalue(), (folder / name).read_bytes()
         if name.endswith(".csv"):
-            yield from csv_difference(address, new, old)
+            yield from csv_difference(url, new, old)
         else:
-            yield from difference(address, json.loads(new), json.loads(old))
+            yield from difference(url, json.loads(new), json.loads(old))
 
 
 def credential(held: dict[str, Any]) -> Iterator[str]:
-    """Check that a cookie, link or key still gives the same access."""
+    """Yield a message for each way in which a stored cookie, link or key gives different access."""
     client = client_of(held["user"]) if "user" in held else Client(headers=HOST)
     client.cookies.load(held.get("cookies", {}))
     if "post" in held:
-        answer = client.post(held["address"], held["post"], content_type="text/xml")
+        response = client.post(held["address"], held["post"], content_type="text/xml")
     else:
-        answer = client.get(held["address"], follow=True)
-    text = html.unescape(answer.getvalue().decode())
-    yield from difference(held["what"], answer.status_code, 200)
+        response = client.get(held["address"], follow=True)
+    text = html.unescape(response.getvalue().decode())
+    yield from difference(held["what"], response.status_code, 200)
     yield from (f"{held['what']} lacks {one}" for one in held.get("has", []) if one not in text)
     yield from (f"{held['what']} shows {one}" for one in held.get("lacks", []) if one in text)
 
 
 def course() -> Iterator[str]:
-    """Data from before courses existed becomes one course, and users keep their roles."""
+    """Yield the differences after migrating data that predates courses.
+
+    The data must become a single course in which users keep their roles.
+    """
     from tournament.domain.accounts.models import User
     from tournament.domain.courses.models import Course
     from tournament.domain.tournaments.models import Match
@@ -174,7 +179,10 @@ def course() -> Iterator[str]:
 
 
 def versions() -> Iterator[str]:
-    """Teams from before submissions could be chosen play their newest ready submission."""
+    """Yield a message for each team whose active submission is not its newest ready one.
+
+    This applies to data from before teams could choose a submission.
+    """
     from tournament.domain.agents.models import Team
     from tournament.domain.agents.selectors import latest_ready_agent, playing_agent
 
@@ -184,17 +192,19 @@ def versions() -> Iterator[str]:
 
 
 def files(folder: Path) -> Iterator[str]:
-    """What differs in documents outside of a site."""
+    """Yield the differences in files outside the site: replays, the PyMW journal, the BOINC
+    project.
+    """
     replays = sorted((folder / "exports").glob("replay-*.json"))
     run("-m", "pacman_engine", "verify", *replays)
     run("-m", "pacman_engine", "gif", replays[0], folder / "film.gif")
     journal = folder / "results.journal"
     before = journal.read_bytes()
-    told = run(folder / "programs.py", journal)
-    yield from difference("results in the journal", told, (folder / "results.txt").read_text())
+    output = run(folder / "programs.py", journal)
+    yield from difference("results in the journal", output, (folder / "results.txt").read_text())
     yield from difference("tasks computed again", journal.read_bytes()[len(before) :], b"")
-    told = run("-m", "pymw_bridge.boinc", "status", "--dir", folder / "project")
-    yield from difference("the BOINC project", told, (folder / "project.txt").read_text())
+    output = run("-m", "pymw_bridge.boinc", "status", "--dir", folder / "project")
+    yield from difference("the BOINC project", output, (folder / "project.txt").read_text())
 
 
 if __name__ == "__main__":

@@ -27,7 +27,10 @@ def resume_work(expected: dict[str, Any]) -> Iterator[str]:
 
 
 def resume_everything(expected: dict[str, Any]) -> Iterator[str]:
-    """Also finish the tournaments, which need the release's runtime image."""
+    """Finish the tournaments and all queued work, and yield the differences.
+
+    The tournaments need the release's runtime image.
+    """
     subprocess.run([*MANAGE, "master", "--until-idle"], stdout=sys.stderr, check=True)
     where = {"job__tournament__name": "Halbzeit"}
     digests = stored_rows("tournaments.Match", ["digest"], where, ["job", "number"])

@@ -1,4 +1,4 @@
-"""What the tests do to volunteers' computers beyond what the client itself offers."""
+"""Helpers that set up and inspect the real BOINC clients that act as volunteers' computers."""
 
 from __future__ import annotations
 
@@ -11,14 +11,19 @@ from tests.pymw_bridge.boinc.real_client import RealClient, Task
 
 
 def project_folder(client: RealClient, url: str) -> Path:
-    """Where a client keeps the files of a project, from when it has attached."""
+    """Return the folder in which an attached BOINC client stores the files of the
+    project at `url`.
+    """
     where = urlsplit(url)
     name = f"{where.netloc}{where.path}".strip("/").replace("/", "_").replace(":", "_")
     return client.folder / "projects" / name
 
 
 def attach(client: RealClient, url: str, key: str, image: Image) -> None:
-    """Attach a computer that has played in this runtime image before."""
+    """Attach a client to the project, and give it the precompiled code for `image`.
+
+    The client then behaves as if it had already run a job with that runtime image.
+    """
     client.attach(url, key)
     folder = project_folder(client, url)
     client.wait_for(folder.is_dir, "the project has a folder")
@@ -26,6 +31,6 @@ def attach(client: RealClient, url: str, key: str, image: Image) -> None:
 
 
 def under_way(client: RealClient) -> Task | None:
-    """A task that is being computed and has told how far it is."""
+    """Return a running task that has reported partial progress, or None."""
     running = (task for task in client.tasks() if task.active == "EXECUTING")
     return next((task for task in running if 0 < task.fraction_done < 1), None)

@@ -1,3 +1,5 @@
+"""Fixture that starts a site whose jobs are computed by volunteers."""
+
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
@@ -15,7 +17,10 @@ FAST = {"VOLUNTEER_POLL": "5", "VOLUNTEER_REPLAY_PERCENT": "0"}
 
 @pytest.fixture
 def run_site(tmp_path: Path) -> Iterator[Callable[..., ProjectSite]]:
-    """run_site(on_mariadb=False, **environment) -> a site that has released the worker."""
+    """Yield a function that starts a site and publishes the volunteer app on it.
+
+    The function is called as `run_site(on_mariadb=False, **environment)`.
+    """
     with ExitStack() as stack:
 
         def run(*, on_mariadb: bool = False, **environment: str) -> ProjectSite:

@@ -1,7 +1,7 @@
-"""A volunteer who cheats: the true worker plays, then the output is changed before it is uploaded.
+"""A cheating volunteer, who runs the real volunteer app and alters its output before the upload.
 
-The client is unmodified: it looks at the signature of a program when that is downloaded, and only
-at its size when a task starts. So the program is replaced by a script of the same size.
+The BOINC client is unmodified. It checks a program's signature on download, but only its size when
+a task starts. The program can therefore be replaced by a script of the same size.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ MOST_BYTES = 32_000_000
 
 
 def corrupt(program: Path, honest: Path) -> None:
-    """Put a cheat in the place of a client's program; `honest` is where that is kept."""
+    """Replace a client's `program` with a cheating script, and save the original as `honest`."""
     size = program.stat().st_size
     shutil.copy(program, honest)
     cheat = f"PYTHONPATH={shlex.quote(str(ROOT))} exec {shlex.quote(sys.executable)}"
@@ -34,9 +34,10 @@ def corrupt(program: Path, honest: Path) -> None:
 
 
 def forge() -> None:
-    """Says of the first match in the output of this slot that a team used one instruction less.
+    """Alter the output in the current BOINC slot folder to report one unit of fuel less for a move.
 
-    All else is made to fit, so that the output itself does not show it.
+    The change affects the first match. Its evidence is recomputed, so the output remains
+    self-consistent.
     """
     task = WorkunitDocument.load(linked("task").read_bytes())
     spec, output = task.args[0], linked("result")
@@ -51,7 +52,7 @@ def forge() -> None:
 
 
 def linked(open_name: str) -> Path:
-    """The file that a soft link of BOINC's leads to."""
+    """Return the path that a BOINC soft link file points to."""
     text = Path(open_name).read_text()
     return Path(text.removeprefix("<soft_link>").partition("<")[0])
 

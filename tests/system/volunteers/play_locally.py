@@ -1,6 +1,7 @@
-"""Plays all jobs of a site by the interface multicore (`python -m`, with its VAR_DIR).
+"""Plays all of a site's jobs locally with PyMW's `multicore` interface.
 
-Prints, by the key of a job, the evidence digests of its matches. Writes nothing into the site.
+Run it with `python -m` and the site's `VAR_DIR`. It prints JSON that maps each job key to the
+evidence digests of the job's matches. It does not change the site's data.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ import django
 
 
 def digests() -> dict[str, list[str]]:
-    """What the jobs come to on this machine; all are submitted before the first is awaited."""
+    """Play all jobs in parallel, and return a dict of job key to the matches' evidence digests."""
     from pymw_bridge import Master, get_interface
     from tournament.core.files import store
     from tournament.domain.tournaments.models import Job

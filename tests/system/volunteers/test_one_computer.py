@@ -1,4 +1,4 @@
-"""An unmodified client plays a tournament of the real site."""
+"""Tests that an unmodified BOINC client computes a tournament for a real site."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.system.volunteers.project import ProjectSite
 from tests.system.volunteers.visitor import Visitor
 
 pytestmark = [pytest.mark.stack, pytest.mark.journey, pytest.mark.long]
-LIMIT = 600.0  # a slow computer plays a job for minutes
+TIMEOUT = 600.0  # seconds; a slow computer needs minutes per job
 TEAMS = (
     ("bob", "Night Owls", "pensive-greedy"),
     ("eve", "Early Birds", "wanderer"),
@@ -23,7 +23,7 @@ JOBS = 3
 
 
 def shown_progress(site: ProjectSite, reader: Visitor, task: str) -> float:
-    """How far the host is with this task, as the page of the job says."""
+    """Return the progress of a BOINC task as shown on its job's page, or 0 if none is shown."""
     query = """SELECT workunit.key FROM volunteers_workunit AS workunit
         JOIN volunteers_result AS result ON result.workunit_id = workunit.id
         WHERE result.name = %s"""
@@ -34,17 +34,20 @@ def shown_progress(site: ProjectSite, reader: Visitor, task: str) -> float:
 
 
 def any_progress(site: ProjectSite, reader: Visitor, client: RealClient) -> float:
-    """The same of whatever the client has begun. It is paused until the site has heard of that:
-    a quick computer ends its jobs between two calls."""
+    """Return the progress that the site shows for a task that the client has started, or 0.
+
+    The client is paused while it has a started task. Otherwise a fast computer could finish the job
+    between two requests to the site.
+    """
     task = next((task for task in client.tasks() if 0 < task.fraction_done < 1), None)
     client.command("--set_run_mode", "never" if task else "always")
     return shown_progress(site, reader, task.name) if task else 0.0
 
 
-def test_a_volunteers_computer_plays_a_tournament_to_the_leaderboard(run_site, tmp_path):
+def test_a_volunteers_computer_plays_a_complete_tournament(run_site, tmp_path):
     site = run_site()
     ada = site.people()
-    ada.post("/new-course/", name="Another", best="0")  # so admission is asked by course
+    ada.post("/new-course/", name="Another", best="0")  # with two courses, approval is per course
     assert site.value("SELECT COUNT(*) FROM courses_course") == 2
     site.enter(*TEAMS)
     (key,) = site.volunteer(ada, "vera")
@@ -54,10 +57,10 @@ def test_a_volunteers_computer_plays_a_tournament_to_the_leaderboard(run_site, t
         ada.post(f"/volunteer/hosts/{host}/trust/")
         cup = site.start_cup(200, "trusted")
         progress = client.wait_for(
-            lambda: any_progress(site, ada, client), "client and site show progress", LIMIT
+            lambda: any_progress(site, ada, client), "client and site show progress", TIMEOUT
         )
         client.command("--set_run_mode", "always")
-        client.wait_for(site.is_finished, "the tournament is finished", LIMIT)
+        client.wait_for(site.is_finished, "the tournament is finished", TIMEOUT)
     assert 0 < progress < 1
     (server,) = site.rows("SELECT id FROM volunteers_host WHERE user_id IS NULL")[0]
     hosts = [json.loads(row) for (row,) in site.rows("SELECT hosts FROM tournaments_job")]
@@ -67,7 +70,9 @@ def test_a_volunteers_computer_plays_a_tournament_to_the_leaderboard(run_site, t
 
 
 def check_leaderboard(reader: Visitor, cup: str) -> None:
-    """The page shows all teams, in the order of the points that they have from all jobs."""
+    """Assert that all teams played all their jobs and that the page lists them in order
+    of points.
+    """
     standings = json.loads(reader.get(f"{cup}standings.json"))["standings"]
     assert [team["jobs"] for team in standings] == [2, 2, 2]
     ranked = sorted(standings, key=lambda team: -team["points"])

@@ -1,4 +1,7 @@
-"""Three computers of two people and a quorum of two; one lies, and much happens to the others."""
+"""Tests a tournament on three computers that belong to two volunteers, with a quorum of two.
+
+One computer forges its result. Tasks on the others are suspended, aborted and interrupted.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ from tests.system.volunteers.visitor import Visitor
 from tournament.volunteers.project import APP_NAME
 
 pytestmark = [pytest.mark.stack, pytest.mark.long]
-LIMIT = 600.0  # a slow computer plays a job for minutes
+TIMEOUT = 600.0  # seconds; a slow computer needs minutes per job
 TEAMS = (
     ("bob", "Night Owls", "pensive-greedy"),
     ("eve", "Early Birds", "wanderer"),
@@ -36,8 +39,8 @@ VALID = (Outcome.SUCCESS, ValidateState.VALID)
 
 
 @dataclass
-class Scene:
-    """A running site and the computers by name; `hosts` has their numbers."""
+class Scenario:
+    """A running site with its instructor, and the BOINC clients and their host IDs by name."""
 
     site: ProjectSite
     ada: Visitor
@@ -45,22 +48,25 @@ class Scene:
     hosts: dict[str, int]
 
     def found(self, task: str) -> tuple[Outcome, ValidateState]:
-        """What has become of a task."""
+        """Return the outcome and validation state that the site stored for the named BOINC task."""
         query = "SELECT outcome, validate_state FROM volunteers_result WHERE name = %s"
         ((outcome, validity),) = self.site.rows(query, task)
         return Outcome(outcome), ValidateState(validity)
 
     def job_hosts(self) -> list[set[str]]:
-        """For each job, which computers agree on what counts; the server is none of them."""
+        """Return, for each finished job, the names of the computers that agreed on its result.
+
+        The site's own host is named "server".
+        """
         names = {number: name for name, number in self.hosts.items()}
         rows = self.site.rows("SELECT hosts FROM tournaments_job WHERE state = 'done'")
         return [{names.get(host, "server") for host in json.loads(row)} for (row,) in rows]
 
 
 @pytest.fixture
-def scene(run_site: Callable[..., ProjectSite], tmp_path: Path) -> Iterator[Scene]:
-    """The tournament has begun, and the liar has a job; so now the others may have theirs."""
-    # What neither of two owners may compute any more, this server plays after a while.
+def scene(run_site: Callable[..., ProjectSite], tmp_path: Path) -> Iterator[Scenario]:
+    """Yield a running tournament in which the cheating computer received the first job."""
+    # After this timeout the server plays jobs that neither volunteer is eligible for.
     site = run_site(on_mariadb=True, VOLUNTEER_PATIENCE="120")
     ada = site.people()
     Visitor(site.url).sign_up("lee")
@@ -78,22 +84,23 @@ def scene(run_site: Callable[..., ProjectSite], tmp_path: Path) -> Iterator[Scen
         for name in ("honest", "other"):
             attach(clients[name], site.project, keys[name], image)
         for client in others:
-            client.wait_for(partial(_has_called, client), "it has called")
+            client.wait_for(partial(_has_contacted_site, client), "it has called")
             client.project(site.project, "nomorework")
-        # Else this server confirms what newcomers agree on, and they may be done before it is.
+        # Give each host a valid result. Otherwise the server double-checks results on which only
+        # new hosts agree, and those hosts may finish before it does.
         site.execute("UPDATE volunteers_host SET valid = 1")
         site.start_cup(200, "volunteers")
         attach(liar, site.project, keys["liar"], image)
         program, _ = WorkerFolder.read(tmp_path / "native").files[LINUX]
         name = public_name(APP_NAME, program.sha256)
         begin_lying(site, liar, others, project_folder(liar, site.project) / name)
-        yield Scene(site, ada, clients, {name: _host(site, key) for name, key in keys.items()})
+        yield Scenario(site, ada, clients, {name: _host(site, key) for name, key in keys.items()})
 
 
 def begin_lying(
     site: ProjectSite, liar: RealClient, others: list[RealClient], program: Path
 ) -> None:
-    """The liar gets a job, of which it will upload something else; then the others get theirs."""
+    """Make `liar` forge the result of its first task, and let the other clients fetch work."""
     (task,) = liar.wait_for(liar.tasks, "it has a task")
     liar.task(site.project, task.name, "suspend")
     for client in others:
@@ -105,7 +112,7 @@ def begin_lying(
     liar.task(site.project, task.name, "resume")
 
 
-def _has_called(client: RealClient) -> bool:
+def _has_contacted_site(client: RealClient) -> bool:
     return "got 0 new tasks" in client.messages()
 
 
@@ -116,15 +123,15 @@ def _host(site: ProjectSite, key: str) -> int:
 
 
 def suspend_one(client: RealClient, url: str) -> str:
-    """Suspend a task in the middle; its name."""
-    task = client.wait_for(lambda: under_way(client), "a task is under way", LIMIT)
+    """Suspend a task that is in progress, and return the task's name."""
+    task = client.wait_for(lambda: under_way(client), "a task is under way", TIMEOUT)
     client.task(url, task.name, "suspend")
     client.wait_for(lambda: not is_running(client, task.name), "it has stopped")
     return str(task.name)
 
 
 def abort_another(client: RealClient, url: str, suspended: str) -> str:
-    """Abort the task that is being computed instead of the suspended one; its name."""
+    """Abort the task that the client runs in place of the suspended one, and return its name."""
 
     def another() -> Task | None:
         others = (task for task in client.tasks() if task.name != suspended)
@@ -144,30 +151,31 @@ def is_running(client: RealClient, name: str) -> bool:
 
 
 def cut_power(client: RealClient, aborted: str) -> str:
-    """Kill a client in the middle of a task and start it again; the name of the task.
+    """Kill and restart a client in the middle of a task, and return the task's name.
 
-    Not of the workunit that was aborted elsewhere: if this server ends that, it looks at no output.
+    The task is never from the same workunit as the `aborted` task. If the server finishes that
+    workunit itself, it does not validate any volunteer's output for it.
     """
 
     def another() -> Task | None:
         task = under_way(client)
         return None if task is None or workunit_of(task.name) == workunit_of(aborted) else task
 
-    task = client.wait_for(another, "a task is under way", LIMIT)
+    task = client.wait_for(another, "a task is under way", TIMEOUT)
     client.kill()
     client.start()
     return str(task.name)
 
 
-def test_the_tournament_ends_right_whatever_happens_to_the_computers(
-    scene: Scene,
+def test_results_are_correct_despite_cheating_and_interrupted_tasks(
+    scene: Scenario,
 ) -> None:
     site, honest = scene.site, scene.clients["honest"]
     suspended = suspend_one(honest, site.project)
     aborted = abort_another(honest, site.project, suspended)
     interrupted = cut_power(scene.clients["other"], aborted)
     honest.task(site.project, suspended, "resume")
-    honest.wait_for(site.is_finished, "the tournament is finished", LIMIT)
+    honest.wait_for(site.is_finished, "the tournament is finished", TIMEOUT)
 
     assert scene.found(suspended) == scene.found(interrupted) == VALID
     assert scene.found(aborted)[0] is Outcome.CLIENT_ERROR
@@ -175,8 +183,11 @@ def test_the_tournament_ends_right_whatever_happens_to_the_computers(
     check_liar(scene)
 
 
-def check_jobs(scene: Scene) -> None:
-    """Each job counts once, as this server plays it, and some on the word of both owners only."""
+def check_jobs(scene: Scenario) -> None:
+    """Assert that each job is counted once and matches a local re-run.
+
+    At least one job must have been decided by the two volunteers without the server.
+    """
     played = scene.site.evidence()
     assert [len(matches) for matches in played.values()] == [3] * JOBS
     assert played == scene.site.played_here()
@@ -184,11 +195,13 @@ def check_jobs(scene: Scene) -> None:
     assert len(set(keys)) == len(keys) == JOBS
     decided_by = scene.job_hosts()
     assert {"honest", "other"} in decided_by
-    assert {"server", "other"} in decided_by  # what the liar had
+    assert {"server", "other"} in decided_by  # the job that the cheating computer had
 
 
-def check_liar(scene: Scene) -> None:
-    """It is distrusted, nothing of it counts, and the log says so; the others keep their names."""
+def check_liar(scene: Scenario) -> None:
+    """Assert that only the cheating host is distrusted, no result of it counts, and the log shows
+    why.
+    """
     site, liar = scene.site, scene.hosts["liar"]
     distrusted = site.rows("SELECT id FROM volunteers_host WHERE distrusted <> ''")
     assert distrusted == [(liar,)]

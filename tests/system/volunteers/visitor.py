@@ -1,4 +1,4 @@
-"""Somebody with a browser: signs in, reads pages, sends forms."""
+"""A minimal HTTP client that signs in, fetches pages and submits forms on a running test site."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.subprocesses import LIMIT
 
 
 class Visitor:
-    """A browser without scripts at the site with this address."""
+    """An HTTP client with cookies and no JavaScript, for the site at the given base URL."""
 
     def __init__(self, site: str) -> None:
         self._site = site
@@ -22,7 +22,7 @@ class Visitor:
         self._opener = build_opener(ProxyHandler({}), HTTPCookieProcessor(self._cookies))
 
     def sign_up(self, name: str) -> None:
-        """Make an account; whoever did is signed in."""
+        """Create an account, which also signs the visitor in."""
         self.get("/accounts/sign-up/")
         email = f"{name}@uni.example"
         self.post("/accounts/sign-up/", username=name, email=email, password=PASSWORD)
@@ -32,19 +32,19 @@ class Visitor:
         self.post("/accounts/sign-in/", username=name, password=PASSWORD)
 
     def get(self, path: str) -> str:
-        """The page at this address."""
-        with self._opener.open(f"{self._site}{path}", timeout=LIMIT) as answer:
-            return str(answer.read().decode())
+        """Fetch `path` and return the response body."""
+        with self._opener.open(f"{self._site}{path}", timeout=LIMIT) as response:
+            return str(response.read().decode())
 
     def post(self, path: str, **fields: str) -> str:
-        """Send a form; the page that it leads to. Fails if the form is refused."""
+        """Submit a form and return the resulting page. An HTTP error status fails the test."""
         token = next(cookie.value for cookie in self._cookies if cookie.name == "csrftoken")
         form = urlencode({"csrfmiddlewaretoken": token, **fields}).encode()
         with (
             _told(),
-            self._opener.open(f"{self._site}{path}", form, timeout=LIMIT) as answer,
+            self._opener.open(f"{self._site}{path}", form, timeout=LIMIT) as response,
         ):
-            return str(answer.read().decode())
+            return str(response.read().decode())
 
 
 @contextmanager
