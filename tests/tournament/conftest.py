@@ -1,3 +1,5 @@
+"""Fixtures shared by the tests of the Django site."""
+
 from __future__ import annotations
 
 import json
@@ -27,7 +29,7 @@ DATABASE = {"db", "transactional_db", "database_file"}
 
 @pytest.fixture(autouse=True)
 def _locks_in_order(request, monkeypatch):
-    """No transaction of any test locks rows in another order than `database.locks` says."""
+    """Fail the test if a transaction locks rows out of the order defined in `database.locks`."""
     uses_database = request.node.get_closest_marker("django_db") or DATABASE & set(
         request.fixturenames
     )
@@ -35,14 +37,17 @@ def _locks_in_order(request, monkeypatch):
         yield
         return
     request.getfixturevalue("db")
-    with watched_locks(monkeypatch) as breaches:
+    with watched_locks(monkeypatch) as violations:
         yield
-    assert not breaches, "tournament/core/database/locks.py has the order"
+    assert not violations, "tournament/core/database/locks.py has the order"
 
 
 @pytest.fixture
 def database_file(transactional_db: None, tmp_path: Any) -> Iterator[None]:
-    """A database in which threads meet: SQLite's in memory knows no waiting, so it is copied."""
+    """Provide a database that several threads can share.
+
+    An in-memory SQLite database cannot wait for locks, so it is copied to a file.
+    """
     if connection.vendor != "sqlite":
         yield
         return
@@ -60,13 +65,13 @@ def database_file(transactional_db: None, tmp_path: Any) -> Iterator[None]:
 
 @pytest.fixture
 def course(db: None) -> Course:
-    """The one that every site has."""
+    """Return the default course, which every site has."""
     return Course.objects.get(pk=FIRST)
 
 
 @pytest.fixture
 def ida(make_user: Any) -> User:
-    """The owner of `robotics`, who has nothing to do with the first course."""
+    """Return the owner of the `robotics` course, who is not enrolled in the default course."""
     user = make_user("ida")
     with transaction.atomic():
         lock(FIRST).enrolments.filter(user=user).delete()
@@ -75,7 +80,7 @@ def ida(make_user: Any) -> User:
 
 @pytest.fixture
 def robotics(ida: User) -> Course:
-    """A second course. Whoever gets an account after it is in neither."""
+    """Create a second course. Users created afterwards are enrolled in neither course."""
     return create_course(name="Robotics", owner=ida)
 
 
@@ -83,7 +88,7 @@ def robotics(ida: User) -> Course:
 def people(
     ada: User, bob: User, eve: User, make_user: Any, client_of: Any
 ) -> dict[Audience, Client]:
-    """Whom the walks over all addresses are made as; the member is bob."""
+    """Return a test client for each role in the permission matrix. The team member is bob."""
     tom, oda = make_user("tom"), make_user("oda")
     appoint(course=FIRST, user=tom, role="assistant")
     appoint(course=FIRST, user=oda, role="owner")
@@ -92,14 +97,14 @@ def people(
 
 @pytest.fixture
 def clock(time_machine: Any) -> Any:
-    """It stands still, two days before Europe's clocks go back."""
+    """Freeze time two days before daylight saving time ends in Europe."""
     time_machine.move_to(utc("2026-10-23 12:00"), tick=False)
     return time_machine
 
 
 @pytest.fixture
 def rivals(bobs_team: Team, eves_team: Team, runtime_image: Any) -> list[Team]:
-    """Both teams, ready to play."""
+    """Return bob's and eve's teams, each with a checked submission that is ready to play."""
     for team in (bobs_team, eves_team):
         Check.objects.create(agent=give_agent(team), state="done")
     return [bobs_team, eves_team]
@@ -116,13 +121,13 @@ def tournament(bobs_team, eves_team):
 
 @pytest.fixture
 def job(tournament, bobs_team, eves_team):
-    """A done job between bob's and eve's team with logs of both."""
+    """Return a finished job between bob's and eve's teams, with debug logs for both teams."""
     teams = {bobs_team, eves_team}
     job = next(j for j in tournament.jobs.all() if {j.first.team, j.second.team} == teams)
     finish(job, faults=["crash"])
     for side in ("first", "second"):
-        words = f"secret of {getattr(job, side).team.name} <script>alert(1)</script>"
-        log = {"stdout": words, "stderr": "", "truncated": False, "fault": None, "warnings": []}
+        output = f"secret of {getattr(job, side).team.name} <script>alert(1)</script>"
+        log = {"stdout": output, "stderr": "", "truncated": False, "fault": None, "warnings": []}
         setattr(job, f"{side}_logs", store.put(json.dumps([log] * 3).encode()))
     job.save()
     return job

@@ -1,4 +1,4 @@
-"""Rows of teams, tournaments, jobs and matches as they stand after play, without playing."""
+"""Factories that create teams, tournaments, jobs and match results without playing any match."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ SHA = "ab" * 32
 
 
 def make_teams(number, prefix="Team"):
-    """`number` teams with one ready agent each."""
+    """Create `number` teams, each with one ready submission."""
     start = Team.objects.count()
     Team.objects.bulk_create(
         Team(
@@ -35,7 +35,7 @@ def make_teams(number, prefix="Team"):
 
 
 def give_agent(team, *, state="ready", uploaded_at=None, sha256=SHA):
-    """The team's next version."""
+    """Create the team's next submission and return it."""
     agent = _agent(team, team.agents.count() + 1)
     agent.state, agent.sha256 = state, sha256
     agent.uploaded_at = uploaded_at or agent.uploaded_at
@@ -74,7 +74,10 @@ def make_tournament(name="Spring cup", *, state=TournamentState.DRAFT, **fields)
 
 
 def enter(tournament, teams):
-    """Entries and waiting jobs, as the start of the tournament makes them."""
+    """Create the entries and waiting jobs that starting the tournament would create.
+
+    Return the jobs.
+    """
     Job.objects.bulk_create(_jobs(tournament, _entries(tournament, teams)), batch_size=500)
     return list(tournament.jobs.select_related("first__team", "second__team"))
 
@@ -107,7 +110,11 @@ def _jobs(tournament, entries):
 
 
 def finish(job, outcome=JobWinner.FIRST, *, score=None, wins=None, faults=()):
-    """Makes a job done: three matches, the first team red in 1 and 3; faults of its first team."""
+    """Mark the job as done and create its three matches.
+
+    The first team plays red in matches 1 and 3. Each kind in `faults` is recorded as a fault of the
+    first team.
+    """
     finish_all([(job, outcome, score, wins)])
     for kind in faults:
         Fault.objects.create(
@@ -118,14 +125,14 @@ def finish(job, outcome=JobWinner.FIRST, *, score=None, wins=None, faults=()):
 
 
 def finish_all(results):
-    """The same for many jobs; a result is (job, outcome, score, wins)."""
+    """Mark several jobs as done. Each result is a tuple (job, outcome, score, wins)."""
     for job, outcome, score, wins in results:
-        _end(job, outcome, score, wins)
+        _set_result(job, outcome, score, wins)
         job.save()
     _add_matches([job for job, *_ in results])
 
 
-def _end(job, outcome, score=None, wins=None):
+def _set_result(job, outcome, score=None, wins=None):
     job.state, job.outcome, job.representative = JobState.DONE, outcome, 1
     job.score = {"first": 4, "second": -4}.get(outcome, 0) if score is None else score
     job.first_wins, job.second_wins = wins or WINS[outcome]
@@ -160,12 +167,12 @@ def _match(job, number):
 
 
 def season(teams=4, *, state=TournamentState.FINISHED, rounds=1, seed=1, name="Spring cup"):
-    """A tournament of new teams in which every job is done."""
+    """Create a tournament with new teams, in which every job is done."""
     tournament = make_tournament(name, state=state, rounds=rounds)
     jobs = _jobs(tournament, _entries(tournament, make_teams(teams)))
-    draw = random.Random(seed)
+    rng = random.Random(seed)
     for job in jobs:
-        _end(job, draw.choice([JobWinner.FIRST, JobWinner.SECOND, JobWinner.DRAW]))
+        _set_result(job, rng.choice([JobWinner.FIRST, JobWinner.SECOND, JobWinner.DRAW]))
     Job.objects.bulk_create(jobs, batch_size=500)
     _add_matches(list(tournament.jobs.all()))
     keep(tournament)
@@ -181,6 +188,8 @@ def add_gifs(tournament):
 
 
 def keep(tournament):
-    """Keeps what the tournament comes to, as every change of it does at its end."""
+    """Update the tournament's stored totals, as the site does after every change to a
+    tournament.
+    """
     with transaction.atomic():
         keep_totals(Tournament.objects.select_for_update().get(pk=tournament.pk))

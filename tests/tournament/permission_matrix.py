@@ -1,4 +1,4 @@
-"""Walking the addresses of the site as one audience: where it is let in, where sent away."""
+"""Helpers that request the site's URLs in each user role and check who is granted access."""
 
 from __future__ import annotations
 
@@ -20,7 +20,10 @@ A, S, M, T, I, O = Audience  # noqa: E741
 
 @dataclass(frozen=True)
 class Stop:
-    """One address of bob's team: who may go there; the others are sent away."""
+    """A URL to request, with the roles that may access it. All other roles must be denied.
+
+    Roles are relative to bob's team.
+    """
 
     path: str
     open_to: frozenset[Audience]
@@ -28,7 +31,10 @@ class Stop:
 
 
 def to(*audiences: Audience) -> frozenset[Audience]:
-    """Assistants go where students do, and owners where instructors do."""
+    """Return the set of the given roles, plus the roles that share their access.
+
+    Teaching assistants share the access of students, and owners share the access of instructors.
+    """
     also = {S: T, I: O}
     return frozenset({*audiences, *(also[one] for one in audiences if one in also)})
 
@@ -36,9 +42,11 @@ def to(*audiences: Audience) -> frozenset[Audience]:
 def unwalked(
     stops: Iterable[Stop], *apps: str, elsewhere: Iterable[str] = (), **names: Any
 ) -> list[URLPattern]:
-    """The addresses of these apps ("": of no app) to which no stop leads, nor a path that is asked
-    for `elsewhere`."""
-    paths = [*(stop.path.format(**names) for stop in stops), *elsewhere]
+    """Return the URL patterns of `apps` that no endpoint and no path in `elsewhere` matches.
+
+    The app name "" selects the patterns that belong to no app.
+    """
+    paths = [*(endpoint.path.format(**names) for endpoint in stops), *elsewhere]
     paths = [path.lstrip("/") for path in paths]
     entries = get_resolver().url_patterns
     found = [(one, paths) for one in entries if isinstance(one, URLPattern) and "" in apps]
@@ -53,36 +61,45 @@ def unwalked(
 def walk(
     stops: Iterable[Stop], names: Mapping[str, Any], audience: Audience, client: Client
 ) -> list[str]:
-    """The stops where the audience was not treated as it should be; each finds the same site."""
+    """Request every endpoint as `audience`, and describe each wrongly granted or denied request.
+
+    Each request is rolled back, so all requests see the same data.
+    """
     wrong = []
-    for stop in stops:
+    for endpoint in stops:
         with transaction.atomic():
-            answer = getattr(client, stop.method)(stop.path.format(**names))
-            if answer.streaming:
-                deque(answer, maxlen=0)  # a file is closed when all of it was sent
+            response = getattr(client, endpoint.method)(endpoint.path.format(**names))
+            if response.streaming:
+                deque(response, maxlen=0)  # a file is closed only after it has been sent in full
             transaction.set_rollback(True)
-        if not _is_right(answer, stop, audience):
-            wrong.append(f"{audience} {stop.method} {stop.path}: {answer.status_code}")
+        if not _is_expected_response(response, endpoint, audience):
+            wrong.append(f"{audience} {endpoint.method} {endpoint.path}: {response.status_code}")
     return wrong
 
 
 def trespass(stops: Iterable[Stop], names: Mapping[str, Any], client: Client) -> list[str]:
-    """The same for the owner of the course Robotics, who is a student at most in the first one:
-    also where an address of one of its things names Robotics."""
-    closed = [stop for stop in stops if S not in stop.open_to]
-    ways = [replace(stop, path=f"/courses/first{stop.path}") for stop in closed]
-    things = [stop for stop in closed if "{" in stop.path]
-    ways += [*things, *(replace(stop, path=f"/courses/robotics{stop.path}") for stop in things)]
-    assert things
-    return walk(ways, names, S, client)
+    """Describe each wrongly granted request when the owner of another course tries restricted URLs.
+
+    `client` is signed in as the owner of the Robotics course, who is at most a student in the
+    default course. URLs of the default course's objects are also tried under the Robotics prefix.
+    """
+    restricted = [endpoint for endpoint in stops if S not in endpoint.open_to]
+    attempts = [replace(endpoint, path=f"/courses/first{endpoint.path}") for endpoint in restricted]
+    object_urls = [endpoint for endpoint in restricted if "{" in endpoint.path]
+    attempts += [
+        *object_urls,
+        *(replace(endpoint, path=f"/courses/robotics{endpoint.path}") for endpoint in object_urls),
+    ]
+    assert object_urls
+    return walk(attempts, names, S, client)
 
 
-def _is_right(answer: HttpResponse, stop: Stop, audience: Audience) -> bool:
-    sent_to_sign_in = answer.status_code == 302 and "/accounts/sign-in/" in answer["Location"]
-    if audience in stop.open_to:
-        return answer.status_code in (200, 302, 404, 422) and not sent_to_sign_in
+def _is_expected_response(response: HttpResponse, endpoint: Stop, audience: Audience) -> bool:
+    sent_to_sign_in = response.status_code == 302 and "/accounts/sign-in/" in response["Location"]
+    if audience in endpoint.open_to:
+        return response.status_code in (200, 302, 404, 422) and not sent_to_sign_in
     if audience is Audience.ANONYMOUS:
         return sent_to_sign_in
-    if stop.path.startswith("/accounts/sign-"):
-        return answer.status_code == 302
-    return answer.status_code in (403, 404)
+    if endpoint.path.startswith("/accounts/sign-"):
+        return response.status_code == 302
+    return response.status_code in (403, 404)

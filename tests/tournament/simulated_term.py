@@ -1,4 +1,7 @@
-"""What the master does over a term, with results that are made up: the older team wins."""
+"""Helpers that simulate the master's work over a term with made-up results.
+
+By default, the older team wins.
+"""
 
 from __future__ import annotations
 
@@ -54,6 +57,9 @@ def baselines(number):
 
 
 def tick():
+    """Run the master's scheduling steps once: start due tournaments, add jobs, finish
+    tournaments.
+    """
     do_what_is_due()
     begin_decided()
     add_due_jobs()
@@ -62,15 +68,19 @@ def tick():
 
 
 def play_jobs(limit=10_000, *, upset=False, crashes=(), line=35):
-    """As the master writes them down. Teams in `crashes` lose all matches by that."""
+    """Claim up to `limit` jobs and store made-up results for them, as the master would.
+
+    The older team wins, or the newer team if `upset` is true. A team in `crashes` loses all its
+    matches by crashing at `line`.
+    """
     for job in claim_jobs(owner="here", limit=limit):
         teams = [job.first.team, job.second.team]
         winner = int((teams[0].pk > teams[1].pk) != upset)
-        guilty = [at for at, team in enumerate(teams) if team in crashes]
-        winner = 1 - guilty[0] if guilty else winner
+        crashing = [at for at, team in enumerate(teams) if team in crashes]
+        winner = 1 - crashing[0] if crashing else winner
         sign = -1 if winner else 1
         result = made_up_result(job, winner=winner, scores=(3 * sign, -sign, 2 * sign))
-        for match in result["matches"] if guilty else []:
+        for match in result["matches"] if crashing else []:
             side = "blue" if match["red"] == winner else "red"
             fault = {"team": side, "agent": 0, "move": 36, "kind": "crash"}
             frame = {"file": "late.py", "line": line, "own": True, "function": "f", "code": ""}
@@ -80,7 +90,9 @@ def play_jobs(limit=10_000, *, upset=False, crashes=(), line=35):
 
 
 def play_quickly():
-    """Thousands at a time, without their matches."""
+    """Mark all waiting jobs as done without creating matches. This is fast for
+    thousands of jobs.
+    """
     waiting = Job.objects.filter(state="waiting", tournament__state="running")
     done = {"state": "done", "representative": 1, "seconds": 1, "finished_at": timezone.now()}
     won = waiting.filter(first__team__lt=F("second__team"))
@@ -89,7 +101,7 @@ def play_quickly():
 
 
 def play_out(play=play_jobs, **how):
-    """Everything that is due, to its end."""
+    """Start all tournaments that are due, and play them to the end."""
     tick()
     while anything_waits():
         play(**how)
@@ -99,7 +111,7 @@ def play_out(play=play_jobs, **how):
 
 
 def rate():
-    """What the worker does after that."""
+    """Run the queued rating updates, as a background worker would."""
     for key in Refresh.objects.filter(state="queued").values_list("pk", flat=True):
         work.run(queue.KIND, key)
     assert not Refresh.objects.exclude(state="done").values_list("error")

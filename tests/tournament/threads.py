@@ -1,4 +1,4 @@
-"""Several people, or a person and the master, at work at the same time."""
+"""Helpers for tests in which several users, or a user and the master, act concurrently."""
 
 from __future__ import annotations
 
@@ -8,11 +8,11 @@ from collections.abc import Callable
 from django.db import connections
 
 HELD_UP = 1.0
-"""Seconds after which somebody is taken to wait for a lock."""
+"""Seconds after which a thread is assumed to be blocked on a lock."""
 
 
 def at_once(*works: Callable[[], object]) -> None:
-    """Do all this at the same time; fails with what one of them raises."""
+    """Run each function in its own thread, wait for all threads, and re-raise the first error."""
     errors: list[Exception] = []
 
     def run(work: Callable[[], object]) -> None:

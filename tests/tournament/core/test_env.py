@@ -1,3 +1,5 @@
+"""Tests for reading and validating settings from environment variables."""
+
 from __future__ import annotations
 
 import json
@@ -12,20 +14,20 @@ from django.core.exceptions import ImproperlyConfigured
 from tournament.core import env
 
 
-def test_a_value_may_stand_in_a_file(monkeypatch, tmp_path):
+def test_a_value_can_be_read_from_a_file(monkeypatch, tmp_path):
     (tmp_path / "key").write_text("kept in a file\n")
     monkeypatch.setenv("PASS_FILE", str(tmp_path / "key"))
     assert env.text("PASS") == "kept in a file"
 
 
-def test_a_value_and_a_file_for_it_are_one_too_many(monkeypatch, tmp_path):
+def test_setting_both_a_value_and_its_file_is_rejected(monkeypatch, tmp_path):
     monkeypatch.setenv("PASS", "a")
     monkeypatch.setenv("PASS_FILE", str(tmp_path / "key"))
     with pytest.raises(ImproperlyConfigured, match="not both"):
         env.text("PASS")
 
 
-def test_a_file_that_is_not_there_is_named(monkeypatch, tmp_path):
+def test_a_missing_file_is_named_in_the_error(monkeypatch, tmp_path):
     monkeypatch.setenv("PASS_FILE", str(tmp_path / "none"))
     with pytest.raises(ImproperlyConfigured, match=r"PASS_FILE.*No such file"):
         env.text("PASS")
@@ -34,25 +36,25 @@ def test_a_file_that_is_not_there_is_named(monkeypatch, tmp_path):
 @pytest.mark.parametrize(
     ("value", "expected"), [("1", True), ("On", True), ("", False), ("no", False)]
 )
-def test_a_switch_is_on_or_off(monkeypatch, value, expected):
+def test_a_flag_is_parsed_as_true_or_false(monkeypatch, value, expected):
     monkeypatch.setenv("SWITCH", value)
     assert env.flag("SWITCH") is expected
 
 
-def test_a_switch_is_nothing_else(monkeypatch):
+def test_an_invalid_flag_is_rejected(monkeypatch):
     monkeypatch.setenv("SWITCH", "maybe")
     with pytest.raises(ImproperlyConfigured, match="SWITCH must be 1 or 0"):
         env.flag("SWITCH")
 
 
 @pytest.mark.parametrize("value", ["x", "-1", "11", "1.5", "", "٣"])
-def test_a_number_keeps_its_bounds(monkeypatch, value):
+def test_an_invalid_or_out_of_range_number_is_rejected(monkeypatch, value):
     monkeypatch.setenv("COUNT", value)
     with pytest.raises(ImproperlyConfigured, match="COUNT must be a whole number from 0 to 10"):
         env.number("COUNT", 5, most=10)
 
 
-def test_a_choice_names_its_choices(monkeypatch):
+def test_an_invalid_choice_lists_the_allowed_values(monkeypatch):
     monkeypatch.setenv("MODE", "closed")
     with pytest.raises(ImproperlyConfigured, match="one of open, invite"):
         env.choice("MODE", "open", ("open", "invite"))
@@ -63,7 +65,7 @@ def test_names_are_split_at_commas(monkeypatch):
     assert env.names("HOSTS") == ["a.example", "b.example"]
 
 
-def test_a_secret_key_is_made_once_even_by_many_at_once(tmp_path):
+def test_concurrent_callers_create_only_one_secret_key(tmp_path):
     path = tmp_path / "secret_key"
     with ThreadPoolExecutor(8) as pool:
         keys = set(pool.map(lambda _: env.secret_key("NO_SUCH_KEY", path), range(16)))
@@ -72,7 +74,7 @@ def test_a_secret_key_is_made_once_even_by_many_at_once(tmp_path):
     assert [p.name for p in tmp_path.iterdir()] == ["secret_key"]
 
 
-def test_a_short_secret_key_is_refused(monkeypatch, tmp_path):
+def test_a_short_secret_key_is_rejected(monkeypatch, tmp_path):
     monkeypatch.setenv("KEY", "short")
     with pytest.raises(ImproperlyConfigured, match="at least 32"):
         env.secret_key("KEY", tmp_path / "key")
@@ -102,9 +104,9 @@ def test_the_defaults_are_a_private_site_on_this_machine(tmp_path):
     assert (tmp_path / "var" / "secret_key").stat().st_mode & 0o777 == 0o600
 
 
-def test_agents_run_in_the_sandbox_and_images_lie_in_var_unless_told_otherwise(tmp_path):
-    words = "[s.SANDBOX, s.NATIVE_TRUSTED, str(s.IMAGES), str(images_folder())]"
-    expression = f"(lambda images_folder: {words})({IMAGES_FOLDER})"
+def test_by_default_agents_are_sandboxed_and_images_are_stored_in_var(tmp_path):
+    values_code = "[s.SANDBOX, s.NATIVE_TRUSTED, str(s.IMAGES), str(images_folder())]"
+    expression = f"(lambda images_folder: {values_code})({IMAGES_FOLDER})"
     own = str(tmp_path / "var" / "images")
     assert json.loads(load_settings(tmp_path, expression).stdout) == ["wasm", False, own, own]
     (tmp_path / "where").write_text("/srv/images\n")
@@ -125,7 +127,7 @@ def test_https_turns_on_the_secure_cookies(tmp_path):
     assert "contest.example" in json.loads(done.stdout)[3]
 
 
-def test_the_broker_in_files_is_our_own(tmp_path):
+def test_the_file_broker_uses_the_projects_own_transport(tmp_path):
     transport = "type(__import__('kombu').Connection(s.CELERY_BROKER_URL).transport).__module__"
     assert (
         json.loads(load_settings(tmp_path, transport).stdout) == "tournament.core.background.broker"
@@ -133,7 +135,7 @@ def test_the_broker_in_files_is_our_own(tmp_path):
 
 
 @pytest.mark.parametrize("password", ["p%40s%2Fs", "p@s/s"])
-def test_mysql_speaks_utf8mb4_through_a_socket(tmp_path, password):
+def test_mysql_uses_utf8mb4_and_the_given_socket(tmp_path, password):
     done = load_settings(
         tmp_path,
         "s.DATABASES['default']",
@@ -171,7 +173,7 @@ def test_mysql_speaks_utf8mb4_through_a_socket(tmp_path, password):
         ("SANDBOX", "process", "requires ALLOW_LIGHT_ISOLATION=1"),
     ],
 )
-def test_a_wrong_value_stops_at_once_with_a_sentence(tmp_path, name, value, sentence):
+def test_an_invalid_setting_stops_startup_with_a_clear_message(tmp_path, name, value, sentence):
     done = load_settings(tmp_path, "1", **{name: value})
     assert done.returncode != 0
     assert done.stderr.splitlines()[-1].startswith("django.core.exceptions.ImproperlyConfigured: ")

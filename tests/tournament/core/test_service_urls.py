@@ -1,3 +1,5 @@
+"""Tests for percent-encoding passwords in database and broker URLs."""
+
 from __future__ import annotations
 
 from contextlib import suppress
@@ -11,36 +13,39 @@ from hypothesis import strategies as st
 
 from tournament.core.service_urls import encoded
 
-ODD = "@:/?#%[]& +é"
+SPECIAL_CHARACTERS = "@:/?#%[]& +é"
 
 
-def read(url: str) -> tuple[str, str, str, str]:
+def parse_database_url(url: str) -> tuple[str, str, str, str]:
     database = dj_database_url.parse(encoded("DATABASE_URL", url))
     return database["USER"], database["PASSWORD"], database["HOST"], database["NAME"]
 
 
-@pytest.mark.parametrize("character", ODD)
-def test_a_password_with_an_odd_character_may_be_typed_or_encoded(character: str):
+@pytest.mark.parametrize("character", SPECIAL_CHARACTERS)
+def test_a_special_character_in_a_password_may_be_literal_or_encoded(character: str):
     password = f"se{character}cret"
-    meant = ("contest", password, "db.example", "contest")
-    assert read(f"mysql://contest:{password}@db.example/contest") == meant
-    assert read(f"mysql://contest:{quote(password, safe='')}@db.example/contest") == meant
+    expected = ("contest", password, "db.example", "contest")
+    assert parse_database_url(f"mysql://contest:{password}@db.example/contest") == expected
+    assert (
+        parse_database_url(f"mysql://contest:{quote(password, safe='')}@db.example/contest")
+        == expected
+    )
 
 
-@given(st.text(st.sampled_from(f"{ODD}a1"), min_size=1))
-def test_any_password_means_itself_when_it_is_encoded(password: str):
+@given(st.text(st.sampled_from(f"{SPECIAL_CHARACTERS}a1"), min_size=1))
+def test_any_encoded_password_round_trips(password: str):
     url = f"mysql://u:{quote(password, safe='')}@[::1]:3306/db?unix_socket=/run/a@b"
-    assert read(url) == ("u", password, "::1", "db")
+    assert parse_database_url(url) == ("u", password, "::1", "db")
 
 
 @given(st.text(st.sampled_from("@:/?#[]& +éa1"), min_size=1))
-def test_any_password_without_a_percent_sign_means_itself_or_is_refused(password: str):
+def test_a_password_without_a_percent_sign_round_trips_or_is_rejected(password: str):
     with suppress(ImproperlyConfigured):
-        assert read(f"mysql://u:{password}@host/db") == ("u", password, "host", "db")
+        assert parse_database_url(f"mysql://u:{password}@host/db") == ("u", password, "host", "db")
 
 
 @pytest.mark.parametrize("password", ["a/b%40c", "a@other/db?x=y", "50%25/#1"])
-def test_a_password_that_can_be_read_in_two_ways_is_refused_without_showing_it(password: str):
+def test_an_ambiguous_password_is_rejected_without_being_shown(password: str):
     with pytest.raises(ImproperlyConfigured, match=r"DATABASE_URL .* ambiguous") as refused:
         encoded("DATABASE_URL", f"mysql://contest:{password}@db.example/contest")
     assert password not in str(refused.value)
@@ -58,5 +63,5 @@ def test_a_password_that_can_be_read_in_two_ways_is_refused_without_showing_it(p
         "filesystem://localhost",
     ],
 )
-def test_what_has_no_odd_password_stays_as_it_is(url: str):
+def test_a_url_without_a_special_password_is_unchanged(url: str):
     assert encoded("ANY", url) == url

@@ -1,4 +1,4 @@
-"""What belongs to a name stays in it, and what nobody sees makes no other name."""
+"""Tests for Unicode in names: meaningful joiners are kept, and invisible characters are not."""
 
 from __future__ import annotations
 
@@ -24,17 +24,17 @@ BOARD = "%%%%\n%12%\n%%%%"
     "name",
     [
         "\U0001f469\u200d\U0001f4bb",  # a woman and a laptop
-        "\U0001f9d1\U0001f3fd\u200d\U0001f680 Crew",  # with a colour of skin
-        "\U0001f3f3\ufe0f\u200d\U0001f308 Crew",  # with a selector
+        "\U0001f9d1\U0001f3fd\u200d\U0001f680 Crew",  # with a skin tone
+        "\U0001f3f3\ufe0f\u200d\U0001f308 Crew",  # with a variation selector
         "\U0001f3f4\U000e0067\U000e0062\U000e0073\U000e0063\U000e0074\U000e007f Scots",
         "\U0001fae9 newer than this Python",
-        "\u0645\u06cc\u200c\u0631\u0648\u06cc\u0645",  # Persian: we go
-        "\u0dc1\u0dca\u200d\u0dbb\u0dd3",  # Sinhala: Sri
+        "\u0645\u06cc\u200c\u0631\u0648\u06cc\u0645",  # Persian for "we go"
+        "\u0dc1\u0dca\u200d\u0dbb\u0dd3",  # Sinhala for "Sri"
         "\u09b0\u200d\u09cd\u09af\u09be\u09ac",  # Bengali
-        "\u845b\U000e0100\u57ce",  # Japanese, with a form of a character
+        "\u845b\U000e0100\u57ce",  # Japanese, with a character variant
     ],
 )
-def test_what_joins_letters_and_emoji_belongs_to_a_name(name: str) -> None:
+def test_joiners_in_scripts_and_emoji_are_kept(name: str) -> None:
     assert clean_title(name, longest=40) == name
 
 
@@ -44,17 +44,17 @@ def test_what_joins_letters_and_emoji_belongs_to_a_name(name: str) -> None:
      "\u0645\u06cc\u200c\u200c\u0631", "\U0001f98a\u200d", "\U0001f98a\u200dRats",
      "Rats\U000e0061"],
 )  # fmt: skip
-def test_what_is_not_seen_elsewhere_is_refused(name: str) -> None:
+def test_other_invisible_characters_are_rejected(name: str) -> None:
     with pytest.raises(ValidationError, match="invisible"):
         clean_title(name, longest=40)
 
 
-def test_a_selector_that_selects_nothing_is_left_out() -> None:
+def test_a_redundant_variation_selector_is_removed() -> None:
     assert clean_title("Rats\ufe0f \u2122\ufe0f", longest=40) == "Rats TM"
 
 
 @pytest.mark.django_db
-def test_the_same_names_differ_on_every_database(make_user: Any) -> None:
+def test_name_uniqueness_is_the_same_on_every_database(make_user: Any) -> None:
     names = ["Rats \U0001f98a", "Rats \U0001f43a", "R\u00e4ts", "Rats", "\u0645\u06cc\u200c\u0631"]
     for number, name in enumerate(names):
         found_team(user=make_user(f"u{number}"), name=name)
@@ -66,7 +66,7 @@ def test_the_same_names_differ_on_every_database(make_user: Any) -> None:
 
 
 @pytest.mark.django_db
-def test_names_of_former_versions_get_the_keys_of_today() -> None:
+def test_the_migration_recomputes_old_name_keys() -> None:
     former = ["owls \u2764\ufe0f", "rats \u2764\ufe0f", "rats \u2764"]
     for number, name in enumerate(former):
         team = Team.objects.create(name=str(number), slug=str(number))

@@ -1,7 +1,7 @@
-"""The table of permissions, and every address of the site walked as everybody.
+"""Tests for the permission table, and the permission matrix of the site's main URLs.
 
-A new address fails `test_every_address_…_is_walked` until it has a line in WALK, here or in the
-`test_permissions.py` of its app.
+A new URL makes the coverage test fail until the URL is listed in `ENDPOINTS`, either in this module
+or in the `test_permissions.py` of its app.
 """
 
 from __future__ import annotations
@@ -121,17 +121,17 @@ def names(bob: User, bobs_team: Any, eves_team: Any, vic: User) -> dict[str, Any
 
 
 @pytest.mark.parametrize("audience", list(Audience))
-def test_the_walk(
+def test_each_role_can_access_exactly_the_permitted_urls(
     audience: Audience, names: dict[str, Any], people: dict[Audience, Client]
 ) -> None:
     assert walk(WALK, names, audience, people[audience]) == []
 
 
-def test_the_table_names_every_resource() -> None:
+def test_the_permission_table_covers_every_resource() -> None:
     assert set(TABLE) == set(Resource)
 
 
-def test_private_things_of_a_team_are_for_members_and_instructors_only(
+def test_sources_and_logs_are_for_members_and_instructors_only(
     ada: User, bob: User, eve: User, vic: User, bobs_team: Any, eves_team: Any
 ) -> None:
     for resource in (Resource.SOURCE, Resource.LOGS):
@@ -147,7 +147,7 @@ def test_a_member_is_a_member_of_their_own_team_only(
     assert audiences(bob) == {Audience.STUDENT}
 
 
-def test_who_left_the_team_loses_its_reports_and_sources(
+def test_a_former_member_loses_access_to_reports_and_sources(
     bob: User, bobs_team: Any, client_of: Any
 ) -> None:
     agent = ready_agent(bobs_team, bob)
@@ -159,16 +159,16 @@ def test_who_left_the_team_loses_its_reports_and_sources(
 
 
 @pytest.mark.parametrize("action", ["answer", "revoke"])
-def test_a_stranger_cannot_answer_or_withdraw_an_invitation(
+def test_an_outsider_cannot_answer_or_revoke_an_invitation(
     action: str, bob: User, eve: User, vic: User, bobs_team: Any, client_of: Callable[..., Client]
 ) -> None:
     invitation = invite(team=bobs_team, by=bob, who="vic")
-    answer = client_of(eve).post(f"/invitations/{invitation.pk}/{action}/", {"answer": "accept"})
-    assert answer.status_code in (403, 404)
+    response = client_of(eve).post(f"/invitations/{invitation.pk}/{action}/", {"answer": "accept"})
+    assert response.status_code in (403, 404)
     assert Invitation.objects.get().state == "open"
 
 
-def test_the_page_of_a_team_hides_its_versions_from_others(
+def test_a_team_page_hides_submissions_from_non_members(
     bob: User, eve: User, bobs_team: Any, client_of: Any
 ) -> None:
     agent = ready_agent(bobs_team, bob)
@@ -181,36 +181,40 @@ def test_the_page_of_a_team_hides_its_versions_from_others(
         assert "@uni.example" not in page
 
 
-def test_signing_in_leads_back_to_the_page_that_was_asked_for(bob: User, bobs_team: Any) -> None:
+def test_signing_in_redirects_to_the_requested_page(bob: User, bobs_team: Any) -> None:
     agent = ready_agent(bobs_team, bob)
     client = Client()
-    away = client.get(f"/agents/{agent.pk}/")
+    redirect = client.get(f"/agents/{agent.pk}/")
     form = {"username": "bob", "password": "correct horse battery"}
-    back = client.post(away.url, form)
+    back = client.post(redirect.url, form)
     assert back.url == f"/agents/{agent.pk}/"
 
 
-def test_who_must_sign_in_for_a_page_reads_what_for_and_comes_back(
+def test_the_sign_in_page_explains_why_it_is_needed_and_links_back(
     names: dict[str, Any], anonymous: Client
 ) -> None:
-    for stop in WALK:
-        path = stop.path.format(**names)
-        away = anonymous.get(path) if stop.method == "get" and A not in stop.open_to else None
-        if away is None or path.endswith(("/status/", "/versions/", "/report/", ".gif", ".json")):
-            continue  # parts of pages
-        page = anonymous.get(away.url).content.decode()
+    for endpoint in WALK:
+        path = endpoint.path.format(**names)
+        redirect = (
+            anonymous.get(path) if endpoint.method == "get" and A not in endpoint.open_to else None
+        )
+        if redirect is None or path.endswith(
+            ("/status/", "/versions/", "/report/", ".gif", ".json")
+        ):
+            continue  # page fragments and embedded files
+        page = anonymous.get(redirect.url).content.decode()
         assert purpose_of(path), path
         assert escape(purpose_of(path)) in page, path
         assert f'name="next" value="{path}"' in page, path
 
 
-def test_who_signs_up_to_give_computing_time_reads_nothing_of_agents(anonymous: Client) -> None:
+def test_the_volunteer_sign_up_page_does_not_mention_agents(anonymous: Client) -> None:
     page = anonymous.get("/accounts/sign-up/?next=/volunteer/").content.decode()
     assert escape(IN_YOUR_NAME) in page
     assert "submit agents" not in page
 
 
-def test_a_form_that_was_sent_signed_out_leads_back_to_its_page(anonymous: Client) -> None:
+def test_a_form_posted_while_signed_out_leads_back_to_its_page(anonymous: Client) -> None:
     def sent_from(page: str) -> str:
         headers = {"Referer": f"http://testserver{page}"}
         return str(anonymous.post("/volunteer/name/", headers=headers).url)
@@ -219,11 +223,11 @@ def test_a_form_that_was_sent_signed_out_leads_back_to_its_page(anonymous: Clien
     assert sent_from("/my-team/invite/").endswith("?next=/my-team/")
 
 
-def test_owning_another_course_opens_nothing(names, robotics, ida, client_of):
+def test_owning_another_course_grants_no_access(names, robotics, ida, client_of):
     assert trespass(WALK, names, client_of(ida)) == []
 
 
-def test_every_address_is_walked() -> None:
+def test_the_permission_matrix_covers_every_url() -> None:
     elsewhere = ["/accounts/sign-out/", "/accounts/reset/MQ/token/", "/invitations/1/answer/"]
     elsewhere += [f"/images/{'0' * 64}.wasm", "/favicon.ico", "/kit/a.whl"]
     names = {"slug": "owls", "agent": 1, "membership": 1, "invitation": 1, "token": "x"}
@@ -231,6 +235,6 @@ def test_every_address_is_walked() -> None:
     assert unwalked(WALK, *apps, person=1, elsewhere=elsewhere, **names) == []
 
 
-def test_agents_of_nobody_are_not_found(client_of: Any, ada: User) -> None:
+def test_an_unknown_submission_returns_404(client_of: Any, ada: User) -> None:
     assert not Agent.objects.exists()
     assert client_of(ada).get("/agents/1/").status_code == 404

@@ -1,4 +1,4 @@
-"""Results of jobs in the form of pacman-result/2, made up: for what happens after the check."""
+"""Made-up job results in the `pacman-result/2` format, for tests of the steps after validation."""
 
 from __future__ import annotations
 
@@ -6,7 +6,10 @@ EMPTY_LOG = {"stdout": "", "stderr": "", "truncated": False, "fault": None, "war
 
 
 def made_up_result(job, *, winner=0, scores=(3, -1, 2), faults=None, end="length"):
-    """Matches in which team 0 is red, blue, red; `scores` are red's view."""
+    """Return a result with three matches, in which team 0 plays red, blue and red.
+
+    `scores` are from red's point of view.
+    """
     faults = faults or {}
     matches = [
         _match(job, number, red, score, faults.get(number, []), end)

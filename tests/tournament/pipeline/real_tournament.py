@@ -1,4 +1,4 @@
-"""Tournaments of real agents, ready to be played."""
+"""Helpers that set up and play tournaments between the built-in agents."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ LAYOUTS = ["glowworm", "fireflies"]
 
 
 def enter_agents(*names):
-    """Teams named after our own agents, each with that agent ready."""
+    """Create a team for each named built-in agent, with that agent as its ready submission."""
     teams = make_teams(len(names))
     for team, name in zip(teams, names, strict=True):
         team.name = team.name_key = name
@@ -24,12 +24,12 @@ def enter_agents(*names):
 
 
 def started(teams, *, actor=None, name="Tiny cup", length=24, **fields):
-    """A tournament of these teams that waits for a master."""
+    """Create and start a tournament of `teams`. Its jobs stay queued until a master runs."""
     fields = {"layouts": LAYOUTS, "rounds": 1, **fields}
     draft = create_tournament(name=name, actor=actor, teams=teams, length=length, **fields)
     return start_tournament(tournament=draft, actor=actor)
 
 
 def play(workers=2):
-    """Runs the real master until nothing waits any more."""
+    """Run the real master until no job is left."""
     call_command("master", workers=workers, until_idle=True)

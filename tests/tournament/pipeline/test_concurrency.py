@@ -1,4 +1,4 @@
-"""What instructors decide while the master writes: both are done, one after the other."""
+"""Tests that an instructor's action and a concurrent write by the master both succeed."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.usefixtures("database_file"), pytest.mark.database]
 
 
 @pytest.mark.slow
-def test_a_team_is_taken_out_while_a_job_that_was_played_again_is_written_down(ada, monkeypatch):
+def test_a_team_can_be_removed_while_a_rerun_job_is_being_stored(ada, monkeypatch):
     enter(make_tournament(state=TournamentState.RUNNING), make_teams(3))
     Job.objects.update(former={"outcome": "draw", "wins": [1, 1], "score": 0, "evidence": []})
     job, *_ = claims.claim_jobs(owner="master", limit=1)

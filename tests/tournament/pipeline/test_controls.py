@@ -1,3 +1,5 @@
+"""Tests for the instructor's tournament controls, such as pause, cancel, requeue and annul."""
+
 from __future__ import annotations
 
 import pytest
@@ -43,7 +45,7 @@ def test_only_a_paused_tournament_can_be_resumed(tournament, ada):
         controls.resume(tournament=tournament, actor=ada)
 
 
-def test_cancelling_drops_what_is_open_and_keeps_what_was_played(tournament, ada):
+def test_cancelling_drops_open_jobs_and_keeps_finished_ones(tournament, ada):
     first, second, _ = tournament.jobs.all()
     finish(first)
     claims.claim_jobs(owner="me", limit=1)
@@ -56,7 +58,7 @@ def test_cancelling_drops_what_is_open_and_keeps_what_was_played(tournament, ada
 
 
 @pytest.mark.parametrize("act", [controls.pause, controls.resume, controls.cancel])
-def test_nothing_happens_to_a_cancelled_tournament_any_more(act, tournament, ada):
+def test_a_cancelled_tournament_rejects_further_actions(act, tournament, ada):
     controls.cancel(tournament=tournament, actor=ada)
     with pytest.raises(IllegalTransition):
         act(tournament=tournament, actor=ada)
@@ -64,7 +66,7 @@ def test_nothing_happens_to_a_cancelled_tournament_any_more(act, tournament, ada
         controls.requeue(job=tournament.jobs.first(), actor=ada)
 
 
-def test_a_job_played_again_forgets_its_matches_faults_and_picture(tournament, ada):
+def test_requeueing_a_job_deletes_its_matches_faults_and_gif(tournament, ada):
     job = finish(tournament.jobs.first(), faults=["crash"])
     add_gifs(tournament)
     controls.requeue(job=job, actor=ada)
@@ -76,7 +78,7 @@ def test_a_job_played_again_forgets_its_matches_faults_and_picture(tournament, a
     assert all(line.tally.jobs == 0 for line in standings(tournament))
 
 
-def test_a_job_played_again_opens_a_finished_tournament(tournament, ada):
+def test_requeueing_a_job_reopens_a_finished_tournament(tournament, ada):
     for job in tournament.jobs.all():
         finish(job)
     assert controls.finish_if_complete(tournament=tournament)
@@ -85,7 +87,7 @@ def test_a_job_played_again_opens_a_finished_tournament(tournament, ada):
     assert (tournament.state, tournament.finished_at) == (TournamentState.RUNNING, None)
 
 
-def test_an_undecided_job_can_be_decided_to_count_for_nobody(tournament, ada):
+def test_an_undecided_job_can_be_annulled(tournament, ada):
     job = tournament.jobs.first()
     Job.objects.filter(pk=job.pk).update(state=JobState.UNDECIDED)
     controls.drop(job=job, actor=ada)
@@ -93,16 +95,14 @@ def test_an_undecided_job_can_be_decided_to_count_for_nobody(tournament, ada):
     assert job.state == JobState.CANCELLED
 
 
-def test_only_what_has_come_to_an_end_can_count_for_nobody(tournament, ada):
+def test_only_an_ended_job_can_be_annulled_and_only_an_annulled_job_restored(tournament, ada):
     with pytest.raises(IllegalTransition):
         controls.drop(job=tournament.jobs.first(), actor=ada)
     with pytest.raises(IllegalTransition):
         controls.count_again(job=finish(tournament.jobs.first()), actor=ada)
 
 
-def test_a_played_job_can_count_for_nobody_with_a_reason_and_count_again(
-    tournament, client_of, ada, bob
-):
+def test_a_finished_job_can_be_annulled_with_a_reason_and_restored(tournament, client_of, ada, bob):
     jobs = [finish(job, faults=["crash"]) for job in tournament.jobs.all()]
     controls.finish_if_complete(tournament=tournament)
     before = standings(tournament)
@@ -125,7 +125,7 @@ def test_a_played_job_can_count_for_nobody_with_a_reason_and_count_again(
     assert last_event(tournament).action == "count"
 
 
-def test_a_job_is_played_again_with_the_same_seeds_or_with_new_ones(client_of, ada):
+def test_a_job_is_requeued_with_the_same_seeds_or_new_ones(client_of, ada):
     cup = started(make_teams(2))
     job = finish(cup.jobs.get())
     spec = job.spec
@@ -143,7 +143,7 @@ def test_a_job_is_played_again_with_the_same_seeds_or_with_new_ones(client_of, a
 
 
 @pytest.mark.parametrize("state", [EntryState.WITHDRAWN, EntryState.DISQUALIFIED])
-def test_a_team_taken_out_loses_its_jobs_and_so_do_its_opponents(tournament, ada, state):
+def test_the_jobs_of_a_removed_team_count_for_neither_side(tournament, ada, state):
     for job in tournament.jobs.all():
         finish(job, JobWinner.DRAW)
     entry = tournament.entries.first()
@@ -154,7 +154,7 @@ def test_a_team_taken_out_loses_its_jobs_and_so_do_its_opponents(tournament, ada
     assert "copied" in last_event(tournament).sentence
 
 
-def test_open_jobs_of_a_team_taken_out_are_dropped_and_come_back_with_it(tournament, ada):
+def test_removing_a_team_cancels_its_open_jobs_and_reinstating_requeues_them(tournament, ada):
     entry = tournament.entries.first()
     controls.take_out(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
     assert sorted(states(tournament)) == ["cancelled", "cancelled", "waiting"]
@@ -162,7 +162,7 @@ def test_open_jobs_of_a_team_taken_out_are_dropped_and_come_back_with_it(tournam
     assert states(tournament) == ["waiting"] * 3
 
 
-def test_a_team_that_comes_back_does_not_play_against_one_that_is_still_out(tournament, ada):
+def test_a_reinstated_team_does_not_play_a_team_that_is_still_removed(tournament, ada):
     first, second, _ = tournament.entries.all()
     for entry in (first, second):
         controls.take_out(entry=entry, state=EntryState.WITHDRAWN, reason="", actor=ada)
@@ -182,7 +182,7 @@ def test_a_tournament_finishes_once_when_its_last_job_is_final(tournament):
     assert "1 pairing" in last_event(tournament).sentence
 
 
-def test_every_action_says_who_did_it(tournament, ada):
+def test_every_action_is_logged_with_its_actor(tournament, ada):
     entry = tournament.entries.last()
     controls.pause(tournament=tournament, actor=ada)
     controls.resume(tournament=tournament, actor=ada)

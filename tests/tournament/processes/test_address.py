@@ -1,4 +1,4 @@
-"""One fact, one setting: pages, mails and BOINC name the address at which the site listens."""
+"""Tests that the site's URL follows the address it listens on, unless `SITE_URL` is set."""
 
 from __future__ import annotations
 
@@ -17,20 +17,20 @@ from tournament.core import bind
 from tournament.processes.doctor import proxy
 from tournament.processes.supervisor import Supervisor
 
-NAMED = "[s.SITE_URL, s.CSRF_TRUSTED_ORIGINS, s.ALLOWED_HOSTS[-1]]"
+URL_SETTINGS = "[s.SITE_URL, s.CSRF_TRUSTED_ORIGINS, s.ALLOWED_HOSTS[-1]]"
 
 
 @pytest.mark.parametrize(
     ("host", "named"),
     [
         ("127.0.0.1", "http://127.0.0.1:8001"),
-        ("0.0.0.0", "http://127.0.0.1:8001"),  # every address of the machine
+        ("0.0.0.0", "http://127.0.0.1:8001"),  # all network interfaces
         ("::", "http://[::1]:8001"),
         ("192.0.2.10", "http://192.0.2.10:8001"),
         ("2001:db8::10", "http://[2001:db8::10]:8001"),
     ],
 )
-def test_a_site_is_found_where_it_listens(host: str, named: str):
+def test_the_url_is_derived_from_the_listen_address(host: str, named: str):
     assert bind.address(host, 8001) == named
 
 
@@ -43,15 +43,19 @@ def test_a_site_is_found_where_it_listens(host: str, named: str):
         ({"WEB_PORT": "8001", "SITE_URL": "https://a.example"}, "https://a.example", "a.example"),
     ],
 )
-def test_the_address_of_the_site_follows_where_it_listens_unless_it_is_given(
+def test_site_url_defaults_to_the_listen_address(
     tmp_path: Path, values: dict[str, str], named: str, name: str
 ):
-    assert json.loads(load_settings(tmp_path, NAMED, **values).stdout) == [named, [named], name]
+    assert json.loads(load_settings(tmp_path, URL_SETTINGS, **values).stdout) == [
+        named,
+        [named],
+        name,
+    ]
 
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("command", ["web", "up"])
-def test_what_a_command_starts_names_the_port_that_it_was_given(
+def test_the_port_option_reaches_the_site_url_of_child_processes(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, command: str
 ):
     monkeypatch.setattr(os, "environ", os.environ.copy())
@@ -67,7 +71,7 @@ def test_what_a_command_starts_names_the_port_that_it_was_given(
     assert site == "http://127.0.0.1:8001"
 
 
-def test_the_doctor_says_when_pages_name_an_address_that_is_not_the_site(settings: Any):
+def test_doctor_reports_a_site_url_that_does_not_match_the_listen_address(settings: Any):
     settings.SITE_URL = f"http://127.0.0.1:{free_port()}"
     settings.WEB_PORT = free_port()
     [finding] = proxy.findings()

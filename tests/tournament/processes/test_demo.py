@@ -1,4 +1,4 @@
-"""The agents of the demo."""
+"""Tests for the agents that take part in the demo."""
 
 from __future__ import annotations
 
@@ -9,6 +9,6 @@ from tournament.processes.demo import entrants
 
 
 @pytest.mark.parametrize("name", entrants.entrant_names())
-def test_every_entrant_is_an_upload_that_the_site_takes(name: str):
+def test_every_demo_entrant_is_a_valid_upload(name: str):
     data = entrants.archive_of(name).to_zip()
     assert read_upload(data, f"{name}.zip").to_zip() == data

@@ -1,4 +1,4 @@
-"""Machines of a lab play a tournament: they share nothing with the site but its broker."""
+"""Tests in which lab machines that share only the broker with the site play a tournament."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ TEAMS = ("bob", "Night Owls", "baseline", "eve", "Early Birds", "greedy")
 PLAY = [sys.executable, "-u", str(ROOT / "manage.py"), "worker", "--play", "--processes", "1"]
 
 
-def test_a_machine_with_nothing_but_the_broker_plays_a_tournament(tmp_path: Path):
+def test_a_lab_machine_plays_a_tournament_through_the_broker_alone(tmp_path: Path):
     broker = Redis(tmp_path / "broker")
-    address = {"CELERY_BROKER_URL": broker.url}
+    broker_setting = {"CELERY_BROKER_URL": broker.url}
     own = {"VAR_DIR": str(tmp_path / "lab"), "IMAGES_DIR": str(ROOT / "var/images")}
-    with running(broker), Program(PLAY, {**address, **own}) as lab:
+    with running(broker), Program(PLAY, {**broker_setting, **own}) as lab:
         lab.await_line("pymw-1-pacman-.*processes: 1, broker: redis://")
-        with Site(tmp_path, **address, PYMW_INTERFACE="celery") as site:
+        with Site(tmp_path, **broker_setting, PYMW_INTERFACE="celery") as site:
             site.run("-m", "tests.seed_site", "people")
             site.run("-m", "tests.seed_site", "teams", *TEAMS)
             ready = "SELECT COUNT(*) FROM agents_agent WHERE state = 'ready'"
@@ -36,7 +36,7 @@ def test_a_machine_with_nothing_but_the_broker_plays_a_tournament(tmp_path: Path
             lab.await_line(f"pacman_engine.{work} computed in")
 
 
-def test_a_broker_in_files_is_for_one_machine(tmp_path: Path):
+def test_a_lab_machine_rejects_the_file_broker(tmp_path: Path):
     with Program(PLAY, {"VAR_DIR": str(tmp_path), "CELERY_BROKER_URL": ""}) as lab:
         lab.await_line("CELERY_BROKER_URL: .*must start with redis://")
         assert lab.await_end() == 2

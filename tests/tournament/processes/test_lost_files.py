@@ -1,4 +1,4 @@
-"""A store restored from a backup that is older than the database."""
+"""Tests for recovering files after the store is restored from a backup older than the database."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def doctor(*options: str) -> str:
-    """What it says; with its exit code if that is not 0."""
+    """Run the `doctor` command and return its output, followed by the exit code if it fails."""
     out = StringIO()
     try:
         call_command("doctor", *options, stdout=out)
@@ -28,7 +28,7 @@ def doctor(*options: str) -> str:
 
 @pytest.fixture
 def older_store(settings, runtime_image, finish_work):
-    """A played tournament whose store is that of before the tournament."""
+    """Play a tournament, then restore the file store to its state before the tournament."""
     teams = enter_agents("baseline", "greedy")
     backup = settings.VAR / "backup"
     shutil.copytree(settings.VAR / "store", backup)
@@ -41,13 +41,13 @@ def older_store(settings, runtime_image, finish_work):
 
 
 @pytest.mark.slow
-def test_the_doctor_names_what_is_missing_and_makes_it_again(older_store, finish_work):
+def test_doctor_lists_missing_files_and_regenerates_them(older_store, finish_work):
     before = Match.objects.values_list("digest", "replay_sha256").order_by("number")
     was = list(before)
-    said = doctor()
+    output = doctor()
     for line in ("replays (3 files)", "logs (2 files)", "stills (2 files)", "--make-again"):
-        assert line in said
-    assert said.endswith("exit 1")
+        assert line in output
+    assert output.endswith("exit 1")
     assert "Queued 1 job " in doctor("--make-again")
     play(workers=1)
     finish_work()
@@ -64,7 +64,7 @@ def test_a_job_whose_agent_is_missing_too_keeps_its_result(older_store):
     assert Job.objects.get().outcome
 
 
-def test_a_picture_alone_is_drawn_from_its_replay(older_store, finish_work):
+def test_a_missing_gif_is_rendered_from_its_replay(older_store, finish_work):
     doctor("--make-again")
     play(workers=1)
     finish_work()
@@ -75,7 +75,7 @@ def test_a_picture_alone_is_drawn_from_its_replay(older_store, finish_work):
     assert store.has(gif.sha256)
 
 
-def test_the_film_of_a_check_is_made_again_and_its_report_stays(runtime_image):
+def test_the_gif_of_a_check_is_regenerated_and_its_report_is_kept(runtime_image):
     enter_agents("wanderer")
     lost = {"gif_sha256": "0" * 64, "report": {"verdict": "ready"}, "state": "done"}
     check, _ = Check.objects.update_or_create(agent=Agent.objects.get(), defaults=lost)

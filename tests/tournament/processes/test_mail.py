@@ -1,4 +1,4 @@
-"""Mail through a real server on loopback, with the settings that an operator would write."""
+"""Tests for the email settings and their `doctor` checks, with a real SMTP server on loopback."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ SECURITY = "[s.EMAIL_USE_SSL, s.EMAIL_USE_TLS]"
         ({"EMAIL_PORT": "465", "EMAIL_USE_TLS": "1"}, [False, True]),
     ],
 )
-def test_the_port_says_how_mail_is_protected_unless_a_variable_does(
+def test_the_port_selects_the_encryption_unless_it_is_set_explicitly(
     tmp_path: Path, values: dict[str, str], ssl_and_tls: list[bool]
 ):
     assert json.loads(load_settings(tmp_path, SECURITY, **values).stdout) == ssl_and_tls
@@ -51,7 +51,7 @@ def check_password(server: Any, session: Any, envelope: Any, mechanism: str, dat
 
 @pytest.fixture
 def trusted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> SSLContext:
-    """What a server needs for TLS with a certificate that this process trusts."""
+    """Return a server-side TLS context with a certificate that this process trusts."""
     public, private = certificate(tmp_path)
     monkeypatch.setenv("SSL_CERT_FILE", str(public))
     context = create_default_context(Purpose.CLIENT_AUTH)
@@ -61,7 +61,7 @@ def trusted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> SSLContext:
 
 @pytest.fixture
 def serve(settings: Any, monkeypatch: Any, db: None) -> Iterator[Callable[..., MailServer]]:
-    """serve(ssl=...) starts a mail server that the site uses from then on."""
+    """Yield a function that starts an SMTP server and configures the site to use it."""
     with ExitStack() as servers:
 
         def start(**options: Any) -> MailServer:
@@ -76,23 +76,23 @@ def serve(settings: Any, monkeypatch: Any, db: None) -> Iterator[Callable[..., M
 AUTH = {"authenticator": check_password, "auth_required": True}
 
 
-def test_mail_goes_out_where_tls_begins_with_the_first_byte(serve, trusted, settings, bob):
-    box = serve(ssl=trusted, auth_require_tls=False, authenticator=check_password)
+def test_email_is_sent_over_implicit_tls(serve, trusted, settings, bob):
+    server = serve(ssl=trusted, auth_require_tls=False, authenticator=check_password)
     settings.EMAIL_USE_SSL, settings.EMAIL_USE_TLS = True, False
     assert mail.findings() == []
     send_password_reset(bob)
-    assert box.recipients() == [bob.email]
+    assert server.recipients() == [bob.email]
 
 
-def test_mail_goes_out_through_starttls(serve, trusted, settings, bob):
-    box = serve(tls_context=trusted, **AUTH)
+def test_email_is_sent_over_starttls(serve, trusted, settings, bob):
+    server = serve(tls_context=trusted, **AUTH)
     settings.EMAIL_USE_SSL, settings.EMAIL_USE_TLS = False, True
     assert mail.findings() == []
     send_password_reset(bob)
-    assert box.recipients() == [bob.email]
+    assert server.recipients() == [bob.email]
 
 
-def test_the_doctor_says_that_the_password_is_wrong(serve, trusted, settings):
+def test_doctor_reports_a_wrong_password_without_showing_it(serve, trusted, settings):
     serve(tls_context=trusted, **AUTH)
     settings.EMAIL_USE_TLS = True
     settings.EMAIL_HOST_PASSWORD = "wrong"
@@ -102,15 +102,15 @@ def test_the_doctor_says_that_the_password_is_wrong(serve, trusted, settings):
     assert "wrong" not in finding.msg
 
 
-def test_a_wrong_password_fails_no_email(serve, trusted, settings, bob, clock, finish_work):
-    box = serve(tls_context=trusted, **AUTH)
+def test_a_wrong_password_only_delays_an_email(serve, trusted, settings, bob, clock, finish_work):
+    server = serve(tls_context=trusted, **AUTH)
     settings.EMAIL_USE_TLS, settings.EMAIL_HOST_PASSWORD = True, "wrong"
     send_password_reset(bob)
     assert "535" in bob.password_reset_mails.get().error
     settings.EMAIL_HOST_PASSWORD = PASSWORD
     clock.shift(60)
     finish_work()
-    assert box.recipients() == [bob.email]
+    assert server.recipients() == [bob.email]
 
 
 def test_the_doctor_reports_the_reply_to_a_delayed_email(serve, settings, bob):
@@ -121,7 +121,7 @@ def test_the_doctor_reports_the_reply_to_a_delayed_email(serve, settings, bob):
     assert "450 4.7.1 Slow down" in finding.msg
 
 
-def test_the_doctor_says_which_protection_the_port_has_not(serve, settings):
+def test_doctor_reports_encryption_that_the_port_does_not_support(serve, settings):
     serve()
     settings.EMAIL_USE_TLS = True
     assert "EMAIL_USE_TLS=0" in mail.findings()[0].hint
@@ -129,13 +129,13 @@ def test_the_doctor_says_which_protection_the_port_has_not(serve, settings):
     assert "Unset EMAIL_USE_SSL" in mail.findings()[0].hint
 
 
-def test_who_wants_a_new_password_reads_that_no_mail_can_be_sent(settings, bob):
+def test_the_password_reset_page_reports_that_email_is_unavailable(settings, bob):
     with socket.create_server(("127.0.0.1", 0)) as closed:
         settings.EMAIL_PORT = closed.getsockname()[1]
     settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
     settings.EMAIL_HOST = "127.0.0.1"
     assert "firewall" in mail.findings()[0].hint
-    for _ in range(5):  # nor does it count as a message that was sent
+    for _ in range(5):  # failed attempts do not count towards the rate limit
         for address in (bob.email, "nobody@uni.example"):
             page = Client().post("/accounts/reset/", {"email": address})
             assert "cannot send email" in page.content.decode()

@@ -1,4 +1,4 @@
-"""The door to the commands: what is wrong with the environment is said in one sentence."""
+"""Tests that `manage.py` reports a broken environment with a short message, not a traceback."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def manage(tmp_path: Path, *arguments: str, **environment: str) -> subprocess.Co
         ("DATABASE_URL", "nonsense://x", "DATABASE_URL must look like"),
     ],
 )
-def test_a_wrong_setting_ends_every_command_with_a_sentence(
+def test_an_invalid_setting_stops_every_command_with_a_message(
     tmp_path, command, name, value, sentence
 ):
     done = manage(tmp_path, command, **{name: value})
@@ -46,10 +46,10 @@ def test_a_wrong_setting_ends_every_command_with_a_sentence(
 
 @pytest.mark.system
 @pytest.mark.parametrize("command", ["migrate", "master", "make_instructor"])
-def test_a_database_that_does_not_answer_is_named(tmp_path, command):
+def test_an_unreachable_database_is_reported(tmp_path, command):
     url = f"mysql://somebody@localhost/contest?unix_socket={tmp_path}/none"
-    words = ["ada"] if command == "make_instructor" else []
-    done = manage(tmp_path, command, *words, DATABASE_URL=url)
+    arguments = ["ada"] if command == "make_instructor" else []
+    done = manage(tmp_path, command, *arguments, DATABASE_URL=url)
     assert done.returncode == 2
     assert "Database error: Can't connect" in done.stderr
     assert "DATABASE_URL" in done.stderr
@@ -57,7 +57,7 @@ def test_a_database_that_does_not_answer_is_named(tmp_path, command):
     assert "Traceback" not in done.stderr
 
 
-def test_the_traceback_is_there_for_who_asks_for_it(tmp_path):
+def test_the_traceback_option_shows_the_traceback(tmp_path):
     done = manage(tmp_path, "check", "--traceback", SECRET_KEY="short")
     assert done.returncode == 1
     assert "Traceback" in done.stderr
@@ -71,13 +71,13 @@ def test_the_traceback_is_there_for_who_asks_for_it(tmp_path):
         ("TLS/SSL error: self-signed certificate in certificate chain", "ssl-ca=.*ssl_mode="),
     ],
 )
-def test_what_a_database_refuses_is_explained_by_its_cause(reason, words, monkeypatch, capsys):
+def test_a_database_error_is_explained_according_to_its_cause(reason, words, monkeypatch, capsys):
     def refused(arguments):
         raise OperationalError(reason)
 
     monkeypatch.setattr("django.core.management.execute_from_command_line", refused)
     with pytest.raises(SystemExit):
         main()
-    said = capsys.readouterr().err
-    assert re.search(words, said)
-    assert "password" not in said
+    stderr = capsys.readouterr().err
+    assert re.search(words, stderr)
+    assert "password" not in stderr

@@ -1,4 +1,4 @@
-"""An upgrade says what it does to the database and keeps a copy; what is newer is left alone."""
+"""Tests that an upgrade backs up and migrates an older database, and rejects a newer one."""
 
 from __future__ import annotations
 
@@ -22,39 +22,39 @@ UPGRADE = (
 
 @pytest.fixture
 def run(tmp_path):
-    """A Python command for a site with a database of its own."""
+    """Return a function that runs Python for a site with its own temporary database."""
     own = {"VAR_DIR": str(tmp_path / "var"), "DJANGO_SETTINGS_MODULE": "tournament.settings"}
     environment = {k: v for k, v in os.environ.items() if k != "DATABASE_URL"} | own
 
-    def python(*words):
+    def python(*arguments):
         return subprocess.run(
-            [sys.executable, *words], cwd=ROOT, env=environment, capture_output=True, text=True
+            [sys.executable, *arguments], cwd=ROOT, env=environment, capture_output=True, text=True
         )
 
     return python
 
 
-def steps(path):
+def migration_count(path):
     with closing(sqlite3.connect(path)) as database:
         return database.execute("SELECT count(*) FROM django_migrations").fetchone()[0]
 
 
 @pytest.mark.slow
-def test_an_older_database_is_copied_and_then_brought_up_to_date(run, tmp_path):
-    assert run("-c", UPGRADE).stdout == ""  # a new one needs no words
+def test_an_older_database_is_backed_up_and_migrated(run, tmp_path):
+    assert run("-c", UPGRADE).stdout == ""  # creating a new database prints nothing
     file = tmp_path / "var" / "site.sqlite3"
-    now = steps(file)
+    now = migration_count(file)
     assert run("manage.py", "migrate", "-v0", "replays", "zero").returncode == 0
-    before = steps(file)
-    told = run("-c", UPGRADE).stdout.splitlines()
+    before = migration_count(file)
+    output = run("-c", UPGRADE).stdout.splitlines()
     (copy,) = file.parent.glob("site-before-*.sqlite3")
-    assert told[0].endswith(f" {copy}")
-    assert f" {now - before} migrations" in told[1]
-    assert (steps(copy), steps(file)) == (before, now)
+    assert output[0].endswith(f" {copy}")
+    assert f" {now - before} migrations" in output[1]
+    assert (migration_count(copy), migration_count(file)) == (before, now)
 
 
 @pytest.mark.slow
-def test_a_database_of_a_newer_version_is_left_as_it_is(run, tmp_path):
+def test_a_database_from_a_newer_version_is_rejected(run, tmp_path):
     give_tables(tmp_path / "var")
     with closing(sqlite3.connect(tmp_path / "var" / "site.sqlite3")) as database:
         database.execute(
@@ -62,8 +62,8 @@ def test_a_database_of_a_newer_version_is_left_as_it_is(run, tmp_path):
             "VALUES ('agents', '0999_later', '2030-01-01')"
         )
         database.commit()
-    for words in (["migrate"], ["doctor"], ["up"]):
-        done = run("manage.py", *words)
+    for arguments in (["migrate"], ["doctor"], ["up"]):
+        done = run("manage.py", *arguments)
         assert done.returncode != 0
         assert "newer version" in done.stdout + done.stderr
         assert "agents.0999_later" in done.stdout + done.stderr

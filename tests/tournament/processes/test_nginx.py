@@ -1,4 +1,4 @@
-"""The site behind nginx as docs/installation.md sets it up, and what people do there."""
+"""Tests for the site behind nginx, configured as in docs/installation.md."""
 
 from __future__ import annotations
 
@@ -43,7 +43,9 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 @pytest.fixture(scope="module")
 def web(folder: Path) -> Iterator[tuple[int, int]]:
-    """A real `manage.py web` with bob's account: its port, and the one that visitors know."""
+    """Run `manage.py web` with an account for bob, and yield its internal port and the
+    public port.
+    """
     port, public = free_port(), free_port()
     environment = {
         "VAR_DIR": str(folder / "var"),
@@ -68,7 +70,7 @@ def proxy(folder: Path, web: tuple[int, int]) -> Iterator[Proxy]:
 
 
 class Visitor:
-    """A browser on a machine of its own: all of 127.0.0.0/8 is here."""
+    """An HTTPS client with cookies that connects from its own loopback address (127.0.0.0/8)."""
 
     def __init__(self, proxy: Proxy, address: str, **headers: str) -> None:
         trusting = ssl.create_default_context(cafile=str(proxy.certificate))
@@ -83,17 +85,19 @@ class Visitor:
         self._opener.addheaders = [("Origin", proxy.https), *headers.items()]
 
     def open(self, path: str, data: bytes | None = None, kind: str = "") -> tuple[int, str]:
-        """Status and text of the page at the end of all redirects."""
+        """Request `path`, follow redirects, and return the final status code and body text."""
         headers = {"Content-Type": kind} if kind else {}
         try:
-            with self._opener.open(Request(self._site + path, data, headers)) as answer:
-                return answer.status, answer.read().decode()
+            with self._opener.open(Request(self._site + path, data, headers)) as response:
+                return response.status, response.read().decode()
         except HTTPError as refused:
             with refused:
                 return refused.code, refused.read().decode()
 
     def send(self, page: str, action: str, fields: dict[str, str], file: bytes = b"") -> Any:
-        """Fill in a form of a page, with a file or without."""
+        """Submit a form from `page` to `action`, with the page's hidden fields and an optional
+        file.
+        """
         hidden = re.findall(r'type="hidden" name="(\w+)" value="([^"]*)"', self.open(page)[1])
         fields = {**dict(hidden), **fields}
         if not file:
@@ -106,7 +110,7 @@ class Visitor:
         return self.open(action, body, f"multipart/form-data; boundary={end}")
 
 
-def test_people_sign_up_and_upload_more_than_a_megabyte(proxy: Proxy):
+def test_a_user_can_sign_up_and_upload_more_than_a_megabyte(proxy: Proxy):
     visitor = Visitor(proxy, "127.0.0.2")
     new = {"username": "zoe", "email": "zoe@uni.example", "password": PASSWORD}
     page = "/accounts/sign-up/"
@@ -120,40 +124,40 @@ def test_people_sign_up_and_upload_more_than_a_megabyte(proxy: Proxy):
     assert "Big Data v1" in report
 
 
-def test_who_guesses_passwords_locks_out_nobody_else_and_cannot_claim_to_be_elsewhere(
+def test_sign_in_throttling_is_per_client_address_and_cannot_be_spoofed(
     proxy: Proxy,
 ):
     page = "/accounts/sign-in/"
     for number in range(6):
         guesser = Visitor(proxy, "127.0.0.3", **{"X-Forwarded-For": f"192.0.2.{number}"})
-        _, answer = guesser.send(page, page, {**BOB, "password": "guess"})
-    assert "Too many" in answer
-    status, answer = Visitor(proxy, "127.0.0.4").send(page, page, BOB)
+        _, response = guesser.send(page, page, {**BOB, "password": "guess"})
+    assert "Too many" in response
+    status, response = Visitor(proxy, "127.0.0.4").send(page, page, BOB)
     assert status == 200
-    assert "Too many" not in answer
+    assert "Too many" not in response
 
 
-def test_http_leads_to_the_public_name(proxy: Proxy, web: tuple[int, int]):
-    """Also where a proxy leaves that to the site, and asks it for an inner name."""
+def test_http_redirects_to_the_public_https_url(proxy: Proxy, web: tuple[int, int]):
+    """The redirect also works if the proxy leaves it to the site and uses an internal host name."""
     for port in (urlsplit(proxy.http).port, web[0]):
         connection = HTTPConnection("127.0.0.1", port)
         connection.request("GET", "/guide/?from=mail")
-        answer = connection.getresponse()
-        answer.read()
+        response = connection.getresponse()
+        response.read()
         connection.close()
-        assert answer.status == 301
-        assert answer.headers["Location"] == f"{proxy.https}/guide/?from=mail"
+        assert response.status == 301
+        assert response.headers["Location"] == f"{proxy.https}/guide/?from=mail"
 
 
 @pytest.mark.parametrize("top", ["/boinc", ""], ids=["below /boinc/", "at the top"])
-def test_clients_of_boinc_are_answered_and_no_log_has_their_passwords(
+def test_boinc_clients_get_replies_and_their_passwords_are_not_logged(
     proxy: Proxy, tmp_path: Path, top: str
 ):
     secret = passwd_hash(PASSWORD, "bob@uni.example")
     query = urlencode({"email_addr": "bob@uni.example", "passwd_hash": secret})
     path = f"{top}/lookup_account.php?{query}"
     client = Visitor(proxy, "127.0.0.5")
-    assert "<error_num>-206<" in client.open(path)[1]  # BOINC has a password of its own
+    assert "<error_num>-206<" in client.open(path)[1]  # BOINC uses a separate password
     assert "<scheduler_reply>" in client.open("/boinc/scheduler", b"<scheduler_request>")[1]
     assert f"{top}/lookup_account.php" in proxy.logs()
     assert secret not in proxy.logs()
@@ -164,7 +168,7 @@ def test_clients_of_boinc_are_answered_and_no_log_has_their_passwords(
 
 @pytest.fixture
 def as_the_site(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Any:
-    """The doctor's settings, which it shares with the site."""
+    """Apply the site's settings, and return a function that lists `doctor`'s hints for a proxy."""
     settings.SECRET_KEY = KEY
     settings.HTTPS = True
     settings.SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
@@ -180,7 +184,7 @@ def as_the_site(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Any:
     return ask
 
 
-def test_the_doctor_is_content_with_the_documented_proxy(proxy: Proxy, as_the_site: Any):
+def test_doctor_accepts_the_documented_proxy(proxy: Proxy, as_the_site: Any):
     assert as_the_site(proxy) == []
 
 
@@ -194,14 +198,14 @@ def test_the_doctor_is_content_with_the_documented_proxy(proxy: Proxy, as_the_si
     ],
     ids=["size", "address", "scheme", "host"],
 )
-def test_the_doctor_names_the_line_that_is_missing(
+def test_doctor_names_the_missing_nginx_line(
     web: tuple[int, int], tmp_path: Path, as_the_site: Any, line: str, hints: list[str]
 ):
     with nginx(tmp_path / "forgetful", web[0], without=line) as forgetful:
         assert as_the_site(forgetful) == [f"For nginx, add: {hint}" for hint in hints]
 
 
-def test_the_doctor_says_when_visitors_would_not_trust_the_certificate(
+def test_doctor_reports_an_untrusted_certificate(
     proxy: Proxy, as_the_site: Any, monkeypatch: pytest.MonkeyPatch
 ):
     as_the_site(proxy)
@@ -214,12 +218,12 @@ def test_the_doctor_says_when_visitors_would_not_trust_the_certificate(
     ("behind_proxy", "address", "port", "hint"),
     [
         (False, "127.0.0.1", "4000", ["Set BEHIND_PROXY=1."]),
-        (False, "127.0.0.1", "5000", []),  # our own connection: there is no proxy
-        (False, "192.0.2.1", "4000", []),  # a router has given it another port
+        (False, "127.0.0.1", "5000", []),  # a direct connection, without a proxy
+        (False, "192.0.2.1", "4000", []),  # a router has changed the source port
         (True, "127.0.0.1", "4000", []),
     ],
 )
-def test_a_proxy_that_the_site_was_not_told_of_is_noticed(
+def test_an_undeclared_proxy_is_detected(
     settings: Any, behind_proxy: bool, address: str, port: str, hint: list[str]
 ):
     settings.SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https") if behind_proxy else None
@@ -227,7 +231,7 @@ def test_a_proxy_that_the_site_was_not_told_of_is_noticed(
     assert [found.hint for found in doctor._wrong_address(seen, "5000")] == hint
 
 
-def test_a_way_past_the_proxy_is_noticed(proxy: Proxy, as_the_site: Any, settings: Any):
+def test_a_port_that_bypasses_the_proxy_is_detected(proxy: Proxy, as_the_site: Any, settings: Any):
     settings.WEB_HOST = "0.0.0.0"
     [hint] = as_the_site(proxy)
     assert "only the proxy can reach WEB_PORT" in hint

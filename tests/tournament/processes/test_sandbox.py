@@ -1,4 +1,4 @@
-"""The sandbox at the start of the site's processes: made ready once, or missed with a sentence."""
+"""Tests for building the runtime images when the site's processes start."""
 
 from __future__ import annotations
 
@@ -20,32 +20,30 @@ BROKEN = [sys.executable, "-c", "import sys; print('first', file=sys.stderr); sy
 
 @pytest.fixture
 def no_image(settings, monkeypatch, tmp_path):
-    """A site whose images are not built yet."""
+    """Configure a site whose runtime images have not been built."""
     settings.IMAGES = tmp_path / "images"
     monkeypatch.setenv("IMAGES_DIR", str(settings.IMAGES))
 
 
-def test_a_sandbox_that_is_ready_is_left_alone(monkeypatch):
+def test_an_existing_image_is_not_rebuilt(monkeypatch):
     monkeypatch.setattr(sandbox, "BUILD", ["/nowhere"])
-    said: list[str] = []
-    sandbox.prepare(said.append)
-    assert said == []
+    output: list[str] = []
+    sandbox.prepare(output.append)
+    assert output == []
 
 
-def test_what_the_builder_says_is_passed_on_and_its_last_words_are_the_reason(
-    no_image, monkeypatch
-):
-    says = "pacman_engine: componentize-py is missing."
-    monkeypatch.setattr(sandbox, "BUILD", [word.format(says) for word in BROKEN])
-    said: list[str] = []
+def test_builder_output_is_forwarded_and_its_last_line_is_the_error(no_image, monkeypatch):
+    message = "pacman_engine: componentize-py is missing."
+    monkeypatch.setattr(sandbox, "BUILD", [word.format(message) for word in BROKEN])
+    output: list[str] = []
     with pytest.raises(CommandError, match=r"\. componentize-py is missing\.") as error:
-        sandbox.prepare(said.append)
+        sandbox.prepare(output.append)
     assert error.value.returncode == 2
-    assert said == ["first", says]
+    assert output == ["first", message]
 
 
 @pytest.mark.parametrize("backend", ["native", "process"])
-def test_a_site_with_another_backend_needs_none(no_image, settings, monkeypatch, backend):
+def test_other_backends_need_no_image(no_image, settings, monkeypatch, backend):
     settings.SANDBOX = backend
     monkeypatch.setattr(sandbox, "BUILD", ["/nowhere"])
     sandbox.prepare(print)
@@ -60,13 +58,11 @@ with numpy_image._work().working(None) as tell:
 """
 
 
-def test_numpy_is_made_while_somebody_asks_for_it_and_never_for_nobody(
-    no_image, settings, monkeypatch
-):
+def test_the_numpy_image_is_built_only_on_request(no_image, settings, monkeypatch):
     settings.IMAGES.mkdir()
     settings.NUMPY = True
     monkeypatch.setattr(sandbox, "BUILD", [sys.executable, "-c", MAKES_NUMPY])
-    numpy_image.want()  # as somebody did before this start
+    numpy_image.want()  # a request left over from before this start
     numpy = sandbox.NumpyForOthers()
 
     def at_its_step() -> bool:
@@ -87,7 +83,7 @@ def test_numpy_is_made_while_somebody_asks_for_it_and_never_for_nobody(
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", ["up", "worker", "master"])
-def test_no_process_that_plays_starts_without_a_sandbox(tmp_path, command):
+def test_up_worker_and_master_do_not_start_without_an_image(tmp_path, command):
     blocked = tmp_path / "file"
     blocked.touch()
     give_tables(tmp_path / "var")

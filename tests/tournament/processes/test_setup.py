@@ -1,4 +1,4 @@
-"""The set-up scripts, with stand-ins for the system's commands."""
+"""Tests for the set-up scripts, with stubs for the system commands."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from tests.live_site import ROOT
 
 
 class Machine:
-    """A PATH with only the commands that a test puts there (and the shell's own)."""
+    """A fake system whose PATH contains only the stub commands that a test adds."""
 
     def __init__(self, folder: Path) -> None:
         self.bin = folder / "bin"
@@ -47,11 +47,11 @@ def machine(tmp_path: Path) -> Machine:
 
 
 REAL = f'exec {sys.executable} "$@"'
-OLD = "exit 1"  # what `-c "... version_info < ..."` comes to
+OLD = "exit 1"  # an old Python fails the `version_info` check
 SHIM = 'echo "python3.13: command not found" >&2; exit 127'
 
 
-def test_the_first_python_that_really_runs_is_chosen(machine: Machine):
+def test_the_first_working_python_is_chosen(machine: Machine):
     machine.has("python3.13", SHIM)
     machine.has("python3.12", REAL)
     machine.has("python3", REAL)
@@ -59,7 +59,7 @@ def test_the_first_python_that_really_runs_is_chosen(machine: Machine):
     assert found.stdout.strip() == str(machine.bin / "python3.12")
 
 
-def test_without_a_new_enough_python_the_sentence_says_what_to_install(machine: Machine):
+def test_an_old_python_is_rejected_with_installation_advice(machine: Machine):
     machine.has("python3", OLD)
     found = machine.run("find-python.sh")
     assert found.returncode == 2
@@ -87,7 +87,9 @@ def test_sudo_without_a_password_is_used(machine: Machine):
 
 @pytest.fixture
 def with_services(machine: Machine) -> Machine:
-    """Its apt-get asks the policy before it would start a service; all is done as root."""
+    """Return a system, run as root, whose `apt-get install` records the service
+    policy's exit code.
+    """
     machine.has("id", "echo 0")
     ask = f'"$POLICY_FILE"; echo "the policy says $?" >> "{machine.calls}"'
     machine.has("apt-get", f'if [ "$1" = install ]; then {ask}; fi')
@@ -98,11 +100,11 @@ def with_services(machine: Machine) -> Machine:
     return machine
 
 
-def test_services_that_come_with_packages_neither_start_nor_stay_enabled(with_services: Machine):
+def test_installed_services_are_neither_started_nor_enabled(with_services: Machine):
     done = with_services.run("system-packages.sh", "chromium", "boinc-client", "nginx")
     assert done.returncode == 0, done.stderr
     assert with_services.calls.read_text().splitlines() == [
-        "the policy says 101",  # which means no
+        "the policy says 101",  # 101 forbids starting services
         "systemctl disable boinc-client",
         "update-rc.d boinc-client disable",
         "systemctl disable nginx",
@@ -111,7 +113,7 @@ def test_services_that_come_with_packages_neither_start_nor_stay_enabled(with_se
     assert not with_services.policy.exists()
 
 
-def test_a_policy_that_a_machine_has_already_stays(with_services: Machine):
+def test_an_existing_service_policy_is_kept(with_services: Machine):
     with_services.policy.write_text("#!/bin/sh\nexit 101\n")
     with_services.policy.chmod(0o755)
     assert with_services.run("system-packages.sh", "boinc-client").returncode == 0
@@ -144,7 +146,7 @@ def test_a_system_without_apt_names_what_is_missing(machine: Machine):
     assert "chromium" in done.stderr
 
 
-def test_nothing_missing_asks_for_nothing(machine: Machine):
+def test_an_empty_package_list_succeeds(machine: Machine):
     assert machine.run("system-packages.sh").returncode == 0
 
 
@@ -159,7 +161,10 @@ esac
 
 @pytest.fixture
 def with_pip(tmp_path: Path) -> Callable[..., subprocess.CompletedProcess[str]]:
-    """with_pip(mode, install=0, download=0): the script with a Python whose pip ends like that."""
+    """Return a function that runs `python-packages.sh` with a stub pip.
+
+    The `install` and `download` arguments are the exit codes of those pip commands.
+    """
 
     def run(mode: str, *, install: int, download: int = 0) -> subprocess.CompletedProcess[str]:
         python = tmp_path / "python"
@@ -173,7 +178,7 @@ def with_pip(tmp_path: Path) -> Callable[..., subprocess.CompletedProcess[str]]:
     return run
 
 
-def test_where_there_is_no_sandbox_for_the_machine_the_rest_is_installed(with_pip):
+def test_on_an_unsupported_platform_the_sandbox_packages_are_skipped(with_pip):
     done = with_pip("run", install=1, download=1)
     assert done.returncode == 0, done.stderr
     assert "installed Django==" in done.stdout
@@ -183,8 +188,8 @@ def test_where_there_is_no_sandbox_for_the_machine_the_rest_is_installed(with_pi
 
 
 @pytest.mark.parametrize(("mode", "download"), [("run", 0), ("dev", 1)])
-def test_another_failure_of_pip_ends_the_set_up(with_pip, mode: str, download: int):
-    """And so does a machine without the sandbox where the tests are to run."""
+def test_any_other_pip_failure_stops_the_set_up(with_pip, mode: str, download: int):
+    """In `dev` mode, a platform without the sandbox packages is also an error."""
     done = with_pip(mode, install=1, download=download)
     assert done.returncode == 2
     assert "without the sandbox" not in done.stdout
@@ -202,7 +207,7 @@ def test_make_alone_lists_the_targets():
     assert {"help", "demo", "up", "test", "test-all", "lint", "bench"} <= listed
 
 
-def test_benchmarks_have_the_neighbours_that_they_measure():
-    """Databases, brokers, clients and a browser, which only the largest set-up installs."""
-    told = subprocess.run(["make", "-n", "bench"], cwd=ROOT, capture_output=True, text=True)
-    assert told.stdout.startswith("scripts/setup.sh test-all\n")
+def test_make_bench_installs_the_external_services():
+    """Only the `test-all` set-up installs the databases, brokers, clients and browser."""
+    done = subprocess.run(["make", "-n", "bench"], cwd=ROOT, capture_output=True, text=True)
+    assert done.stdout.startswith("scripts/setup.sh test-all\n")

@@ -1,4 +1,4 @@
-"""The real processes together, killed at every point where it could hurt."""
+"""Tests that kill the site's real processes at critical points and check that no work is lost."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.subprocesses import await_gone, descendants, parent_of
 pytestmark = pytest.mark.stack
 
 TEAMS = (
-    ("bob", "Night Owls", "slow-greedy"),  # a check that takes seconds can be met while it runs
+    ("bob", "Night Owls", "slow-greedy"),  # A check that takes seconds is easy to interrupt.
     ("eve", "Early Birds", "wanderer"),
     ("kim", "Late Risers", "baseline"),
 )
@@ -24,11 +24,11 @@ JOBS = 3
 
 
 def kill(site: Site, pid: int) -> None:
-    """Kill a process; whatever it had started must end too, without help from `up`."""
+    """Kill a process, and wait until its descendants have exited without help from `up`."""
     family = descendants(pid)
     os.kill(site.pid, signal.SIGSTOP)
     try:
-        with suppress(ProcessLookupError):  # it may just have ended by itself
+        with suppress(ProcessLookupError):  # it may have just exited
             os.kill(pid, signal.SIGKILL)
         for one in (pid, *family):
             await_gone(one)
@@ -45,7 +45,7 @@ def one_row(site: Site, table: str, state: str) -> int | None:
 
 
 def children(site: Site, name: str) -> list[int]:
-    """The processes that work for the web server, the worker or the master."""
+    """Wait until the named process (web, worker or master) has children, and return their PIDs."""
     parent = site.process(name)
     found = site.wait_for(lambda: direct_children(parent), f"{name} has children")
     assert isinstance(found, list)
@@ -53,7 +53,7 @@ def children(site: Site, name: str) -> list[int]:
 
 
 def has_image(pid: int) -> bool:
-    """Whether a process has loaded the compiled code of a runtime image."""
+    """Return True if the process has loaded the compiled code of a runtime image."""
     try:
         return "/compiled/" in Path(f"/proc/{pid}/maps").read_text()
     except (FileNotFoundError, ProcessLookupError):
@@ -61,14 +61,14 @@ def has_image(pid: int) -> bool:
 
 
 def players(site: Site, name: str) -> list[int]:
-    """The processes below the worker or the master that have loaded the image."""
+    """Return the PIDs of the named process's descendants that have loaded a runtime image."""
     return [pid for pid in descendants(site.process(name)) if has_image(pid)]
 
 
 def finished(site: Site) -> bool:
-    pictures = site.value("SELECT COUNT(*) FROM replays_gif WHERE state = 'done'")
+    gifs = site.value("SELECT COUNT(*) FROM replays_gif WHERE state = 'done'")
     state = site.value("SELECT state FROM tournaments_tournament")
-    return state == "finished" and pictures == JOBS
+    return state == "finished" and gifs == JOBS
 
 
 def assert_everything_once(site: Site) -> None:
@@ -79,19 +79,19 @@ def assert_everything_once(site: Site) -> None:
     ]
     matches = site.rows("SELECT job_id, number FROM tournaments_match")
     assert len(matches) == len(set(matches)) == 3 * JOBS
-    pictures = site.rows("SELECT state, COUNT(DISTINCT match_id) FROM replays_gif GROUP BY state")
-    assert pictures == [("done", JOBS)]
+    gifs = site.rows("SELECT state, COUNT(DISTINCT match_id) FROM replays_gif GROUP BY state")
+    assert gifs == [("done", JOBS)]
     assert site.rows("SELECT * FROM tournaments_fault") == []
 
 
-def test_whatever_is_killed_everything_is_finished_exactly_once(tmp_path: Path):
+def test_all_work_finishes_exactly_once_whichever_process_is_killed(tmp_path: Path):
     with Site(tmp_path, WEB_PROCESSES="2") as site:
         site.run("-m", "tests.seed_site", "people")
         assert_several_web_processes_beside_one_master(site)
         kill_while_uploads_are_checked(site)
         site.run("-m", "tests.seed_site", "start", "Spring cup", "300", "server")
         kill_while_matches_are_played(site)
-        site.kill()  # everything at once
+        site.kill()  # kills all processes at once
         site.start(PYMW_INTERFACE="fallback")
         site.wait_for(lambda: finished(site), "the tournament is finished, with its pictures")
         assert_everything_once(site)
@@ -103,12 +103,12 @@ def assert_several_web_processes_beside_one_master(site: Site) -> None:
     site.wait_for(lambda: len(children(site, "web")) == 2, "two processes serve")
     site.wait_for(lambda: site.value("SELECT owner FROM tournaments_masterseat"), "a master sits")
     with pytest.raises(AssertionError, match="Another master is running"):
-        site.run("manage.py", "master", "--until-idle")  # ends too if it is let in
+        site.run("manage.py", "master", "--until-idle")  # exits even if it gets the lease
 
 
 def kill_while_uploads_are_checked(site: Site) -> None:
     worker = site.process("worker")
-    kill(site, children(site, "worker")[0])  # it may hold the lock of the queue that all share
+    kill(site, children(site, "worker")[0])  # it may hold the shared queue's lock
     upload(site, TEAMS[0])
     site.wait_for(lambda: one_row(site, "agents_check", "running"), "a check runs")
     for pid in children(site, "worker"):
@@ -134,7 +134,10 @@ def kill_while_matches_are_played(site: Site) -> None:
 
 
 def assert_no_fork_of_a_player(site: Site) -> None:
-    """A fork would share the threads and locks of its parent's engine."""
+    """Assert that no process was forked from one that had loaded a runtime image.
+
+    Such a fork would inherit the thread and lock state of its parent's wasmtime engine.
+    """
     loaded = players(site, "master") + players(site, "worker")
     assert players(site, "worker")
     assert not any(has_image(parent_of(pid)) for pid in loaded)

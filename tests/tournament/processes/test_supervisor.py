@@ -1,4 +1,4 @@
-"""The supervisor with real children: tiny programs that tell their number and wait."""
+"""Tests for the supervisor, with small child programs that print their PID and wait."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ names = sys.argv[2:]
 children = [(name, [sys.executable, "-u", "-c", sys.argv[1], name]) for name in names]
 Supervisor(children, lambda label, line: print(label, "|", line, flush=True)).run()
 """
-OBEDIENT = """
+EXITS_ON_SIGTERM = """
 import os, signal, sys
 signal.signal(signal.SIGTERM, lambda *_: (print("goodbye"), sys.exit(0)))
 print("ready", os.getpid())
 signal.pause()
 """
-STUBBORN = """
+IGNORES_SIGTERM = """
 import os, signal
 signal.signal(signal.SIGTERM, lambda *_: print("no"))
 print("ready", os.getpid())
@@ -47,8 +47,8 @@ def pid_of(program: Program, name: str) -> int:
     return int(program.await_line(rf"^{name} \| ready (\d+)")[1])
 
 
-def test_one_ctrl_c_ends_all_children_in_order():
-    with supervise(OBEDIENT, "web", "master", "worker") as up:
+def test_one_ctrl_c_stops_all_children_in_order():
+    with supervise(EXITS_ON_SIGTERM, "web", "master", "worker") as up:
         pids = [pid_of(up, name) for name in ("web", "master", "worker")]
         os.kill(up.process.pid, signal.SIGINT)
         assert up.await_end() == 0
@@ -60,8 +60,8 @@ def test_one_ctrl_c_ends_all_children_in_order():
 
 
 @pytest.mark.slow
-def test_a_child_that_is_killed_is_started_again_and_the_log_says_so():
-    with supervise(OBEDIENT, "web", "worker") as up:
+def test_a_killed_child_is_restarted_and_the_restart_is_logged():
+    with supervise(EXITS_ON_SIGTERM, "web", "worker") as up:
         first = pid_of(up, "web")
         pid_of(up, "worker")
         os.kill(first, signal.SIGKILL)
@@ -71,13 +71,13 @@ def test_a_child_that_is_killed_is_started_again_and_the_log_says_so():
 
 
 @pytest.mark.slow
-def test_a_child_that_keeps_failing_is_started_less_and_less_often():
+def test_a_failing_child_is_restarted_with_increasing_delays():
     with supervise("raise SystemExit(3)", "master") as up:
         up.await_line(r"exited with code 3; restarting in 1 s")
         up.await_line(r"exited with code 3; restarting in 2 s")
 
 
-def test_what_a_dead_child_leaves_in_its_group_is_ended_too():
+def test_the_process_group_of_a_dead_child_is_killed():
     with supervise(WITH_HELPER, "worker") as up:
         pid, helper = map(int, up.await_line(r"ready (\d+) (\d+)").groups())
         os.kill(pid, signal.SIGKILL)
@@ -85,15 +85,15 @@ def test_what_a_dead_child_leaves_in_its_group_is_ended_too():
 
 
 def test_no_child_outlives_a_killed_supervisor():
-    with supervise(OBEDIENT, "web", "worker") as up:
+    with supervise(EXITS_ON_SIGTERM, "web", "worker") as up:
         pids = [pid_of(up, name) for name in ("web", "worker")]
         os.kill(up.process.pid, signal.SIGKILL)
         for pid in pids:
             await_gone(pid)
 
 
-def test_a_second_ctrl_c_kills_a_child_that_does_not_end():
-    with supervise(STUBBORN, "master") as up:
+def test_a_second_ctrl_c_kills_a_child_that_ignores_sigterm():
+    with supervise(IGNORES_SIGTERM, "master") as up:
         pid = pid_of(up, "master")
         os.kill(up.process.pid, signal.SIGINT)
         up.await_line(r"master \| no")
@@ -103,7 +103,7 @@ def test_a_second_ctrl_c_kills_a_child_that_does_not_end():
         await_gone(pid)
 
 
-def test_a_last_line_without_an_end_is_not_lost():
+def test_a_last_line_without_a_newline_is_not_lost():
     code = "import sys; sys.stdout.write('first\\nlast words'); sys.stdout.flush(); sys.exit(1)"
     with supervise(code, "web") as up:
         up.await_line(r"^web \| first$")

@@ -1,3 +1,5 @@
+"""Tests for rendering and serving the GIFs, stills and replays of matches."""
+
 from __future__ import annotations
 
 import io
@@ -22,24 +24,24 @@ from tournament.results.replays.services import request_gif
 
 @pytest.fixture
 def gif(transactional_db, finish_work):
-    """The picture of a real match, drawn by the real runner."""
+    """Play a real match, render it with the real background work, and return its `Gif` row."""
     started(enter_agents("baseline", "greedy"), length=24)
     play(workers=1)
     finish_work()
     return Gif.objects.get()
 
 
-def test_the_picture_has_a_frame_for_every_move_and_a_still(gif):
-    with Image.open(io.BytesIO(store.get(gif.sha256))) as film:
-        assert film.format == "GIF"
-        assert film.n_frames >= gif.match.moves
+def test_the_gif_has_a_frame_for_every_move_and_a_still(gif):
+    with Image.open(io.BytesIO(store.get(gif.sha256))) as animation:
+        assert animation.format == "GIF"
+        assert animation.n_frames >= gif.match.moves
     with Image.open(io.BytesIO(store.get(gif.still_sha256))) as still:
         assert still.format == "PNG"
-        assert still.size == film.size
+        assert still.size == animation.size
 
 
 @pytest.mark.parametrize("kind", ["gif", "still"])
-def test_pictures_are_public_and_kept_for_ever_by_caches(gif, anonymous, kind):
+def test_gifs_and_stills_are_public_and_cached_permanently(gif, anonymous, kind):
     name = gif.sha256 if kind == "gif" else gif.still_sha256
     url = reverse(f"replays:{kind}", args=[name])
     response = anonymous.get(url)
@@ -52,7 +54,7 @@ def test_pictures_are_public_and_kept_for_ever_by_caches(gif, anonymous, kind):
     response.close()
 
 
-def test_nothing_but_pictures_can_be_fetched_by_its_name(gif, anonymous):
+def test_other_stored_files_cannot_be_fetched_through_the_gif_urls(gif, anonymous):
     job = gif.match.job
     private = [job.first_logs, job.second_logs, job.first.agent.sha256, gif.match.replay_sha256]
     for name in [*private, "0" * 64]:
@@ -61,7 +63,7 @@ def test_nothing_but_pictures_can_be_fetched_by_its_name(gif, anonymous):
     assert anonymous.get(reverse("replays:gif", args=[gif.still_sha256])).status_code == 404
 
 
-def test_a_replay_can_be_downloaded_by_everybody_and_holds(gif, anonymous):
+def test_a_replay_is_public_and_valid(gif, anonymous):
     response = anonymous.get(reverse("replays:replay", args=[gif.match.pk]))
     assert response["Content-Disposition"].startswith("attachment")
     replay = json.loads(response.content)
@@ -69,15 +71,15 @@ def test_a_replay_can_be_downloaded_by_everybody_and_holds(gif, anonymous):
     assert replay["digest"] == gif.match.digest
 
 
-def test_the_page_of_the_job_shows_its_picture(gif, anonymous):
-    words = anonymous.get(gif.match.job.get_absolute_url()).content.decode()
-    assert reverse("replays:gif", args=[gif.sha256]) in words
-    assert reverse("replays:still", args=[gif.still_sha256]) in words
-    assert "data-live" not in words.replace("data-live-watched", "")
+def test_the_job_page_shows_its_gif(gif, anonymous):
+    text = anonymous.get(gif.match.job.get_absolute_url()).content.decode()
+    assert reverse("replays:gif", args=[gif.sha256]) in text
+    assert reverse("replays:still", args=[gif.still_sha256]) in text
+    assert "data-live" not in text.replace("data-live-watched", "")
 
 
 @pytest.mark.django_db
-def test_pictures_wait_for_the_last_match_or_for_somebody_who_looks(
+def test_gifs_are_rendered_after_the_last_match_or_when_first_viewed(
     anonymous, monkeypatch, django_capture_on_commit_callbacks
 ):
     woken = []
@@ -107,7 +109,7 @@ def test_a_missing_replay_or_match_is_not_found(anonymous):
 
 
 @pytest.mark.django_db
-def test_a_picture_that_cannot_be_drawn_fails_at_last_and_the_page_says_so(anonymous, finish_work):
+def test_a_gif_that_cannot_be_rendered_fails_and_the_page_reports_it(anonymous, finish_work):
     tournament = make_tournament(state="running")
     job = finish(enter(tournament, make_teams(2))[0])
     gif = request_gif(match=job.matches.get(number=1))
@@ -119,7 +121,7 @@ def test_a_picture_that_cannot_be_drawn_fails_at_last_and_the_page_says_so(anony
 
 
 @pytest.mark.django_db
-def test_the_latest_picture_is_one_that_can_be_shown(django_assert_num_queries):
+def test_the_latest_gif_is_a_finished_one(django_assert_num_queries):
     assert latest_gif() is None
     tournament = make_tournament(state="running")
     jobs = enter(tournament, make_teams(3))
@@ -134,7 +136,7 @@ def test_the_latest_picture_is_one_that_can_be_shown(django_assert_num_queries):
     assert Match.objects.count() == 9
 
 
-def test_an_instructor_has_a_lost_picture_drawn_again(gif, ada, bob, client_of, finish_work):
+def test_an_instructor_can_regenerate_a_lost_gif(gif, ada, bob, client_of, finish_work):
     store.path(gif.sha256).unlink()
     again = reverse("replays:draw", args=[gif.match.pk])
     job = gif.match.job.get_absolute_url()
@@ -149,17 +151,17 @@ def test_an_instructor_has_a_lost_picture_drawn_again(gif, ada, bob, client_of, 
     assert gif.sha256 in client_of(ada).get(job).content.decode()
 
 
-def test_a_replay_that_is_lost_is_explained(gif, ada, anonymous, client_of):
+def test_a_lost_replay_returns_404_with_an_explanation(gif, ada, anonymous, client_of):
     store.path(gif.match.replay_sha256).unlink()
-    address = reverse("replays:replay", args=[gif.match.pk])
-    for client, words in ((anonymous, "Tell your instructor"), (client_of(ada), "doctor")):
-        answer = client.get(address)
-        assert answer.status_code == 404
-        assert words in answer.content.decode()
+    url = reverse("replays:replay", args=[gif.match.pk])
+    for client, text in ((anonymous, "Tell your instructor"), (client_of(ada), "doctor")):
+        response = client.get(url)
+        assert response.status_code == 404
+        assert text in response.content.decode()
 
 
 @pytest.mark.django_db
-def test_an_instructor_tries_all_failed_pictures_again(ada, client_of):
+def test_an_instructor_can_retry_all_failed_gifs(ada, client_of):
     tournament = make_tournament(state="running")
     for job in enter(tournament, make_teams(3)):
         gif = request_gif(match=finish(job).matches.get(number=1))

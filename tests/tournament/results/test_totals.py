@@ -1,4 +1,4 @@
-"""What is kept of finished tournaments is what their jobs add up to, whatever happens to them."""
+"""Tests that the stored totals of finished tournaments always match their jobs."""
 
 from __future__ import annotations
 
@@ -33,7 +33,11 @@ pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
 
 def expected():
-    """Tallies by team over what counts for the leaderboard, and by pair of teams over all."""
+    """Compute two dicts of tallies from the jobs of finished tournaments.
+
+    The first is by team, over the tournaments that count for the leaderboard. The second is by pair
+    of teams, over all finished tournaments.
+    """
     board, pairs = {}, {}
     for tournament in Tournament.objects.filter(state=TournamentState.FINISHED):
         active = {e.pk: e.team_id for e in tournament.entries.filter(state=EntryState.ACTIVE)}
@@ -53,7 +57,7 @@ def expected():
     return board, pairs
 
 
-def kept():
+def stored():
     rows = TeamTotals.objects.all()
     board = {row.pk: row.tally for row in rows if row.tournaments}
     pairs = {
@@ -64,8 +68,8 @@ def kept():
     return board, pairs
 
 
-def assert_kept_as_it_is():
-    assert kept() == expected()
+def assert_totals_match_jobs():
+    assert stored() == expected()
     over = Tournament.objects.filter(state=TournamentState.FINISHED)
     found = count_matches(*over)
     assert Statistics.of(SiteTotals.row().statistics.get(str(FIRST), {})) == found
@@ -74,7 +78,7 @@ def assert_kept_as_it_is():
 
 
 def play(draw):
-    """Some waiting job is played, or cannot be."""
+    """Pick a random job and, if it is waiting, finish it or mark it as undecided."""
     job = draw.choice(list(Job.objects.filter(tournament__state__in=["running", "paused"])))
     if job.state == JobState.WAITING and draw.random() < 0.2:
         Job.objects.filter(pk=job.pk).update(state=JobState.UNDECIDED)
@@ -97,7 +101,7 @@ def take_out(draw):
     controls.take_out(entry=entry, state=state, reason="", actor=None)
 
 
-def take_back(draw):
+def reinstate(draw):
     controls.reinstate(entry=draw.choice(list(Entry.objects.all())), actor=None)
 
 
@@ -121,35 +125,36 @@ def cancel(draw):
     controls.cancel(tournament=draw.choice(list(Tournament.objects.all())), actor=None)
 
 
-EVENTS = [play, play_all, end, take_out, take_back, requeue, distrust, drop, count_again, cancel]
+EVENTS = [play, play_all, end, take_out, reinstate, requeue, distrust, drop, count_again, cancel]
 
 
 @pytest.mark.slow
 @settings(max_examples=8)
 @given(events=st.lists(st.sampled_from(EVENTS), min_size=4, max_size=12), seed=st.integers(0, 999))
-def test_whatever_happens_the_kept_totals_are_those_of_the_jobs(events, seed):
-    draw = random.Random(seed)
-    point = transaction.savepoint()  # no block: for the order of locks each event is a transaction
+def test_stored_totals_match_the_jobs_after_any_sequence_of_events(events, seed):
+    rng = random.Random(seed)
+    # Not an atomic block, so that the lock-order check treats each event as a transaction.
+    point = transaction.savepoint()
     try:
         teams = make_teams(4)
         for name, counts in (("Cup", True), ("Trial run", False), ("Second cup", True)):
             tournament = make_tournament(name, state=TournamentState.RUNNING, counts=counts)
-            enter(tournament, draw.sample(teams, 3))
-        play_all(draw)
+            enter(tournament, rng.sample(teams, 3))
+        play_all(rng)
         for tournament in Tournament.objects.all():
             controls.finish_if_complete(tournament=tournament)
-        assert_kept_as_it_is()
+        assert_totals_match_jobs()
         for event in events:
             try:
-                event(draw)
-            except (IllegalTransition, IndexError):  # not now
+                event(rng)
+            except (IllegalTransition, IndexError):  # the event is impossible in this state
                 continue
-            assert_kept_as_it_is()
+            assert_totals_match_jobs()
     finally:
         transaction.savepoint_rollback(point)
 
 
-def test_a_reopened_tournament_is_kept_no_more_until_it_is_finished_again():
+def test_a_reopened_tournament_has_no_totals_until_it_finishes_again():
     tournament = season(3)
     before = leaderboard()
     controls.requeue(job=tournament.jobs.first(), actor=None)
@@ -160,7 +165,7 @@ def test_a_reopened_tournament_is_kept_no_more_until_it_is_finished_again():
     assert {line.team for line in leaderboard()} == {line.team for line in before}
 
 
-def test_a_live_tournament_adds_to_what_teams_did_against_each_other():
+def test_a_running_tournament_adds_to_head_to_head_results():
     teams = [entry.team for entry in season(2).entries.all()]
     tournament = make_tournament("Tonight", state=TournamentState.RUNNING)
     finish(enter(tournament, teams)[0])
@@ -169,22 +174,22 @@ def test_a_live_tournament_adds_to_what_teams_did_against_each_other():
     assert statistics().total.matches == 6
 
 
-def test_keeping_totals_twice_changes_nothing():
+def test_updating_totals_twice_changes_nothing():
     tournament = season(3)
-    before = kept(), SiteTotals.row().statistics
+    before = stored(), SiteTotals.row().statistics
     keep(tournament)
-    assert (kept(), SiteTotals.row().statistics) == before
+    assert (stored(), SiteTotals.row().statistics) == before
 
 
-def test_migrating_keeps_the_totals_of_tournaments_that_an_earlier_version_finished():
+def test_migrate_stores_missing_totals_of_finished_tournaments():
     finished = [season(3, name="one"), season(4, name="two")]
     tables = [standings(tournament) for tournament in finished]
-    before = kept(), SiteTotals.row().statistics
+    before = stored(), SiteTotals.row().statistics
     with transaction.atomic():
         for model in (SiteTotals, EntryTotals, TeamTotals, TournamentTotals):
             model.objects.all().delete()
     assert [standings(tournament) for tournament in finished] == tables
     call_command("migrate", verbosity=0)
-    assert (kept(), SiteTotals.row().statistics) == before
+    assert (stored(), SiteTotals.row().statistics) == before
     assert [standings(tournament) for tournament in finished] == tables
     assert keep_missing() == 0

@@ -1,4 +1,6 @@
-"""A project in full swing: volunteers of every kind, hosts of every trust, results of every end."""
+"""Test data for a busy BOINC project, with every kind of volunteer, host trust and
+result outcome.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +37,11 @@ def person(name, **fields):
 
 
 def make_scene():
-    """Everything that the pages can show, at once. bob gives most; ada teaches."""
+    """Create a row for every case that the volunteer pages can show, and return them in a
+    namespace.
+
+    ada is the instructor, and bob is the student who contributes most.
+    """
     publish()
     ada, bob, eve, kim, zoe = (
         person(name, **({"role": "instructor"} if name == "ada" else {}))

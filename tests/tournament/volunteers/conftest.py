@@ -1,3 +1,5 @@
+"""Fixtures for the volunteer computing tests."""
+
 from __future__ import annotations
 
 from collections.abc import Callable
@@ -15,7 +17,10 @@ from tournament.volunteers.services.people import volunteer_of
 
 @pytest.fixture
 def make_volunteers_device(db: None) -> Callable[..., Any]:
-    """make_volunteers_device("ann") -> (row of a new device, its key); makes ann if need be."""
+    """Return a function that creates a device for the named user and returns (device row, key).
+
+    The function creates the user if necessary.
+    """
 
     def make(name: str, *, email: str = "", admitted: bool = True, created: float = 0.0) -> Any:
         user = User.objects.filter(username=name).first()

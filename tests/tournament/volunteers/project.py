@@ -1,4 +1,4 @@
-"""Rows of a BOINC project as they stand after some play, without playing."""
+"""Factories that create BOINC hosts, workunits and results without computing anything."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def make_device(user, name="laptop", **fields):
 
 
 def make_host(user, name="laptop", *, ago=5.0, device=None, **fields):
-    """A host that called `ago` seconds before now."""
+    """Create a host that last contacted the scheduler `ago` seconds ago."""
     now = time.time()
     values = {
         "domain_name": name,
@@ -57,13 +57,13 @@ def make_host(user, name="laptop", *, ago=5.0, device=None, **fields):
 
 
 def make_server(**fields):
-    """The host that stands for the server itself."""
+    """Create the host row that represents the server itself."""
     values = {"domain_name": "this server", "server": True, "trusted": True, **fields}
     return Host.objects.create(user=None, device=None, **values)
 
 
 def make_workunit(job=None, *, ago=HOUR, **fields):
-    """A workunit of a job (or of another program), made `ago` seconds before now."""
+    """Create a workunit, `ago` seconds old, for `job` or for an unrelated task if `job` is None."""
     number = next(NUMBERS)
     created = time.time() - ago
     values = {
@@ -78,7 +78,7 @@ def make_workunit(job=None, *, ago=HOUR, **fields):
 
 
 def give_result(workunit, host=None, **fields):
-    """A result of the workunit, unsent unless `fields` say otherwise."""
+    """Create a result for the workunit. The result is unsent unless `fields` override its state."""
     number = workunit.results.count()
     values = {
         "name": f"{workunit.name}_{number}",
@@ -91,7 +91,7 @@ def give_result(workunit, host=None, **fields):
 
 
 def send(workunit, host, *, progress=0.4, ago=300.0, **fields):
-    """A result that the host computes since `ago` seconds."""
+    """Create an in-progress result that was sent to `host` `ago` seconds ago."""
     sent = time.time() - ago
     return give_result(
         workunit,
@@ -106,7 +106,7 @@ def send(workunit, host, *, progress=0.4, ago=300.0, **fields):
 
 
 def settle(workunit, host, validate_state=ValidateState.VALID, *, ago=900.0, **fields):
-    """A result that the host returned; a valid one becomes canonical."""
+    """Create a result that `host` has returned. The first valid result becomes canonical."""
     sent = time.time() - ago
     result = give_result(
         workunit,
@@ -132,14 +132,14 @@ def settle(workunit, host, validate_state=ValidateState.VALID, *, ago=900.0, **f
 
 
 def fail(workunit, host, outcome=Outcome.CLIENT_ERROR, *, ago=1800.0, **fields):
-    """A result that came to nothing."""
+    """Create a result that ended unsuccessfully with `outcome`."""
     sent = time.time() - ago
     values = {"sent": sent, "deadline": sent + HOUR, "received": sent + 60, **fields}
     return give_result(workunit, host, server_state=ServerState.OVER, outcome=outcome, **values)
 
 
 def publish(platform="x86_64-pc-linux-gnu", number=100):
-    """A program for a platform."""
+    """Create an app version for `platform`."""
     return AppVersion.objects.create(
         app_name="pacman",
         friendly_name="Pacman",
@@ -150,5 +150,7 @@ def publish(platform="x86_64-pc-linux-gnu", number=100):
 
 
 def forget_workunits(*workunits):
-    """Forget them as the site does what ended long ago; all of them if none is named."""
+    """Purge the given workunits, or all workunits if none is given, as the site does
+    with old ones.
+    """
     DjangoStore().remove_workunits([unit.pk for unit in workunits or Workunit.objects.all()])

@@ -1,4 +1,4 @@
-"""A BOINC client that speaks to the site through Django's test client, with the real bytes."""
+"""A fake BOINC client that speaks the real wire protocol through Django's test client."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ NUMBERS = count(1)
 
 
 def publish_app(number: int = 100) -> AppVersion:
-    """A program that nobody will run; its file can be downloaded."""
+    """Publish an app version with a dummy program that can be downloaded but not run."""
     content = f"program {number}".encode()
     sha256 = store.put(content)
     file = AppFile(f"{APP_NAME}_{sha256[:32]}", sha256, md5(content), len(content), "12ab\n.", True)
@@ -46,7 +46,7 @@ def publish_app(number: int = 100) -> AppVersion:
 
 
 def submit(how_many: int = 1, **fields: object) -> list[Workunit]:
-    """Workunits with one private file each, and a result of each in the queue."""
+    """Create workunits that each have one private input file and one queued result."""
     units = [_workunit(next(NUMBERS), **fields) for _ in range(how_many)]
     return submitted(DjangoStore(), units)
 
@@ -71,7 +71,7 @@ def _workunit(number: int, **fields: object) -> Workunit:
 
 
 def device_of(user, *, admitted: bool = True, name: str = "laptop"):
-    """A device of a person who is (or is not) admitted."""
+    """Create a device for `user`, and set whether the user is an admitted volunteer."""
     device = create_device(user=user, name=name)
     volunteer = volunteer_of(user=user)
     volunteer.admitted = admitted
@@ -85,7 +85,7 @@ def _computer() -> HostInfo:
 
 @dataclass
 class BoincClient(Caller):
-    """One computer, attached with the key of a device."""
+    """A fake BOINC client on one computer, attached with a device's account key."""
 
     host: HostInfo = field(default_factory=_computer)
     http: Client = field(default_factory=Client)
@@ -95,28 +95,28 @@ class BoincClient(Caller):
         return cls(device_key(device_of(user, **options)))
 
     def ask(self, *, work: float = 1e6, **fields: object) -> SchedulerReply:
-        """A scheduler RPC that wants so many seconds of work."""
+        """Send a scheduler request for `work` seconds of work, and return the reply."""
         request = self.request(cpu_req_secs=work, cpu_req_instances=4.0, **fields)
         return self.post(write_request(request))
 
     def post(self, body: bytes) -> SchedulerReply:
-        answer = self.http.post(SCHEDULER, body, content_type="application/x-www-form-urlencoded")
-        assert answer.status_code == 200, answer.content
-        return self.learn(read_reply(answer.content))
+        response = self.http.post(SCHEDULER, body, content_type="application/x-www-form-urlencoded")
+        assert response.status_code == 200, response.content
+        return self.learn(read_reply(response.content))
 
     def upload(self, url: str, content: bytes = OUTPUT, **changes: object) -> UploadReply:
-        """Sends an output to the address that a reply gave."""
+        """Upload `content` to an upload URL from a scheduler reply."""
         path = urlsplit(url).path
         body = upload_header(path.split("/")[-2] + "_0", content, **changes) + content
-        answer = self.http.post(path, body, content_type="application/x-www-form-urlencoded")
-        assert answer.status_code == 200, answer.content
-        return read_upload_reply(answer.content)
+        response = self.http.post(path, body, content_type="application/x-www-form-urlencoded")
+        assert response.status_code == 200, response.content
+        return read_upload_reply(response.content)
 
     def report(self, *names: str, content: bytes = OUTPUT) -> SchedulerReply:
-        """Says that these results are computed and uploaded."""
+        """Report the named results as computed and uploaded."""
         reports = tuple(done(name, content) for name in names)
         return self.ask(work=0.0, results=reports, other_results=self.rest(*names))
 
     def get(self, url: str, **headers: str):
-        """Downloads from an address of a reply."""
+        """Download a URL from a scheduler reply."""
         return self.http.get(urlsplit(url).path, headers=headers)

@@ -1,4 +1,4 @@
-"""What clients ask before they attach: the master page, the project, the key of an account."""
+"""Tests for a BOINC client's requests before attaching: master page, config and account look-up."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def look_up(client, email, password, at=LOOKUP):
 
 
 def element(answer, name):
-    """The text of the element of this name, "" without one."""
+    """Return the text of the XML element `name`, or "" if there is no such element."""
     found = re.search(f"<{name}>([^<]*)</{name}>", answer)
     return found[1] if found else ""
 
@@ -43,7 +43,7 @@ def error_of(answer):
     return element(answer, "error_num")
 
 
-def test_the_master_page_names_the_scheduler_in_both_ways(client):
+def test_the_master_page_names_the_scheduler_in_both_formats(client):
     page = client.get("/boinc/").content.decode()
     assert find_schedulers(page) == ["https://contest.example/boinc/scheduler"]
     lines = [line for line in page.splitlines() if "boinc/scheduler" in line]
@@ -52,16 +52,16 @@ def test_the_master_page_names_the_scheduler_in_both_ways(client):
     assert lines[1].startswith("<link rel=")
 
 
-def test_the_master_page_can_be_asked_for_by_head(client):
+def test_the_master_page_supports_head_requests(client):
     answer = client.head("/boinc/")
     assert (answer.status_code, answer.content) == (200, b"")
 
 
-def test_people_find_the_way_from_the_master_page(client):
+def test_the_master_page_links_to_the_volunteer_page(client):
     assert "https://contest.example/volunteer/" in client.get("/boinc/").content.decode()
 
 
-def test_the_project_says_for_what_it_has_programs(client):
+def test_the_project_config_lists_the_supported_platforms(client):
     publish_app()
     answer = client.get("/boinc/get_project_config.php")
     page = answer.content.decode()
@@ -70,7 +70,7 @@ def test_the_project_says_for_what_it_has_programs(client):
     assert b"<client_account_creation_disabled/>" in answer.content
 
 
-def test_the_address_that_people_know_is_a_project_too(client, bob):
+def test_the_site_root_also_works_as_the_project_url(client, bob):
     assert find_schedulers(client.get("/").text) == ["https://contest.example/boinc/scheduler"]
     project = client.get("/get_project_config.php").text
     assert element(project, "master_url") == "https://contest.example/"
@@ -78,12 +78,12 @@ def test_the_address_that_people_know_is_a_project_too(client, bob):
     assert key_of(look_up(client, bob.email, password, at="/lookup_account.php"))
 
 
-def test_accounts_are_not_made_by_clients(client):
+def test_clients_cannot_create_accounts(client):
     answer = client.get("/boinc/create_account.php", {"email_addr": "a@b.example"})
     assert error_of(answer.content.decode()) == "-208"
 
 
-def test_address_and_boinc_password_give_a_key_that_works(client, bob):
+def test_email_and_boinc_password_give_a_working_key(client, bob):
     publish_app()
     submit()
     volunteer = volunteer_of(user=bob)
@@ -93,33 +93,33 @@ def test_address_and_boinc_password_give_a_key_that_works(client, bob):
     assert BoincClient(key).ask().results
 
 
-def test_asking_again_gives_the_same_key(client, bob):
+def test_repeated_lookups_return_the_same_key(client, bob):
     password = email_password(volunteer_of(user=bob))
     keys = {key_of(look_up(client, bob.email.upper(), password)) for _ in range(3)}
     assert len(keys) == 1
     assert Device.objects.filter(user=bob).count() == 1
 
 
-def test_the_password_of_the_site_is_worth_nothing_here(client, bob):
+def test_the_site_password_is_not_accepted(client, bob):
     volunteer_of(user=bob)
     assert error_of(look_up(client, bob.email, "correct horse battery")) == "-206"
 
 
-def test_a_new_password_ends_the_old_one(client, bob):
+def test_a_new_password_invalidates_the_old_one(client, bob):
     old = email_password(volunteer_of(user=bob))
     reset_password(user=bob)
     assert error_of(look_up(client, bob.email, old)) == "-206"
     assert key_of(look_up(client, bob.email, email_password(volunteer_of(user=bob))))
 
 
-def test_who_has_left_gets_no_key(client, bob):
+def test_an_inactive_user_gets_no_key(client, bob):
     password = email_password(volunteer_of(user=bob))
     bob.is_active = False
     bob.save()
     assert error_of(look_up(client, bob.email, password)) == "-206"
 
 
-def test_nobody_learns_whether_an_address_is_known(client, bob):
+def test_the_reply_does_not_reveal_whether_an_email_is_registered(client, bob):
     volunteer_of(user=bob)
     known = client.get(LOOKUP, {"email_addr": bob.email, "passwd_hash": "0" * 32})
     unknown = client.get(LOOKUP, {"email_addr": "no@uni.example", "passwd_hash": "0" * 32})
@@ -128,7 +128,7 @@ def test_nobody_learns_whether_an_address_is_known(client, bob):
     assert only_asked.content == known.content
 
 
-def test_a_known_and_an_unknown_address_take_the_same_work(
+def test_known_and_unknown_emails_take_the_same_work(
     client, bob, django_assert_max_num_queries, monkeypatch
 ):
     volunteer_of(user=bob)
@@ -136,7 +136,8 @@ def test_a_known_and_an_unknown_address_take_the_same_work(
     monkeypatch.setattr(
         attach, "email_password", lambda volunteer: made.append(volunteer) or "no-password"
     )
-    client.get(LOOKUP, {"email_addr": "first@uni.example"})  # this place is counted from now on
+    # Creates the rate-limit counter for this client address.
+    client.get(LOOKUP, {"email_addr": "first@uni.example"})
     asked = []
     for email in (bob.email, "no@uni.example"):
         with django_assert_max_num_queries(16) as queries:
@@ -146,7 +147,7 @@ def test_a_known_and_an_unknown_address_take_the_same_work(
     assert asked[0] == asked[1]
 
 
-def test_guessing_is_slowed_down_and_the_right_password_waits_too(client, bob):
+def test_guessing_is_throttled_even_for_the_right_password(client, bob):
     password = email_password(volunteer_of(user=bob))
     for _ in range(attach.LOOKUP_ADDRESS.tries):
         assert error_of(look_up(client, bob.email, "wrong")) == "-206"
@@ -157,19 +158,19 @@ def test_guessing_is_slowed_down_and_the_right_password_waits_too(client, bob):
     assert key_of(elsewhere)
 
 
-def test_many_addresses_from_one_place_are_slowed_down(client):
+def test_many_emails_from_one_client_address_are_throttled(client):
     for number in range(attach.LOOKUP_PLACE.tries):
         look_up(client, f"{number}@uni.example", "wrong")
     assert error_of(look_up(client, "another@uni.example", "wrong")) == "-1"
 
 
 @pytest.mark.parametrize("text", ["\x00", "é" * 999, "'; DROP", "%", "<b>", "\ud800"])
-def test_odd_parameters_are_wrong_and_no_error(client, text):
+def test_malformed_parameters_count_as_a_wrong_password(client, text):
     answer = client.get(LOOKUP, {"email_addr": text.encode("utf-8", "replace"), "passwd_hash": "x"})
     assert b"-206" in answer.content
 
 
-def test_unknown_addresses_below_are_answered_plainly(client):
+def test_unknown_boinc_urls_get_a_plain_text_404(client):
     answer = client.get("/boinc/am_set_info.php")
     assert answer.status_code == 404
     assert answer.headers["Content-Type"].startswith("text/plain")

@@ -1,6 +1,6 @@
-"""What people decide while the master, or somebody else, is at work on the same rows.
+"""Tests for user actions that race with the master, or with other users, on the same rows.
 
-On databases that lock rows transactions meet like this; on SQLite one waits for the other.
+The transactions interleave only on databases with row locks. On SQLite, one waits for the other.
 """
 
 from __future__ import annotations
@@ -37,15 +37,15 @@ pytestmark = [pytest.mark.usefixtures("database_file"), pytest.mark.database]
 LOCKS_ROWS = connection.features.has_select_for_update
 
 
-class Credulous:
-    """Finds nothing wrong with any output."""
+class AcceptingValidator:
+    """A fake validator that accepts every output."""
 
     def examine(self, jobs):
         return [Finding(digest="a lie") for _ in jobs]
 
 
 @pytest.mark.slow
-def test_a_host_that_is_distrusted_while_its_result_is_judged_decides_nothing(
+def test_a_host_distrusted_during_validation_gets_no_canonical_result(
     ada, bob, monkeypatch, tmp_path
 ):
     host = make_host(bob, trusted=True, consecutive_valid=10**6)
@@ -68,7 +68,10 @@ def test_a_host_that_is_distrusted_while_its_result_is_judged_decides_nothing(
     monkeypatch.setattr(hosts, "after_distrust", slowly)
     monkeypatch.setattr(DjangoStore, "hosts", look)
     daemon = Daemon(
-        DjangoStore(), Credulous(), project_settings(), outputs=lambda _: tmp_path / "output"
+        DjangoStore(),
+        AcceptingValidator(),
+        project_settings(),
+        outputs=lambda _: tmp_path / "output",
     )
     at_once(
         lambda: hosts.distrust(host=host, reason="It was stolen.", actor=ada),
@@ -78,7 +81,7 @@ def test_a_host_that_is_distrusted_while_its_result_is_judged_decides_nothing(
 
 
 @pytest.mark.slow
-def test_accomplices_who_are_distrusted_at_once_leave_no_lie_behind(ada, bob, eve, monkeypatch):
+def test_distrusting_two_colluding_hosts_at_once_requeues_their_job(ada, bob, eve, monkeypatch):
     season(teams=2)
     job = Job.objects.get()
     unit = make_workunit(job)
@@ -104,7 +107,7 @@ def test_accomplices_who_are_distrusted_at_once_leave_no_lie_behind(ada, bob, ev
 
 
 @pytest.mark.slow
-def test_two_who_join_two_teams_at_once_are_both_kept_from_their_match(bob, vic):
+def test_two_users_joining_opposing_teams_at_once_are_both_excluded(bob, vic):
     tournament = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
     (job,) = enter(tournament, make_teams(2))
     unit = make_workunit(job, label=job.key)
@@ -128,7 +131,10 @@ def test_two_who_join_two_teams_at_once_are_both_kept_from_their_match(bob, vic)
 
 @pytest.fixture
 def while_it_asks(monkeypatch):
-    """while_it_asks(client, decide): a host asks for work; `decide` is done before it has any."""
+    """Return a function that runs `decide` in the middle of a client's request for work.
+
+    `decide` runs after the scheduler has read the unsent results and before it assigns any.
+    """
     asked, decided, unsent = threading.Event(), threading.Event(), DjangoStore.unsent
 
     def slowly(*which, **how):
@@ -151,7 +157,7 @@ def while_it_asks(monkeypatch):
 
 
 @pytest.mark.slow
-def test_who_is_dismissed_while_his_host_asks_gets_nothing(ada, bob, while_it_asks):
+def test_a_volunteer_dismissed_during_a_request_gets_no_work(ada, bob, while_it_asks):
     publish_app()
     submit()
     while_it_asks(BoincClient.of(bob), lambda: people.unadmit(user=bob, actor=ada))
@@ -159,7 +165,7 @@ def test_who_is_dismissed_while_his_host_asks_gets_nothing(ada, bob, while_it_as
 
 
 @pytest.mark.slow
-def test_who_joins_a_team_while_his_host_asks_does_not_get_its_job(bob, while_it_asks):
+def test_a_user_joining_a_team_during_a_request_does_not_get_its_job(bob, while_it_asks):
     tournament = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
     (job,) = enter(tournament, make_teams(2))
     publish_app()
@@ -169,7 +175,7 @@ def test_who_joins_a_team_while_his_host_asks_does_not_get_its_job(bob, while_it
     assert not Result.objects.filter(server_state=ServerState.IN_PROGRESS).exists()
 
 
-def test_joining_a_team_waits_for_no_other_teams_jobs(bob):
+def test_joining_a_team_does_not_wait_for_unrelated_workunits(bob):
     tournament = make_tournament(state=TournamentState.RUNNING, computed_by="volunteers")
     (job,) = enter(tournament, make_teams(2))
     make_workunit(job, label=job.key)
@@ -193,7 +199,7 @@ def test_joining_a_team_waits_for_no_other_teams_jobs(bob):
 
 
 @pytest.mark.slow
-def test_results_are_given_up_in_the_order_in_which_the_master_locks(bob, monkeypatch):
+def test_abandoning_results_locks_in_the_same_order_as_the_master(bob, monkeypatch):
     unit = make_workunit()
     send(unit, make_host(bob))
     store, wake = DjangoStore(), DjangoStore.wake
@@ -204,7 +210,7 @@ def test_results_are_given_up_in_the_order_in_which_the_master_locks(bob, monkey
         return wake(*which, **when)
 
     def master() -> None:
-        with transaction.atomic():  # not `atomically`, which would run it again
+        with transaction.atomic():  # not `atomically`, which would retry a deadlock
             store.lock_workunit(unit.pk)
             locked.set()
             woken.wait(HELD_UP)

@@ -1,4 +1,4 @@
-"""Uploads and downloads of clients through the site."""
+"""Tests for file uploads and downloads by BOINC clients."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def at_work(bob):
-    """A client that was given one result, and the reply that it got."""
+    """Return a client that has been assigned one result, and its scheduler reply."""
     publish_app()
     submit()
     client = BoincClient.of(bob)
@@ -31,14 +31,14 @@ def at_work(bob):
 
 @pytest.fixture
 def program(at_work):
-    """The program's address, its file and its content."""
+    """Return the program's file entry from the scheduler reply, and the program's content."""
     _, reply = at_work
     return next(file for file in reply.files if file.signature), b"program 100"
 
 
 @pytest.fixture
 def task(at_work):
-    """The private input's address."""
+    """Return the download URL of the private input file."""
     _, reply = at_work
     return next(file.urls[0] for file in reply.files if not file.signature)
 
@@ -53,7 +53,7 @@ def test_an_output_is_stored_as_it_was_sent(at_work):
     assert project.uploads().path(reply.results[0].name).read_bytes() == OUTPUT
 
 
-def test_an_upload_is_streamed_whatever_the_limits_of_forms_are(at_work, settings):
+def test_an_upload_is_streamed_regardless_of_form_size_limits(at_work, settings):
     settings.DATA_UPLOAD_MAX_MEMORY_SIZE = 10
     settings.FILE_UPLOAD_HANDLERS = ["no.such.Handler"]
     client, reply = at_work
@@ -70,26 +70,26 @@ def test_an_upload_needs_the_token_of_its_own_result(at_work, ada):
     assert client.upload(wrong).status == -1
 
 
-def test_the_token_of_a_download_opens_no_upload(at_work, task):
+def test_a_download_token_does_not_authorise_an_upload(at_work, task):
     client, _ = at_work
     token = urlsplit(task).path.split("/")[-2]
     wrong = "/".join([*upload_url(at_work).split("/")[:-1], token])
     assert client.upload(wrong).status == -1
 
 
-def test_uploads_are_posted(client, at_work):
+def test_uploads_require_post(client, at_work):
     assert client.get(urlsplit(upload_url(at_work)).path).status_code == 405
 
 
-def test_an_upload_of_a_length_beyond_all_numbers_is_refused(client, at_work):
+def test_an_upload_with_a_huge_content_length_is_rejected(client, at_work):
     path = urlsplit(upload_url(at_work)).path
-    answer = client.post(path, b"x", content_type="text/plain", CONTENT_LENGTH="9" * 5000)
-    assert answer.status_code == 200
-    assert b"<status>0</status>" not in answer.content
+    response = client.post(path, b"x", content_type="text/plain", CONTENT_LENGTH="9" * 5000)
+    assert response.status_code == 200
+    assert b"<status>0</status>" not in response.content
 
 
 @pytest.mark.parametrize("name", ["..%2f..%2fsecret_key", "a%00b", "%2e%2e", "x" * 300])
-def test_tricks_with_names_lead_nowhere(client, name):
+def test_malicious_file_names_are_rejected(client, name):
     for path in (
         f"/boinc/file_upload_handler/{name}/{'0' * 32}",
         f"/boinc/download/{name}",
@@ -101,7 +101,7 @@ def test_tricks_with_names_lead_nowhere(client, name):
         assert client.get(path).status_code in (404, 405)
 
 
-def test_when_too_many_upload_the_client_shall_come_back(at_work, monkeypatch):
+def test_too_many_concurrent_uploads_get_a_transient_error(at_work, monkeypatch):
     crowded = Slots(1)
     crowded.take()
     monkeypatch.setattr(files, "slots", lambda kind: crowded)
@@ -111,7 +111,7 @@ def test_when_too_many_upload_the_client_shall_come_back(at_work, monkeypatch):
     assert client.upload(upload_url(at_work)).status == 0
 
 
-def test_while_the_database_is_away_an_upload_is_tried_again_later(at_work, monkeypatch):
+def test_a_database_outage_gives_an_upload_a_transient_error(at_work, monkeypatch):
     def gone(*args, **kwargs):
         raise OperationalError(2013, "lost connection")
 
@@ -122,13 +122,13 @@ def test_while_the_database_is_away_an_upload_is_tried_again_later(at_work, monk
     assert client.upload(upload_url(at_work)).status == 0
 
 
-def test_anybody_may_have_a_program(client, program):
+def test_programs_are_public(client, program):
     file, content = program
-    answer = client.get(urlsplit(file.urls[0]).path)
-    assert b"".join(answer.streaming_content) == content
-    assert answer.headers["Content-Length"] == str(len(content)) == str(file.nbytes)
-    assert "immutable" in answer.headers["Cache-Control"]
-    assert answer.headers["Content-Type"] == "application/octet-stream"
+    response = client.get(urlsplit(file.urls[0]).path)
+    assert b"".join(response.streaming_content) == content
+    assert response.headers["Content-Length"] == str(len(content)) == str(file.nbytes)
+    assert "immutable" in response.headers["Cache-Control"]
+    assert response.headers["Content-Type"] == "application/octet-stream"
 
 
 @pytest.mark.parametrize(
@@ -139,44 +139,44 @@ def test_anybody_may_have_a_program(client, program):
         ("bytes=-3", b"100", "bytes 8-10/11"),
     ],
 )
-def test_a_download_goes_on_where_it_stopped(client, program, wanted, expected, told):
-    answer = client.get(urlsplit(program[0].urls[0]).path, headers={"Range": wanted})
-    assert (answer.status_code, answer.headers["Content-Range"]) == (206, told)
-    assert b"".join(answer.streaming_content) == expected
-    assert answer.headers["Content-Length"] == str(len(expected))
+def test_a_download_can_be_resumed_with_a_range(client, program, wanted, expected, told):
+    response = client.get(urlsplit(program[0].urls[0]).path, headers={"Range": wanted})
+    assert (response.status_code, response.headers["Content-Range"]) == (206, told)
+    assert b"".join(response.streaming_content) == expected
+    assert response.headers["Content-Length"] == str(len(expected))
 
 
-def test_a_range_behind_the_end_begins_anew(client, program):
-    answer = client.get(urlsplit(program[0].urls[0]).path, headers={"Range": "bytes=11-"})
-    assert (answer.status_code, answer.headers["Content-Range"]) == (416, "bytes */11")
-    assert b"".join(answer.streaming_content) == b""
+def test_a_range_past_the_end_gets_a_416(client, program):
+    response = client.get(urlsplit(program[0].urls[0]).path, headers={"Range": "bytes=11-"})
+    assert (response.status_code, response.headers["Content-Range"]) == (416, "bytes */11")
+    assert b"".join(response.streaming_content) == b""
 
 
-def test_a_task_is_for_its_own_host_and_kept_by_no_cache(at_work, task):
-    answer = at_work[0].get(task)
-    assert b"".join(answer.streaming_content).startswith(b"task ")
-    assert answer.headers["Cache-Control"] == "private, no-store"
-    for header in answer.headers.values():
+def test_a_private_input_is_served_to_its_host_and_not_cached(at_work, task):
+    response = at_work[0].get(task)
+    assert b"".join(response.streaming_content).startswith(b"task ")
+    assert response.headers["Cache-Control"] == "private, no-store"
+    for header in response.headers.values():
         assert "store/" not in header
-    assert "Content-Disposition" not in answer.headers
+    assert "Content-Disposition" not in response.headers
 
 
-def test_the_name_of_a_private_file_opens_nothing(client, task):
+def test_a_private_file_cannot_be_downloaded_by_name_alone(client, task):
     name = urlsplit(task).path.rsplit("/", 1)[1]
     assert client.get(f"/boinc/download/{name}").status_code == 404
 
 
-def test_a_token_opens_the_files_of_its_result_only(client, at_work, task, program):
+def test_a_token_authorises_only_the_files_of_its_result(client, at_work, task, program):
     beginning = urlsplit(task).path.rsplit("/", 1)[0]
     assert client.get(f"{beginning}/{program[0].name}").status_code == 404
 
 
-def test_a_token_ends_with_its_result(client, at_work, task):
+def test_a_token_expires_when_its_result_is_over(client, at_work, task):
     Result.objects.update(server_state=ServerState.OVER)
     assert client.get(urlsplit(task).path).status_code == 404
 
 
-def test_a_revoked_device_makes_others_wait_no_longer(bob, at_work):
+def test_revoking_a_device_releases_its_results(bob, at_work):
     given = Result.objects.get(server_state=ServerState.IN_PROGRESS)
     revoke_device(device=bob.devices.get())
     given.refresh_from_db()
@@ -184,20 +184,20 @@ def test_a_revoked_device_makes_others_wait_no_longer(bob, at_work):
     assert given.workunit.transition_time <= time.time()
 
 
-def test_a_file_that_is_gone_is_not_found(client, program, settings, tmp_path):
+def test_a_missing_file_returns_404(client, program, settings, tmp_path):
     settings.VAR = tmp_path
     assert client.get(urlsplit(program[0].urls[0]).path).status_code == 404
 
 
-def test_a_download_gives_its_slot_back(client, program, settings, monkeypatch):
+def test_a_download_releases_its_slot(client, program, settings, monkeypatch):
     one = Slots(1)
     monkeypatch.setattr(files, "slots", lambda kind: one)
     monkeypatch.setattr(files, "SHORT", 1)
     path = urlsplit(program[0].urls[0]).path
     for _ in range(3):
-        answer = client.get(path)
+        response = client.get(path)
         assert client.get(path).status_code == 503
-        list(answer.streaming_content)
+        list(response.streaming_content)
         head = client.head(path)
         assert head.status_code == 200
         list(head.streaming_content)
@@ -207,7 +207,7 @@ def test_a_download_gives_its_slot_back(client, program, settings, monkeypatch):
     one.take()
 
 
-def test_what_is_short_is_sent_however_many_are_downloading(client, program, monkeypatch):
+def test_small_files_need_no_download_slot(client, program, monkeypatch):
     none = Slots(1)
     none.take()
     monkeypatch.setattr(files, "slots", lambda kind: none)
@@ -223,14 +223,14 @@ def test_there_are_fewer_slots_than_threads(settings):
     assert slots(TAKING) is slots(TAKING)
 
 
-def test_the_secret_of_tokens_is_not_the_key_of_the_site(settings):
+def test_the_token_secret_is_derived_from_the_secret_key(settings):
     secret = account_keys.project_secret()
     assert settings.SECRET_KEY.encode() not in secret
     settings.SECRET_KEY = "another" * 9
     assert account_keys.project_secret() != secret
 
 
-def test_the_site_finds_what_it_staged(settings):
+def test_staging_an_existing_file_does_not_overwrite_it(settings):
     (unit,) = submit()
     (file,) = unit.files
     content = project.locate(file).read_bytes()

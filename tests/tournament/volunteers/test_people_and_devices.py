@@ -1,4 +1,4 @@
-"""Volunteers, their keys, and what instructors decide about them."""
+"""Tests for volunteers, their devices and account keys, and their admission by instructors."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def events():
     return [(event.action, str(event.actor)) for event in ProjectEvent.objects.order_by("pk")]
 
 
-def test_a_key_is_forty_digits_and_always_the_same(bob):
+def test_a_key_is_forty_hex_digits_and_stable(bob):
     device = devices.create_device(user=bob, name="My laptop")
     key = account_keys.device_key(device)
     assert len(key) == 40
@@ -27,7 +27,7 @@ def test_a_key_is_forty_digits_and_always_the_same(bob):
     assert DjangoStore().device(key).owner == bob.pk
 
 
-def test_no_key_follows_from_what_the_database_holds(bob, settings):
+def test_a_key_cannot_be_derived_from_the_database_alone(bob, settings):
     device = devices.create_device(user=bob, name="pc")
     key = account_keys.device_key(device)
     settings.SECRET_KEY = "the same database with another secret"
@@ -40,13 +40,13 @@ def test_two_devices_have_two_keys(bob, eve):
     assert len({account_keys.device_key(device)[8:] for device in three}) == 3
 
 
-def test_the_number_in_a_key_cannot_be_exchanged(bob, eve):
+def test_the_device_id_in_a_key_cannot_be_swapped(bob, eve):
     one, other = (devices.create_device(user=user, name="pc") for user in (bob, eve))
     mixed = f"{other.pk:08x}{account_keys.device_key(one)[8:]}"
     assert DjangoStore().device(mixed) is None
 
 
-def test_the_key_of_somebody_who_has_left_opens_nothing(bob):
+def test_the_key_of_an_inactive_user_is_rejected(bob):
     key = account_keys.device_key(devices.create_device(user=bob, name="pc"))
     bob.is_active = False
     bob.save()
@@ -61,19 +61,19 @@ def test_a_revoked_key_stays_revoked(bob):
     assert device.revoked_at == since is not None
 
 
-def test_the_name_of_a_device_is_tidied_up(bob):
+def test_whitespace_in_a_device_name_is_normalised(bob):
     devices.create_device(user=bob, name="  The old   one ")
     assert Device.objects.get().name == "The old one"
 
 
 @pytest.mark.parametrize("name", ["", "  ", "\u202e", "x" * 41, "---"])
-def test_a_device_needs_a_name_that_can_be_read(bob, name):
+def test_a_device_needs_a_readable_name(bob, name):
     with pytest.raises(ValidationError):
         devices.create_device(user=bob, name=name)
     assert not Device.objects.exists()
 
 
-def test_nobody_has_keys_without_end(bob):
+def test_the_number_of_devices_per_user_is_limited(bob):
     made = [devices.create_device(user=bob, name="pc") for _ in range(devices.MAX_DEVICES)]
     with pytest.raises(devices.TooManyDevices, match="Revoke"):
         devices.create_device(user=bob, name="one more")
@@ -81,7 +81,7 @@ def test_nobody_has_keys_without_end(bob):
     devices.create_device(user=bob, name="one more")
 
 
-def test_using_a_key_is_noted_once_a_minute(bob, django_assert_num_queries):
+def test_key_use_is_recorded_at_most_once_a_minute(bob, django_assert_num_queries):
     key = account_keys.device_key(devices.create_device(user=bob, name="pc"))
     DjangoStore().device(key)
     assert Device.objects.get().last_seen is not None
@@ -89,14 +89,14 @@ def test_using_a_key_is_noted_once_a_minute(bob, django_assert_num_queries):
         DjangoStore().device(key)
 
 
-def test_who_signed_up_with_the_code_is_admitted_from_the_start(bob, eve):
+def test_a_user_who_signed_up_with_the_invite_code_is_admitted(bob, eve):
     bob.invited = True
     bob.save()
     assert people.volunteer_of(user=bob).admitted
     assert not people.volunteer_of(user=eve).admitted
 
 
-def test_signing_up_with_the_code_is_remembered(client, settings):
+def test_signing_up_with_the_invite_code_is_recorded(client, settings):
     settings.REGISTRATION = "invite"
     settings.REGISTRATION_INVITE_CODE = "maze-at-night"
     form = {"username": "zoe", "email": "zoe@uni.example", "password": "correct horse battery"}
@@ -107,7 +107,7 @@ def test_signing_up_with_the_code_is_remembered(client, settings):
     assert dict(User.objects.values_list("username", "invited")) == {"zoe": True, "max": False}
 
 
-def test_admitting_and_its_end_are_written_down_once(ada, bob):
+def test_admission_and_revocation_are_each_logged_once(ada, bob):
     for _ in range(2):
         people.admit(user=bob, actor=ada)
     assert people.volunteer_of(user=bob).admitted_by == ada
@@ -117,7 +117,7 @@ def test_admitting_and_its_end_are_written_down_once(ada, bob):
     assert events() == [("admit", "ada"), ("unadmit", "ada")]
 
 
-def test_the_password_for_boinc_is_made_anew_on_request(bob):
+def test_the_boinc_password_can_be_reset(bob):
     old = account_keys.email_password(people.volunteer_of(user=bob))
     people.reset_password(user=bob)
     new = account_keys.email_password(people.volunteer_of(user=bob))
@@ -125,7 +125,7 @@ def test_the_password_for_boinc_is_made_anew_on_request(bob):
     assert len(new) == 23
 
 
-def test_a_name_is_shown_only_if_its_owner_wants_it(bob):
+def test_a_name_is_shown_only_if_the_user_opts_in(bob):
     assert not people.volunteer_of(user=bob).shows_name
     people.show_name(user=bob, shows_name=True)
     assert people.volunteer_of(user=bob).shows_name

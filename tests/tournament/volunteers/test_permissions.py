@@ -1,4 +1,6 @@
-"""Every address of BOINC clients, walked as everybody: who has signed in means nothing there."""
+"""Tests that every URL for BOINC clients responds the same way whether or not a user is
+signed in.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +12,7 @@ from tournament.web.boinc.urls import before_attaching, urlpatterns
 
 pytestmark = [pytest.mark.django_db, pytest.mark.database]
 TOKEN = "0" * 32
-# What strangers without a key or token get, by address and method.
+# Maps each URL pattern to its HTTP method and the status code for a request without a key or token.
 WALK = {
     "": ("get", 200),
     "get_project_config.php": ("get", 200),
@@ -29,30 +31,33 @@ def path_of(route):
     return "/boinc/" + route.replace("<str:name>", "pacman_" + TOKEN)
 
 
-def test_every_address_of_clients_is_walked():
+def test_every_client_url_is_covered():
     assert {str(entry.pattern) for entry in urlpatterns} == set(WALK)
 
 
-def test_the_table_opens_them_to_everybody():
+def test_the_permission_table_opens_client_urls_to_everybody():
     assert TABLE[Resource.BOINC] == frozenset(Audience)
 
 
 @pytest.mark.parametrize("route", WALK)
-def test_a_session_opens_nothing_more(route, ada, bob, client_of):
+def test_a_session_grants_no_extra_access(route, ada, bob, client_of):
     method, status = WALK[route]
-    answers = [
+    responses = [
         getattr(browser, method)(path_of(route))
         for browser in (Client(), client_of(bob), client_of(ada))
     ]
-    assert [answer.status_code for answer in answers] == [status] * 3
-    assert len({answer.content for answer in answers}) == 1
-    for answer in answers:
-        assert "sessionid" not in answer.cookies
-        assert answer.headers["Cache-Control"] == "no-store"
+    assert [response.status_code for response in responses] == [status] * 3
+    assert len({response.content for response in responses}) == 1
+    for response in responses:
+        assert "sessionid" not in response.cookies
+        assert response.headers["Cache-Control"] == "no-store"
 
 
 @pytest.mark.parametrize("entry", before_attaching, ids=str)
-def test_what_clients_ask_before_they_attach_is_answered_at_the_top_too(entry, bob, client_of):
-    answer = client_of(bob).get(f"/{entry.pattern}")
-    assert (answer.status_code, answer.headers["Content-Type"]) == (200, "text/xml; charset=utf-8")
-    assert answer.headers["Cache-Control"] == "no-store"
+def test_urls_used_before_attaching_also_work_at_the_site_root(entry, bob, client_of):
+    response = client_of(bob).get(f"/{entry.pattern}")
+    assert (response.status_code, response.headers["Content-Type"]) == (
+        200,
+        "text/xml; charset=utf-8",
+    )
+    assert response.headers["Cache-Control"] == "no-store"

@@ -1,4 +1,4 @@
-"""Workunits that are forgotten take nothing with them that anybody has earned."""
+"""Tests that purging old workunits preserves credit, standings and the activity log."""
 
 from __future__ import annotations
 
@@ -28,7 +28,9 @@ DAY = 86_400.0
 
 @pytest.fixture
 def scene(ada, bob, eve):
-    """The job that was agreed on is done with in every respect."""
+    """Return a busy project in which the `agreed` workunit is finished and its files
+    are deleted.
+    """
     made = make_scene()
     made.done.hosts = [made.laptop.pk, made.lab.pk]
     made.done.save()
@@ -41,13 +43,13 @@ def scene(ada, bob, eve):
 
 
 def purge(days):
-    """What a master does in so many days."""
+    """Run the master's purge as if `days` days had passed."""
     purger = Purger(DjangoStore(), project_settings())
     while purger.step(time.time() + days * DAY):
         pass
 
 
-def test_after_a_month_only_what_is_done_with_is_gone(scene):
+def test_only_finished_workunits_are_purged_after_a_month(scene):
     others = set(Workunit.objects.exclude(pk=scene.agreed.pk))
     results = set(Result.objects.exclude(workunit=scene.agreed))
     purge(29)
@@ -59,7 +61,7 @@ def test_after_a_month_only_what_is_done_with_is_gone(scene):
     assert open_workunits().count() == len(others)
 
 
-def test_what_people_have_earned_stays(scene):
+def test_purging_keeps_credit_and_standings(scene):
     people = [User.objects.get(username=name) for name in ("ada", "bob", "eve")]
 
     def earned():
@@ -78,27 +80,27 @@ def test_what_people_have_earned_stays(scene):
     assert earned() == before
 
 
-def test_the_job_remembers_who_computed_it(scene):
+def test_a_job_keeps_the_hosts_that_computed_it(scene):
     purge(31)
     where = whereabouts(scene.done, None)
     assert len(where.remembered) == 2
     assert where.lines == []
 
 
-def test_what_was_decided_stays_in_the_log(scene):
+def test_purging_keeps_the_activity_log(scene):
     purge(31)
     event = ProjectEvent.objects.get(action="reissue")
     assert (event.sentence, event.workunit) == ("Sent it out again.", None)
 
 
 @pytest.mark.parametrize(("days", "kept"), [(0, True), (400, True), (365, False)])
-def test_the_site_says_how_long(scene, settings, days, kept):
+def test_the_retention_period_is_configurable(scene, settings, days, kept):
     settings.VOLUNTEER_KEEP_DAYS = days
     purge(366)
     assert Workunit.objects.filter(pk=scene.agreed.pk).exists() == kept
 
 
-def test_who_reports_what_is_forgotten_is_thanked_all_the_same(scene, bob):
+def test_a_report_of_a_purged_result_is_acknowledged(scene, bob):
     name = scene.agreed.results.first().name
     client = BoincClient.of(bob)
     purge(31)

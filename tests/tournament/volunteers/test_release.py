@@ -1,4 +1,4 @@
-"""`manage.py boinc_release`: keys, signatures, versions."""
+"""Tests for `manage.py boinc_release`, which manages signing keys, signatures and app versions."""
 
 from __future__ import annotations
 
@@ -27,12 +27,12 @@ from tournament.volunteers.models import AppVersion
 
 pytestmark = pytest.mark.django_db
 WINDOWS, MAC = "windows_x86_64", "arm64-apple-darwin"
-TODAY = project.APPS[ENGINE_VERSION]
+CURRENT_APP = project.APPS[ENGINE_VERSION]
 
 
 @pytest.fixture(autouse=True)
 def _elsewhere(tmp_path, monkeypatch):
-    """The folder of the person who releases, with a program in it."""
+    """Change to a temporary working directory that contains a dummy program named `worker`."""
     monkeypatch.chdir(tmp_path)
     Path("worker").write_bytes(b"a program")
 
@@ -43,7 +43,7 @@ def release(*words):
     return out.getvalue()
 
 
-def refused(*words):
+def release_error(*words):
     with pytest.raises(CommandError) as caught:
         release(*words)
     assert caught.value.returncode == 2 or "argument" in str(caught.value)
@@ -57,7 +57,7 @@ def key():
 
 
 def published():
-    """The program that is in use, of which there is a version for each app that it plays."""
+    """Return the published app version, after checking that all legacy apps share its files."""
     versions = {version.app_name: version for version in DjangoStore().app_versions([LINUX])}
     assert set(versions) == set(project.FORMER_APPS)
     assert len({(version.number, version.files) for version in versions.values()}) == 1
@@ -65,16 +65,16 @@ def published():
 
 
 def test_a_private_key_is_for_its_owner_only_and_never_overwritten():
-    told = release("keygen", "key")
+    output = release("keygen", "key")
     assert stat.S_IMODE(Path("key").stat().st_mode) == 0o600
-    assert "boinc_release use key.pub" in told
+    assert "boinc_release use key.pub" in output
     content = Path("key").read_bytes()
-    assert "exists" in refused("keygen", "key")
+    assert "exists" in release_error("keygen", "key")
     assert Path("key").read_bytes() == content
 
 
-def test_a_private_key_is_not_made_where_the_web_server_writes(settings):
-    assert str(settings.VAR) in refused("keygen", settings.VAR / "key")
+def test_a_private_key_cannot_be_created_in_var(settings):
+    assert str(settings.VAR) in release_error("keygen", settings.VAR / "key")
     assert not (settings.VAR / "key").exists()
 
 
@@ -96,8 +96,8 @@ def test_a_program_that_was_signed_elsewhere_is_published(key, bob):
 
 
 def test_a_program_of_an_older_release_gets_no_jobs_that_it_cannot_play(bob):
-    publish_app()  # as 0.1.0 did, which knew one version of the engine
-    submit(app_name=TODAY)
+    publish_app()  # like release 0.1.0, which supported one engine version
+    submit(app_name=CURRENT_APP)
     client = BoincClient.of(bob)
     assert not client.ask().results
     (old,) = submit()
@@ -109,7 +109,9 @@ def native(*platforms, **options):
 
 
 def sent_to(person, platform=LINUX):
-    """The version that a new computer of this kind gets with its first jobs."""
+    """Return the (app name, platform) pairs that a new host on `platform` gets with its
+    first jobs.
+    """
     reply = BoincClient.of(person).ask(platforms=(platform,))
     assert len({unit.app_name for unit in reply.workunits}) == len(reply.app_versions)
     return {(version.app_name, version.platform) for version in reply.app_versions}
@@ -119,11 +121,11 @@ def test_a_native_worker_is_signed_and_published_for_all_systems_at_once(key, bo
     native(LINUX, WINDOWS, MAC)
     release("sign", "native", "--key", "key")
     Path("key").unlink()
-    told = release("publish", "native")
-    assert told.count("1.00") == 3
+    output = release("publish", "native")
+    assert output.count("1.00") == 3
     versions = DjangoStore().app_versions([WINDOWS, MAC, LINUX])
     assert {version.platform for version in versions} == {WINDOWS, MAC, LINUX}
-    submit(app_name=TODAY)
+    submit(app_name=CURRENT_APP)
     reply = BoincClient.of(bob).ask(platforms=(WINDOWS,))
     (version,) = reply.app_versions
     assert [(ref.open_name, ref.main_program) for ref in version.file_refs] == [
@@ -152,43 +154,44 @@ def test_clients_are_offered_a_compressed_worker_and_image(key, bob):
         packed = b"".join(client.get(url).streaming_content)
         assert len(packed) == file.gzipped_nbytes < len(content) / 10
         assert gzip.decompress(packed) == content
-    assert {len(name) for name in store.names()} == {64}  # of copies nobody needs to know
+    # The compressed copies are not listed in the store.
+    assert {len(name) for name in store.names()} == {64}
 
 
-def test_a_native_worker_of_another_key_or_of_none_is_refused_as_a_whole(key):
+def test_an_unsigned_or_wrongly_signed_native_worker_is_rejected_entirely(key):
     native(LINUX, WINDOWS)
-    assert "is not signed" in refused("publish", "native")
+    assert "is not signed" in release_error("publish", "native")
     Path("other").write_bytes(SigningKey.generate().dump())
-    assert "key that the site uses" in refused("publish", "native", "--key", "other")
+    assert "key that the site uses" in release_error("publish", "native", "--key", "other")
     release("sign", "native", "--key", "key")
     Path("native", WINDOWS, "pyboinc.exe").write_bytes(b"half")
-    assert "has changed" in refused("publish", "native")
+    assert "has changed" in release_error("publish", "native")
     assert not AppVersion.objects.exists()
 
 
-def test_all_that_is_published_has_a_number_of_its_own(key):
+def test_every_publication_gets_its_own_version_number(key):
     release("publish", "worker", "--key", "key")
     native(LINUX, WINDOWS)
     assert release("publish", "native", "--key", "key").count("1.01") == 2
     assert "1.02" in release("publish", "worker", "--key", "key")
-    assert "exists" in refused("publish", "native", "--key", "key", "--number", "1.01")
+    assert "exists" in release_error("publish", "native", "--key", "key", "--number", "1.01")
     release("deprecate", "1.01")
     assert DjangoStore().app_versions([WINDOWS]) == []
 
 
-def test_the_native_worker_goes_before_the_program_of_a_former_release(key, bob):
+def test_the_native_worker_has_priority_over_a_legacy_program(key, bob):
     release("publish", "worker", "--key", "key")
     native(LINUX)
     release("publish", "native", "--key", "key")
     submit(app_name=project.APPS["2"])
-    old = submit(app_name=project.APPS["1"])  # whose image has no program in it
+    old = submit(app_name=project.APPS["1"])  # its image contains no program
     reply = BoincClient.of(bob).ask()
     apps = {unit.name: unit.app_name for unit in reply.workunits}
     assert sorted(apps.values()) == [project.APP_NAME, project.native_app()]
     assert apps[old[0].name] == project.APP_NAME
 
 
-def test_jobs_in_an_old_image_go_to_no_host_without_the_program_of_their_release(key, bob):
+def test_jobs_in_an_old_image_need_the_legacy_program(key, bob):
     native(LINUX, WINDOWS)
     release("publish", "native", "--key", "key")
     submit(app_name=project.APPS["1"])
@@ -198,7 +201,7 @@ def test_jobs_in_an_old_image_go_to_no_host_without_the_program_of_their_release
 def test_a_native_worker_plays_nothing_that_needs_another_wasmtime(key, bob):
     native(WINDOWS, wasmtime="1.0.0")
     release("publish", "native", "--key", "key")
-    submit(app_name=TODAY)
+    submit(app_name=CURRENT_APP)
     assert sent_to(bob, WINDOWS) == set()
 
 
@@ -212,16 +215,16 @@ def test_a_native_worker_plays_nothing_that_needs_another_wasmtime(key, bob):
         ("publish", ".", "--key", "key"),
     ],
 )
-def test_options_that_do_not_fit_are_refused_with_what_to_do(key, words):
+def test_conflicting_options_are_rejected_with_advice(key, words):
     native(LINUX)
-    told = refused(*words)
-    assert "--" in told or "make worker" in told
+    output = release_error(*words)
+    assert "--" in output or "make worker" in output
     assert not AppVersion.objects.exists()
 
 
-def test_a_program_of_a_former_release_gets_the_jobs_that_it_plays(key, bob):
+def test_a_legacy_program_gets_the_jobs_that_it_supports(key, bob):
     release("publish", "worker", "--key", "key")
-    submit(app_name=TODAY)
+    submit(app_name=CURRENT_APP)
     units = [submit(app_name=app)[0].name for app in project.FORMER_APPS]
     assert {result.wu_name for result in BoincClient.of(bob).ask().results} == set(units)
 
@@ -229,15 +232,17 @@ def test_a_program_of_a_former_release_gets_the_jobs_that_it_plays(key, bob):
 def test_a_program_needs_a_signature_by_the_key_in_use(key):
     other = SigningKey.generate()
     Path("wrong.sig").write_text(other.sign_file(Path("worker")))
-    assert "not signed with the key" in refused("publish", "worker", "--signature", "wrong.sig")
+    assert "not signed with the key" in release_error(
+        "publish", "worker", "--signature", "wrong.sig"
+    )
     Path("other").write_bytes(other.dump())
-    assert "not signed with the key" in refused("publish", "worker", "--key", "other")
+    assert "not signed with the key" in release_error("publish", "worker", "--key", "other")
     assert not AppVersion.objects.exists()
 
 
-def test_nothing_is_published_before_there_is_a_key():
+def test_publishing_requires_a_public_key():
     release("keygen", "key")
-    assert "boinc_release use" in refused("publish", "worker", "--key", "key")
+    assert "boinc_release use" in release_error("publish", "worker", "--key", "key")
 
 
 def test_versions_count_up_on_each_platform(key):
@@ -245,7 +250,7 @@ def test_versions_count_up_on_each_platform(key):
     Path("worker").write_bytes(b"a better program")
     assert "1.01" in release("publish", "worker", "--key", "key")
     assert "1.00" in release("publish", "worker", "--key", "key", "--platform", "windows_x86_64")
-    assert "exists" in refused("publish", "worker", "--key", "key", "--number", "1.01")
+    assert "exists" in release_error("publish", "worker", "--key", "key", "--number", "1.01")
 
 
 def test_a_deprecated_version_is_sent_to_nobody(key):
@@ -253,14 +258,14 @@ def test_a_deprecated_version_is_sent_to_nobody(key):
     release("deprecate", "1.00")
     assert DjangoStore().app_versions([LINUX]) == []
     assert "deprecated" in release("list")
-    assert "1.00 is not in use" in refused("deprecate", "100")
+    assert "1.00 is not in use" in release_error("deprecate", "100")
 
 
-def test_a_new_key_is_introduced_by_the_former_one(key):
+def test_a_new_key_must_be_signed_by_the_previous_key(key):
     release("publish", "worker", "--key", "key")
     former = keyring().public_key
     release("keygen", "new")
-    assert "introduce" in refused("use", "new.pub")
+    assert "introduce" in release_error("use", "new.pub")
     release("introduce", "new.pub", "--key", "key", "--to", "introduction")
     assert "publish the app again" in release("use", "new.pub", "--introduction", "introduction")
     keys = keyring()
@@ -270,7 +275,7 @@ def test_a_new_key_is_introduced_by_the_former_one(key):
     assert published().number == 101
 
 
-def test_a_client_that_trusts_the_former_key_is_told_the_new_one(key, bob):
+def test_a_client_that_trusts_the_previous_key_receives_the_new_one(key, bob):
     former = keyring().public_key
     release("keygen", "new")
     release("introduce", "new.pub", "--key", "key", "--to", "introduction")
@@ -280,16 +285,16 @@ def test_a_client_that_trusts_the_former_key_is_told_the_new_one(key, bob):
     assert verify_introduction(former, reply.code_sign_key, reply.code_sign_key_signature)
 
 
-def test_an_introduction_by_somebody_else_is_worth_nothing(key):
+def test_an_introduction_signed_by_another_key_is_rejected(key):
     release("keygen", "new")
     release("keygen", "strangers")
     release("introduce", "new.pub", "--key", "strangers", "--to", "introduction")
-    refused("use", "new.pub", "--introduction", "introduction")
+    release_error("use", "new.pub", "--introduction", "introduction")
     release("use", "new.pub", "--forget")
     assert keyring().introductions == {}
 
 
-def test_using_the_same_key_again_ends_nothing(key):
+def test_using_the_same_key_again_deprecates_nothing(key):
     release("publish", "worker", "--key", "key")
     release("use", "key.pub")
     assert published()
@@ -306,18 +311,18 @@ def test_using_the_same_key_again_ends_nothing(key):
         ("sign", "worker", "--key", "key", "--to", "no/such/folder"),
     ],
 )
-def test_what_cannot_be_is_refused_in_a_sentence(key, words):
-    assert refused(*words)
+def test_invalid_arguments_are_rejected_with_a_message(key, words):
+    assert release_error(*words)
     assert not AppVersion.objects.exists()
 
 
-def test_a_broken_list_of_keys_is_named(key):
+def test_a_corrupt_keyring_is_named_in_the_error(key):
     keyring_path().write_text("{}")
     with pytest.raises(UnusableKeyring, match="public_keys"):
         keyring()
 
 
-def test_the_check_finds_what_volunteers_would_miss(settings):
+def test_the_system_check_reports_a_missing_key_and_a_local_url(settings):
     assert check_project() == []
     settings.PYMW_INTERFACE = "boinc"
     settings.SITE_URL = "http://localhost:8000"
@@ -328,7 +333,7 @@ def test_the_check_finds_what_volunteers_would_miss(settings):
     assert check_project() == []
 
 
-def test_the_doctor_says_that_no_program_is_published(settings, key):
+def test_doctor_reports_that_no_program_is_published(settings, key):
     assert check_program() == []
     settings.PYMW_INTERFACE = "fallback"
     assert [message.id for message in check_program()] == ["tournament.W009"]
@@ -343,7 +348,7 @@ def test_the_doctor_says_that_no_program_is_published(settings, key):
     assert [message.id for message in check_program()] == ["tournament.W009"]
 
 
-def test_a_key_may_be_the_first_thing_in_its_folder():
+def test_keygen_creates_a_private_folder_for_the_key():
     release("keygen", "keys/contest")
     assert Path("keys/contest.pub").is_file()
     assert Path("keys").stat().st_mode & 0o077 == 0

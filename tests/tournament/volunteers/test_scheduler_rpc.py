@@ -1,4 +1,4 @@
-"""The scheduler RPC through the site: who gets work, and what is refused."""
+"""Tests for the BOINC scheduler RPC: which hosts get work and which requests are rejected."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ from tournament.web.boinc import scheduler
 
 pytestmark = pytest.mark.django_db
 RECORDINGS = Path(__file__).parents[2] / "data" / "boinc"
-MOST_QUERIES = 17  # of an RPC, besides one for each result that it writes
+MAX_QUERIES = 17  # per RPC, plus one for each result that it writes
 
 
 @pytest.fixture
@@ -35,7 +35,7 @@ def work():
     return submit(6)
 
 
-def test_an_admitted_volunteers_host_gets_work_and_a_number(bob, work):
+def test_an_admitted_volunteers_host_gets_work_and_a_host_id(bob, work):
     client = BoincClient.of(bob)
     reply = client.ask()
     assert reply.results
@@ -45,7 +45,7 @@ def test_an_admitted_volunteers_host_gets_work_and_a_number(bob, work):
     assert {result.name for result in in_progress} == {each.name for each in reply.results}
 
 
-def test_a_computed_result_is_acknowledged_and_kept(bob, work):
+def test_a_computed_result_is_acknowledged_and_stored(bob, work):
     client = BoincClient.of(bob)
     reply = client.ask(work=1.0)
     for output in reply.outputs:
@@ -55,8 +55,10 @@ def test_a_computed_result_is_acknowledged_and_kept(bob, work):
     assert set(Result.objects.filter(outcome=1).values_list("name", flat=True)) == set(names)
 
 
-def test_a_client_that_reports_all_at_once_is_heard(bob, work):
-    """It reports at the latest when there are 64 results, each with what its program wrote."""
+def test_a_report_of_64_large_results_is_accepted(bob, work):
+    """A real client reports once it has 64 results at the latest, each with its
+    program's stderr.
+    """
     client = BoincClient.of(bob)
     names = [f"gone_{number}" for number in range(64)]
     reports = tuple(
@@ -66,7 +68,7 @@ def test_a_client_that_reports_all_at_once_is_heard(bob, work):
 
 
 @pytest.mark.parametrize("name", sorted(path.name for path in RECORDINGS.glob("*_request.xml")))
-def test_what_real_clients_sent_is_understood(name, bob, work):
+def test_recorded_requests_of_real_clients_are_parsed(name, bob, work):
     key = device_key(device_of(bob))
     body = (
         (RECORDINGS / name).read_bytes().replace(b"0123456789abcdef0123456789abcdef", key.encode())
@@ -76,14 +78,14 @@ def test_what_real_clients_sent_is_understood(name, bob, work):
     assert Host.objects.get(user=bob).client_version == "7.20.5"
 
 
-def test_the_host_of_somebody_who_is_not_admitted_attaches_and_is_told_what_to_do(bob, work):
+def test_an_unadmitted_users_host_attaches_but_gets_only_a_message(bob, work):
     reply = BoincClient.of(bob, admitted=False).ask()
     assert reply.hostid
     assert not reply.results
     assert "approval" in reply.messages[0].text
 
 
-def test_who_is_no_longer_admitted_gets_nothing_more(ada, bob, work):
+def test_a_revoked_admission_stops_further_work(ada, bob, work):
     client = BoincClient.of(bob)
     client.ask(work=1.0)
     unadmit(user=bob, actor=ada)
@@ -94,7 +96,7 @@ def test_an_instructor_needs_no_admission(ada, work):
     assert BoincClient.of(ada, admitted=False).ask().results
 
 
-def test_a_revoked_key_opens_nothing(bob, work):
+def test_a_revoked_key_is_rejected(bob, work):
     client = BoincClient.of(bob)
     client.ask(work=1.0)
     revoke_device(device=Device.objects.get())
@@ -111,7 +113,7 @@ def test_a_distrusted_host_gets_nothing_more(ada, bob, work):
     assert not client.ask().results
 
 
-def test_the_public_key_is_told_to_whoever_does_not_know_it(bob, work):
+def test_the_public_key_is_sent_only_to_clients_that_lack_it(bob, work):
     key = SigningKey.generate().public_text
     save_keyring(Keyring(key))
     client = BoincClient.of(bob)
@@ -119,8 +121,7 @@ def test_the_public_key_is_told_to_whoever_does_not_know_it(bob, work):
     assert not client.ask(code_sign_key=key.strip()).code_sign_key
 
 
-def test_neither_a_session_nor_a_token_is_asked_for(bob, work):
-    """Cookies mean nothing here, and no CSRF token is needed."""
+def test_no_session_or_csrf_token_is_required(bob, work):
     client = BoincClient.of(bob)
     client.http = type(client.http)(enforce_csrf_checks=True)
     reply = client.ask()
@@ -131,47 +132,47 @@ def test_neither_a_session_nor_a_token_is_asked_for(bob, work):
 @pytest.mark.parametrize(
     "body", [b"", b"<scheduler_request>", b"\x00\xff" * 99, b"hello=1&world=2", b"<a>" * 9999]
 )
-def test_nonsense_is_answered_with_a_reply(client, body):
-    answer = client.post(SCHEDULER, body, content_type="application/x-www-form-urlencoded")
-    assert answer.status_code == 200
-    assert not read_reply(answer.content).results
+def test_a_malformed_request_gets_a_valid_reply(client, body):
+    response = client.post(SCHEDULER, body, content_type="application/x-www-form-urlencoded")
+    assert response.status_code == 200
+    assert not read_reply(response.content).results
 
 
-def test_a_request_that_is_too_large_is_refused_unread(client):
+def test_an_oversized_request_is_rejected_unread(client):
     body = b"x" * (scheduler.MAX_REQUEST + 1)
-    answer = client.post(SCHEDULER, body, content_type="text/xml")
-    assert answer.status_code == 413
+    response = client.post(SCHEDULER, body, content_type="text/xml")
+    assert response.status_code == 413
 
 
 @pytest.mark.parametrize("length", ["9" * 16, "9" * 5000])
-def test_a_length_beyond_all_numbers_is_too_large(client, length):
-    answer = client.post(SCHEDULER, b"x", content_type="text/xml", CONTENT_LENGTH=length)
-    assert answer.status_code == 413
+def test_a_huge_content_length_is_rejected(client, length):
+    response = client.post(SCHEDULER, b"x", content_type="text/xml", CONTENT_LENGTH=length)
+    assert response.status_code == 413
 
 
 @pytest.mark.parametrize("length", ["", "-1", "1e9"])
-def test_a_length_that_is_none_counts_as_nothing(client, length):
-    answer = client.post(SCHEDULER, b"x", content_type="text/xml", CONTENT_LENGTH=length)
-    assert answer.status_code == 200
+def test_an_invalid_content_length_counts_as_zero(client, length):
+    response = client.post(SCHEDULER, b"x", content_type="text/xml", CONTENT_LENGTH=length)
+    assert response.status_code == 200
 
 
-def test_a_large_request_is_no_form_to_the_site(client, settings):
+def test_form_size_limits_do_not_apply_to_scheduler_requests(client, settings):
     settings.DATA_UPLOAD_MAX_MEMORY_SIZE = 10
-    answer = client.post(SCHEDULER, b"y" * 100_000, content_type="text/xml")
-    assert answer.status_code == 200
+    response = client.post(SCHEDULER, b"y" * 100_000, content_type="text/xml")
+    assert response.status_code == 200
 
 
-def test_looking_at_the_scheduler_changes_nothing(client):
+def test_the_scheduler_rejects_get_requests(client):
     assert client.get(SCHEDULER).status_code == 405
 
 
-def test_the_addresses_of_clients_get_none_of_the_headers_of_pages(client):
-    answer = client.post(SCHEDULER, b"", content_type="text/xml")
-    assert "Content-Security-Policy" not in answer.headers
-    assert answer.headers["Cache-Control"] == "no-store"
+def test_client_urls_do_not_get_the_headers_of_html_pages(client):
+    response = client.post(SCHEDULER, b"", content_type="text/xml")
+    assert "Content-Security-Policy" not in response.headers
+    assert response.headers["Cache-Control"] == "no-store"
 
 
-def test_while_the_database_is_away_clients_are_put_off(bob, work, monkeypatch):
+def test_clients_are_deferred_during_a_database_outage(bob, work, monkeypatch):
     client = BoincClient.of(bob)
 
     def gone(*args, **kwargs):
@@ -184,38 +185,38 @@ def test_while_the_database_is_away_clients_are_put_off(bob, work, monkeypatch):
     assert client.ask().results
 
 
-def test_an_error_of_ours_tells_nothing_of_the_request(client, monkeypatch, caplog):
+def test_a_server_error_does_not_log_request_secrets(client, monkeypatch, caplog):
     def fail(*args, **kwargs):
         raise RuntimeError("broken")
 
     monkeypatch.setattr(scheduler, "handle", fail)
     body = b"<scheduler_request><authenticator>topsecret</authenticator></scheduler_request>"
-    answer = client.post(f"{SCHEDULER}?passwd_hash=topsecret", body, content_type="text/xml")
-    assert answer.status_code == 500
+    response = client.post(f"{SCHEDULER}?passwd_hash=topsecret", body, content_type="text/xml")
+    assert response.status_code == 500
     assert "POST /boinc/scheduler failed" in caplog.text
     assert "passwd" not in caplog.text
 
 
-def test_when_too_many_send_at_once_others_are_told_to_come_back(client, monkeypatch):
+def test_too_many_concurrent_requests_are_deferred(client, monkeypatch):
     crowded = Slots(1)
     crowded.take()
     monkeypatch.setattr(scheduler, "slots", lambda kind: crowded)
-    answer = client.post(SCHEDULER, b"", content_type="text/xml")
-    assert answer.status_code == 200
-    assert is_put_off(read_reply(answer.content))
+    response = client.post(SCHEDULER, b"", content_type="text/xml")
+    assert response.status_code == 200
+    assert is_put_off(read_reply(response.content))
     crowded.give_back()
-    answer = client.post(SCHEDULER, b"", content_type="text/xml")
-    assert "could not read" in read_reply(answer.content).messages[0].text
+    response = client.post(SCHEDULER, b"", content_type="text/xml")
+    assert "could not read" in read_reply(response.content).messages[0].text
 
 
 def test_a_scheduler_rpc_costs_few_queries(bob, work, django_assert_max_num_queries):
     client = BoincClient.of(bob)
     client.ask(work=1.0)
-    with django_assert_max_num_queries(MOST_QUERIES + 10) as asked:
+    with django_assert_max_num_queries(MAX_QUERIES + 10) as queries:
         results = client.ask(work=600.0).results
     assert results
-    assert len(asked) <= MOST_QUERIES + len(results)
-    with django_assert_max_num_queries(MOST_QUERIES):
+    assert len(queries) <= MAX_QUERIES + len(results)
+    with django_assert_max_num_queries(MAX_QUERIES):
         client.ask(work=0.0)
 
 
@@ -223,33 +224,33 @@ def test_a_longer_queue_costs_no_more_queries(bob, work, django_assert_max_num_q
     submit(300)
     client = BoincClient.of(bob)
     client.ask(work=1.0)
-    with django_assert_max_num_queries(MOST_QUERIES + 20) as asked:
+    with django_assert_max_num_queries(MAX_QUERIES + 20) as queries:
         results = client.ask(work=600.0).results
-    assert len(asked) <= MOST_QUERIES + len(results)
+    assert len(queries) <= MAX_QUERIES + len(results)
 
 
-def test_a_client_that_falls_silent_holds_its_connection_for_seconds_only(client):
+def test_the_socket_of_a_client_has_a_short_timeout(client):
     here, there = socket.socketpair()
     with here, there:
         client.post(SCHEDULER, b"", content_type="text/xml", **{"gunicorn.socket": here})
         assert here.gettimeout() == SILENCE
 
 
-def test_who_sends_a_body_that_never_comes_is_put_off(client):
+def test_a_request_whose_body_times_out_is_deferred(client):
     class Silent(io.BytesIO):
         def read(self, *args):
             raise TimeoutError("timed out")
 
-    answer = client.post(SCHEDULER, b"x" * 9, content_type="text/xml", **{"wsgi.input": Silent()})
-    assert is_put_off(read_reply(answer.content))
+    response = client.post(SCHEDULER, b"x" * 9, content_type="text/xml", **{"wsgi.input": Silent()})
+    assert is_put_off(read_reply(response.content))
 
 
-def test_who_sends_a_body_in_drips_is_put_off(client, monkeypatch):
+def test_a_request_whose_body_is_too_slow_is_deferred(client, monkeypatch):
     monkeypatch.setattr(scheduler, "SLOWEST", -1.0)
-    answer = client.post(SCHEDULER, b"x", content_type="text/xml")
-    assert is_put_off(read_reply(answer.content))
+    response = client.post(SCHEDULER, b"x", content_type="text/xml")
+    assert is_put_off(read_reply(response.content))
 
 
-def test_an_answer_says_how_long_it_is(client):
-    answer = client.post(SCHEDULER, b"", content_type="text/xml")
-    assert answer.headers["Content-Length"] == str(len(answer.content))
+def test_a_reply_has_a_content_length(client):
+    response = client.post(SCHEDULER, b"", content_type="text/xml")
+    assert response.headers["Content-Length"] == str(len(response.content))

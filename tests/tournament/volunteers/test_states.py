@@ -1,4 +1,4 @@
-"""The states that tables keep are those of BOINC, all of them, each with words of its own."""
+"""Tests that the models' state choices mirror BOINC's states and have distinct labels."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ NAMES = [
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_every_state_of_boinc_is_a_choice_with_words(name):
+def test_every_boinc_state_is_a_choice_with_a_distinct_label(name):
     ours, theirs = getattr(states, name), getattr(boinc, name)
     assert {one.name: one.value for one in ours} == {one.name: one.value for one in theirs}
     assert len(set(ours.labels)) == len(theirs)

@@ -1,4 +1,4 @@
-"""The store in the site's database: the conformance suite, and what is its own."""
+"""Tests for the BOINC store in the site's database: the conformance suite and its query plans."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ class TestTheStoreInDjangoUnderThreads(InDjango, StoreUnderThreads):
         connection.close()
 
     @pytest.mark.parametrize("times", [2, 99])
-    def test_a_transaction_that_a_lock_ended_is_run_again(self, store, world, times):
+    def test_a_deadlocked_transaction_is_retried(self, store, world, times):
         host = world.host()
         ends = iter(range(times))
 
@@ -66,7 +66,7 @@ class TestTheStoreInDjangoUnderThreads(InDjango, StoreUnderThreads):
         ("result_trusted_queue", lambda store, **_: store.unsent_for_trusted(limit=10)),
     ],
 )
-def test_nobody_reads_past_what_is_for_others(index, ask):
+def test_each_queue_query_uses_its_own_index(index, ask):
     with CaptureQueriesContext(connection) as captured:
         ask(DjangoStore(), limit=10)
         ask(DjangoStore(), limit=10, after=(3, 1.0, 7))
@@ -81,7 +81,7 @@ def test_nobody_reads_past_what_is_for_others(index, ask):
 
 
 @pytest.mark.django_db
-def test_who_took_results_is_read_from_an_index():
+def test_the_assignees_of_results_are_read_from_an_index():
     with CaptureQueriesContext(connection) as captured:
         DjangoStore().takers([1, 2])
     (query,) = captured

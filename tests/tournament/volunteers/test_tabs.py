@@ -1,4 +1,4 @@
-"""A browser's tab as a host: its key, and when jobs wait for it."""
+"""Tests for a browser tab as a volunteer host: its account key, and when jobs wait for a tab."""
 
 from __future__ import annotations
 
@@ -22,14 +22,14 @@ def attach(client):
     return account["key"]
 
 
-def test_all_tabs_of_a_person_have_one_key_until_it_is_revoked(client_of, bob):
+def test_all_tabs_of_a_user_share_one_key_until_it_is_revoked(client_of, bob):
     key = attach(client_of(bob))
     assert attach(client_of(bob)) == key
     devices.revoke_device(device=bob.devices.get())
     assert attach(client_of(bob)) != key
 
 
-def test_without_a_worker_jobs_wait_only_while_an_admitted_tab_is_here(client_of, bob, ada):
+def test_without_a_published_worker_jobs_need_an_active_admitted_tab(client_of, bob, ada):
     attach(client_of(bob))
     assert project.playable_apps() == set()
     attach(client_of(ada))

@@ -1,4 +1,4 @@
-"""Trusting and distrusting hosts, and deciding about workunits."""
+"""Tests for trusting and distrusting hosts, and for aborting and reissuing workunits."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def make_workunit(key="some key", **fields):
 
 
 def compute(workunit, host, *, valid=True, canonical=False):
-    """A result of this workunit that the host has computed."""
+    """Create a result of the workunit that `host` has computed."""
     result = Result.objects.create(
         name=f"{workunit.name}_{workunit.results.count()}",
         workunit=workunit,
@@ -58,7 +58,7 @@ def compute(workunit, host, *, valid=True, canonical=False):
     return result
 
 
-def under_way(workunit, host):
+def in_progress(workunit, host):
     return Result.objects.create(
         name=f"{workunit.name}_{workunit.results.count()}",
         workunit=workunit,
@@ -73,7 +73,7 @@ def under_way(workunit, host):
 
 @pytest.fixture
 def jobs():
-    """Two done jobs of a finished tournament."""
+    """Return two finished jobs of a finished tournament."""
     season(teams=3)
     return list(Job.objects.order_by("pk")[:2])
 
@@ -82,7 +82,7 @@ def actions():
     return list(ProjectEvent.objects.order_by("pk").values_list("action", flat=True))
 
 
-def test_trust_is_given_and_taken_and_written_down(ada, host):
+def test_granting_and_revoking_trust_are_each_logged_once(ada, host):
     for _ in range(2):
         hosts.trust(host=host, actor=ada)
     assert Host.objects.get(pk=host.pk).trusted
@@ -109,7 +109,7 @@ def test_the_server_itself_is_always_trusted(ada):
     assert Host.objects.get(pk=server.pk).trusted
 
 
-def test_jobs_that_too_few_others_confirm_are_played_again(ada, bob, eve, host, jobs):
+def test_distrust_requeues_jobs_with_too_few_other_confirmations(ada, bob, eve, host, jobs):
     by_two_people, by_a_trusted_host = (make_workunit(job.task_key) for job in jobs)
     for workunit in (by_two_people, by_a_trusted_host):
         compute(workunit, host, canonical=True)
@@ -127,7 +127,7 @@ def test_jobs_that_too_few_others_confirm_are_played_again(ada, bob, eve, host, 
     assert ". 1 job " in ProjectEvent.objects.get().sentence
 
 
-def test_a_job_that_was_played_again_since_stays(ada, host, jobs):
+def test_distrust_leaves_a_job_that_has_since_been_rerun(ada, host, jobs):
     compute(make_workunit(jobs[0].task_key), host, canonical=True)
     Job.objects.filter(pk=jobs[0].pk).update(generation=1)
     assert hosts.distrust(host=host, reason="It lied.", actor=ada) == 0
@@ -135,8 +135,8 @@ def test_a_job_that_was_played_again_since_stays(ada, host, jobs):
 
 
 @pytest.mark.parametrize("state", ["running", "waiting"])
-def test_what_is_on_its_way_to_a_job_does_not_reach_it(ada, host, jobs, state):
-    """Its workunit has a canonical result, which no master has written down yet."""
+def test_distrust_discards_a_canonical_result_that_is_not_yet_stored(ada, host, jobs, state):
+    """The job's workunit has a canonical result that the master has not stored yet."""
     requeue(job=jobs[0], actor=ada)
     job = Job.objects.get(pk=jobs[0].pk)
     compute(make_workunit(job.task_key), host, canonical=True)
@@ -147,22 +147,22 @@ def test_what_is_on_its_way_to_a_job_does_not_reach_it(ada, host, jobs, state):
     assert again.task_key != job.task_key
 
 
-def test_what_somebody_computes_who_may_no_more_goes_to_others(ada, bob, host):
+def test_revoking_an_admission_expires_the_users_results(ada, bob, host):
     people.admit(user=bob, actor=ada)
-    mine = under_way(make_workunit(), host)
+    mine = in_progress(make_workunit(), host)
     people.unadmit(user=bob, actor=ada)
     mine.refresh_from_db()
     assert mine.deadline <= time.time()
 
 
-def test_whoever_is_caught_by_the_validator_computes_nothing_more(bob, host):
-    mine = under_way(make_workunit(), host)
+def test_a_host_caught_by_the_validator_loses_its_results(bob, host):
+    mine = in_progress(make_workunit(), host)
     hosts.after_distrust(host=host, reason="It lied.", unconfirmed=[])
     mine.refresh_from_db()
     assert mine.deadline <= time.time()
 
 
-def test_a_cancelled_tournament_plays_nothing_again(ada, host, jobs):
+def test_distrust_requeues_nothing_in_a_cancelled_tournament(ada, host, jobs):
     compute(make_workunit(jobs[0].task_key), host, canonical=True)
     jobs[0].tournament.state = "running"
     jobs[0].tournament.save()
@@ -170,9 +170,9 @@ def test_a_cancelled_tournament_plays_nothing_again(ada, host, jobs):
     assert hosts.distrust(host=host, reason="It lied.", actor=ada) == 0
 
 
-def test_what_a_distrusted_host_computes_is_given_to_others_at_once(ada, eve, host):
+def test_the_results_of_a_distrusted_host_are_reassigned_at_once(ada, eve, host):
     workunit = make_workunit()
-    mine, others = under_way(workunit, host), under_way(workunit, make_host(eve))
+    mine, others = in_progress(workunit, host), in_progress(workunit, make_host(eve))
     hosts.distrust(host=host, reason="It lied.", actor=ada)
     mine.refresh_from_db()
     others.refresh_from_db()
@@ -195,9 +195,9 @@ def test_an_aborted_workunit_is_cancelled_at_once(ada):
         workunits.abort(workunit=workunit, actor=ada)
 
 
-def test_a_reissued_workunit_waits_for_its_hosts_no_longer(ada, host):
+def test_reissuing_a_workunit_expires_its_running_results(ada, host):
     workunit = make_workunit()
-    under_way(workunit, host)
+    in_progress(workunit, host)
     assert workunits.reissue(workunit=workunit, actor=ada) == 1
     assert workunits.reissue(workunit=workunit, actor=ada) == 0
     assert len(due()) == 1
@@ -210,10 +210,10 @@ def test_a_workunit_that_has_ended_is_not_reissued(ada, host):
         workunits.reissue(workunit=workunit, actor=ada)
 
 
-def test_whose_result_is_sent_out_anew_has_missed_nothing(host, ada, tmp_path):
+def test_a_reissued_result_does_not_count_against_its_host(host, ada, tmp_path):
     Host.objects.filter(pk=host.pk).update(consecutive_valid=40)
     workunit = make_workunit()
-    result = under_way(workunit, host)
+    result = in_progress(workunit, host)
     workunits.reissue(workunit=workunit, actor=ada)
     daemon = Daemon(
         DjangoStore(), DocumentJudge(), project_settings(), outputs=lambda _: tmp_path / "none"
@@ -225,9 +225,9 @@ def test_whose_result_is_sent_out_anew_has_missed_nothing(host, ada, tmp_path):
     assert phase_of(result.server_state, result.outcome, result.validate_state) is Phase.LEFT
 
 
-def test_who_is_not_trusted_any_more_loses_the_jobs_of_trusted_hosts(host, ada):
+def test_revoking_trust_withdraws_trusted_only_results(host, ada):
     hosts.trust(host=host, actor=ada)
-    secret, to_settle, public = (under_way(make_workunit(str(n)), host) for n in range(3))
+    secret, to_settle, public = (in_progress(make_workunit(str(n)), host) for n in range(3))
     Result.objects.update(reach=Reach.VOLUNTEERS)
     Result.objects.filter(pk=secret.pk).update(reach=Reach.TRUSTED)
     Result.objects.filter(pk=to_settle.pk).update(for_trusted=True)

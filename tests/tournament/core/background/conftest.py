@@ -1,3 +1,5 @@
+"""Fixtures that provide `Chore`, a kind of background work that exists only in tests."""
+
 from __future__ import annotations
 
 from collections.abc import Callable
@@ -12,7 +14,7 @@ from tournament.core.background import work
 
 @pytest.fixture(scope="session")
 def django_db_setup(django_db_setup: None, django_db_blocker: Any) -> None:
-    """The test database with a table for the tests' own kind of work."""
+    """Add the table for the test-only `Chore` model to the test database."""
     with django_db_blocker.unblock(), connection.schema_editor() as editor:
         editor.create_model(Chore)
 
@@ -24,7 +26,7 @@ def chores(db: None, monkeypatch: pytest.MonkeyPatch) -> Chores:
 
 
 class Chores:
-    """Registers what a chore does and records which ones were woken."""
+    """Test helper that registers the runner for `Chore` rows and records their wake-up messages."""
 
     def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.woken: list[int] = []

@@ -1,4 +1,4 @@
-"""A kind of background work that exists in the tests only."""
+"""A model for a kind of background work that exists only in tests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The broker in files of the embedded site, and one that does not answer."""
+"""Tests for the file-based Celery broker, and for brokers that stop responding."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from tournament.core.background import broker
 @contextmanager
 def queue(root: Path, name: str = "checks") -> Iterator[SimpleQueue]:
     broker.install()
-    broker.Transport.global_state.clear()  # it remembers bindings of folders of other tests
+    broker.Transport.global_state.clear()  # it caches the queue bindings of earlier tests
     options = broker.make_folders(root)
     with Connection("filesystem://localhost", transport_options=options) as connection:
         simple = connection.SimpleQueue(name)
@@ -32,7 +32,7 @@ def queue(root: Path, name: str = "checks") -> Iterator[SimpleQueue]:
         simple.close()
 
 
-def test_messages_come_in_the_order_they_were_sent(tmp_path):
+def test_messages_arrive_in_the_order_they_were_sent(tmp_path):
     with queue(tmp_path) as checks:
         for number in range(20):
             checks.put({"number": number})
@@ -44,7 +44,7 @@ def test_messages_come_in_the_order_they_were_sent(tmp_path):
     assert got == list(range(20))
 
 
-def test_kinds_of_work_have_queues_of_their_own(tmp_path):
+def test_each_kind_of_work_has_its_own_queue(tmp_path):
     with queue(tmp_path, "checks") as checks, queue(tmp_path, "gifs") as gifs:
         gifs.put({"kind": "gif"})
         with pytest.raises(checks.Empty):
@@ -67,13 +67,13 @@ def test_a_half_written_message_is_never_seen(tmp_path, monkeypatch):
             checks.get(block=False)
 
 
-def test_the_folders_are_closed_to_others(tmp_path):
+def test_the_broker_folders_are_private(tmp_path):
     broker.make_folders(tmp_path / "broker")
     for folder in [tmp_path / "broker", *(tmp_path / "broker").iterdir()]:
         assert stat.S_IMODE(folder.stat().st_mode) == 0o700
 
 
-def test_nobody_waits_for_a_broker_that_is_silent(tmp_path):
+def test_sending_a_wake_up_does_not_block_on_an_unresponsive_broker(tmp_path):
     wakes = (
         "import django, signal; django.setup()\n"
         "from tournament.core.background import work\n"
@@ -89,8 +89,8 @@ def test_nobody_waits_for_a_broker_that_is_silent(tmp_path):
 
 
 @pytest.mark.stack
-def test_wakes_arrive_again_after_the_line_to_rabbitmq_fell_silent(tmp_path):
-    """It answers no message, so whoever keeps a line would write into the void for ever."""
+def test_wake_ups_resume_after_the_rabbitmq_connection_stalled(tmp_path):
+    """RabbitMQ confirms no message, so a sender that reused its connection would never recover."""
     sweeps = (
         "import django, time; django.setup()\n"
         "from tournament.core.background import work\n"

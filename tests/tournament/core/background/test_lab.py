@@ -1,4 +1,4 @@
-"""The lab lends a hand with checks and pictures, and nothing waits for it."""
+"""Tests for running upload checks and GIF rendering on lab machines, with a local fallback."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from tournament.results.replays.services import _drawn
 
 @pytest.fixture
 def site_with_lab(settings: Any) -> Iterator[None]:
-    """A site whose master hands jobs to a lab; nobody is there yet."""
+    """Configure the site to send tasks to lab machines, without starting any machine."""
     settings.PYMW_INTERFACE, settings.CELERY_BROKER_URL = lab.LAB, MEMORY
     lab._master.cache_clear()
     yield
@@ -43,7 +43,7 @@ def site_with_lab(settings: Any) -> Iterator[None]:
 def machine(
     site_with_lab: None, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> Iterator[list[str]]:
-    """A machine of the lab; the names of the functions that it was given."""
+    """Start a lab machine, and yield a list that collects the names of the functions it runs."""
     monkeypatch.setattr(lab, "_PATIENCE", 60.0)
     given: list[str] = []
     with lab_machine(
@@ -51,16 +51,16 @@ def machine(
     ) as executor:
         begin = executor._begin
 
-        def noted(master: str, attempt: str, job: Job) -> Any:
+        def recording_begin(master: str, attempt: str, job: Job) -> Any:
             given.append(job.document.function)
             return begin(master, attempt, job)
 
-        executor._begin = noted
+        executor._begin = recording_begin
         yield given
 
 
 @pytest.mark.slow
-def test_a_machine_of_the_lab_draws_pictures(machine: list[str], monkeypatch: pytest.MonkeyPatch):
+def test_a_lab_machine_renders_gifs_and_stills(machine: list[str], monkeypatch: pytest.MonkeyPatch):
     monkeypatch.setattr(pacman_engine.render, "render_gif", lambda replay: replay["a"].encode())
     monkeypatch.setattr(pacman_engine.render, "render_still", lambda replay: b"still")
     assert _drawn({"a": "film"}) == (b"film", b"still")
@@ -70,7 +70,7 @@ def test_a_machine_of_the_lab_draws_pictures(machine: list[str], monkeypatch: py
 @pytest.mark.slow
 @pytest.mark.django_db
 @pytest.mark.usefixtures("runtime_image")
-def test_a_machine_of_the_lab_checks_an_upload_and_its_steps_are_shown(
+def test_a_lab_machine_checks_an_upload_and_reports_progress(
     machine: list[str], bob: Any, bobs_team: Any, monkeypatch: pytest.MonkeyPatch
 ):
     shown: list[Any] = []
@@ -97,7 +97,7 @@ def test_a_machine_of_the_lab_checks_an_upload_and_its_steps_are_shown(
     assert shown[0]["verdict"] == "ready"
 
 
-def test_what_no_machine_takes_at_once_is_done_here(
+def test_a_task_runs_locally_if_no_lab_machine_takes_it(
     site_with_lab: None, monkeypatch: pytest.MonkeyPatch
 ):
     monkeypatch.setattr(lab, "_PATIENCE", 0.1)
@@ -106,16 +106,16 @@ def test_what_no_machine_takes_at_once_is_done_here(
     assert _drawn({}) == (b"film", b"still")
 
 
-def test_a_broker_that_no_other_machine_reaches_is_an_error_of_the_settings(settings: Any):
+def test_a_lab_with_a_local_only_broker_fails_the_system_check(settings: Any):
     settings.PYMW_INTERFACE, settings.CELERY_BROKER_URL = lab.LAB, "filesystem://localhost"
     assert [found.id for found in check_lab()] == ["tournament.E012"]
     settings.CELERY_BROKER_URL = "redis://127.0.0.1/0"
     assert check_lab() == []
 
 
-def test_what_is_not_for_the_lab_is_played_here_at_once(site_with_lab: None):
-    hands = FallbackInterface(lab.interface(), "inline")
-    with Master(hands) as master:
+def test_a_job_that_cannot_run_in_the_lab_runs_locally_at_once(site_with_lab: None):
+    interface = FallbackInterface(lab.interface(), "inline")
+    with Master(interface) as master:
         task = master.submit_task(lab.PLAY, ({"backend": "native"},))
         with pytest.raises(TaskError, match="missing or unknown fields"):
             task.result(60)
@@ -123,12 +123,12 @@ def test_what_is_not_for_the_lab_is_played_here_at_once(site_with_lab: None):
 
 
 @pytest.mark.parametrize("backend", ["none", "process", "native"])
-def test_whoever_reaches_the_broker_cannot_have_agents_run_outside_the_sandbox(backend: str):
+def test_a_broker_client_cannot_run_agents_outside_the_sandbox(backend: str):
     with pytest.raises(JobError, match="only with the wasm"):
         worker_tasks.play({"backend": backend}, progress=print)
 
 
-def test_a_check_reads_no_file_that_did_not_come_with_it(
+def test_a_check_reads_only_the_files_sent_with_it(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, runtime_image: Any
 ):
     monkeypatch.chdir(tmp_path)

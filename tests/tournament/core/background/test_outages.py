@@ -1,4 +1,4 @@
-"""A real worker takes work again after its real broker was unavailable."""
+"""Tests that a real worker resumes work after an outage of a real broker."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.subprocesses import Program
 pytestmark = [pytest.mark.stack, pytest.mark.system]
 
 RESUME_WITHIN = 60.0
-# The site's worker with one process. Its checks play nothing and wait for a file to appear.
+# The site's worker with a single process. Its checks play no matches and wait for a file to appear.
 WORKER = """
 import sys, time, django
 from pathlib import Path

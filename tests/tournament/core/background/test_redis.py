@@ -1,4 +1,4 @@
-"""A worker whose broker is Debian's Redis, over TLS and with a password as people type it."""
+"""Tests with a real Redis broker that uses TLS and a password with unescaped characters."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ WORKER = [sys.executable, "-u", str(ROOT / "manage.py"), "worker", "--skip-check
 
 
 class PrivateRedis(Redis):
-    """Over TLS, and with a password."""
+    """A Redis server that requires TLS and a password."""
 
     def __init__(self, folder: Path) -> None:
         super().__init__(folder)
@@ -53,7 +53,7 @@ def redis(tmp_path: Path) -> Iterator[PrivateRedis]:
     server.kill()
 
 
-def test_a_worker_outlives_its_broker_and_loses_nothing(redis: PrivateRedis, tmp_path: Path):
+def test_a_worker_survives_a_broker_restart_and_loses_no_work(redis: PrivateRedis, tmp_path: Path):
     environment = {"CELERY_BROKER_URL": redis.url, "SSL_CERT_FILE": str(redis.certificate)}
     site = Site(tmp_path, **environment)
     site.run("-m", "tests.seed_site", "people")
@@ -79,7 +79,7 @@ def _await_ready(site: Site, worker: Program, agents: int) -> None:
     )
 
 
-def test_the_doctor_says_whether_the_broker_answers(redis: PrivateRedis, settings, monkeypatch):
+def test_doctor_reports_whether_the_broker_is_reachable(redis: PrivateRedis, settings, monkeypatch):
     monkeypatch.setenv("SSL_CERT_FILE", str(redis.certificate))
     settings.CELERY_BROKER_URL = broker.address("CELERY_BROKER_URL", redis.url)
     settings.CELERY_BROKER_TRANSPORT_OPTIONS = connections.options(redis.url)

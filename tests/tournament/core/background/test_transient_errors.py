@@ -1,4 +1,4 @@
-"""Work that meets a full disk or the like: it waits, says why, and goes on by itself."""
+"""Tests that background work backs off after a transient error, reports it, and resumes."""
 
 from __future__ import annotations
 
@@ -17,26 +17,26 @@ from tournament.core.background.transient_errors import trouble, trouble_elsewhe
 from tournament.core.background.work import WorkState
 
 pytestmark = pytest.mark.django_db
-FULL = OSError(errno.ENOSPC, "No space left on device")
+DISK_FULL = OSError(errno.ENOSPC, "No space left on device")
 
 
-def break_down(error: Exception):
+def runner_raising(error: Exception):
     def runner(row: Chore) -> None:
         raise error
 
     return runner
 
 
-def time_passes() -> None:
+def end_back_off() -> None:
     Chore.objects.filter(rests_until__isnull=False).update(rests_until=timezone.now())
 
 
-def test_a_full_disk_uses_up_no_attempt_and_the_work_goes_on_by_itself(chores: Chores):
+def test_a_full_disk_costs_no_attempt_and_the_work_resumes(chores: Chores):
     chore = Chore.objects.create()
-    chores.are(break_down(FULL))
+    chores.are(runner_raising(DISK_FULL))
     for _ in range(work.MAX_ATTEMPTS + 1):
         work.run("chores", chore.pk)
-        time_passes()
+        end_back_off()
     chore.refresh_from_db()
     assert (chore.state, chore.attempt, chore.error) == ("queued", 0, "The disk is full.")
     chores.are(work.finish)
@@ -46,19 +46,19 @@ def test_a_full_disk_uses_up_no_attempt_and_the_work_goes_on_by_itself(chores: C
     assert (chore.state, chore.error, chore.rests_until) == ("done", "", None)
 
 
-def test_while_one_piece_waits_for_the_disk_no_other_of_its_kind_tries(chores: Chores):
+def test_a_back_off_pauses_all_work_of_the_same_kind(chores: Chores):
     first, second = Chore.objects.create(), Chore.objects.create()
-    chores.are(break_down(FULL))
+    chores.are(runner_raising(DISK_FULL))
     work.run("chores", first.pk)
     chores.are(work.finish)
     work.run("chores", second.pk)
     assert work.sweep(everything=True) == 0
     assert set(Chore.objects.values_list("state", flat=True)) == {WorkState.QUEUED}
-    time_passes()
+    end_back_off()
     assert work.sweep() == 2
 
 
-def test_a_clock_that_is_set_back_makes_no_rest_and_no_lease_longer(chores: Chores, time_machine):
+def test_setting_the_clock_back_extends_no_back_off_or_lease(chores: Chores, time_machine):
     chores.are(work.finish)
     work.claim(Chore, Chore.objects.create().pk)
     work.rest(work.claim(Chore, Chore.objects.create().pk), "The disk is full.")
@@ -67,12 +67,12 @@ def test_a_clock_that_is_set_back_makes_no_rest_and_no_lease_longer(chores: Chor
     assert work.sweep() == 2
 
 
-def test_a_cause_is_known_wherever_it_stands_in_a_text():
+def test_a_transient_cause_is_recognised_anywhere_in_a_message():
     text = f"cannot start a worker with python: {OSError(errno.EMFILE, 'Too many open files')}"
     assert trouble_elsewhere(text) == "Too many files are open."
 
 
-def test_who_looks_after_the_site_sees_what_waits_and_what_failed(chores: Chores):
+def test_the_backlog_lists_waiting_and_failed_work(chores: Chores):
     chores.are(work.finish)
     assert backlogs() == []
     work.rest(work.claim(Chore, Chore.objects.create().pk), "The disk is full.")
@@ -80,7 +80,7 @@ def test_who_looks_after_the_site_sees_what_waits_and_what_failed(chores: Chores
     assert backlogs() == [Backlog("chores", "chores", 1, 1, "The disk is full.")]
 
 
-def test_all_that_failed_can_be_tried_again_at_once(chores: Chores):
+def test_all_failed_work_can_be_retried_at_once(chores: Chores):
     chores.are(work.finish)
     for _ in range(3):
         work.fail(work.claim(Chore, Chore.objects.create().pk), "broken", for_good=True)
@@ -89,10 +89,10 @@ def test_all_that_failed_can_be_tried_again_at_once(chores: Chores):
     assert set(Chore.objects.values_list("state", "attempt")) == {("queued", 0)}
 
 
-def test_a_fault_is_traced_back_to_the_surroundings():
+def test_an_exception_is_traced_to_its_transient_cause():
     wrapped = RuntimeError("the picture cannot be kept")
-    wrapped.__cause__ = FULL
-    assert trouble(wrapped) == trouble_elsewhere(str(FULL)) == "The disk is full."
+    wrapped.__cause__ = DISK_FULL
+    assert trouble(wrapped) == trouble_elsewhere(str(DISK_FULL)) == "The disk is full."
     assert "memory" in trouble(MemoryError())
     assert trouble(OperationalError("gone away")) == "Database error: gone away"
     assert trouble(ValueError("our own")) == trouble_elsewhere("our own") == ""

@@ -1,3 +1,5 @@
+"""Tests for claiming, finishing, retrying and sweeping rows of background work."""
+
 from __future__ import annotations
 
 import os
@@ -17,15 +19,15 @@ pytestmark = [pytest.mark.django_db, pytest.mark.database]
 
 
 def dead_owner() -> str:
-    """The token of a process of this host that has ended."""
+    """Return the lease owner token of a local process that has exited."""
     code = "from tournament.core.background import lease_owner; print(lease_owner.new_owner())"
     return subprocess.run(
         [sys.executable, "-c", code], capture_output=True, text=True, check=True
     ).stdout.strip()
 
 
-def lose(chore: Chore, **fields: object) -> None:
-    """Leave the row as a worker does that is killed in the middle."""
+def abandon(chore: Chore, **fields: object) -> None:
+    """Put the row in the state that a worker leaves behind when it is killed mid-task."""
     Chore.objects.filter(pk=chore.pk).update(
         state=WorkState.RUNNING,
         attempt=1,
@@ -49,7 +51,7 @@ def test_a_row_that_does_not_exist_is_not_claimed():
     assert work.claim(Chore, 404) is None
 
 
-def test_finishing_keeps_the_result_and_the_time():
+def test_finishing_stores_the_result_and_the_time():
     row = work.claim(Chore, Chore.objects.create().pk)
     work.finish(row, note="swept")
     kept = Chore.objects.get()
@@ -63,21 +65,21 @@ def test_a_finished_row_is_never_claimed_again():
     assert work.claim(Chore, row.pk) is None
 
 
-def test_a_row_whose_worker_was_killed_is_lost_at_once_and_can_be_claimed():
+def test_the_lease_of_a_killed_worker_expires_at_once():
     chore = Chore.objects.create()
-    lose(chore)
+    abandon(chore)
     assert [row.pk for row in work.expired(Chore)] == [chore.pk]
     assert work.claim(Chore, chore.pk).attempt == 2
 
 
-def test_a_row_of_a_living_worker_is_lost_only_when_its_lease_is_over():
+def test_the_lease_of_a_live_worker_lasts_until_its_deadline():
     row = work.claim(Chore, Chore.objects.create().pk)
     assert work.expired(Chore) == []
     Chore.objects.update(lease_until=timezone.now() - timedelta(seconds=1))
     assert [lost.pk for lost in work.expired(Chore)] == [row.pk]
 
 
-def test_the_slow_worker_that_was_replaced_cannot_write_its_result():
+def test_a_worker_that_lost_its_lease_cannot_store_its_result():
     slow = work.claim(Chore, Chore.objects.create().pk)
     Chore.objects.update(lease_until=timezone.now() - timedelta(seconds=1))
     quick = work.claim(Chore, slow.pk)
@@ -87,7 +89,7 @@ def test_the_slow_worker_that_was_replaced_cannot_write_its_result():
     assert Chore.objects.get().note == "quick"
 
 
-def test_an_error_of_the_runner_gives_the_row_back_and_the_third_one_fails_it(chores: Chores):
+def test_a_runner_error_requeues_the_row_and_the_third_fails_it(chores: Chores):
     def breaks(row: Chore) -> None:
         raise OSError("no more disk")
 
@@ -110,7 +112,7 @@ def test_a_runner_that_forgets_to_finish_its_row_is_an_error(chores: Chores):
     assert "did not finish its row" in chore.error
 
 
-def test_a_failed_row_can_be_tried_again(chores: Chores):
+def test_a_failed_row_can_be_retried(chores: Chores):
     row = work.claim(Chore, Chore.objects.create().pk)
     work.fail(row, "broken", for_good=True)
     assert work.retry(row)
@@ -119,7 +121,7 @@ def test_a_failed_row_can_be_tried_again(chores: Chores):
     assert Chore.objects.get().state == WorkState.DONE
 
 
-def test_a_wake_that_comes_twice_does_the_work_once(chores: Chores):
+def test_a_duplicate_wake_up_runs_the_work_once(chores: Chores):
     runs = []
 
     def count(row: Chore) -> None:
@@ -133,55 +135,55 @@ def test_a_wake_that_comes_twice_does_the_work_once(chores: Chores):
     assert runs == [chore.pk]
 
 
-def test_the_sweeper_wakes_lost_and_waiting_rows_but_no_others(chores: Chores):
+def test_the_sweeper_wakes_only_abandoned_and_queued_rows(chores: Chores):
     chores.are(work.finish)
     waiting, lost, running, done = (Chore.objects.create() for _ in range(4))
-    lose(lost)
+    abandon(lost)
     work.claim(Chore, running.pk)
     work.finish(work.claim(Chore, done.pk))
     assert work.sweep() == 2
     assert sorted(chores.woken) == [waiting.pk, lost.pk]
 
 
-def test_a_sweep_wakes_only_some_of_a_long_queue_and_the_first_one_all(chores: Chores):
+def test_a_sweep_is_capped_unless_it_is_a_full_sweep(chores: Chores):
     chores.are(work.finish)
     Chore.objects.bulk_create([Chore() for _ in range(work.WAKES_PER_SWEEP + 5)])
     assert work.sweep() == work.WAKES_PER_SWEEP
     assert work.sweep(everything=True) == work.WAKES_PER_SWEEP + 5
 
 
-def test_a_row_that_kills_every_worker_is_given_up(chores: Chores):
+def test_a_row_that_kills_every_worker_finally_fails(chores: Chores):
     chores.are(work.finish)
     chore = Chore.objects.create()
-    lose(chore, attempt=work.MAX_ATTEMPTS)
+    abandon(chore, attempt=work.MAX_ATTEMPTS)
     assert work.sweep() == 0
     chore.refresh_from_db()
     assert chore.state == WorkState.FAILED
     assert "after 10 attempts" in chore.error
 
 
-def test_states_change_only_along_the_table():
+def test_an_invalid_state_transition_is_rejected():
     row = work.claim(Chore, Chore.objects.create().pk)
     work.finish(row)
     with pytest.raises(ValueError, match="cannot go from done to queued"):
         work.fail(row, "too late")
 
 
-def test_an_owner_is_dead_when_its_process_is_and_alive_while_it_runs():
+def test_an_owner_is_dead_only_after_its_process_exits():
     assert not lease_owner.is_dead(lease_owner.new_owner())
     assert lease_owner.is_dead(dead_owner())
 
 
 @pytest.mark.parametrize("token", ["", "nonsense", "another-host/boot/1/2/aa", "a/b/c"])
-def test_nothing_is_said_about_owners_elsewhere(token):
+def test_remote_or_malformed_owners_are_not_considered_dead(token):
     assert not lease_owner.is_dead(token)
 
 
-def test_a_reused_process_number_does_not_keep_an_owner_alive():
+def test_a_reused_pid_does_not_keep_an_owner_alive():
     host, boot, _, started, nonce = lease_owner.new_owner().split("/")
     assert lease_owner.is_dead(f"{host}/{boot}/{os.getpid()}/{int(started) + 1}/{nonce}")
 
 
-def test_a_reboot_ends_every_owner_of_the_host():
+def test_owners_from_before_a_reboot_are_dead():
     host, _, pid, started, nonce = lease_owner.new_owner().split("/")
     assert lease_owner.is_dead(f"{host}/otherone/{pid}/{started}/{nonce}")

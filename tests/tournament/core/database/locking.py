@@ -1,6 +1,7 @@
-"""Which tables a transaction locks, in which order, as its statements tell.
+"""A lock-order check that infers from SQL statements which tables a transaction locks.
 
-SQLite locks no rows. Its statements tell all the same, and the watch takes the words out again.
+SQLite has no row locks. The check makes Django emit `FOR UPDATE` anyway, and removes the clause
+before SQLite runs the statement.
 """
 
 from __future__ import annotations
@@ -25,9 +26,10 @@ _ADDED = re.compile(rf"\s*INSERT (?:IGNORE )?INTO {_NAME} \(([^)]*)\)")
 
 
 class Watch:
-    """What this thread's present transaction has locked, and each lock that came out of order.
+    """Tracker of the tables that the current transaction has locked, and of lock-order violations.
 
-    Inside the transaction that a test is wrapped in, the next one is that of the code at hand.
+    The transaction that wraps a test is ignored. The next nested block counts as the transaction of
+    the code under test.
     """
 
     def __init__(self) -> None:
@@ -37,21 +39,24 @@ class Watch:
         self._around = len(connection.atomic_blocks)
 
     def begins(self) -> None:
-        """Called before a block of `transaction.atomic` is entered."""
+        """Reset the held locks if the `transaction.atomic` block about to be entered is
+        outermost.
+        """
         if len(connection.atomic_blocks) == self._around:
             self._held, self._locked = [], []
 
     def __call__(self, execute: Callable, sql: str, params: Any, many: bool, context: Any) -> Any:
-        """An execute wrapper."""
+        """Check the locks that the statement takes, then execute it (a Django execute wrapper)."""
         if len(connection.atomic_blocks) > self._around:
-            # In which order one statement locks them is the database's business.
+            # The database decides the order of the locks within a single statement.
             models = {_label(table) for table in locked_by(sql, params, many)}
             for model in sorted(models.intersection(ORDER), key=ORDER.index):
                 self._lock(model, waits="SKIP LOCKED" not in sql)
             for model in models.intersection(GUARDED):
                 self._need(GUARDED[model], model)
             if added := _ADDED.match(sql):
-                self._held.append(_label(added[1]))  # what refers to it now refers to a new row
+                # Later references to this table are taken to point at the new row.
+                self._held.append(_label(added[1]))
         if connection.vendor == "sqlite":
             sql = _LOCKING.sub("", sql)
         return execute(sql, params, many, context)
@@ -72,24 +77,24 @@ class Watch:
 
 @contextmanager
 def watched_locks(monkeypatch: Any) -> Iterator[list[str]]:
-    """The breaches of the order of locks, as sentences, by transactions of this thread."""
-    watch = Watch()
-    enter, watched = transaction.Atomic.__enter__, threading.get_ident()
+    """Check this thread's transactions, and yield a list that collects lock-order violations."""
+    checker = Watch()
+    enter, thread_id = transaction.Atomic.__enter__, threading.get_ident()
 
     def entering(block: transaction.Atomic) -> None:
-        if threading.get_ident() == watched:
-            watch.begins()
+        if threading.get_ident() == thread_id:
+            checker.begins()
         enter(block)
 
     monkeypatch.setattr(transaction.Atomic, "__enter__", entering)
     for feature in ("has_select_for_update", "has_select_for_update_skip_locked"):
         monkeypatch.setattr(connection.features, feature, True)
-    with connection.execute_wrapper(watch):
-        yield watch.breaches
+    with connection.execute_wrapper(checker):
+        yield checker.breaches
 
 
 def locked_by(sql: str, params: Any, many: bool = False) -> Iterator[str]:
-    """The tables of which a statement locks rows that others may want."""
+    """Yield the tables in which the statement locks rows that other transactions may need."""
     written = _WRITTEN.match(sql)
     if written:
         yield written[1]
@@ -101,17 +106,17 @@ def locked_by(sql: str, params: Any, many: bool = False) -> Iterator[str]:
 
 
 def _parents_of_new(table: str, columns: Sequence[str], rows: Any) -> Iterator[str]:
-    """A new row locks those that it refers to."""
+    """Yield the tables that the inserted rows refer to. An insert locks the referenced rows."""
     parents = _references(table)
-    for place, column in enumerate(columns):
-        values = (value for row in rows for value in row[place :: len(columns)])
+    for index, column in enumerate(columns):
+        values = (value for row in rows for value in row[index :: len(columns)])
         if column in parents and any(value is not None for value in values):
             yield parents[column]
 
 
 @cache
 def _references(table: str) -> dict[str, str]:
-    """By column, the table that it refers to."""
+    """Return a dict that maps each foreign key column of `table` to the referenced table."""
     return {
         field.column: field.related_model._meta.db_table
         for field in _models()[table]._meta.local_concrete_fields

@@ -1,4 +1,4 @@
-"""Threads that share a process's database connections."""
+"""Tests for the pool of database connections that the threads of a process share."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ from tournament.domain.accounts.models import User
 
 pytestmark = pytest.mark.database
 
-FULL = OSError(1040, "Too many connections")
+TOO_MANY_CONNECTIONS = OSError(1040, "Too many connections")
 
 
 class Server:
-    """Lets in so many at a time."""
+    """A fake database server that accepts a limited number of simultaneous connections."""
 
     def __init__(self, most: int) -> None:
         self.most, self.open, self.made = most, 0, 0
@@ -32,7 +32,7 @@ class Server:
     def connect(self) -> Connection:
         with self._lock:
             if self.open >= self.most:
-                raise FULL
+                raise TOO_MANY_CONNECTIONS
             self.open, self.made = self.open + 1, self.made + 1
         return Connection(self)
 
@@ -49,7 +49,7 @@ class Connection:
         self.server.open -= 1
 
 
-def test_more_threads_than_connections_take_turns():
+def test_threads_share_a_smaller_number_of_connections():
     server, pool, done = Server(most=3), Pool(lambda _: 3), Counter()
 
     def work() -> None:
@@ -67,7 +67,7 @@ def test_more_threads_than_connections_take_turns():
     assert server.made <= 3
 
 
-def test_who_comes_first_gets_the_next_connection():
+def test_waiting_threads_get_connections_in_fifo_order():
     server, pool, served = Server(most=1), Pool(lambda _: 1), []
     only, _ = pool.take(server.connect)
 
@@ -88,7 +88,7 @@ def test_who_comes_first_gets_the_next_connection():
     assert served == [0, 1, 2, 3, 4]
 
 
-def test_a_connection_that_the_server_has_ended_is_replaced():
+def test_a_connection_closed_by_the_server_is_replaced():
     server, pool = Server(most=1), Pool(lambda _: 1)
     first, _ = pool.take(server.connect)
     first.broken = True
@@ -98,7 +98,7 @@ def test_a_connection_that_the_server_has_ended_is_replaced():
     assert second is not first
 
 
-def test_a_connection_that_nobody_needs_any_more_is_closed(monkeypatch):
+def test_an_idle_connection_is_closed(monkeypatch):
     server, pool = Server(most=2), Pool(lambda _: 2)
     both = [pool.take(server.connect)[0] for _ in range(2)]
     monkeypatch.setattr(pools, "IDLE", -1.0)
@@ -107,16 +107,16 @@ def test_a_connection_that_nobody_needs_any_more_is_closed(monkeypatch):
     assert server.open == 0
 
 
-def test_a_full_server_is_asked_again_until_somebody_leaves(monkeypatch):
+def test_connecting_to_a_full_server_is_retried(monkeypatch):
     server = Server(most=1)
-    stranger = server.connect()
+    other_client = server.connect()
     pause = threading.Event()
-    monkeypatch.setattr(pools.time, "sleep", lambda _: (stranger.close(), pause.set()))
+    monkeypatch.setattr(pools.time, "sleep", lambda _: (other_client.close(), pause.set()))
     assert patiently(server.connect).server is server
     assert pause.is_set()
 
 
-def test_nobody_waits_for_ever(monkeypatch):
+def test_waiting_for_a_connection_times_out(monkeypatch):
     server, pool = Server(most=1), Pool(lambda _: 1)
     pool.take(server.connect)
     monkeypatch.setattr(pools, "PATIENCE", 0.0)
@@ -130,43 +130,43 @@ def test_nobody_waits_for_ever(monkeypatch):
     ("most", "most_of_user", "processes", "each"),
     [(151, 0, 3, 21), (151, 60, 3, 6), (1000, 0, 1, 64), (30, 0, 4, 1), (10, 0, 1, -6)],
 )
-def test_what_a_process_may_hold_follows_from_what_the_server_allows(
+def test_the_per_process_limit_is_derived_from_the_server_limit(
     settings, most, most_of_user, processes, each
 ):
     settings.WEB_PROCESSES, settings.WEB_THREADS, settings.WORKER_PROCESSES = processes, 64, 2
-    room = Room.of(most, most_of_user)
-    assert room.each == each
-    assert (room.allowed >= room.needed) == (each >= LEAST)
+    limit = Room.of(most, most_of_user)
+    assert limit.each == each
+    assert (limit.allowed >= limit.needed) == (each >= LEAST)
 
 
-on_a_server = pytest.mark.skipif(connection.vendor != "mysql", reason="needs a database server")
+needs_mysql = pytest.mark.skipif(connection.vendor != "mysql", reason="needs a database server")
 
 
-@on_a_server
+@needs_mysql
 @pytest.mark.django_db
-def test_the_doctor_says_when_the_settings_need_more_than_the_server_allows(settings):
-    def said() -> list[str]:
+def test_doctor_warns_when_the_settings_need_too_many_connections(settings):
+    def warnings() -> list[str]:
         found = checks.run_checks(databases=["default"])
         return [message.msg for message in found if message.id == "tournament.W010"]
 
-    assert said() == []
+    assert warnings() == []
     settings.WEB_PROCESSES = 64
-    (warning,) = said()
+    (warning,) = warnings()
     assert re.findall(r"\d+", warning) == ["151", "534", "64"]
 
 
-@on_a_server
+@needs_mysql
 @pytest.mark.django_db(transaction=True)
-def test_a_thread_that_waits_for_the_network_has_no_connection(monkeypatch):
+def test_a_thread_releases_its_connection_while_reading_the_request(monkeypatch):
     monkeypatch.setattr(request_scope, "pool", None)
     idle = []
 
-    def look() -> bytes:
+    def record_idle() -> bytes:
         idle.append(len(request_scope.pool._idle))
         return b""
 
     class Network:
-        read = staticmethod(look)
+        read = staticmethod(record_idle)
 
     def application(environ, start_response):
         User.objects.exists()
@@ -178,7 +178,7 @@ def test_a_thread_that_waits_for_the_network_has_no_connection(monkeypatch):
     def serve() -> None:
         shared = request_scope.share(application)
         shared({"wsgi.input": Network()}, None)
-        look()
+        record_idle()
         request_scope.pool.drop(request_scope.pool._idle.pop()[0])
 
     at_once(serve)

@@ -1,4 +1,4 @@
-"""How breaches of the order of locks are found; `_locks_in_order` watches all other tests."""
+"""Tests for the lock-order check, which the `_locks_in_order` fixture applies to other tests."""
 
 from __future__ import annotations
 
@@ -17,10 +17,10 @@ pytestmark = pytest.mark.database
 
 @pytest.fixture(autouse=True)
 def _locks_in_order():
-    """Here the order is broken on purpose."""
+    """Disable the automatic lock-order check, because these tests violate the order on purpose."""
 
 
-def test_every_table_of_the_site_has_its_place():
+def test_every_model_appears_in_the_lock_order():
     ours = [m for m in apps.get_models() if m.__module__.startswith("tournament.")]
     assert sorted(model._meta.label for model in ours) == sorted([*ORDER, *GUARDED])
 
@@ -39,19 +39,19 @@ def test_every_table_of_the_site_has_its_place():
         ),
     ],
 )
-def test_a_statement_tells_what_it_locks(sql, params, tables):
+def test_locked_tables_are_inferred_from_the_sql(sql, params, tables):
     assert list(locked_by(sql, params)) == tables
 
 
 @pytest.mark.django_db
-def test_a_transaction_that_breaks_the_order_is_noticed(monkeypatch):
+def test_a_lock_order_violation_is_detected(monkeypatch):
     tournament = make_tournament()
-    with watched_locks(monkeypatch) as breaches:
+    with watched_locks(monkeypatch) as violations:
         with transaction.atomic():
             Tournament.objects.select_for_update().get()
             record(tournament=tournament, action="edit", sentence="In order.")
-        assert breaches == []
+        assert violations == []
         with transaction.atomic():
             Tournament.objects.select_for_update().get()
             MasterSeat.objects.select_for_update().first()
-        assert breaches == ["tournaments.MasterSeat after tournaments.Tournament"]
+        assert violations == ["tournaments.MasterSeat after tournaments.Tournament"]

@@ -1,3 +1,5 @@
+"""Tests for the content-addressed file store."""
+
 from __future__ import annotations
 
 import hashlib
@@ -10,31 +12,31 @@ import pytest
 from tournament.core.files import store
 
 
-def test_content_comes_back_under_its_hash():
+def test_content_is_stored_under_its_hash():
     name = store.put(b"moves")
     assert name == hashlib.sha256(b"moves").hexdigest()
     assert store.get(name) == b"moves"
     assert store.path(name).read_bytes() == b"moves"
 
 
-def test_the_same_content_is_kept_once(settings):
+def test_identical_content_is_stored_once(settings):
     assert store.put(b"x") == store.put(b"x")
     assert len([p for p in settings.VAR.rglob("*") if p.is_file()]) == 1
 
 
-def test_only_the_sites_user_can_read_it(settings):
+def test_stored_files_are_readable_only_by_their_owner(settings):
     path = store.path(store.put(b"secret"))
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
     assert stat.S_IMODE(path.parent.stat().st_mode) == 0o700
 
 
 @pytest.mark.parametrize("name", ["0" * 64, "", "../secret_key", "A" * 64, "0" * 63, "/etc/passwd"])
-def test_what_is_not_there_is_missing(name):
+def test_an_unknown_or_invalid_name_raises_missing(name):
     with pytest.raises(store.Missing):
         store.get(name)
 
 
-def test_many_writers_of_the_same_content_agree(settings):
+def test_concurrent_writers_of_the_same_content_do_not_conflict(settings):
     data = b"z" * 200_000
     with ThreadPoolExecutor(8) as pool:
         names = set(pool.map(lambda _: store.put(data), range(32)))
@@ -53,7 +55,7 @@ def test_a_full_disk_leaves_nothing_behind(settings, monkeypatch):
     assert [p for p in settings.VAR.rglob("*") if p.is_file()] == []
 
 
-def test_what_a_killed_writer_left_is_removed_when_it_is_old(settings):
+def test_old_temporary_files_are_removed(settings):
     data = b"again"
     folder = store.path(store.put(data)).parent
     (folder / "new-old").touch()

@@ -1,4 +1,4 @@
-"""Who sends something in time is in time, however long the server takes for it."""
+"""Tests that deadlines apply to the time a request arrives, not the time it is processed."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def clock() -> Iterator[Any]:
 
 @pytest.fixture
 def busy(clock: Any, monkeypatch: pytest.MonkeyPatch) -> None:
-    """A server that comes to each request seven seconds after it arrived."""
+    """Make the server process each request seven seconds after it arrives."""
 
     def late(*_: Any) -> None:
         clock.shift(timedelta(seconds=7))
@@ -44,13 +44,15 @@ def test_an_upload_counts_as_of_its_arrival(client_of, bob, bobs_team, busy, clo
         name="Cup", actor=None, layouts=["glowworm", "fireflies"], submissions_close_at=closes
     )
     client_of(bob).post("/my-team/upload/", form(SOURCE))
-    (place,) = places_of(cup)
-    assert place.is_awaited == in_time
-    assert (Reason.LATE in place.why) == (not in_time)
+    (entrant,) = places_of(cup)
+    assert entrant.is_awaited == in_time
+    assert (Reason.LATE in entrant.why) == (not in_time)
 
 
 @pytest.mark.django_db
-def test_so_do_a_choice_and_the_answer_to_an_invitation(client_of, bob, vic, bobs_team, busy):
+def test_a_choice_and_an_invitation_reply_count_as_of_their_arrival(
+    client_of, bob, vic, bobs_team, busy
+):
     first = ready_agent(bobs_team, bob)
     ready_agent(bobs_team, bob)
     ends = timezone.now() + timedelta(seconds=1)
@@ -64,12 +66,12 @@ def test_so_do_a_choice_and_the_answer_to_an_invitation(client_of, bob, vic, bob
 
 @pytest.fixture
 def connection() -> Iterator[tuple[socket.socket, socket.socket]]:
-    """A visitor's end of a connection, and the server's."""
+    """Yield the client socket and the server socket of a TCP connection."""
     server = socket.create_server(("127.0.0.1", 0))
-    with server, socket.create_connection(server.getsockname()) as visitor:
+    with server, socket.create_connection(server.getsockname()) as client:
         ours, _ = server.accept()
         with ours:
-            yield visitor, ours
+            yield client, ours
 
 
 def _age_of(connection: socket.socket) -> timedelta:
@@ -77,23 +79,23 @@ def _age_of(connection: socket.socket) -> timedelta:
         return timezone.now() - arrived()
 
 
-def test_a_request_that_waited_for_a_thread_arrived_when_it_came(connection):
-    visitor, server = connection
-    visitor.sendall(b"POST / HTTP/1.1\r\n")
+def test_time_spent_waiting_for_a_thread_does_not_delay_the_arrival(connection):
+    client, server = connection
+    client.sendall(b"POST / HTTP/1.1\r\n")
     sent, enough = timezone.now(), timedelta(milliseconds=100)
     while timezone.now() - sent < enough:
         pass
     assert _age_of(server) > enough / 2
 
 
-def test_a_connection_that_was_opened_early_makes_no_request_earlier(connection):
+def test_opening_a_connection_early_does_not_backdate_a_request(connection):
     opened, enough = timezone.now(), timedelta(milliseconds=100)
     while timezone.now() - opened < enough:
         pass
     assert _age_of(connection[1]) < enough / 2
 
 
-def test_nobody_holds_a_deadline_open_with_a_request_that_never_ends(clock):
+def test_an_endless_request_cannot_hold_a_deadline_open(clock):
     def answer(request: Any) -> Any:
         clock.shift(timedelta(days=1))
         return arrived()
@@ -106,7 +108,7 @@ def test_nobody_holds_a_deadline_open_with_a_request_that_never_ends(clock):
     ("told", "trusted", "seconds"),
     [("12.345", True, 12.345), ("12.345", False, 0), ("nan", True, 0), ("-5", True, 0)],
 )
-def test_a_proxy_of_ours_may_say_for_how_long_it_had_the_request(
+def test_only_a_trusted_proxy_can_report_the_age_of_a_request(
     clock, settings, rf, told, trusted, seconds
 ):
     settings.PROXY_REQUEST_TIME = trusted

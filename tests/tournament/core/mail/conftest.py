@@ -1,3 +1,5 @@
+"""Fixtures for the email tests: a local SMTP server and an instructor's client."""
+
 from __future__ import annotations
 
 import pytest

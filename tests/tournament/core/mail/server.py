@@ -21,10 +21,11 @@ SILENCE = "silence"
 
 
 class MailServer:
-    """`replies` maps (step, recipient) to a reply; "*" matches every recipient.
+    """An SMTP handler with scripted replies.
 
-    The steps are MAIL, RCPT, DATA (the command) and END (the end of DATA). HANG_UP closes the
-    connection. SILENCE, at END, withholds the confirmation until `release` is set.
+    `replies` maps (step, recipient) to a reply, and "*" matches every recipient. The steps are
+    MAIL, RCPT, DATA (the command) and END (the end of DATA). The reply `HANG_UP` closes the
+    connection. The reply `SILENCE`, at END, withholds the confirmation until `release` is set.
     """
 
     def __init__(self) -> None:
@@ -74,7 +75,7 @@ class _Session(SMTP):
     async def smtp_DATA(self, arg):
         reply = self.event_handler.reply("DATA", self.envelope.rcpt_tos[0])
         if reply == HANG_UP:
-            # Corked, so that the client sees the go-ahead and the end of the stream together.
+            # TCP_CORK makes the client receive the go-ahead and the end of the stream together.
             connection = self.transport.get_extra_info("socket")
             connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 1)
             self.transport.write(b"354 Go ahead\r\n")
@@ -88,7 +89,7 @@ class _Session(SMTP):
 
 @contextmanager
 def running(*, ssl: Any = None, **options: Any) -> Iterator[MailServer]:
-    """`options` are those of aiosmtpd's SMTP class."""
+    """Run a `MailServer` in a thread and yield it. `options` go to aiosmtpd's `SMTP` class."""
     server, loop = MailServer(), asyncio.new_event_loop()
     listener = loop.run_until_complete(
         loop.create_server(

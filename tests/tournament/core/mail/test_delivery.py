@@ -1,4 +1,4 @@
-"""Course invitations through a real SMTP server that delays, rejects and drops them."""
+"""Tests for sending course invitations to an SMTP server that delays, rejects or drops them."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def _roster(clock, staff):
 
 @pytest.fixture
 def sweep(monkeypatch):
-    """Run what the sweeper wakes, and what that wakes in turn."""
+    """Return a function that sweeps for queued work and runs it, including any follow-up work."""
     woken = []
     monkeypatch.setattr(wakeups, "send", lambda *wake: woken.append(wake))
 
@@ -39,7 +39,7 @@ def sweep(monkeypatch):
     return run
 
 
-def umas():
+def umas_email():
     return InvitationMail.objects.get(enrolment__email=UMA)
 
 
@@ -63,7 +63,7 @@ def join_waiting_threads():
 def test_a_temporary_failure_delays_only_that_email(server, sweep, clock, staff, step, reply):
     server.replies[step, UMA] = reply
     sweep()
-    work.run("mails", umas().pk)  # a duplicate wake-up does not cut the delay short
+    work.run("mails", umas_email().pk)  # a duplicate wake-up does not cut the delay short
     assert (server.recipients(), server.attempts.count(UMA)) == ([YAN, ZOE], 1)
     assert not work.waits(next(kind for kind in work.kinds() if kind.name == "mails"))
     assert reply == HANG_UP or reply in text_of(staff.get(PAGE))
@@ -81,7 +81,7 @@ def test_a_permanent_failure_ends_only_that_email(server, sweep, clock, staff, s
         sweep()
         clock.shift(HOUR)
     assert (server.recipients(), server.attempts.count(UMA)) == ([YAN, ZOE], 1)
-    assert not umas().is_unconfirmed
+    assert not umas_email().is_unconfirmed
     for page in (PAGE, "/instructor/people/", place("uma").get_absolute_url()):
         assert "550 5.7.1 &lt;b&gt;Refused&lt;/b&gt; by policy" in staff.get(page).text
 
@@ -102,16 +102,16 @@ def test_retries_slow_down_and_end_after_some_days(server, sweep, clock):
     for step in (MINUTE * 2, MINUTE * 5, HOUR, DAY, DAY):
         clock.shift(step)
         sweep()
-        assert umas().is_deferred
+        assert umas_email().is_deferred
     clock.shift(HOUR)
     sweep()
     assert server.attempts.count(UMA) == 6
     clock.shift(3 * DAY)
     sweep()
-    assert (umas().state, "Mailbox full" in umas().error) == ("failed", True)
+    assert (umas_email().state, "Mailbox full" in umas_email().error) == ("failed", True)
 
 
-def test_a_deferred_batch_does_not_return_all_at_once():
+def test_retries_of_a_deferred_batch_are_spread_out():
     minutes = {mail.retry_delay(HOUR) // MINUTE for _ in range(300)}
     assert len(minutes) > 10
 
@@ -137,7 +137,7 @@ def test_an_unconfirmed_email_is_sent_again_only_on_request(server, sweep, clock
         assert "may not have arrived" in text_of(staff.get(page))
     server.replies.clear()
     url, data = {
-        "list": (f"{PAGE}send/", {"email": f"mails:{umas().pk}"}),
+        "list": (f"{PAGE}send/", {"email": f"mails:{umas_email().pk}"}),
         "person": (f"/people/{place('uma').pk}/remind/", {}),
         "overview": ("/instructor/work/again/", {"kind": "mails"}),
     }[button]
@@ -145,7 +145,7 @@ def test_an_unconfirmed_email_is_sent_again_only_on_request(server, sweep, clock
     sweep()
     first, second = (message for message in server.accepted if message["To"] == UMA)
     assert (first["Message-ID"], first["Subject"]) == (second["Message-ID"], second["Subject"])
-    assert umas().state == "done"
+    assert umas_email().state == "done"
 
 
 @pytest.mark.parametrize(
@@ -156,15 +156,15 @@ def test_a_killed_worker_neither_loses_nor_repeats_an_email(
     server, sweep, clock, owner, name, is_unconfirmed
 ):
     with patch.object(owner, name, side_effect=SystemExit), pytest.raises(SystemExit):
-        work.run("mails", umas().pk)
+        work.run("mails", umas_email().pk)
     clock.shift(HOUR)
     sweep()
     assert server.recipients() == EVERYONE
-    assert umas().is_unconfirmed == is_unconfirmed
+    assert umas_email().is_unconfirmed == is_unconfirmed
 
 
 def test_a_worker_that_lost_its_lease_does_not_complete_the_message(server):
-    pk, keep = umas().pk, work.keep
+    pk, keep = umas_email().pk, work.keep
 
     def taken_over(row, **fields):
         if "handed_over" in fields:
@@ -184,17 +184,17 @@ def test_a_slow_confirmation_blocks_no_worker_and_causes_no_copy(
     monkeypatch.setattr(mail, "WORKER_WAIT", 0.02)
     if not replies:
         monkeypatch.setattr(mail, "FINAL_REPLY_TIMEOUT", 0.05)
-    InvitationMail.objects.exclude(pk=umas().pk).delete()
+    InvitationMail.objects.exclude(pk=umas_email().pk).delete()
     server.replies["END", UMA] = SILENCE
     sweep()
     if replies:
-        assert umas().state == "running"
+        assert umas_email().state == "running"
         server.release.set()
     join_waiting_threads()
     clock.shift(HOUR)
     sweep()
     assert server.attempts == [UMA]
-    assert (umas().state == "done", umas().is_unconfirmed) == (replies, not replies)
+    assert (umas_email().state == "done", umas_email().is_unconfirmed) == (replies, not replies)
 
 
 def test_lines_with_periods_arrive_unchanged(server):
@@ -214,7 +214,7 @@ def test_staff_manage_only_the_emails_of_their_course(
     sweep()
     other = client_of(ida)
     assert UMA not in other.get(f"/courses/robotics{PAGE}").text
-    other.post(f"/courses/robotics{PAGE}dismiss/", {"email": f"mails:{umas().pk}"})
+    other.post(f"/courses/robotics{PAGE}dismiss/", {"email": f"mails:{umas_email().pk}"})
     assert UMA in staff.get(PAGE).text
     staff.post(f"{PAGE}dismiss/", {"email": "all"})
     page = staff.get(PAGE).text

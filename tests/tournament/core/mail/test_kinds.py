@@ -1,4 +1,4 @@
-"""Team invitations, password resets and notifications get the same retries as other emails."""
+"""Tests that team invitations, password resets and notifications are retried like other emails."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def notify(user, key="result"):
 
 @pytest.fixture
 def request_email(client_of, bob, bobs_team, vic, finish_work, django_capture_on_commit_callbacks):
-    """Cause one email of the given kind to vic, and make the first attempt to send it."""
+    """Return a function that triggers one email to vic and makes the first attempt to send it."""
 
     def request(kind, who="vic"):
         with django_capture_on_commit_callbacks(execute=True):

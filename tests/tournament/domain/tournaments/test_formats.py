@@ -1,3 +1,5 @@
+"""Tests for the round-robin pairing schedule."""
+
 from __future__ import annotations
 
 from collections import Counter
@@ -25,7 +27,7 @@ def test_first_and_second_swap_from_round_to_round(teams):
 
 
 @given(st.integers(2, 40))
-def test_nobody_is_named_first_much_more_often_than_second(teams):
+def test_no_team_is_first_much_more_often_than_second(teams):
     first = Counter(a for a, _ in round_robin(teams, 1))
     half = (teams - 1) / 2
     assert all(abs(first[team] - half) <= teams / 2 for team in range(teams))

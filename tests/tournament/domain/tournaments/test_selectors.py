@@ -1,3 +1,5 @@
+"""Tests for tournament queries: progress, visibility, recent jobs and items needing attention."""
+
 from __future__ import annotations
 
 from datetime import timedelta
@@ -26,7 +28,7 @@ def set_state(job, state, **fields):
     Job.objects.filter(pk=job.pk).update(state=state, **fields)
 
 
-def test_progress_counts_jobs_and_adds_up_half_played_ones(tournament):
+def test_progress_counts_jobs_including_partly_played_ones(tournament):
     done, running, undecided, cancelled, *_ = tournament.jobs.all()
     finish(done)
     set_state(running, JobState.RUNNING, progress=0.5)
@@ -40,7 +42,7 @@ def test_progress_counts_jobs_and_adds_up_half_played_ones(tournament):
     assert found.eta.startswith("about ")
 
 
-def test_a_tournament_without_jobs_has_no_progress_and_no_end(tournament):
+def test_there_is_no_progress_without_jobs_and_no_eta_without_results(tournament):
     empty = make_tournament("empty")
     assert progress.progress(empty) == progress.Progress()
     assert progress.progress(tournament).eta == ""
@@ -58,7 +60,7 @@ def test_the_live_strip_shows_the_oldest_running_tournament(django_assert_max_nu
     assert (strip.name, strip.done, strip.total) == ("first", 0, 3)
 
 
-def test_drafts_are_listed_for_those_who_may_see_them_only():
+def test_drafts_are_listed_only_on_request():
     make_tournament("a draft")
     make_tournament("a dropped draft", state=TournamentState.CANCELLED)
     season(2, name="played")
@@ -67,22 +69,22 @@ def test_drafts_are_listed_for_those_who_may_see_them_only():
     assert selectors.visible_tournaments(drafts=True).count() == 3
 
 
-def needs():
+def attention_messages():
     return [need.sentence for need in selectors.attention()]
 
 
-def test_an_undecided_job_needs_an_instructor_wherever_it_is(tournament):
+def test_an_undecided_job_needs_attention_unless_the_tournament_is_cancelled(tournament):
     master_lease.take(interface="multicore", workers=1)
     set_state(tournament.jobs.first(), JobState.UNDECIDED)
-    assert needs() == ["Spring cup: 1 pairing needs your decision."]
+    assert attention_messages() == ["Spring cup: 1 pairing needs your decision."]
     set_state(tournament.jobs.last(), JobState.UNDECIDED)
     Tournament.objects.update(state=TournamentState.FINISHED)
-    assert needs() == ["Spring cup: 2 pairings need your decision."]
+    assert attention_messages() == ["Spring cup: 2 pairings need your decision."]
     Tournament.objects.update(state=TournamentState.CANCELLED)
-    assert needs() == []
+    assert attention_messages() == []
 
 
-def test_what_needs_attention_is_found_in_a_fixed_number_of_queries(django_assert_num_queries):
+def test_attention_items_take_a_fixed_number_of_queries(django_assert_num_queries):
     for number in range(5):
         tournament = make_tournament(f"cup {number}", state=TournamentState.RUNNING)
         job = enter(tournament, make_teams(3))[0]
@@ -91,7 +93,7 @@ def test_what_needs_attention_is_found_in_a_fixed_number_of_queries(django_asser
         assert len(selectors.attention()) == 5
 
 
-def test_a_teams_recent_jobs_are_its_done_ones_the_latest_first(tournament):
+def test_recent_jobs_are_the_finished_ones_newest_first(tournament):
     jobs = list(tournament.jobs.all())
     team = jobs[0].first.team
     mine = [job for job in jobs if team in (job.first.team, job.second.team)]
@@ -114,9 +116,9 @@ def test_a_teams_recent_jobs_are_its_done_ones_the_latest_first(tournament):
         (86400, "24 h"),
     ],
 )
-def test_durations_are_said_in_the_unit_that_fits(seconds, words):
+def test_durations_are_formatted_in_a_suitable_unit(seconds, words):
     assert duration(seconds) == words
 
 
-def test_an_estimate_without_anything_left_says_nothing():
+def test_a_missing_estimate_is_formatted_as_an_empty_string():
     assert about(None) == ""

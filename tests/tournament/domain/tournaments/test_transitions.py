@@ -1,3 +1,5 @@
+"""Tests for the state transitions of tournaments, entries and jobs."""
+
 from __future__ import annotations
 
 import pytest
@@ -23,7 +25,7 @@ def row_of(model):
 
 
 @pytest.mark.parametrize(("model", "enum"), TABLES)
-def test_every_state_has_its_line_in_the_table(model, enum):
+def test_the_transition_table_covers_every_state(model, enum):
     assert set(model.TRANSITIONS) == set(enum)
     assert all(set(targets) <= set(enum) for targets in model.TRANSITIONS.values())
 
@@ -32,7 +34,7 @@ def test_every_state_has_its_line_in_the_table(model, enum):
     ("model", "old", "new"),
     [(model, old, new) for model, enum in TABLES for old in enum for new in enum],
 )
-def test_only_what_the_table_allows_is_stored(model, old, new):
+def test_only_allowed_transitions_are_stored(model, old, new):
     row = row_of(model)
     row.state = old
     legal = new in model.TRANSITIONS[old]
@@ -50,7 +52,7 @@ def test_only_what_the_table_allows_is_stored(model, old, new):
         assert model.objects.values_list("state", flat=True).get(pk=row.pk) == new
 
 
-def test_moving_many_rows_touches_only_those_in_the_named_states():
+def test_a_bulk_transition_changes_only_rows_in_the_given_states():
     tournament = make_tournament(state=states.TournamentState.RUNNING)
     jobs = enter(tournament, make_teams(3))
     Job.objects.filter(pk=jobs[0].pk).update(state=states.JobState.UNDECIDED)
@@ -59,7 +61,7 @@ def test_moving_many_rows_touches_only_those_in_the_named_states():
     assert Job.objects.get(pk=jobs[0].pk).state == states.JobState.UNDECIDED
 
 
-def test_moving_many_rows_asks_the_table_first():
+def test_an_illegal_bulk_transition_is_rejected():
     enter(make_tournament(state=states.TournamentState.RUNNING), make_teams(2))
     with pytest.raises(IllegalTransition):
         move_all(Job.objects.all(), [states.JobState.DONE], states.JobState.CANCELLED)
@@ -69,6 +71,6 @@ def test_a_cancelled_tournament_stays_cancelled():
     assert not states.TOURNAMENT_TRANSITIONS[states.TournamentState.CANCELLED]
 
 
-def test_every_job_state_but_the_final_ones_leads_to_a_final_one():
+def test_every_open_job_state_leads_to_a_final_state():
     for state in states.OPEN_JOB_STATES:
         assert set(states.JOB_TRANSITIONS[state]) & set(states.FINAL_JOB_STATES)

@@ -1,4 +1,4 @@
-"""Workers that lie, fail or stall: what a master must live with. Each stands in for `play_job`."""
+"""Replacements for `play_job` that forge results, fail or hang, for testing the master."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def wrong_score(spec, *, progress=None):
 
 
 def forged_replay(spec, *, progress=None):
-    """A consistent result of other matches: those of the job with its seeds exchanged."""
+    """Return a self-consistent result for the wrong matches, played with reversed seeds."""
     other = {**spec, "matches": [{**m, "seed": m["seed"][::-1]} for m in spec["matches"]]}
     return play_job(other, progress=progress)
 
@@ -43,13 +43,13 @@ def other_image(spec, *, progress=None):
 
 
 def other_backend(spec, *, progress=None):
-    """An honest result, but of plain processes instead of the sandbox."""
+    """Return a genuine result that was computed in plain processes instead of the sandbox."""
     own = {"backend": "process", "runtime": {"image": "", "wasmtime": ""}}
     return play_job({**spec, **own}, progress=progress)
 
 
 def forged_fuel(spec, *, progress=None):
-    """Says that a team used one instruction less than it did."""
+    """Return a result that understates a team's fuel by one instruction."""
     result = play_job(spec, progress=progress)
     fuel = result["matches"][0]["fuel"]
     fuel["moves"][0] -= 1
@@ -65,7 +65,7 @@ def failing(spec, *, progress=None):
 
 
 def lies_once(spec, *, progress=None):
-    """Lies the first time that a job comes, by a mark beside the archives' originals."""
+    """Return a wrong score on the first attempt only. A marker file records the first attempt."""
     mark = Path(spec["teams"][0]["options"]["mark"])
     if mark.exists():
         return play_job(spec, progress=progress)
@@ -74,7 +74,9 @@ def lies_once(spec, *, progress=None):
 
 
 def full_disk_once(spec, *, progress=None):
-    """Finds no room the first time that a job comes, by the same mark."""
+    """Raise a disk-full error on the first attempt only. A marker file records the
+    first attempt.
+    """
     mark = Path(spec["teams"][0]["options"]["mark"])
     if mark.exists():
         return play_job(spec, progress=progress)

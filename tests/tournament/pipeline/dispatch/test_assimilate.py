@@ -1,3 +1,5 @@
+"""Tests for storing a job's result or failure in the database."""
+
 from __future__ import annotations
 
 import json
@@ -24,7 +26,7 @@ def job():
     return claims.claim_jobs(owner="me", limit=1)[0]
 
 
-def write(job, result=None, **claim):
+def store_result(job, result=None, **claim):
     wanted = Claim(
         job.tournament_id, job.pk, claim.get("attempt", job.attempt), claim.get("owner", "me")
     )
@@ -32,7 +34,7 @@ def write(job, result=None, **claim):
 
 
 def test_a_result_becomes_three_matches_and_the_outcome_of_the_job(job):
-    assert write(job)
+    assert store_result(job)
     job.refresh_from_db()
     assert (job.state, job.outcome, job.score) == (JobState.DONE, JobWinner.FIRST, 6)
     assert (job.first_wins, job.second_wins, job.seconds) == (3, 0, 1.5)
@@ -44,8 +46,8 @@ def test_a_result_becomes_three_matches_and_the_outcome_of_the_job(job):
     ]
 
 
-def test_replays_and_logs_go_into_the_store_each_teams_logs_apart(job):
-    write(job)
+def test_replays_and_each_teams_logs_are_stored_separately(job):
+    store_result(job)
     job.refresh_from_db()
     first = json.loads(store.get(job.first_logs))
     second = json.loads(store.get(job.second_logs))
@@ -55,66 +57,66 @@ def test_replays_and_logs_go_into_the_store_each_teams_logs_apart(job):
     assert numbers == [1, 2, 3]
 
 
-def test_a_fault_is_written_to_the_entry_that_played_that_side(job):
+def test_a_fault_is_recorded_for_the_entry_that_played_that_side(job):
     fault = {"team": "red", "agent": 2, "move": 7, "kind": "crash"}
-    write(job, made_up_result(job, faults={1: [fault], 2: [fault]}))
+    store_result(job, made_up_result(job, faults={1: [fault], 2: [fault]}))
     faults = Fault.objects.order_by("match__number")
     assert [f.entry_id for f in faults] == [job.first_id, job.second_id]
     assert (faults[0].agent, faults[0].move, faults[0].kind) == (2, 7, "crash")
 
 
-def test_the_picture_of_the_representative_match_waits_for_the_last_match(
+def test_the_gif_of_the_representative_match_is_queued_without_a_wake_up(
     job, django_capture_on_commit_callbacks
 ):
     with django_capture_on_commit_callbacks() as callbacks:
-        write(job)
+        store_result(job)
     gif = Gif.objects.get()
     assert (gif.match.number, gif.state) == (1, "queued")
     assert callbacks == []
 
 
 def test_a_job_whose_matches_are_all_void_is_void(job):
-    write(job, made_up_result(job, winner=None, scores=(0, 0, 0), end="void"))
+    store_result(job, made_up_result(job, winner=None, scores=(0, 0, 0), end="void"))
     job.refresh_from_db()
     assert job.outcome == JobWinner.VOID
 
 
 def test_no_winner_is_a_draw(job):
-    write(job, made_up_result(job, winner=None, scores=(1, 1, 0)))
+    store_result(job, made_up_result(job, winner=None, scores=(1, 1, 0)))
     job.refresh_from_db()
     assert job.outcome == JobWinner.DRAW
 
 
 def test_the_same_result_twice_counts_once(job):
-    assert write(job)
-    assert not write(job)
+    assert store_result(job)
+    assert not store_result(job)
     assert (Match.objects.count(), Gif.objects.count()) == (3, 1)
 
 
 def test_a_result_of_another_attempt_or_owner_changes_nothing(job):
-    assert not write(job, attempt=job.attempt + 1)
-    assert not write(job, owner="somebody else")
+    assert not store_result(job, attempt=job.attempt + 1)
+    assert not store_result(job, owner="somebody else")
     job.refresh_from_db()
     assert (job.state, Match.objects.count()) == (JobState.RUNNING, 0)
 
 
-def test_a_result_that_comes_after_the_cancel_changes_nothing(job, ada):
+def test_a_result_that_arrives_after_cancellation_changes_nothing(job, ada):
     controls.cancel(tournament=job.tournament, actor=ada)
-    assert not write(job)
+    assert not store_result(job)
     job.refresh_from_db()
     assert (job.state, Match.objects.count()) == (JobState.CANCELLED, 0)
 
 
 def test_a_result_of_a_paused_tournament_counts(job, ada):
     controls.pause(tournament=job.tournament, actor=ada)
-    assert write(job)
+    assert store_result(job)
 
 
 def test_a_write_that_fails_half_way_leaves_nothing(job):
     result = made_up_result(job)
     result["matches"][2]["winner"] = "none"
     with pytest.raises(Exception, match="match_winner_is_known"):
-        write(job, result)
+        store_result(job, result)
     job.refresh_from_db()
     assert (job.state, Match.objects.count(), Gif.objects.count()) == (JobState.RUNNING, 0, 0)
 
@@ -124,7 +126,7 @@ def fail(job, **options):
     return give_back(claim=Claim.of(job), reason="no memory", **options)
 
 
-def test_a_machines_fault_is_played_again_and_the_third_needs_a_decision(job):
+def test_a_host_failure_is_retried_and_the_third_makes_the_job_undecided(job):
     for failures in range(1, MAX_FAILURES):
         assert fail(job)
         job.refresh_from_db()
@@ -136,7 +138,7 @@ def test_a_machines_fault_is_played_again_and_the_third_needs_a_decision(job):
     assert job.tournament.events.get().action == "undecided"
 
 
-def test_a_fault_that_no_attempt_can_mend_needs_a_decision_at_once(job):
+def test_a_permanent_failure_makes_the_job_undecided_at_once(job):
     fail(job, for_good=True)
     job.refresh_from_db()
     assert job.state == JobState.UNDECIDED
@@ -150,13 +152,13 @@ def test_a_failure_reported_twice_counts_once(job):
     assert (job.failures, job.reason) == (1, "once")
 
 
-def test_an_instructors_decision_gives_all_attempts_back(job, ada):
+def test_requeueing_resets_the_failure_count(job, ada):
     fail(job, for_good=True)
     controls.requeue(job=job, actor=ada)
     job.refresh_from_db()
     assert (job.state, job.failures, job.reason) == (JobState.WAITING, 0, "")
 
 
-def test_a_reason_of_any_length_is_kept_short(job):
+def test_a_long_failure_reason_is_truncated(job):
     give_back(claim=Claim.of(job), reason="x" * 10_000, for_good=True)
     assert len(Job.objects.get(pk=job.pk).reason) == 500

@@ -1,4 +1,4 @@
-"""A tournament that this server may not or cannot go on with is held: nothing of it is lost."""
+"""Tests that a tournament is paused, without losing jobs, when the server cannot play it."""
 
 from __future__ import annotations
 
@@ -14,24 +14,27 @@ from tournament.pipeline import controls
 from tournament.pipeline.dispatch import dispatcher
 
 pytestmark = pytest.mark.django_db(transaction=True)
-GONE = {"image": "ab" * 32, "wasmtime": WASMTIME_VERSION}
-"""A runtime whose image is not here."""
+MISSING_RUNTIME = {"image": "ab" * 32, "wasmtime": WASMTIME_VERSION}
+"""A runtime whose image is not installed."""
 NO_BACKEND = "tests.tournament.pipeline.dispatch.faulty_workers:natives_without_bubblewrap"
 
 
-def fate(tournament):
-    """Its state, the states of its jobs, how many failures they have, the last thing noted."""
+def status_of(tournament):
+    """Return the tournament's state, its job states, its job failure counts and its latest event.
+
+    The job states and the failure counts are sets. The event is returned as text.
+    """
     tournament.refresh_from_db()
     jobs = tournament.jobs.all()
-    sentence = tournament.events.order_by("-pk").first().sentence
-    return tournament.state, {j.state for j in jobs}, {j.failures for j in jobs}, sentence
+    message = tournament.events.order_by("-pk").first().sentence
+    return tournament.state, {j.state for j in jobs}, {j.failures for j in jobs}, message
 
 
-HELD = (TournamentState.PAUSED, {JobState.WAITING}, {0})
+PAUSED = (TournamentState.PAUSED, {JobState.WAITING}, {0})
 
 
-def rewritten(tournament, **changes):
-    """The tournament with other contents of the specs of its jobs."""
+def change_specs(tournament, **changes):
+    """Apply `changes` to the spec of every job in the tournament, and return the tournament."""
     for job in tournament.jobs.all():
         job.spec |= changes
         job.save()
@@ -46,61 +49,63 @@ def rewritten(tournament, **changes):
         ({"format": "pacman-job/1", "runtime": None}, "started with format pacman-job/1"),
         ({"engine_version": "0.9"}, "engine version 0.9, but this server has"),
         ({"rules_version": "0"}, "rules version 0, but this server has"),
-        ({"runtime": GONE}, "runtime image abab"),
+        ({"runtime": MISSING_RUNTIME}, "runtime image abab"),
         (
             {"runtime": {"image": "ab" * 32, "wasmtime": "49.0.0"}},
             "fuel table '49.0.0'",
         ),
     ],
 )
-def test_what_this_server_may_not_or_cannot_play_is_paused_with_the_reason(changes, words):
-    tournament = rewritten(started(enter_agents("baseline", "greedy", "wanderer")), **changes)
+def test_an_unplayable_tournament_is_paused_with_the_reason(changes, words):
+    tournament = change_specs(started(enter_agents("baseline", "greedy", "wanderer")), **changes)
     play(workers=1)
-    *held, sentence = fate(tournament)
-    assert tuple(held) == HELD
-    assert words in sentence
+    *held, message = status_of(tournament)
+    assert tuple(held) == PAUSED
+    assert words in message
     assert not Match.objects.exists()
 
 
-def test_it_goes_on_where_it_was_when_that_is_put_right(ada):
+def test_a_tournament_can_be_resumed_once_the_cause_is_fixed(ada):
     tournament = started(enter_agents("baseline", "greedy"), length=12)
     runtime = tournament.jobs.get().spec["runtime"]
-    rewritten(tournament, runtime=GONE)
+    change_specs(tournament, runtime=MISSING_RUNTIME)
     play(workers=1)
-    assert fate(tournament)[:3] == HELD
-    rewritten(tournament, runtime=runtime)
+    assert status_of(tournament)[:3] == PAUSED
+    change_specs(tournament, runtime=runtime)
     controls.resume(tournament=tournament, actor=ada)
     play(workers=1)
-    assert fate(tournament)[:2] == (TournamentState.FINISHED, {JobState.DONE})
+    assert status_of(tournament)[:2] == (TournamentState.FINISHED, {JobState.DONE})
 
 
-def test_instructors_are_told_until_somebody_resumes_it(ada):
-    tournament = rewritten(started(enter_agents("baseline", "greedy"), length=12), runtime=GONE)
+def test_an_automatic_pause_needs_attention_until_it_is_resumed(ada):
+    tournament = change_specs(
+        started(enter_agents("baseline", "greedy"), length=12), runtime=MISSING_RUNTIME
+    )
     play(workers=1)
     tournament.refresh_from_db()
-    (told,) = needs_of(tournament, progress(tournament))
-    assert told.sentence.startswith("Paused automatically")
-    assert f"runtime image {GONE['image']} is missing" in told.sentence
-    assert [need.sentence for need in attention()] == [f"{tournament.name}: {told.sentence}"]
+    (item,) = needs_of(tournament, progress(tournament))
+    assert item.sentence.startswith("Paused automatically")
+    assert f"runtime image {MISSING_RUNTIME['image']} is missing" in item.sentence
+    assert [need.sentence for need in attention()] == [f"{tournament.name}: {item.sentence}"]
     controls.resume(tournament=tournament, actor=ada)
     controls.pause(tournament=tournament, actor=ada)
     assert attention() == []
 
 
 @pytest.mark.system
-def test_a_jail_that_is_gone_holds_its_own_tournament_and_no_other(monkeypatch, settings):
+def test_a_missing_native_jail_pauses_only_native_tournaments(monkeypatch, settings):
     settings.NATIVE_TRUSTED = True
     teams = enter_agents("baseline", "greedy", "wanderer")
     native = started(teams, name="Native", length=12, backend="native")
     sandboxed = started(teams, name="Sandboxed", length=12)
     monkeypatch.setattr(dispatcher, "PLAY", NO_BACKEND)
     play(workers=1)
-    assert fate(native)[:3] == HELD
-    assert "lacks bubblewrap" in fate(native)[3]
-    assert fate(sandboxed)[:2] == (TournamentState.FINISHED, {JobState.DONE})
+    assert status_of(native)[:3] == PAUSED
+    assert "lacks bubblewrap" in status_of(native)[3]
+    assert status_of(sandboxed)[:2] == (TournamentState.FINISHED, {JobState.DONE})
 
 
-def test_a_job_may_take_as_long_as_all_the_calls_of_its_teams_may():
+def test_the_job_deadline_covers_all_time_limits_of_its_agents():
     spec = started(enter_agents("baseline", "greedy")).jobs.get().spec
     limits = spec["limits"]
     reference = 3 * 4 * (limits["startup"] + limits["total"] + limits["final"])

@@ -1,3 +1,5 @@
+"""Tests for how the master claims, renews and releases jobs."""
+
 from __future__ import annotations
 
 from datetime import timedelta
@@ -19,7 +21,7 @@ def jobs():
     return enter(tournament, make_teams(4))
 
 
-def test_the_oldest_jobs_are_claimed_first_and_no_more_than_asked_for(jobs):
+def test_the_oldest_jobs_are_claimed_first_up_to_the_limit(jobs):
     claimed = claims.claim_jobs(owner="me", limit=4)
     assert [job.pk for job in claimed] == [job.pk for job in jobs[:4]]
     assert all(job.state == JobState.RUNNING and job.attempt == 1 for job in claimed)
@@ -28,21 +30,21 @@ def test_the_oldest_jobs_are_claimed_first_and_no_more_than_asked_for(jobs):
 
 
 @pytest.mark.parametrize("state", [s for s in TournamentState if s != TournamentState.RUNNING])
-def test_jobs_of_a_tournament_that_does_not_run_stay_where_they_are(jobs, state):
+def test_jobs_are_claimed_only_from_running_tournaments(jobs, state):
     tournament = jobs[0].tournament
     type(tournament).objects.update(state=state)
     assert claims.claim_jobs(owner="me", limit=9) == []
     assert not claims.anything_waits()
 
 
-def test_an_older_tournament_goes_first(jobs):
+def test_an_older_tournament_has_priority(jobs):
     later = make_tournament("later", state=TournamentState.RUNNING)
     enter(later, make_teams(2, "Late"))
     claimed = claims.claim_jobs(owner="me", limit=99)
     assert claimed[-1].tournament == later
 
 
-def test_the_jobs_of_a_master_that_is_gone_are_queued_again_without_a_failure(jobs):
+def test_the_jobs_of_a_dead_master_are_requeued_without_a_failure(jobs):
     claims.claim_jobs(owner="the dead one", limit=2)
     claims.claim_jobs(owner="me", limit=1)
     assert claims.recover(owner="me") == 2
@@ -52,7 +54,7 @@ def test_the_jobs_of_a_master_that_is_gone_are_queued_again_without_a_failure(jo
     assert (recovered.state, recovered.failures, recovered.owner) == (JobState.WAITING, 0, "")
 
 
-def test_a_job_that_nobody_keeps_is_queued_again_when_its_lease_ends(jobs):
+def test_a_job_is_requeued_when_its_lease_expires(jobs):
     kept, lost = claims.claim_jobs(owner="me", limit=2)
     Job.objects.update(lease_until=timezone.now() - timedelta(seconds=1))
     claims.keep(owner="me", jobs=[kept.pk])
@@ -61,14 +63,14 @@ def test_a_job_that_nobody_keeps_is_queued_again_when_its_lease_ends(jobs):
     assert Job.objects.get(pk=lost.pk).state == JobState.WAITING
 
 
-def test_progress_is_shown_for_jobs_that_are_ours_only(jobs):
+def test_only_the_owner_can_update_the_progress_of_a_job(jobs):
     mine = claims.claim_jobs(owner="me", limit=1)[0]
     other = claims.claim_jobs(owner="other", limit=1)[0]
     claims.show_progress(owner="me", progress={mine.pk: 0.5, other.pk: 0.5})
     assert [Job.objects.get(pk=job.pk).progress for job in (mine, other)] == [0.5, 0.0]
 
 
-def test_giving_up_queues_everything_that_was_ours(jobs):
+def test_a_master_releases_only_its_own_jobs(jobs):
     claims.claim_jobs(owner="me", limit=3)
     claims.claim_jobs(owner="other", limit=1)
     assert claims.give_up(owner="me") == 3

@@ -1,4 +1,4 @@
-"""The master's loop against machines that lie, fail and stall; what they say is really checked."""
+"""Tests for the master's dispatch loop, with workers that forge results, fail or hang."""
 
 from __future__ import annotations
 
@@ -26,19 +26,19 @@ from tournament.pipeline.dispatch.validate import Validator
 from tournament.results.replays.models import Gif
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.database]
-LIARS = "tests.tournament.pipeline.dispatch.faulty_workers"
-PATIENCE = 60.0
+FAULTY_WORKERS = "tests.tournament.pipeline.dispatch.faulty_workers"
+STEP_TIMEOUT = 60.0
 
 
 @pytest.fixture
 def machine(monkeypatch):
-    """machine("wrong_score") makes the workers behave like that function of liars."""
-    return lambda name: monkeypatch.setattr(dispatch, "PLAY", f"{LIARS}:{name}")
+    """Return a function that makes the workers run the named function from `faulty_workers`."""
+    return lambda name: monkeypatch.setattr(dispatch, "PLAY", f"{FAULTY_WORKERS}:{name}")
 
 
 @pytest.fixture
 def dispatcher():
-    """A dispatcher with one real worker, driven by hand."""
+    """Yield a dispatcher with one real worker. The test calls `step()` itself."""
     owner = master_lease.take(interface="multicore", workers=1)
     checker = Validator()
     with Master(get_interface("multicore", workers=1)) as pymw:
@@ -50,16 +50,16 @@ def dispatcher():
 
 
 def step_until(dispatcher, condition):
-    """Steps until `condition()`; the steps themselves wait for nothing."""
-    end = time.monotonic() + PATIENCE
+    """Step the dispatcher until `condition()` is true. A single step never blocks."""
+    end = time.monotonic() + STEP_TIMEOUT
     while not condition():
         assert time.monotonic() < end, "it never came to that"
         dispatcher.step()
         dispatcher.rest(0.1)
 
 
-class Played:
-    """PyMW as after a long pause of the master: everything has been played at once."""
+class InstantMaster:
+    """A fake PyMW master whose tasks are all done immediately, as after a long pause."""
 
     progress = 1.0
     times = SimpleNamespace(execution=1.0)
@@ -80,8 +80,8 @@ class Played:
         pass
 
 
-class Checks:
-    """A checker that takes its time."""
+class ManualValidator:
+    """A fake validator whose checks finish only when the test completes their futures."""
 
     def __init__(self):
         self.begun = []
@@ -91,11 +91,11 @@ class Checks:
         return self.begun[-1]
 
 
-def test_however_many_results_come_at_once_none_waits_in_vain_for_its_check():
+def test_a_burst_of_results_is_validated_in_limited_batches():
     started(enter_agents("baseline", "greedy", "wanderer"), rounds=10)
-    checks, owner = Checks(), master_lease.take(interface="boinc", workers=1)
+    checks, owner = ManualValidator(), master_lease.take(interface="boinc", workers=1)
     made = Dispatcher(
-        pymw=Played(), checker=checks, owner=owner, workers=1, computed_by=lambda key: []
+        pymw=InstantMaster(), checker=checks, owner=owner, workers=1, computed_by=lambda key: []
     )
     for _ in range(3):
         made.step()
@@ -118,7 +118,7 @@ def test_however_many_results_come_at_once_none_waits_in_vain_for_its_check():
         ("nonsense", "result"),
     ],
 )
-def test_a_forged_result_is_refused_played_again_and_at_last_undecided(machine, lie, words):
+def test_a_forged_result_is_rejected_retried_and_finally_undecided(machine, lie, words):
     machine(lie)
     tournament = started(enter_agents("baseline", "greedy"), length=12)
     play(workers=1)
@@ -131,7 +131,7 @@ def test_a_forged_result_is_refused_played_again_and_at_last_undecided(machine, 
     assert tournament.state == TournamentState.FINISHED
 
 
-def test_a_machine_that_fails_costs_no_team_a_point(machine):
+def test_a_failing_worker_costs_no_team_a_point(machine):
     machine("failing")
     tournament = started(enter_agents("baseline", "greedy"), length=12)
     play(workers=1)
@@ -143,7 +143,7 @@ def test_a_machine_that_fails_costs_no_team_a_point(machine):
     assert all("no memory left" in one.message for one in job.lost_attempts.all())
 
 
-def test_a_machine_whose_clock_ran_away_gives_no_result_and_the_job_is_played_again(machine):
+def test_an_overloaded_worker_yields_no_result_and_the_job_is_retried(machine):
     machine("overloaded")
     tournament = started(enter_agents("baseline", "greedy"), length=12)
     play(workers=1)
@@ -155,7 +155,7 @@ def test_a_machine_whose_clock_ran_away_gives_no_result_and_the_job_is_played_ag
 
 @pytest.mark.slow
 @pytest.mark.parametrize("lie", ["other_image", "other_backend", "forged_fuel"])
-def test_a_result_of_another_runtime_than_the_tournaments_is_refused(machine, lie, light_isolation):
+def test_a_result_from_a_different_runtime_is_rejected(machine, lie, light_isolation):
     machine(lie)
     tournament = started(enter_agents("baseline", "greedy"), length=12)
     play(workers=1)
@@ -165,7 +165,7 @@ def test_a_result_of_another_runtime_than_the_tournaments_is_refused(machine, li
     assert not Match.objects.exists()
 
 
-def test_a_job_that_failed_once_is_played_again_and_counts_once(machine, tmp_path):
+def test_a_job_that_failed_once_is_retried_and_counts_once(machine, tmp_path):
     machine("lies_once")
     tournament = started(enter_agents("baseline", "greedy"), length=12)
     job = tournament.jobs.get()
@@ -178,7 +178,7 @@ def test_a_job_that_failed_once_is_played_again_and_counts_once(machine, tmp_pat
 
 
 @pytest.mark.slow
-def test_a_result_that_the_database_does_not_take_ends_its_job_and_not_the_master(monkeypatch):
+def test_a_result_that_cannot_be_stored_fails_the_job_but_not_the_master(monkeypatch):
     def refuse(**_):
         raise IntegrityError("no such row")
 
@@ -191,7 +191,7 @@ def test_a_result_that_the_database_does_not_take_ends_its_job_and_not_the_maste
 
 
 @pytest.mark.slow
-def test_a_full_disk_costs_only_time(monkeypatch):
+def test_a_full_disk_only_delays_storing_the_result(monkeypatch):
     full = [OSError(28, "No space left on device")] * 2
 
     def assimilate_at_last(**kwargs):
@@ -206,9 +206,7 @@ def test_a_full_disk_costs_only_time(monkeypatch):
     assert (job.state, job.failures, job.attempt) == (JobState.DONE, 0, 1)
 
 
-def test_a_disk_that_was_full_while_a_job_was_played_costs_no_attempt(
-    machine, monkeypatch, tmp_path
-):
+def test_a_full_disk_during_a_job_costs_no_attempt(machine, monkeypatch, tmp_path):
     machine("full_disk_once")
     monkeypatch.setattr(dispatch, "PAUSE", 0.0)
     tournament = started(enter_agents("baseline", "greedy"), length=12)
@@ -221,7 +219,7 @@ def test_a_disk_that_was_full_while_a_job_was_played_costs_no_attempt(
     assert not job.lost_attempts.exists()
 
 
-def test_an_agent_that_the_store_has_lost_holds_its_tournament(dispatcher):
+def test_a_missing_submission_file_pauses_the_tournament(dispatcher):
     tournament = started(enter_agents("baseline", "greedy"), length=12)
     store.path(tournament.entries.first().agent.sha256).unlink()
     dispatcher.step()
@@ -230,7 +228,7 @@ def test_an_agent_that_the_store_has_lost_holds_its_tournament(dispatcher):
     assert "A submission is missing" in tournament.events.first().sentence
 
 
-def test_the_window_is_four_jobs_for_each_worker(machine, dispatcher):
+def test_four_jobs_per_worker_are_in_flight(machine, dispatcher):
     machine("endless")
     started(enter_agents("baseline", "greedy", "wanderer", "homebound"), length=12)
     dispatcher.step()
@@ -245,7 +243,7 @@ def test_progress_of_a_running_job_is_shown(machine, dispatcher):
     step_until(dispatcher, lambda: tournament.jobs.get().progress == 0.5)
 
 
-def test_a_cancelled_tournaments_jobs_are_taken_back_from_the_workers(machine, dispatcher, ada):
+def test_cancelling_a_tournament_cancels_its_running_tasks(machine, dispatcher, ada):
     machine("endless")
     tournament = started(enter_agents("baseline", "greedy"), length=12)
     step_until(dispatcher, lambda: tournament.jobs.get().progress > 0)
@@ -255,7 +253,7 @@ def test_a_cancelled_tournaments_jobs_are_taken_back_from_the_workers(machine, d
     assert tournament.jobs.get().state == JobState.CANCELLED
 
 
-def test_a_job_queued_again_by_hand_while_it_runs_is_started_anew(machine, dispatcher, ada):
+def test_requeueing_a_running_job_restarts_it(machine, dispatcher, ada):
     machine("endless")
     tournament = started(enter_agents("baseline", "greedy"), length=12)
     dispatcher.step()
@@ -266,7 +264,7 @@ def test_a_job_queued_again_by_hand_while_it_runs_is_started_anew(machine, dispa
 
 
 @pytest.mark.slow
-def test_a_paused_tournament_finishes_what_is_being_played_and_starts_nothing(dispatcher, ada):
+def test_a_paused_tournament_finishes_running_jobs_and_starts_no_others(dispatcher, ada):
     tournament = started(enter_agents("baseline", "greedy", "wanderer", "homebound"), length=12)
     dispatcher.step()
     controls.pause(tournament=tournament, actor=ada)
@@ -287,7 +285,7 @@ def test_the_jobs_of_a_dead_master_are_played_by_the_next_one_once():
     assert [job.failures for job in jobs] == [0, 0, 0]
 
 
-def test_a_stopped_master_gives_everything_back_and_leaves_its_seat(machine, dispatcher):
+def test_a_stopped_master_requeues_all_its_jobs(machine, dispatcher):
     machine("endless")
     started(enter_agents("baseline", "greedy", "wanderer"), length=12)
     dispatcher.step()
@@ -298,15 +296,13 @@ def test_a_stopped_master_gives_everything_back_and_leaves_its_seat(machine, dis
     assert {job.state for job in Job.objects.all()} == {JobState.WAITING}
 
 
-def test_a_master_whose_seat_was_taken_over_stops(dispatcher):
+def test_a_master_that_lost_its_lease_stops(dispatcher):
     master_lease.MasterSeat.objects.update(owner="elsewhere/boot/1/2/x")
     with pytest.raises(Stopped, match="taken over"):
         dispatcher.step()
 
 
-def test_without_a_way_to_run_agents_the_master_stops_instead_of_failing_every_job(
-    light_isolation, monkeypatch
-):
+def test_the_master_stops_if_it_has_no_backend_to_run_agents(light_isolation, monkeypatch):
     tournament = started(enter_agents("baseline", "greedy"), length=12, backend="process")
     monkeypatch.delenv("ALLOW_LIGHT_ISOLATION")
     with pytest.raises(Exception, match="ALLOW_LIGHT_ISOLATION") as raised:
@@ -315,20 +311,20 @@ def test_without_a_way_to_run_agents_the_master_stops_instead_of_failing_every_j
     assert [job.state for job in tournament.jobs.all()] == [JobState.WAITING]
 
 
-def test_a_second_master_is_refused_with_the_place_of_the_first(dispatcher):
+def test_a_second_master_is_rejected(dispatcher):
     with pytest.raises(Exception, match="Another master is running") as raised:
         play(workers=1)
     assert raised.value.returncode == 2
 
 
-class Endless(Played):
-    """Tasks that are played until they are cancelled."""
+class EndlessMaster(InstantMaster):
+    """A fake PyMW master whose tasks run until they are cancelled."""
 
     def __init__(self):
         self.tasks = []
 
     def submit_task(self, *_, **__):
-        self.tasks.append(Endless())
+        self.tasks.append(EndlessMaster())
         return self.tasks[-1]
 
     def done(self):
@@ -341,9 +337,9 @@ class Endless(Played):
     cancelled = False
 
 
-def test_a_job_that_is_put_back_in_the_middle_of_a_step_leaves_no_task_behind(ada, monkeypatch):
+def test_requeueing_during_a_step_cancels_the_old_task(ada, monkeypatch):
     started(enter_agents("baseline", "greedy"))
-    pymw, owner = Endless(), master_lease.take(interface="boinc", workers=1)
+    pymw, owner = EndlessMaster(), master_lease.take(interface="boinc", workers=1)
     made = Dispatcher(pymw=pymw, checker=None, owner=owner, workers=1, computed_by=lambda key: [])
     made.step()
     job = Job.objects.get()

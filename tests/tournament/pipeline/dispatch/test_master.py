@@ -1,4 +1,4 @@
-"""Whole tournaments through the real path: PyMW multicore, real agents, re-simulation, rows."""
+"""Tests that play whole tournaments with the real master, real agents and real validation."""
 
 from __future__ import annotations
 
@@ -17,11 +17,11 @@ from tournament.results.standings.selectors import standings
 pytestmark = pytest.mark.django_db(transaction=True)
 
 
-def read(sha256):
+def read_json(sha256):
     return json.loads(store.get(sha256))
 
 
-def test_a_whole_tournament_is_played_and_every_number_follows_from_its_replays(ada, finish_work):
+def test_a_tournament_is_played_and_its_results_match_its_replays(ada, finish_work):
     tournament = started(enter_agents("baseline", "greedy", "crasher"), actor=ada, length=60)
     play()
     tournament.refresh_from_db()
@@ -29,7 +29,7 @@ def test_a_whole_tournament_is_played_and_every_number_follows_from_its_replays(
     assert [job.state for job in tournament.jobs.all()] == [JobState.DONE] * 3
     assert Match.objects.count() == 9
     for match in Match.objects.all():
-        replay = read(match.replay_sha256)
+        replay = read_json(match.replay_sha256)
         assert verify(replay) == []
         assert (replay["score"], replay["digest"]) == (match.score, match.digest)
     lines = standings(tournament)
@@ -41,19 +41,19 @@ def test_a_whole_tournament_is_played_and_every_number_follows_from_its_replays(
     assert MasterSeat.objects.get().owner == ""
 
 
-def test_where_an_agent_crashed_lands_in_the_logs_of_its_own_team_only():
+def test_a_traceback_appears_only_in_the_logs_of_the_crashing_team():
     started(enter_agents("crasher", "baseline"), length=120)
     play()
     job = Job.objects.get()
     names = {job.first_logs: job.first.team.name, job.second_logs: job.second.team.name}
-    faults = {name: [log["fault"] for log in read(sha256)] for sha256, name in names.items()}
+    faults = {name: [log["fault"] for log in read_json(sha256)] for sha256, name in names.items()}
     crashed = [fault for fault in faults["crasher"] if fault]
     assert faults["baseline"] == [None] * 3
     assert len(crashed) == Fault.objects.filter(entry__team__name="crasher").count() > 0
     assert all(fault["traceback"] for fault in crashed)
 
 
-def test_an_archive_that_is_missing_from_the_store_holds_the_tournament():
+def test_a_missing_archive_pauses_the_tournament():
     teams = enter_agents("baseline", "greedy")
     gone = teams[0].agents.get()
     gone.sha256 = "0" * 64
@@ -67,7 +67,7 @@ def test_an_archive_that_is_missing_from_the_store_holds_the_tournament():
     assert "A submission is missing" in tournament.events.order_by("-pk").first().sentence
 
 
-def test_an_archive_with_another_content_is_the_hosts_fault_and_costs_no_team_anything():
+def test_a_corrupt_archive_is_a_host_failure_and_costs_no_team_anything():
     teams = enter_agents("baseline", "greedy")
     tournament = started(teams)
     store.path(teams[0].agents.get().sha256).write_bytes(b"rotten")
@@ -80,7 +80,7 @@ def test_an_archive_with_another_content_is_the_hosts_fault_and_costs_no_team_an
 
 @pytest.mark.slow
 @pytest.mark.parametrize("interface", ["generic", "inline"])
-def test_every_interface_on_this_machine_plays_a_tournament(interface, settings):
+def test_every_local_interface_can_play_a_tournament(interface, settings):
     settings.PYMW_INTERFACE = interface
     tournament = started(enter_agents("baseline", "greedy", "wanderer"), length=12)
     play()

@@ -1,3 +1,5 @@
+"""Tests for the process pool that validates job results."""
+
 from __future__ import annotations
 
 import os
@@ -25,30 +27,30 @@ def validator():
 @pytest.mark.parametrize(
     "result", [None, 7, [], {}, {"matches": 3}, {"matches": [{}] * 3}, "x" * 9]
 )
-def test_nonsense_is_refused_with_a_sentence(result):
+def test_a_malformed_result_is_rejected_with_a_message(result):
     assert problems_of(SPEC, result)
 
 
-def test_a_check_that_cannot_read_its_own_job_is_a_refusal_too():
+def test_an_unreadable_spec_also_rejects_the_result():
     assert "cannot be read" in problems_of({}, {"matches": 3})[0] or problems_of({}, {})
 
 
-def test_checks_run_in_another_process(validator):
+def test_validation_runs_in_another_process(validator):
     assert validator.submit(SPEC, {}).result(timeout=PLENTY)
     assert len(active_children()) == 1
     validator.close()
     assert active_children() == []
 
 
-def test_a_check_whose_process_was_killed_is_made_again(validator, tmp_path):
+def test_a_validation_is_retried_if_its_process_was_killed(validator, tmp_path):
     assert validator.run(jobs.die_until, str(tmp_path), 1).result(timeout=PLENTY) == 1
 
 
-def test_a_check_that_ends_its_process_ends_no_other(tmp_path):
+def test_a_validation_that_kills_its_process_affects_no_other(tmp_path):
     validator, pipe = Validator(2), tmp_path / "pipe"
     os.mkfifo(pipe)
     try:
-        other = validator.run(os.open, pipe, os.O_RDONLY)  # waits for a writer
+        other = validator.run(os.open, pipe, os.O_RDONLY)  # blocks until a writer opens the pipe
         with pytest.raises(BrokenProcessPool):
             validator.run(os._exit, 1).result(timeout=PLENTY)
         with pipe.open("w"):
@@ -58,7 +60,7 @@ def test_a_check_that_ends_its_process_ends_no_other(tmp_path):
         validator.close()
 
 
-def test_a_check_that_is_stuck_is_given_up(validator):
+def test_a_stuck_validation_times_out(validator):
     validator.submit(SPEC, {}).result(timeout=PLENTY)
     for child in active_children():
         os.kill(child.pid, signal.SIGSTOP)
@@ -70,7 +72,7 @@ def test_a_check_that_is_stuck_is_given_up(validator):
     assert validator.submit(SPEC, {}).result(timeout=PLENTY)
 
 
-def test_the_end_waits_for_no_check(validator):
+def test_closing_does_not_wait_for_pending_validations(validator):
     validator.submit(SPEC, {}).result(timeout=PLENTY)
     for child in active_children():
         os.kill(child.pid, signal.SIGSTOP)

@@ -1,4 +1,4 @@
-"""Where a tournament's agents run: what is offered, what is pinned, who is left out."""
+"""Tests for a tournament's backend: the choices offered, the pinned versions and eligibility."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def draft_of(teams, backend="wasm", **fields):
 
 @pytest.fixture
 def trusted(settings, monkeypatch):
-    """A server that may run agents natively, with a complete jail."""
+    """Configure a server that allows the native backend and has all its isolation layers."""
     settings.NATIVE_TRUSTED = True
     complete = {"native": sandbox_backends.Standing("native", "")}
     real = sandbox_backends.standing
@@ -45,7 +45,7 @@ def trusted(settings, monkeypatch):
 
 @pytest.fixture
 def native_only():
-    """A team whose only agent needs a module that the sandbox lacks."""
+    """Return a team whose only submission needs a module that the sandbox lacks."""
     (team,) = make_teams(1, "Numbers")
     Agent.objects.filter(team=team).update(native_only=True)
     return team
@@ -61,7 +61,7 @@ def test_the_start_pins_image_wasmtime_engine_and_rules(runtime_image):
     assert spec["runtime"] == {"image": runtime_image.sha256, "wasmtime": WASMTIME}
 
 
-def test_the_limits_of_the_form_are_those_of_every_job(client_of, ada):
+def test_the_time_limits_in_the_form_apply_to_every_job(client_of, ada):
     make_teams(2)
     browser = client_of(ada)
     data = form_data(field="chosen", teams=[team.pk for team in make_teams(2)], startup=2.5)
@@ -74,7 +74,7 @@ def test_the_limits_of_the_form_are_those_of_every_job(client_of, ada):
     assert asked.items() <= limits.items()
 
 
-def test_without_an_image_the_start_is_refused_with_what_to_run(monkeypatch, tmp_path):
+def test_starting_without_an_image_fails_and_names_the_build_command(monkeypatch, tmp_path):
     monkeypatch.setenv("IMAGES_DIR", str(tmp_path))
     draft = draft_of(make_teams(2))
     with pytest.raises(CannotStart, match="python -m pacman_engine image build"):
@@ -84,7 +84,7 @@ def test_without_an_image_the_start_is_refused_with_what_to_run(monkeypatch, tmp
     assert draft.state == "draft"
 
 
-def test_an_agent_that_plays_only_natively_is_left_out_and_counted(client_of, ada, native_only):
+def test_a_native_only_submission_is_excluded_and_reported(client_of, ada, native_only):
     teams = make_teams(2)
     tournament = draft_of([*teams, native_only])
     assert [agent.team for agent in field_of(tournament)] == teams
@@ -92,7 +92,7 @@ def test_an_agent_that_plays_only_natively_is_left_out_and_counted(client_of, ad
     assert "1 team has submitted code that needs a Python package" in page
 
 
-def test_an_older_version_that_can_play_stands_in_for_it():
+def test_an_older_compatible_submission_plays_instead():
     teams = make_teams(2)
     give_agent(teams[0])
     Agent.objects.filter(team=teams[0], version=2).update(native_only=True)
@@ -100,7 +100,7 @@ def test_an_older_version_that_can_play_stands_in_for_it():
     assert versions == {teams[0]: 1, teams[1]: 1}
 
 
-def test_a_native_tournament_takes_all(client_of, ada, trusted, native_only):
+def test_a_native_tournament_accepts_all_submissions(client_of, ada, trusted, native_only):
     teams = make_teams(1)
     tournament = draft_of([*teams, native_only], backend="native")
     assert len(field_of(tournament)) == 2
@@ -113,9 +113,9 @@ def test_the_form_counts_agents_that_need_a_native_tournament(client_of, ada, bo
     give_agent(bobs_team)
     give_agent(eves_team)
     Agent.objects.update(native_only=True)
-    words = client_of(ada).get(CREATE).text
-    assert "2 teams have submitted code that needs a Python package" in words
-    assert "most recent compatible submission" in words
+    page = client_of(ada).get(CREATE).text
+    assert "2 teams have submitted code that needs a Python package" in page
+    assert "most recent compatible submission" in page
 
 
 def test_native_tournaments_are_not_offered_on_a_server_that_is_not_trusted(client_of, ada):
@@ -130,9 +130,7 @@ def test_native_tournaments_are_not_offered_on_a_server_that_is_not_trusted(clie
     assert not Tournament.objects.exists()
 
 
-def test_a_trusted_server_that_lacks_a_layer_says_which_in_the_form(
-    client_of, ada, settings, monkeypatch
-):
+def test_the_form_names_a_missing_isolation_layer(client_of, ada, settings, monkeypatch):
     settings.NATIVE_TRUSTED = True
     monkeypatch.setattr(sandbox_backends, "missing_native_layers", lambda: ["bubblewrap"])
     page = client_of(ada).get(CREATE).text
@@ -149,7 +147,7 @@ def test_a_trusted_and_complete_server_offers_native_tournaments(
     assert Tournament.objects.get().backend == "native"
 
 
-def test_light_isolation_is_offered_only_where_the_site_is_set_to_it(
+def test_light_isolation_is_offered_only_if_it_is_configured(
     client_of, ada, settings, light_isolation
 ):
     assert 'value="process"' not in client_of(ada).get(CREATE).text
@@ -157,7 +155,7 @@ def test_light_isolation_is_offered_only_where_the_site_is_set_to_it(
     assert 'value="process"' in client_of(ada).get(CREATE).text
 
 
-def test_the_form_says_the_worst_case_of_what_stands_in_it(client_of, ada):
+def test_the_form_shows_the_worst_case_duration_of_its_values(client_of, ada):
     browser = client_of(ada)
     teams = [team.pk for team in make_teams(3)]
     page = browser.get(CREATE).text
@@ -165,24 +163,24 @@ def test_the_form_says_the_worst_case_of_what_stands_in_it(client_of, ada):
     assert "<span data-hours>0.0</span>" in page
     data = form_data(field="chosen", teams=teams, length=1200, layouts=[])
     page = browser.post(CREATE, data).text
-    # Three jobs of three matches of four agents, each 15 s and 900 s.
+    # Three jobs, each with three matches of four agents. Each agent has 15 s plus 900 s.
     assert "<span data-hours>9.2</span>" in page
     assert '<span class="number" data-jobs>3</span>' in page
 
 
-def test_wrong_limits_are_shown_and_not_folded_away(client_of, ada):
+def test_invalid_time_limits_expand_their_section_of_the_form(client_of, ada):
     browser = client_of(ada)
     folded = '<details class="more" id="time-limits">'
     assert folded in browser.get(CREATE).text
     assert folded not in browser.post(CREATE, form_data(total=0)).text
 
 
-# --- What was used, and how it can be proved ----------------------------------------------------
+# --- Fuel usage and evidence ---
 
 
 @pytest.fixture
 def played(bobs_team, eves_team):
-    """A job between bob's and eve's team that was played in the sandbox."""
+    """Return a job between bob's and eve's teams that was played in the sandbox."""
     tournament = started(enter_agents("baseline", "greedy"), length=40)
     job = tournament.jobs.get()
     for entry, team in ((job.first, bobs_team), (job.second, eves_team)):
@@ -193,7 +191,7 @@ def played(bobs_team, eves_team):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_match_keeps_what_each_team_used_and_its_page_shows_it_to_that_team(
+def test_fuel_usage_is_stored_and_shown_to_its_own_team_and_staff(
     played, anonymous, client_of, bob, ada, django_assert_max_num_queries
 ):
     for match in Match.objects.all():
@@ -222,8 +220,8 @@ def test_the_evidence_of_a_match_is_public(played, anonymous, runtime_image):
     assert f"/runtime/#{runtime_image.sha256}" in page
     assert WASMTIME in page
     assert f"wasmtime {WASMTIME}" not in page, "the fuel table is not the installed release"
-    answer = anonymous.get(f"/tournaments/{played.tournament.slug}/matches.json")
-    document = json.loads(b"".join(answer.streaming_content))
+    response = anonymous.get(f"/tournaments/{played.tournament.slug}/matches.json")
+    document = json.loads(b"".join(response.streaming_content))
     assert document["image"] == runtime_image.sha256
     assert document["matches"][0]["red_fuel"] == match.fuel["red"]["total"]
 

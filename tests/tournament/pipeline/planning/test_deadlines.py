@@ -1,4 +1,7 @@
-"""A deadline includes its minute, an extension replaces it, and on-time uploads always play."""
+"""Tests for submission deadlines.
+
+A deadline includes its whole minute, an extension replaces it, and on-time uploads always play.
+"""
 
 from datetime import timedelta
 
@@ -35,7 +38,9 @@ def cup(clock, rivals):
 
 @pytest.fixture
 def slow_upload(monkeypatch, client_of, bob, owls):
-    """Upload as bob, with something happening while the server reads the file."""
+    """Return a function that uploads as bob and calls `meanwhile` while the server
+    reads the file.
+    """
 
     def upload(meanwhile):
         read = uploads.read_upload
@@ -82,7 +87,7 @@ def test_an_upload_that_is_still_being_read_at_the_start_plays(
     assert [entry.byes for entry in cup.entries.all()] == [[], []]
 
 
-def test_a_first_upload_enters_a_tournament_that_was_started_by_hand(cup, owls, clock, slow_upload):
+def test_a_first_upload_enters_a_manually_started_tournament(cup, owls, clock, slow_upload):
     Agent.objects.filter(team=owls).update(state="rejected")
     cup.teams.set([owls, *make_teams(2)])
     update_draft(tournament=cup, actor=None, name="Cup", teams=cup.teams.all())
@@ -93,9 +98,7 @@ def test_a_first_upload_enters_a_tournament_that_was_started_by_hand(cup, owls, 
     assert version_in(cup, owls) == 2
 
 
-def test_an_upload_that_is_still_being_read_at_the_end_of_an_extension_plays(
-    cup, owls, clock, slow_upload
-):
+def test_an_upload_still_being_read_when_an_extension_ends_plays(cup, owls, clock, slow_upload):
     extend(cup, owls, CLOSES + DAY)
     clock.move_to(CLOSES + DAY)
     play_out()
@@ -104,9 +107,7 @@ def test_an_upload_that_is_still_being_read_at_the_end_of_an_extension_plays(
     assert version_in(cup, owls) == 2
 
 
-def test_an_upload_that_is_stored_while_the_start_is_planned_is_waited_for(
-    cup, owls, clock, bob, monkeypatch
-):
+def test_the_start_waits_for_an_upload_stored_during_planning(cup, owls, clock, bob, monkeypatch):
     pins = start._pins
 
     def upload_first(*args):
@@ -124,7 +125,7 @@ def test_an_upload_that_is_stored_while_the_start_is_planned_is_waited_for(
 
 
 @pytest.mark.parametrize("cause", ["too slow", "cancelled"])
-def test_team_and_instructor_are_told_if_such_an_upload_cannot_play(
+def test_team_and_instructor_are_notified_if_a_slow_upload_cannot_play(
     cup, clock, slow_upload, ada, bob, cause
 ):
     def meanwhile():

@@ -1,4 +1,4 @@
-"""One team gets more time, or enters after the start."""
+"""Tests for deadline extensions and for teams that enter a tournament after its start."""
 
 import json
 import re
@@ -43,7 +43,9 @@ def extend(cup, team, by=None):
     return outcome.message
 
 
-def test_an_extension_is_for_one_team_and_its_reason_too(cup, rivals, clock, client_of, bob, eve):
+def test_an_extension_and_its_reason_apply_to_one_team_only(
+    cup, rivals, clock, client_of, bob, eve
+):
     extend(cup, rivals[0], DAY)
     assert "Your extension (had flu) ends" in client_of(bob).get("/my-team/").text
     assert "had flu" not in client_of(eve).get("/my-team/").text
@@ -56,13 +58,13 @@ def test_an_extension_is_for_one_team_and_its_reason_too(cup, rivals, clock, cli
 
 
 @pytest.mark.database
-def test_nobody_waits_and_at_its_end_only_that_teams_jobs_are_played_again(cup, rivals, clock, bob):
+def test_an_extension_delays_nobody_and_reruns_only_that_teams_jobs(cup, rivals, clock, bob):
     extend(cup, rivals[0], DAY)
     clock.shift(2 * HOUR)
     play_out(crashes=rivals[:1])
     assert leaderboard()[-1].team == rivals[0]
-    mended = give_agent(rivals[0], state="checking", sha256="cd" * 32)
-    Check.objects.create(agent=mended)
+    fixed = give_agent(rivals[0], state="checking", sha256="cd" * 32)
+    Check.objects.create(agent=fixed)
     clock.shift(DAY)
     give_agent(rivals[0])
     tick()
@@ -70,13 +72,13 @@ def test_nobody_waits_and_at_its_end_only_that_teams_jobs_are_played_again(cup, 
     rivals[0].agents.update(state="ready")
     tick()
     again = cup.jobs.filter(state="waiting")
-    assert [mended.sha256 in str(job.spec) for job in again] == [True] * 3
+    assert [fixed.sha256 in str(job.spec) for job in again] == [True] * 3
     play_out()
     assert (leaderboard()[0].team, leaderboard()[0].tally.jobs) == (rivals[0], 3)
     assert any("1st of 4." in one and "3 won, 0 drawn, 0 lost" in one for one in told(bob))
 
 
-def test_a_team_is_added_to_a_finished_tournament_with_seeds_that_nobody_knew(
+def test_a_team_joins_a_finished_tournament_with_fresh_seeds(
     cup, clock, make_team, vic, eve, anonymous
 ):
     clock.shift(DAY)
@@ -95,14 +97,12 @@ def test_a_team_is_added_to_a_finished_tournament_with_seeds_that_nobody_knew(
         json.loads(anonymous.get("/tournaments/cup/jobs.json").getvalue()),
         cup.jobs.last(),
     )
-    lots = Lots(document["secret"] + document["late_secrets"]["Late"], "cup", job.key)
-    assert (
-        job.spec["matches"][0]["seed"] == lots.seed(1) != Lots(cup.secret, "cup", job.key).seed(1)
-    )
+    rng = Lots(document["secret"] + document["late_secrets"]["Late"], "cup", job.key)
+    assert job.spec["matches"][0]["seed"] == rng.seed(1) != Lots(cup.secret, "cup", job.key).seed(1)
     assert extend(cup, late).startswith("Late keeps v1 ")
 
 
-def test_what_cannot_be_extended_says_why(cup, rivals, clock):
+def test_an_impossible_extension_is_rejected_with_the_reason(cup, rivals, clock):
     with pytest.raises(Refusal, match="Choose a time after"):
         extend(cup, rivals[0])
     (outsider,) = make_teams(1)
@@ -115,7 +115,7 @@ def test_what_cannot_be_extended_says_why(cup, rivals, clock):
     assert Tournament.objects.get().state == "finished"
 
 
-def test_a_late_version_gets_the_numpy_that_nobody_needed_before(cup, clock, monkeypatch):
+def test_a_late_submission_that_needs_numpy_gets_the_numpy_image(cup, clock, monkeypatch):
     clock.shift(DAY)
     play_out()
     (late,) = make_teams(1)
@@ -129,7 +129,9 @@ def test_a_late_version_gets_the_numpy_that_nobody_needed_before(cup, clock, mon
 
 
 @pytest.mark.parametrize("because", ["extension", "series", "hidden"])
-def test_volunteers_get_no_agents_while_somebody_can_still_use_them(cup, clock, rivals, because):
+def test_jobs_go_only_to_trusted_hosts_while_the_code_must_stay_private(
+    cup, clock, rivals, because
+):
     clock.shift(DAY)
     tick()
     task = SimpleNamespace(call=SimpleNamespace(args=[cup.jobs.first().spec]))
@@ -144,7 +146,7 @@ def test_volunteers_get_no_agents_while_somebody_can_still_use_them(cup, clock, 
     assert terms_of([task])[0].reach == Reach.TRUSTED
 
 
-def test_only_a_refused_entry_is_shown_as_an_error(cup, rivals, clock, client_of, ada):
+def test_only_a_rejected_entry_is_shown_as_an_error(cup, rivals, clock, client_of, ada):
     def levels(team, until):
         given = {"team": team.pk, "until": until, "reason": "could not enter the lab"}
         page = client_of(ada).post("/tournaments/cup/extensions/", given, follow=True)

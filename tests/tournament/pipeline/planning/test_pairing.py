@@ -1,4 +1,4 @@
-"""Swiss rounds, groups with a final, and jobs that are written a few at a time."""
+"""Tests for Swiss rounds, groups with a final, and the creation of jobs in batches."""
 
 import random
 from collections import Counter
@@ -28,8 +28,8 @@ def pairs(cup):
     ("teams", "rounds", "times"),
     [(2, 1, 1), (6, 4, 30), (7, 7, 10), (8, 7, 30), (8, 4, 30), (11, 6, 10), (61, 9, 1)],
 )
-def test_every_swiss_round_pairs_all_and_nobody_twice(teams, rounds, times):
-    lot = random.Random(teams)
+def test_every_swiss_round_pairs_all_teams_without_rematches(teams, rounds, times):
+    rng = random.Random(teams)
     for _ in range(times):
         points, met, gaps = dict.fromkeys(range(1, teams + 1), 0), set(), []
         for _ in range(rounds):
@@ -39,11 +39,11 @@ def test_every_swiss_round_pairs_all_and_nobody_twice(teams, rounds, times):
             met.update(map(frozenset, found))
             gaps += [points[one] - points[other] for one, other in found if other]
             for two in found:
-                points[lot.choice(two) or two[0]] += 3
+                points[rng.choice(two) or two[0]] += 3
         assert teams < 60 or gaps.count(0) > 0.85 * len(gaps)
 
 
-def test_limits_are_told_in_teams():
+def test_size_limits_are_reported_as_numbers_of_teams():
     assert Schedule("swiss", 9).jobs(500) == 2250
     assert (
         wrong_size(Schedule("swiss", 10), 1000, 5) == wrong_size(Schedule("groups"), 500, 5) == ""
@@ -53,7 +53,7 @@ def test_limits_are_told_in_teams():
 
 
 @pytest.mark.database
-def test_swiss_rounds_find_the_best_and_give_everybody_as_many_jobs(db, anonymous):
+def test_swiss_rounds_rank_the_best_first_and_give_all_equally_many_jobs(db, anonymous):
     teams = make_teams(9)
     cup = started([*teams, *baselines(2)], system="swiss", rounds=4)
     assert progress(cup).total == 34
@@ -68,7 +68,7 @@ def test_swiss_rounds_find_the_best_and_give_everybody_as_many_jobs(db, anonymou
     assert "<h2>Baselines</h2>" in anonymous.get(cup.get_absolute_url()).text
 
 
-def test_nobody_pays_for_a_swiss_opponent_that_left_and_it_can_come_back(db):
+def test_removing_and_reinstating_a_swiss_team_costs_nobody_a_job(db):
     cup = started(make_teams(12), system="swiss", rounds=3)
     entry = cup.entries.first()
     controls.take_out(entry=entry, state="withdrawn", reason="", actor=None)
@@ -79,7 +79,7 @@ def test_nobody_pays_for_a_swiss_opponent_that_left_and_it_can_come_back(db):
     assert [line.tally.jobs for line in standings(cup)] == [3] * 12
 
 
-def test_late_teams_make_up_their_swiss_rounds_without_changing_anybodys_points(db):
+def test_late_teams_catch_up_on_swiss_rounds_without_affecting_others(db):
     *teams, late, later = make_teams(10)
     cup = started(teams, system="swiss", rounds=3)
     play_out(play_quickly)
@@ -93,7 +93,7 @@ def test_late_teams_make_up_their_swiss_rounds_without_changing_anybodys_points(
     assert len(set(pairs(cup))) == len(pairs(cup))
 
 
-def test_the_best_of_seeded_groups_play_a_final_for_the_first_places(db, anonymous):
+def test_the_top_teams_of_seeded_groups_play_a_final(db, anonymous):
     *teams, late = make_teams(12)
     started(teams, name="Before")
     play_out(play_quickly)
@@ -113,7 +113,7 @@ def test_the_best_of_seeded_groups_play_a_final_for_the_first_places(db, anonymo
 
 
 @pytest.mark.parametrize("meanwhile", ["dies", "another pairs", "cancelled"])
-def test_a_start_holds_no_lock_between_its_parts_and_survives_whatever_comes(
+def test_a_start_holds_no_lock_between_batches_and_survives_interruption(
     db, monkeypatch, meanwhile
 ):
     monkeypatch.setattr(jobs, "AT_ONCE", 4)
@@ -139,7 +139,7 @@ def test_a_start_holds_no_lock_between_its_parts_and_survives_whatever_comes(
     assert Tournament.objects.get().has_ended
 
 
-def test_a_round_that_cannot_be_made_pauses_its_tournament_and_says_why(db):
+def test_a_round_that_cannot_be_created_pauses_the_tournament(db):
     cup = started(make_teams(4), system="swiss", rounds=2)
     Tournament.objects.update(layouts=["gone"])
     play_out(play_quickly)
@@ -159,18 +159,18 @@ def test_the_real_master_plays_round_after_round(database_file):
 
 @pytest.mark.slow
 @pytest.mark.database
-def test_a_new_version_does_not_inherit_the_weak_swiss_opponents_of_a_broken_one(db):
+def test_a_fixed_submission_gets_new_swiss_opponents(db):
     teams = make_teams(13)
-    cup, mended = started(teams, system="swiss", rounds=4), teams[4]
-    play_out(crashes=[mended])
+    cup, fixed_team = started(teams, system="swiss", rounds=4), teams[4]
+    play_out(crashes=[fixed_team])
     before = {line.entry.team: line for line in standings(cup)}
     for _ in range(2):
         keys = set(cup.jobs.values_list("key", flat=True))
-        give_agent(mended)
-        extend(tournament=cup, team=mended, until=None, reason="ill", actor=None)
+        give_agent(fixed_team)
+        extend(tournament=cup, team=fixed_team, until=None, reason="ill", actor=None)
         play_out()
         assert cup.jobs.exclude(key__in=keys).count() == 4
     after = {line.entry.team: line for line in standings(cup)}
     assert {line.tally.jobs for line in after.values()} == {4}
-    assert after.pop(mended).faults == 0
+    assert after.pop(fixed_team).faults == 0
     assert all(line.tally.points == before[team].tally.points for team, line in after.items())

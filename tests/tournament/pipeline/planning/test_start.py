@@ -1,3 +1,5 @@
+"""Tests for starting a tournament: its entries, job specs, size limits and time estimates."""
+
 from __future__ import annotations
 
 from datetime import timedelta
@@ -31,7 +33,7 @@ def start(tournament):
     return start_tournament(tournament=tournament, actor=None)
 
 
-def test_a_start_pins_each_teams_latest_ready_version_for_ever():
+def test_a_start_pins_each_teams_latest_ready_submission():
     teams = make_teams(3)
     give_agent(teams[0])
     give_agent(teams[1], state="rejected")
@@ -42,7 +44,7 @@ def test_a_start_pins_each_teams_latest_ready_version_for_ever():
     assert pinned == [2, 1, 1]
 
 
-def test_a_version_uploaded_after_the_close_does_not_take_part():
+def test_a_submission_after_the_deadline_does_not_take_part():
     early, late, both = make_teams(3)
     now = timezone.now()
     close = now - timedelta(hours=1)
@@ -54,14 +56,14 @@ def test_a_version_uploaded_after_the_close_does_not_take_part():
     assert [(agent.team, agent.version) for agent in plan.agents] == [(early, 1), (both, 1)]
 
 
-def test_all_ready_agents_are_those_of_teams_with_members(bobs_team, eves_team):
+def test_by_default_only_teams_with_members_enter(bobs_team, eves_team):
     for team in (bobs_team, eves_team):
         give_agent(team)
     make_teams(1)
     assert {agent.team for agent in plan_of(draft()).agents} == {bobs_team, eves_team}
 
 
-def test_every_pairing_of_every_round_becomes_one_job_with_a_spec_of_its_own():
+def test_every_pairing_becomes_one_job_with_its_own_seeds():
     tournament = start(draft(make_teams(5), rounds=2))
     jobs = list(tournament.jobs.all())
     wanted = [(number, a + 1, b + 1) for number in (1, 2) for a, b in round_robin(5, number)]
@@ -71,7 +73,7 @@ def test_every_pairing_of_every_round_becomes_one_job_with_a_spec_of_its_own():
     assert len(set(seeds)) == len(seeds) == 60
 
 
-def test_a_spec_names_the_pinned_archives_boards_and_limits():
+def test_a_spec_contains_the_pinned_archives_layouts_and_limits():
     teams = make_teams(2)
     shas = {}
     for number, team in enumerate(teams):
@@ -89,7 +91,7 @@ def test_a_spec_names_the_pinned_archives_boards_and_limits():
     assert [match["red"] for match in spec["matches"]][:2] == [0, 1]
 
 
-def test_the_seeds_depend_on_the_secret_that_each_tournament_draws_anew():
+def test_each_tournament_has_its_own_random_secret():
     teams = make_teams(2)
     first = create_tournament(name="A", actor=None, teams=teams, layouts=LAYOUTS)
     second = create_tournament(name="B", actor=None, teams=teams, layouts=LAYOUTS)
@@ -104,7 +106,7 @@ def test_a_tournament_starts_once():
     assert (Entry.objects.count(), Job.objects.count()) == (2, 1)
 
 
-def test_a_start_of_what_was_changed_meanwhile_is_refused_and_writes_nothing():
+def test_starting_a_concurrently_edited_draft_fails_and_writes_nothing():
     tournament = draft(make_teams(2))
     type(tournament).objects.update(length=80)
     with pytest.raises(ChangedMeanwhile):
@@ -121,7 +123,7 @@ def test_fewer_than_two_teams_cannot_start(teams):
         start(tournament)
 
 
-def test_more_teams_than_can_meet_each_other_cannot_start(monkeypatch):
+def test_a_tournament_with_too_many_jobs_cannot_start(monkeypatch):
     monkeypatch.setattr(formats, "MAX_JOBS", 3)
     monkeypatch.setattr(errors, "MAX_JOBS", 3)
     with pytest.raises(CannotStart, match=r"4 teams, .* at most 3"):
@@ -139,12 +141,12 @@ def test_more_teams_than_can_meet_each_other_cannot_start(monkeypatch):
         (90, 10, "90 teams can play at most 4 rounds, not 10"),
     ],
 )
-def test_what_is_too_large_says_what_would_do(teams: int, rounds: int, advice: str):
-    said = errors.too_many(teams, rounds)
-    assert advice in said if advice else said == ""
+def test_the_size_error_suggests_what_would_fit(teams: int, rounds: int, advice: str):
+    message = errors.too_many(teams, rounds)
+    assert advice in message if advice else message == ""
 
 
-def test_jobs_are_written_by_the_hundred(django_assert_max_num_queries):
+def test_jobs_are_created_in_bulk(django_assert_max_num_queries):
     tournament = draft(make_teams(40))
     with django_assert_max_num_queries(80):
         start(tournament)
@@ -176,7 +178,7 @@ def test_an_estimate_grows_with_the_jobs_and_shrinks_with_the_workers():
     assert seconds(deviation=0).spread == 0.0
 
 
-def test_the_estimate_before_the_start_learns_from_matches_played_here():
+def test_the_initial_estimate_uses_the_durations_of_earlier_matches():
     before = estimate.before_start(jobs=10, length=100)
     tournament = make_tournament(state=TournamentState.FINISHED)
     finish(enter(tournament, make_teams(2))[0])

@@ -1,4 +1,4 @@
-"""Who handed in on time is waited for: a start waits for checks, and the plan names them."""
+"""Tests that a tournament start waits for the checks of on-time submissions and lists them."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ REJECTED = {**READY, "verdict": "rejected"}
 
 @pytest.fixture
 def owls(bob, bobs_team):
-    """A team whose v1 is ready and whose v2 waits for its check."""
+    """Return a team whose v1 is ready and whose v2 is waiting for its check."""
     ready_agent(bobs_team, bob)
     uploaded(bobs_team, bob)
     return bobs_team
@@ -54,7 +54,7 @@ def state_of(tournament):
     return tournament.state
 
 
-def played_by(tournament, team):
+def entered_version(tournament, team):
     return tournament.entries.get(team=team).agent.version
 
 
@@ -71,9 +71,7 @@ def events(tournament):
 
 
 @pytest.mark.parametrize(("report", "version"), [(READY, 2), (REJECTED, 1)])
-def test_a_start_waits_for_a_check_and_takes_the_newest_version_that_is_ready(
-    cup, owls, report, version
-):
+def test_a_start_waits_for_a_check_and_uses_the_newest_ready_version(cup, owls, report, version):
     start(cup)
     begin_decided()
     assert state_of(cup) == TournamentState.STARTING
@@ -81,7 +79,7 @@ def test_a_start_waits_for_a_check_and_takes_the_newest_version_that_is_ready(
     checked(newest(owls), report)
     begin_decided()
     assert state_of(cup) == TournamentState.RUNNING
-    assert played_by(cup, owls) == version
+    assert entered_version(cup, owls) == version
     assert ("Night Owls entered with v1: v2 did not pass its check." in events(cup)) == (
         version == 1
     )
@@ -89,7 +87,7 @@ def test_a_start_waits_for_a_check_and_takes_the_newest_version_that_is_ready(
 
 @pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
-def test_the_master_begins_what_waited_and_plays_it(bob, bobs_team):
+def test_the_master_starts_and_plays_a_waiting_tournament(bob, bobs_team):
     enter_agents("greedy")
     ready_agent(bobs_team, bob)
     uploaded(bobs_team, bob)
@@ -98,7 +96,7 @@ def test_the_master_begins_what_waited_and_plays_it(bob, bobs_team):
     checked(newest(bobs_team), READY)
     play(workers=1)
     assert state_of(cup) == TournamentState.FINISHED
-    assert played_by(cup, bobs_team) == 2
+    assert entered_version(cup, bobs_team) == 2
 
 
 def test_a_first_version_is_waited_for_too(cup, eve, eves_team, owls):
@@ -115,7 +113,7 @@ def test_a_first_version_is_waited_for_too(cup, eve, eves_team, owls):
     assert "Early Birds was left out: v1 did not pass its check." in events(cup)
 
 
-def test_what_is_uploaded_after_the_start_was_asked_for_does_not_count(cup, bob, owls):
+def test_an_upload_after_the_start_request_does_not_count(cup, bob, owls):
     with time_machine.travel(timezone.now(), tick=False) as clock:
         start(cup)
         clock.shift(timedelta(seconds=5))
@@ -124,12 +122,10 @@ def test_what_is_uploaded_after_the_start_was_asked_for_does_not_count(cup, bob,
         uploaded(owls, bob)
         begin_decided()
     assert state_of(cup) == TournamentState.RUNNING
-    assert played_by(cup, owls) == 1
+    assert entered_version(cup, owls) == 1
 
 
-def test_a_version_after_the_deadline_is_not_waited_for_and_the_plan_says_so(
-    client_of, ada, bob, bobs_team
-):
+def test_a_late_version_is_not_awaited_and_is_marked_in_the_plan(client_of, ada, bob, bobs_team):
     cup = draft(bobs_team, *make_teams(2), submissions_close_at=timezone.now())
     with time_machine.travel(timezone.now() + timedelta(minutes=1)):
         uploaded(bobs_team, bob)
@@ -147,31 +143,31 @@ def test_an_instructor_can_start_without_waiting(cup, owls, client_of, ada):
     assert "is rejected, v1 will play" in page
     browser.post(f"{cup.get_absolute_url()}start-now/")
     assert state_of(cup) == TournamentState.RUNNING
-    assert played_by(cup, owls) == 1
+    assert entered_version(cup, owls) == 1
     assert "Night Owls entered with v1: v2 is being checked." in events(cup)
 
 
-def test_a_check_that_broke_holds_the_start_until_somebody_decides(cup, owls, client_of, ada):
+def test_a_failed_check_blocks_the_start_until_an_instructor_decides(cup, owls, client_of, ada):
     start(cup)
     assert will_begin()
     break_check(newest(owls))
     begin_decided()
     assert state_of(cup) == TournamentState.STARTING
-    assert not will_begin()  # a master that ends when idle need not stay for it
+    assert not will_begin()  # a master that exits when idle need not wait for this start
     page = client_of(ada).get(cup.get_absolute_url()).text
     assert "The check of Night Owls v2 failed" in page
     assert "Start without waiting" in page
     assert any("Night Owls v2 failed" in need.sentence for need in selectors.attention())
 
 
-def test_a_broken_check_below_a_ready_version_holds_nothing(cup, bob, owls):
+def test_a_failed_check_of_an_older_version_blocks_nothing(cup, bob, owls):
     break_check(newest(owls))
     ready_agent(owls, bob)
     assert start(cup).state == TournamentState.RUNNING
-    assert played_by(cup, owls) == 3
+    assert entered_version(cup, owls) == 3
 
 
-def test_checks_without_a_worker_and_a_start_without_a_master_are_said(cup, owls, client_of, ada):
+def test_a_missing_worker_or_master_is_reported(cup, owls, client_of, ada):
     start(cup)
     staff = client_of(ada)
     with time_machine.travel(timezone.now() + timedelta(minutes=2), tick=False) as clock:
@@ -181,7 +177,7 @@ def test_checks_without_a_worker_and_a_start_without_a_master_are_said(cup, owls
         assert "start the master" in staff.get(cup.get_absolute_url()).text
 
 
-def test_a_wait_can_be_ended_and_the_draft_edited(cup, owls):
+def test_a_waiting_tournament_can_be_reverted_to_a_draft_and_edited(cup, owls):
     start(cup)
     with pytest.raises(NotADraft):
         update_draft(tournament=cup, actor=None, name="Cup", length=80)
@@ -203,7 +199,7 @@ def test_a_tournament_can_be_cancelled_while_it_waits(cup, owls):
     assert state_of(cup) == TournamentState.CANCELLED
 
 
-def test_two_instructors_who_start_it_leave_one_wait(cup):
+def test_starting_twice_records_one_start_request(cup):
     start(cup)
     cup.refresh_from_db()
     asked_at = cup.start_asked_at
@@ -211,7 +207,7 @@ def test_two_instructors_who_start_it_leave_one_wait(cup):
     assert cup.events.filter(action="wait").count() == 1
 
 
-def test_a_start_that_comes_to_nothing_says_why(bob, bobs_team, client_of, ada):
+def test_a_failed_start_reports_the_reason(bob, bobs_team, client_of, ada):
     uploaded(bobs_team, bob)
     cup = draft(bobs_team, *make_teams(1))
     with pytest.raises(CannotStart):
@@ -220,22 +216,24 @@ def test_a_start_that_comes_to_nothing_says_why(bob, bobs_team, client_of, ada):
     checked(newest(bobs_team), REJECTED)
     begin_decided()
     assert state_of(cup) == TournamentState.DRAFT
-    words = "could not start. A tournament needs at least two teams"
-    assert words in client_of(ada).get(cup.get_absolute_url()).text
-    assert words in client_of(ada).get("/instructor/").text
+    text = "could not start. A tournament needs at least two teams"
+    assert text in client_of(ada).get(cup.get_absolute_url()).text
+    assert text in client_of(ada).get("/instructor/").text
     update_draft(tournament=cup, actor=None, name="Cup", teams=make_teams(2))
     assert selectors.attention() == []
 
 
-def test_the_plan_names_who_is_left_out_and_why(client_of, ada, bob, eve, bobs_team, eves_team):
+def test_the_plan_lists_excluded_teams_with_the_reasons(
+    client_of, ada, bob, eve, bobs_team, eves_team
+):
     checked(uploaded(bobs_team, bob), REJECTED)
     cup = draft(bobs_team, eves_team, *make_teams(2))
     page = client_of(ada).get(cup.get_absolute_url()).text
-    for words in ("Night Owls", "v1 did not pass its check", "Early Birds", Reason.NOTHING):
-        assert words in page
+    for text in ("Night Owls", "v1 did not pass its check", "Early Birds", Reason.NOTHING):
+        assert text in page
 
 
-def test_a_team_sees_who_waits_for_its_check_and_what_plays_without_it(cup, owls, bob, client_of):
+def test_a_team_sees_the_waiting_tournament_and_which_version_plays(cup, owls, bob, client_of):
     def status():
         return client_of(bob).get("/my-team/status/").text
 
@@ -252,14 +250,14 @@ def test_a_team_whose_first_version_is_being_checked_can_be_chosen(client_of, ad
     assert f'value="{bobs_team.pk}"' in client_of(ada).get("/tournaments/new/").text
 
 
-def test_the_live_part_sends_the_page_on_when_the_tournament_begins(cup, owls, client_of, ada):
+def test_the_live_fragment_reloads_the_page_when_the_tournament_starts(cup, owls, client_of, ada):
     start(cup)
-    address = f"{cup.get_absolute_url()}live/waits/"
-    assert "data-live" in client_of(ada).get(address).text
+    url = f"{cup.get_absolute_url()}live/waits/"
+    assert "data-live" in client_of(ada).get(url).text
     checked(newest(owls), READY)
-    assert "about to start" in client_of(ada).get(address).text
+    assert "about to start" in client_of(ada).get(url).text
     begin_decided()
-    assert "data-reload" in client_of(ada).get(address).text
+    assert "data-reload" in client_of(ada).get(url).text
 
 
 def test_a_waiting_tournament_is_for_instructors_only(cup, client_of, bob):
@@ -278,5 +276,5 @@ def test_the_plan_of_many_versions_takes_a_fixed_number_of_queries(
         give_agent(team, state="rejected")
     with django_assert_num_queries(5):
         places_of(cup)
-    with django_assert_num_queries(2):  # one is for the extensions
+    with django_assert_num_queries(2):  # one query loads the extensions
         awaited(cup)

@@ -1,3 +1,5 @@
+"""Tests for the worst-case duration of a tournament."""
+
 from __future__ import annotations
 
 import re
@@ -14,7 +16,7 @@ from tournament.pipeline.planning.worst_case import WorstCase
 LIMITS = TimeLimits().document()
 
 
-def test_every_agent_uses_all_that_the_limits_leave_it():
+def test_the_worst_case_assumes_that_every_agent_uses_its_full_time():
     worst = WorstCase.of(jobs=1, length=1200, limits=LIMITS)
     assert worst.jobs == 1
     assert worst.hours == pytest.approx(3 * 4 * (15 + 900) / 3600)
@@ -25,7 +27,7 @@ def test_short_matches_are_bounded_by_their_moves():
     assert worst.hours == pytest.approx(6 * 3 * 4 * (15 + 10 * 3) / 3600)
 
 
-def test_nobody_plays_for_nothing():
+def test_a_tournament_without_pairings_takes_no_time():
     assert WorstCase.of(jobs=Schedule().jobs(1), length=1200, limits=LIMITS).hours == 0
     assert WorstCase.of(jobs=Schedule(rounds=3).jobs(0), length=1200, limits=LIMITS).jobs == 0
 
@@ -34,11 +36,11 @@ def test_nobody_plays_for_nothing():
     ("hours", "words"),
     [(0, "0.0"), (3.05, "3.0"), (12.4, "12"), (1349, "1\u202f300"), (999, "1\u202f000")],
 )
-def test_hours_are_said_in_two_figures(hours, words):
+def test_hours_are_rounded_to_two_significant_figures(hours, words):
     assert WorstCase(jobs=1, hours=hours).words == words
 
 
-def test_the_script_of_the_form_counts_with_the_same_numbers():
+def test_the_form_script_uses_the_same_constants():
     script = Path(settings.BASE_DIR / "static/js/worst-case.js").read_text()
     assert re.search(r"AGENTS = 4;", script)
     assert re.search(rf"MATCHES = {MATCHES_PER_JOB};", script)

@@ -1,4 +1,4 @@
-"""Which version of a team plays: the newest ready one, until the team chooses another."""
+"""Tests for a team's active submission: the newest ready one, unless the team chooses another."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ REJECTED = {**READY, "verdict": "rejected"}
 
 @pytest.fixture
 def owls(bob, bobs_team):
-    """A team with three ready versions."""
+    """Return a team with three ready submissions."""
     for _ in range(3):
         ready_agent(bobs_team, bob)
     return bobs_team
@@ -38,8 +38,8 @@ def version(team, number):
 
 
 def choose(member, team, number):
-    address = f"/agents/{version(team, number).pk}/choose/"
-    return member.post(address, follow=True).text
+    url = f"/agents/{version(team, number).pk}/choose/"
+    return member.post(url, follow=True).text
 
 
 def draft(team, **fields):
@@ -48,12 +48,12 @@ def draft(team, **fields):
 
 
 def plays_in(cup, team):
-    (place,) = places_of(cup, team)
-    return place.agent and place.agent.version, place.why
+    (entrant,) = places_of(cup, team)
+    return entrant.agent and entrant.agent.version, entrant.why
 
 
-def closed(cup, ago):
-    """The tournament, with a deadline so many seconds ago."""
+def set_deadline(cup, ago):
+    """Set the tournament's deadline to `ago` seconds in the past, and return the tournament."""
     cup.submissions_close_at = timezone.now() - timedelta(seconds=ago)
     cup.save()
     return cup
@@ -68,7 +68,7 @@ def test_the_newest_ready_version_plays_until_the_team_chooses_another(owls, mem
     assert plays_in(cup, owls) == (2, f"v3 {Reason.NOT_CHOSEN}")
 
 
-def test_one_click_lets_the_newest_play_again(owls, member):
+def test_use_latest_activates_the_newest_version(owls, member):
     choose(member, owls, 1)
     page = member.get("/my-team/").text
     assert "Use latest (v3)" in page
@@ -86,13 +86,13 @@ def test_an_upload_after_the_choice_plays_as_soon_as_it_is_ready(owls, member, b
     assert playing_agent(owls) == fourth
 
 
-def test_the_chosen_version_goes_on_when_a_later_one_is_rejected(owls, member, bob):
+def test_the_chosen_version_stays_active_when_a_later_one_is_rejected(owls, member, bob):
     choose(member, owls, 1)
     checked(uploaded(owls, bob), REJECTED)
     assert playing_agent(owls).version == 1
 
 
-def test_a_version_that_was_being_checked_when_the_team_chose_does_not_take_over(owls, member, bob):
+def test_a_version_being_checked_at_the_time_of_a_choice_stays_inactive(owls, member, bob):
     fourth = uploaded(owls, bob)
     choose(member, owls, 2)
     cup = draft(owls)
@@ -110,23 +110,23 @@ def test_a_start_waits_for_a_version_that_was_uploaded_after_the_choice(owls, me
     assert plays_in(cup, owls) == (2, "v4 is being checked")
 
 
-def test_what_is_chosen_after_the_deadline_does_not_count(owls, member, bob):
+def test_a_choice_after_the_deadline_does_not_count(owls, member, bob):
     choose(member, owls, 1)
     Choice.objects.update(chosen_at=timezone.now() - timedelta(hours=2))
     Agent.objects.update(uploaded_at=timezone.now() - timedelta(hours=3))
-    cup = closed(draft(owls), 3600)
+    cup = set_deadline(draft(owls), 3600)
     choose(member, owls, 2)
     ready_agent(owls, bob)
     assert plays_in(cup, owls) == (1, f"v4 {Reason.LATE}")
 
 
-def test_a_tournament_that_has_begun_keeps_its_versions(owls, member):
+def test_a_started_tournament_keeps_its_versions(owls, member):
     cup = start_tournament(tournament=draft(owls), actor=None)
     choose(member, owls, 1)
     assert cup.entries.get(team=owls).agent.version == 3
 
 
-def test_a_choice_that_cannot_play_in_the_sandbox_is_passed_over_with_its_reason(owls, member):
+def test_a_native_only_choice_is_skipped_with_the_reason(owls, member):
     Agent.objects.filter(version=1).update(native_only=True)
     choose(member, owls, 1)
     assert plays_in(draft(owls), owls) == (3, f"v1 {Reason.NATIVE}")
@@ -138,14 +138,14 @@ def test_a_version_that_is_not_ready_cannot_be_chosen(owls, member, bob):
     assert playing_agent(owls).version == 3
 
 
-def test_only_the_team_chooses(owls, client_of, ada, eve, eves_team):
+def test_only_members_can_choose_the_active_version(owls, client_of, ada, eve, eves_team):
     for stranger in (ada, eve):
-        address = f"/agents/{version(owls, 1).pk}/choose/"
-        assert client_of(stranger).post(address).status_code == 403
+        url = f"/agents/{version(owls, 1).pk}/choose/"
+        assert client_of(stranger).post(url).status_code == 403
     assert playing_agent(owls).version == 3
 
 
-def test_every_page_that_says_which_version_plays_knows_of_the_choice(owls, member, client_of, ada):
+def test_every_page_shows_the_chosen_version_as_active(owls, member, client_of, ada):
     cup = draft(owls)
     choose(member, owls, 2)
     assert "<strong>v2 is your active submission</strong>" in member.get("/my-team/").text
@@ -155,11 +155,11 @@ def test_every_page_that_says_which_version_plays_knows_of_the_choice(owls, memb
 
 
 @pytest.mark.parametrize("all_ready", [True, False])
-def test_a_team_reads_which_version_was_in_time(owls, member, bob, all_ready):
+def test_a_team_sees_which_version_was_on_time(owls, member, bob, all_ready):
     cup = draft(owls)
     cup.all_ready = all_ready
     Agent.objects.update(uploaded_at=timezone.now() - timedelta(hours=3))
-    closed(cup, 3600)
+    set_deadline(cup, 3600)
     ready_agent(owls, bob)
     page = " ".join(member.get("/my-team/status/").text.split())
     assert "data-active" in page
@@ -167,15 +167,15 @@ def test_a_team_reads_which_version_was_in_time(owls, member, bob, all_ready):
     assert f"UTC; v3 will play (v4 {Reason.LATE})." in page
 
 
-def test_a_team_that_was_too_late_reads_that_it_does_not_take_part(bobs_team, bob, member):
-    closed(draft(bobs_team), 3600)
+def test_a_late_team_sees_that_it_will_not_take_part(bobs_team, bob, member):
+    set_deadline(draft(bobs_team), 3600)
     ready_agent(bobs_team, bob)
     page = member.get("/my-team/status/").text
     assert f"will not take part (v1 {Reason.LATE})." in page
 
 
-def test_a_team_reads_until_when_it_can_hand_in(bobs_team, bob, member):
-    closed(draft(bobs_team), -3600)
+def test_a_team_sees_its_submission_deadline(bobs_team, bob, member):
+    set_deadline(draft(bobs_team), -3600)
     page = member.get("/my-team/").text
     assert "Submissions close on" in page
     assert "in 59 min" in page or "in 60 min" in page, "the countdown includes the last minute"
@@ -183,9 +183,9 @@ def test_a_team_reads_until_when_it_can_hand_in(bobs_team, bob, member):
     assert "v1 will play if it passes its check" in member.get("/my-team/").text
 
 
-def test_a_draft_without_a_deadline_or_without_the_team_is_not_told(owls, member):
+def test_a_draft_without_a_deadline_or_without_the_team_is_not_shown(owls, member):
     cup = draft(owls)
     assert "<strong>Cup</strong>" not in member.get("/my-team/status/").text
     cup.teams.remove(owls)
-    closed(cup, 60)
+    set_deadline(cup, 60)
     assert "<strong>Cup</strong>" not in member.get("/my-team/status/").text

@@ -1,3 +1,5 @@
+"""Tests for the background check of an upload and for its report."""
+
 from __future__ import annotations
 
 import io
@@ -30,12 +32,14 @@ def agent(bob: User, bobs_team: Any) -> Agent:
     return uploaded(bobs_team, bob)
 
 
-def run_with(monkeypatch: pytest.MonkeyPatch, check_agent: Callable[..., Any]) -> None:
-    """Puts another check in the place of the engine's, where only the row's life matters."""
+def patch_check(monkeypatch: pytest.MonkeyPatch, check_agent: Callable[..., Any]) -> None:
+    """Replace the engine's `check_agent`, for tests that only concern the `Check` row's
+    lifecycle.
+    """
     monkeypatch.setattr(pacman_engine.check, "check_agent", check_agent)
 
 
-def test_a_good_agent_is_ready_with_all_steps_and_a_film(
+def test_a_valid_agent_passes_all_steps_and_gets_a_gif(
     agent: Agent, client_of: Any, bob: User
 ) -> None:
     work.run(KIND, agent.check_row.pk)
@@ -44,9 +48,9 @@ def test_a_good_agent_is_ready_with_all_steps_and_a_film(
     assert (agent.state, agent.check_row.state) == ("ready", "done")
     assert [step["state"] for step in report["steps"]] == ["passed"] * 5
     assert "replay" not in report
-    film = client_of(bob).get(f"/agents/{agent.pk}/film.gif")
-    assert film["Content-Type"] == "image/gif"
-    assert getattr(Image.open(io.BytesIO(film.content)), "n_frames", 1) > 50
+    gif = client_of(bob).get(f"/agents/{agent.pk}/film.gif")
+    assert gif["Content-Type"] == "image/gif"
+    assert getattr(Image.open(io.BytesIO(gif.content)), "n_frames", 1) > 50
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
     assert 'data-say="Ready"' in page
     assert "data-active" in page
@@ -77,7 +81,7 @@ def test_the_page_shows_each_step_while_the_check_runs(
             pages.append(client_of(bob).get(f"/agents/{agent.pk}/report/").text)
         return READY
 
-    run_with(monkeypatch, check_agent)
+    patch_check(monkeypatch, check_agent)
     work.run(KIND, agent.check_row.pk)
     assert [
         f"step-{state}" in page for state, page in zip(("running", "passed"), pages, strict=True)
@@ -85,7 +89,9 @@ def test_the_page_shows_each_step_while_the_check_runs(
     assert all(f'data-live="/agents/{agent.pk}/report/"' in page for page in pages)
 
 
-def test_my_team_is_live_until_the_check_ends(agent: Agent, client_of: Any, bob: User) -> None:
+def test_the_team_page_updates_live_until_the_check_ends(
+    agent: Agent, client_of: Any, bob: User
+) -> None:
     client = client_of(bob)
     parts = ("/my-team/status/", "/my-team/versions/")
     page = client.get("/my-team/").text
@@ -105,7 +111,7 @@ def test_a_check_whose_worker_was_killed_is_run_again_and_decided_once(
         runs.append(1)
         return READY
 
-    run_with(monkeypatch, check_agent)
+    patch_check(monkeypatch, check_agent)
     killed = work.claim(Check, agent.check_row.pk)
     assert killed is not None
     Check.objects.update(lease_until=killed.started_at)
@@ -117,9 +123,7 @@ def test_a_check_whose_worker_was_killed_is_run_again_and_decided_once(
     assert Agent.objects.get().state == "ready"
 
 
-def test_a_check_that_takes_long_stays_with_its_worker(
-    agent: Agent, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_a_long_check_renews_its_lease(agent: Agent, monkeypatch: pytest.MonkeyPatch) -> None:
     left: list[Any] = []
 
     def slow_check(archive: Any, *, on_step: Any, **options: Any) -> dict[str, Any]:
@@ -128,13 +132,13 @@ def test_a_check_that_takes_long_stays_with_its_worker(
         left.extend(work.expired(Check))
         return READY
 
-    run_with(monkeypatch, slow_check)
+    patch_check(monkeypatch, slow_check)
     work.run(KIND, agent.check_row.pk)
     assert left == []
     assert Agent.objects.get().state == "ready"
 
 
-def test_the_boards_of_coming_and_running_tournaments_matter_most(
+def test_checks_use_the_layouts_of_upcoming_and_running_tournaments(
     agent: Agent, monkeypatch: pytest.MonkeyPatch, settings: Any
 ) -> None:
     settings.WHOLE_MATCHES = True
@@ -148,7 +152,7 @@ def test_the_boards_of_coming_and_running_tournaments_matter_most(
         given.extend(layout.name for layout in layouts)
         return READY
 
-    run_with(monkeypatch, check_agent)
+    patch_check(monkeypatch, check_agent)
     work.run(KIND, agent.check_row.pk)
     assert given == ["Course board", "harbour"]
     matches = Agent.objects.get().trial.report["matches"]
@@ -156,7 +160,7 @@ def test_the_boards_of_coming_and_running_tournaments_matter_most(
     assert again(matches[0], "mine")[5:7] == ["--layout", "Course board.lay"]
 
 
-def test_a_worker_that_lost_its_check_changes_nothing_any_more(
+def test_a_worker_that_lost_its_lease_changes_nothing(
     agent: Agent, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     rejected = {**READY, "verdict": "rejected"}
@@ -170,19 +174,19 @@ def test_a_worker_that_lost_its_check_changes_nothing_any_more(
         on_step(rejected)
         return rejected
 
-    run_with(monkeypatch, slow_check)
+    patch_check(monkeypatch, slow_check)
     work.run(KIND, agent.check_row.pk)
     assert Agent.objects.get().state == "ready"
     assert Check.objects.get().report == READY
 
 
-def test_an_error_of_ours_is_tried_three_times_then_somebody_can_ask_again(
+def test_a_server_error_is_tried_three_times_and_can_then_be_retried(
     agent: Agent, client_of: Any, bob: User, ada: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def break_down(archive: Any, **options: Any) -> dict[str, Any]:
         raise OSError("the disk is full")
 
-    run_with(monkeypatch, break_down)
+    patch_check(monkeypatch, break_down)
     for _ in range(work.MAX_FAILURES):
         work.run(KIND, agent.check_row.pk)
     assert Check.objects.get().state == "failed"
@@ -191,7 +195,7 @@ def test_an_error_of_ours_is_tried_three_times_then_somebody_can_ask_again(
     assert "because of a server error" in page
     assert "the disk is full" not in page
     assert "the disk is full" in client_of(ada).get("/instructor/").text
-    run_with(monkeypatch, lambda *args, **kwargs: READY)
+    patch_check(monkeypatch, lambda *args, **kwargs: READY)
     client_of(bob).post(f"/agents/{agent.pk}/again/")
     work.run(KIND, agent.check_row.pk)
     assert Agent.objects.get().state == "ready"
@@ -211,16 +215,16 @@ def test_a_verdict_is_given_once(agent: Agent) -> None:
         decide(agent=agent, verdict="rejected")
 
 
-def test_a_film_that_cannot_be_drawn_costs_no_verdict(
+def test_a_gif_rendering_error_does_not_fail_the_check(
     agent: Agent, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    run_with(monkeypatch, lambda *args, **kwargs: {**READY, "replay": {"format": "broken"}})
+    patch_check(monkeypatch, lambda *args, **kwargs: {**READY, "replay": {"format": "broken"}})
     work.run(KIND, agent.check_row.pk)
     check = Check.objects.get()
     assert (check.state, check.gif_sha256) == ("done", "")
 
 
-def test_any_text_an_agent_prints_can_be_kept_and_shown(
+def test_any_agent_output_can_be_stored_and_displayed_safely(
     agent: Agent, client_of: Any, bob: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     hostile = "<script>alert(1)</script>\n{{ settings }}\n\x00\x1b[31m\ud800\u202e \U0001f47b'\""
@@ -243,7 +247,7 @@ def test_any_text_an_agent_prints_can_be_kept_and_shown(
         "fault": fault,
         "warnings": [hostile],
     }
-    run_with(monkeypatch, lambda *args, **kwargs: report)
+    patch_check(monkeypatch, lambda *args, **kwargs: report)
     work.run(KIND, agent.check_row.pk)
     json.dumps(Check.objects.get().report, ensure_ascii=False).encode()
     for path in (f"/agents/{agent.pk}/", "/my-team/"):
@@ -253,20 +257,20 @@ def test_any_text_an_agent_prints_can_be_kept_and_shown(
         assert "\x1b" not in page.replace(hostile, "")
 
 
-def test_sentences_about_the_upload_stay_in_the_report(
+def test_upload_warnings_stay_in_the_report(
     bob: User, bobs_team: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     agent = uploaded(bobs_team, bob, SOURCE + b"\ndef helper():\n    return 1\n")
     Check.objects.update(report={"warnings": ["a note"]})
-    run_with(monkeypatch, lambda *args, **kwargs: {**READY, "warnings": ["a slow move"]})
+    patch_check(monkeypatch, lambda *args, **kwargs: {**READY, "warnings": ["a slow move"]})
     work.run(KIND, agent.check_row.pk)
     assert Check.objects.get().report["warnings"] == ["a note", "a slow move"]
 
 
-# --- Time, and where it plays ---------------------------------------------------------------------
+# --- Timing and backends ---
 
 
-def test_the_report_shows_what_every_move_took(agent: Agent, client_of: Any, bob: User) -> None:
+def test_the_report_plots_the_time_of_every_move(agent: Agent, client_of: Any, bob: User) -> None:
     work.run(KIND, agent.check_row.pk)
     page = client_of(bob).get(f"/agents/{agent.pk}/").text
     assert page.count('class="plot time-plot"') == 1
@@ -274,22 +278,22 @@ def test_the_report_shows_what_every_move_took(agent: Agent, client_of: Any, bob
     assert Page(page).faults == []
 
 
-def test_an_agent_that_needs_what_the_sandbox_lacks_is_told_so_where_nothing_else_is_offered(
+def test_a_native_only_agent_is_rejected_if_the_site_is_sandbox_only(
     bob: User, bobs_team: Any, client_of: Any
 ) -> None:
     agent = uploaded(bobs_team, bob, b"import scipy\nscipy.e\n" + SOURCE)
     work.run(KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert (agent.state, agent.native_only) == ("rejected", True)
-    words = "only in native tournaments, because the sandbox does not have scipy"
-    assert words in client_of(bob).get(f"/agents/{agent.pk}/").text
+    text = "only in native tournaments, because the sandbox does not have scipy"
+    assert text in client_of(bob).get(f"/agents/{agent.pk}/").text
     my_team = client_of(bob).get("/my-team/").text
     assert "this site does not offer" in my_team
     assert "Native only" in my_team
 
 
 @pytest.mark.system
-def test_a_trusted_server_checks_such_an_agent_natively(
+def test_a_trusted_server_checks_a_native_only_agent_natively(
     bob: User, bobs_team: Any, client_of: Any, settings: Any
 ) -> None:
     settings.NATIVE_TRUSTED = True
@@ -302,7 +306,7 @@ def test_a_trusted_server_checks_such_an_agent_natively(
         assert "can play only in native tournaments" in client_of(bob).get(path).text
 
 
-def test_a_start_that_takes_long_is_not_called_a_fault_while_it_lasts(
+def test_a_slow_startup_is_shown_as_still_checking(
     agent: Agent, client_of: Any, bob: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     pages: list[str] = []
@@ -312,7 +316,7 @@ def test_a_start_that_takes_long_is_not_called_a_fault_while_it_lasts(
         pages.append(client_of(bob).get(f"/agents/{agent.pk}/report/").text)
         return READY
 
-    run_with(monkeypatch, check_agent)
+    patch_check(monkeypatch, check_agent)
     work.run(KIND, agent.check_row.pk)
     assert "Still checking." in pages[0]
     assert "Still checking." not in client_of(bob).get(f"/agents/{agent.pk}/").text

@@ -1,4 +1,4 @@
-"""numpy on its way: uploads that import it wait, and what starts later plays with it."""
+"""Tests for uploads and tournaments that need the numpy image while it is being built."""
 
 from __future__ import annotations
 
@@ -24,16 +24,19 @@ from tournament.pipeline.submissions.checks import KIND
 from tournament.pipeline.submissions.uploads import upload
 
 pytestmark = [pytest.mark.django_db, pytest.mark.usefixtures("runtime_image")]
-IF_IT_IS_THERE = b"try:\n    import os, numpy as np\nexcept ImportError:\n    pass\n" + SOURCE
+IMPORTS_NUMPY = b"try:\n    import os, numpy as np\nexcept ImportError:\n    pass\n" + SOURCE
 STEP = "Compiling numpy: 57 of 210 files"
 
 
 @pytest.fixture
 def numpy(settings: Any, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any:
-    """Sets how far a site is that makes numpy; where it is ready, the plain image stands for it."""
+    """Enable numpy, and return a function that sets the phase of the numpy image's build.
+
+    In the ready phase, the plain runtime image replaces the numpy image.
+    """
     settings.NUMPY = True
 
-    def stand(phase: Phase, text: str = "") -> None:
+    def set_phase(phase: Phase, text: str = "") -> None:
         image = current_image() if phase == Phase.READY else None
         monkeypatch.setattr(numpy_image, "find", lambda: image)
         work = Announced(tmp_path, "numpy", f"{phase} {text}")
@@ -41,15 +44,15 @@ def numpy(settings: Any, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Any
         monkeypatch.setattr(work, "_is_locked", lambda: phase == Phase.BUILDING)
         monkeypatch.setattr(numpy_image, "_work", lambda: work)
 
-    stand(Phase.BUILDING, STEP)
-    return stand
+    set_phase(Phase.BUILDING, STEP)
+    return set_phase
 
 
 @pytest.mark.slow
-def test_an_upload_that_imports_numpy_waits_for_it_and_says_so(
+def test_an_upload_that_imports_numpy_waits_for_the_build(
     numpy: Any, bobs_team: Any, bob: User, client_of: Any
 ) -> None:
-    agent = uploaded(bobs_team, bob, IF_IT_IS_THERE)
+    agent = uploaded(bobs_team, bob, IMPORTS_NUMPY)
     for _ in range(2 * work.MAX_ATTEMPTS):
         work.run(KIND, agent.check_row.pk)
     agent.check_row.refresh_from_db()
@@ -64,14 +67,14 @@ def test_an_upload_that_imports_numpy_waits_for_it_and_says_so(
     assert "Waiting for numpy" not in client_of(bob).get(f"/agents/{agent.pk}/").text
 
 
-def test_the_first_upload_that_imports_numpy_has_it_made_and_no_other(
+def test_only_an_upload_that_imports_numpy_triggers_the_build(
     numpy: Any, bobs_team: Any, eves_team: Any, bob: User, eve: User, anonymous: Any
 ) -> None:
     numpy(Phase.MISSING)
     work.run(KIND, uploaded(eves_team, eve).check_row.pk)
     assert "first submission that uses numpy" in anonymous.get("/get-started/").text
     assert numpy_image.standing().phase == Phase.MISSING
-    agent = uploaded(bobs_team, bob, IF_IT_IS_THERE)
+    agent = uploaded(bobs_team, bob, IMPORTS_NUMPY)
     work.run(KIND, agent.check_row.pk)
     assert numpy_image.standing().phase == Phase.WANTED
     agent.check_row.refresh_from_db()
@@ -79,9 +82,9 @@ def test_the_first_upload_that_imports_numpy_has_it_made_and_no_other(
 
 
 @pytest.mark.parametrize(
-    ("phase", "source"), [(Phase.BUILDING, SOURCE), (Phase.FAILED, IF_IT_IS_THERE)]
+    ("phase", "source"), [(Phase.BUILDING, SOURCE), (Phase.FAILED, IMPORTS_NUMPY)]
 )
-def test_nobody_waits_for_what_he_does_not_use_or_what_will_not_come(
+def test_a_check_does_not_wait_if_numpy_is_unused_or_its_build_failed(
     numpy: Any, bobs_team: Any, bob: User, phase: Phase, source: bytes
 ) -> None:
     numpy(phase, "PyPI cannot be reached.")
@@ -96,7 +99,7 @@ def test_agents_that_were_checked_with_numpy_do_not_start_without_it(
     numpy: Any, bobs_team: Any, eves_team: Any, bob: User, eve: User
 ) -> None:
     numpy(Phase.READY)
-    for team, user, source in ((bobs_team, bob, IF_IT_IS_THERE), (eves_team, eve, SOURCE)):
+    for team, user, source in ((bobs_team, bob, IMPORTS_NUMPY), (eves_team, eve, SOURCE)):
         work.run(KIND, uploaded(team, user, source).check_row.pk)
     draft = make_tournament("Cup", state="draft")
     assert plan_of(draft).problem == ""
@@ -107,7 +110,7 @@ def test_agents_that_were_checked_with_numpy_do_not_start_without_it(
     assert numpy_image.standing().phase == Phase.WANTED
 
 
-def test_new_tournaments_take_the_image_with_numpy_as_soon_as_it_is_there(
+def test_new_tournaments_use_the_numpy_image_once_it_is_built(
     numpy: Any, monkeypatch: pytest.MonkeyPatch, runtime_image: Any, tmp_path: Path
 ) -> None:
     assert pins_for("wasm").image == runtime_image.sha256
@@ -127,7 +130,7 @@ def test_new_tournaments_take_the_image_with_numpy_as_soon_as_it_is_there(
         ({"weights.pkl": b"\x80\x05K\x00."}, True),
     ],
 )
-def test_a_tournament_plays_without_numpy_if_no_agent_has_a_use_for_it(
+def test_a_tournament_uses_the_plain_image_if_no_agent_needs_numpy(
     numpy: Any, monkeypatch: pytest.MonkeyPatch, runtime_image: Any, tmp_path: Path,
     bobs_team: Any, eves_team: Any, bob: User, eve: User, files: dict[str, bytes], uses: bool,
 ) -> None:  # fmt: skip
@@ -154,9 +157,9 @@ def test_a_team_is_checked_in_the_image_that_it_will_play_in(
     assert agent.state == "ready"
 
 
-def test_students_read_whether_numpy_is_there(numpy: Any, anonymous: Any) -> None:
-    for address in ("/runtime/", "/get-started/"):
-        assert STEP in anonymous.get(address).text
+def test_student_pages_show_whether_numpy_is_available(numpy: Any, anonymous: Any) -> None:
+    for url in ("/runtime/", "/get-started/"):
+        assert STEP in anonymous.get(url).text
     numpy(Phase.READY)
     assert missing_numpy() == ""
     assert "can import numpy" in anonymous.get("/get-started/").text

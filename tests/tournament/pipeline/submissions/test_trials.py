@@ -1,4 +1,4 @@
-"""The whole matches of a new version: last in the queue, played once, told on its pages."""
+"""Tests for the trial matches of a new submission: their low priority, retries and display."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from tournament.pipeline.submissions import checks, trials
 from tournament.pipeline.submissions.trials import KIND, due, queue
 
 pytestmark = pytest.mark.django_db
-LATE = b"""\
+CRASHES_LATE = b"""\
 from captureAgents import CaptureAgent
 
 def createTeam(firstIndex, secondIndex, isRed):
@@ -58,7 +58,7 @@ def _site_plays_whole_matches(settings: Any) -> None:
 
 @pytest.fixture
 def trial(bobs_team: Team, bob: User) -> Trial:
-    """Of a version that has just become ready."""
+    """Return the queued trial of a submission that has just passed its check."""
     agent = ready_agent(bobs_team, bob)
     queue(agent=agent)
     return agent.trial
@@ -66,7 +66,7 @@ def trial(bobs_team: Team, bob: User) -> Trial:
 
 @pytest.fixture
 def played(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """The matches that were played, by a stand-in for the engine that wins them all."""
+    """Replace the engine with a stub that wins every match, and return the titles it has played."""
     found: list[str] = []
 
     def play(match: dict[str, Any], archive: Any, **options: Any) -> dict[str, Any]:
@@ -91,10 +91,10 @@ def crashed(match: dict[str, Any]) -> dict[str, Any]:
 
 
 @pytest.mark.slow
-def test_a_crash_at_the_sixtieth_move_is_on_the_page_and_the_version_stays_ready(
+def test_a_late_crash_is_reported_and_the_version_stays_ready(
     bobs_team: Team, bob: User, client_of: Any, runtime_image: Any
 ) -> None:
-    agent = uploaded(bobs_team, bob, LATE)
+    agent = uploaded(bobs_team, bob, CRASHES_LATE)
     work.run(checks.KIND, agent.check_row.pk)
     agent.refresh_from_db()
     assert agent.state == "ready"
@@ -110,7 +110,7 @@ def test_a_crash_at_the_sixtieth_move_is_on_the_page_and_the_version_stays_ready
 
 
 @pytest.mark.slow
-def test_matches_are_played_one_after_the_other_and_each_once(
+def test_matches_are_played_in_sequence_and_once_each(
     trial: Trial, played: list[str], client_of: Any, bob: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     woken: list[Any] = []
@@ -133,9 +133,7 @@ def test_matches_are_played_one_after_the_other_and_each_once(
         assert Page(page).faults == []
 
 
-def test_a_killed_worker_costs_only_the_match_that_it_played(
-    trial: Trial, played: list[str]
-) -> None:
+def test_a_killed_worker_loses_only_its_current_match(trial: Trial, played: list[str]) -> None:
     work.run(KIND, trial.pk)
     killed = work.claim(Trial, trial.pk)
     assert killed is not None
@@ -146,21 +144,21 @@ def test_a_killed_worker_costs_only_the_match_that_it_played(
     assert len(played) == len(set(played)) == 4
 
 
-def a_check(eves_team: Team, eve: User) -> Callable[[], object]:
+def start_check(eves_team: Team, eve: User) -> Callable[[], object]:
     agent = uploaded(eves_team, eve)
     return lambda: checked(agent, {"verdict": "rejected"})
 
 
-def a_tournament(eves_team: Team, eve: User) -> Callable[[], object]:
+def start_tournament(eves_team: Team, eve: User) -> Callable[[], object]:
     make_tournament(state="running")
     return lambda: Tournament.objects.update(state="finished")
 
 
 @pytest.mark.parametrize(
     ("begin", "words"),
-    [(a_check, "submission checks"), (a_tournament, "the tournament Spring cup")],
+    [(start_check, "submission checks"), (start_tournament, "the tournament Spring cup")],
 )
-def test_everything_else_goes_first(
+def test_checks_and_tournaments_have_priority_over_trials(
     begin: Any,
     words: str,
     trial: Trial,
@@ -184,7 +182,7 @@ def test_everything_else_goes_first(
     assert len(played) == 1
 
 
-def test_a_check_that_comes_during_a_match_ends_it(
+def test_a_new_check_preempts_a_running_trial_match(
     trial: Trial, eves_team: Team, eve: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def play(match: Any, archive: Any, *, watch: Any, **options: Any) -> None:
@@ -198,7 +196,7 @@ def test_a_check_that_comes_during_a_match_ends_it(
     assert (trial.state, trial.attempt, trial.error) == ("queued", 0, "")
 
 
-def test_of_two_versions_that_wait_one_is_played_at_a_time(
+def test_only_one_trial_runs_at_a_time(
     trial: Trial, played: list[str], eves_team: Team, eve: User
 ) -> None:
     other = ready_agent(eves_team, eve)
@@ -209,7 +207,7 @@ def test_of_two_versions_that_wait_one_is_played_at_a_time(
     assert played == []
 
 
-def test_a_newer_version_that_can_play_ends_the_matches_of_the_older(
+def test_a_newer_ready_version_ends_the_trial_of_the_older_one(
     trial: Trial, played: list[str], bobs_team: Team, bob: User, client_of: Any
 ) -> None:
     work.run(KIND, trial.pk)
@@ -224,7 +222,7 @@ def test_a_newer_version_that_can_play_ends_the_matches_of_the_older(
     assert "2 of 4 trial matches were played before a newer submission" in page
 
 
-def test_matches_that_break_say_nothing_about_the_agent(
+def test_a_server_error_in_a_trial_is_not_blamed_on_the_agent(
     trial: Trial, client_of: Any, bob: User, ada: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def play(*args: Any, **options: Any) -> None:
@@ -239,7 +237,7 @@ def test_matches_that_break_say_nothing_about_the_agent(
     assert "trial matches" in client_of(ada).get("/instructor/").text
 
 
-def test_my_team_tells_a_weakness(trial: Trial, client_of: Any, bob: User) -> None:
+def test_the_team_page_shows_a_trial_warning_once(trial: Trial, client_of: Any, bob: User) -> None:
     still = "Both agents stood still for 300 moves in a row."
     matches = [
         {**match, "state": "played", "warnings": [still]} for match in trial.report["matches"]
@@ -259,7 +257,7 @@ def test_a_crash_in_several_matches_is_explained_once(
     assert len(FAULT_HEADING.findall(report)) == 1
 
 
-def test_versions_of_before_have_no_whole_matches_and_look_as_ever(
+def test_a_version_without_a_trial_shows_no_trial_section(
     bobs_team: Team, bob: User, client_of: Any
 ) -> None:
     agent = ready_agent(bobs_team, bob)
@@ -269,7 +267,7 @@ def test_versions_of_before_have_no_whole_matches_and_look_as_ever(
         assert "data-live" not in page
 
 
-def test_a_rejected_version_plays_no_whole_matches(
+def test_a_rejected_version_gets_no_trial(
     bobs_team: Team, bob: User, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("pacman_engine.check.check_agent", lambda *a, **b: {"verdict": "rejected"})
@@ -278,21 +276,19 @@ def test_a_rejected_version_plays_no_whole_matches(
     assert not Trial.objects.exists()
 
 
-def test_agents_that_may_not_run_here_any_more_are_not_played(
-    trial: Trial, played: list[str]
-) -> None:
+def test_a_trial_is_skipped_if_its_backend_is_not_allowed(trial: Trial, played: list[str]) -> None:
     Check.objects.update(report={"verdict": "ready", "plays_in": ["native"]})
     work.run(KIND, trial.pk)
     trial.refresh_from_db()
     assert (played, trial.state) == ([], "done")
 
 
-def test_the_kind_is_known_to_workers() -> None:
+def test_trials_are_a_registered_kind_of_work() -> None:
     assert trials.KIND in {kind.name for kind in work.kinds()}
 
 
 @pytest.mark.slow
-def test_a_site_that_was_told_so_plays_none(
+def test_trials_can_be_disabled(
     bobs_team: Team, bob: User, settings: Any, runtime_image: Any
 ) -> None:
     settings.WHOLE_MATCHES = False

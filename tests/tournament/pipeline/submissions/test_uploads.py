@@ -1,3 +1,5 @@
+"""Tests for uploading a submission: validation, consent, quotas and error responses."""
+
 from __future__ import annotations
 
 import io
@@ -42,9 +44,9 @@ def client(client_of: Any, bob: User, bobs_team: Any) -> Any:
 def test_an_upload_becomes_the_next_version_and_its_check_is_queued(
     client: Any, bob: User, bobs_team: Any
 ) -> None:
-    answer = client.post("/my-team/upload/", form())
+    response = client.post("/my-team/upload/", form())
     agent = Agent.objects.get()
-    assert answer.url == f"/agents/{agent.pk}/"
+    assert response.url == f"/agents/{agent.pk}/"
     assert (agent.version, agent.state, agent.uploaded_by) == (1, "checking", bob)
     assert agent.consent_at is not None
     assert agent.check_row.state == work.WorkState.QUEUED
@@ -70,15 +72,15 @@ def test_every_version_is_kept_with_its_own_content(bob: User, bobs_team: Any) -
         assert content == expected
 
 
-def test_the_source_comes_back_as_a_zip(client: Any, bob: User, bobs_team: Any) -> None:
+def test_the_source_is_downloaded_as_a_zip(client: Any, bob: User, bobs_team: Any) -> None:
     agent = ready_agent(bobs_team, bob)
-    answer = client.get(f"/agents/{agent.pk}/source/")
-    assert answer["Content-Disposition"] == 'attachment; filename="night-owls-v1.zip"'
-    assert answer["Content-Type"] == "application/zip"
-    assert zipfile.ZipFile(io.BytesIO(answer.content)).namelist() == ["myTeam.py"]
+    response = client.get(f"/agents/{agent.pk}/source/")
+    assert response["Content-Disposition"] == 'attachment; filename="night-owls-v1.zip"'
+    assert response["Content-Type"] == "application/zip"
+    assert zipfile.ZipFile(io.BytesIO(response.content)).namelist() == ["myTeam.py"]
 
 
-def test_the_script_of_the_drop_zone_gets_json(client: Any) -> None:
+def test_a_json_upload_request_gets_a_json_response(client: Any) -> None:
     bad = client.post("/my-team/upload/", form(b"", "x.py"), headers={"Accept": "application/json"})
     assert (bad.status_code, "is empty" in bad.json()["error"]) == (422, True)
     good = client.post("/my-team/upload/", form(), headers={"Accept": "application/json"})
@@ -100,19 +102,19 @@ def test_the_script_of_the_drop_zone_gets_json(client: Any) -> None:
     ],
     ids=["empty", "kind", "no zip", "no team", "parent", "absolute", "case", "encoding"],
 )
-def test_a_bad_upload_is_refused_with_what_to_change_and_keeps_nothing(
+def test_a_bad_upload_is_rejected_with_a_reason_and_not_stored(
     client: Any, data: bytes, name: str, words: str
 ) -> None:
-    answer = client.post("/my-team/upload/", form(data, name))
-    assert answer.status_code == 422
-    assert words in answer.content.decode()
+    response = client.post("/my-team/upload/", form(data, name))
+    assert response.status_code == 422
+    assert words in response.content.decode()
     assert not Agent.objects.exists()
 
 
 SEVERAL = zipped({"a/myTeam.py": SOURCE, "b/myTeam.py": SOURCE, "readme.txt": b""})
 
 
-def test_of_several_teams_people_choose_the_one_that_plays(client: Any) -> None:
+def test_the_user_chooses_the_main_file_if_there_are_several(client: Any) -> None:
     asked = client.post("/my-team/upload/", form(SEVERAL, "t.zip"))
     assert asked.status_code == 422
     assert '<option value="b/myTeam.py">b/myTeam.py</option>' in asked.text
@@ -120,7 +122,7 @@ def test_of_several_teams_people_choose_the_one_that_plays(client: Any) -> None:
     assert re.search(r"Main file: <[^>]*>b/myTeam.py<", agent.text)
 
 
-def test_the_script_of_the_drop_zone_gets_the_choices(client: Any) -> None:
+def test_a_json_response_lists_the_candidate_main_files(client: Any) -> None:
     json = {"Accept": "application/json"}
     asked = client.post("/my-team/upload/", form(SEVERAL, "t.zip"), headers=json).json()
     assert asked["choices"] == ["a/myTeam.py", "b/myTeam.py"]
@@ -129,7 +131,7 @@ def test_the_script_of_the_drop_zone_gets_the_choices(client: Any) -> None:
     assert gone["choices"] == ["a/myTeam.py", "b/myTeam.py"]
 
 
-def test_the_report_names_what_was_left_out(client: Any) -> None:
+def test_the_report_lists_ignored_files(client: Any) -> None:
     data = zipped({"myTeam.py": SOURCE, "Report.docx": b"PK\3\4"})
     report = client.post("/my-team/upload/", form(data, "t.zip"), follow=True)
     (warning,) = Agent.objects.get().check_row.report["warnings"]
@@ -146,15 +148,15 @@ def test_many_imported_python_2_files_do_not_fill_the_report(client: Any) -> Non
     assert warnings[-1].startswith("4 more notes")
 
 
-def test_without_consent_nothing_is_taken(client: Any) -> None:
-    answer = client.post("/my-team/upload/", {**form(), "consent": ""})
-    assert answer.status_code == 422
-    assert answer.context["upload"].has_error("consent", "required")
-    assert "allow the site to run your code" in answer.text
+def test_an_upload_without_consent_is_rejected(client: Any) -> None:
+    response = client.post("/my-team/upload/", {**form(), "consent": ""})
+    assert response.status_code == 422
+    assert response.context["upload"].has_error("consent", "required")
+    assert "allow the site to run your code" in response.text
     assert not Agent.objects.exists()
 
 
-def test_consent_is_asked_for_anew_only_from_people_who_never_gave_it(
+def test_the_consent_box_is_preticked_after_the_first_consent(
     client: Any, bob: User, bobs_team: Any
 ) -> None:
     def box() -> str:
@@ -166,20 +168,20 @@ def test_consent_is_asked_for_anew_only_from_people_who_never_gave_it(
     assert "checked" in box()
 
 
-def test_no_file_is_answered_beside_the_field(client: Any) -> None:
-    answer = client.post("/my-team/upload/", {"consent": "on"})
-    assert "Choose a file to submit." in answer.content.decode()
+def test_a_missing_file_is_reported(client: Any) -> None:
+    response = client.post("/my-team/upload/", {"consent": "on"})
+    assert "Choose a file to submit." in response.content.decode()
 
 
-def test_a_file_over_the_limit_is_dropped_while_it_arrives(client: Any, settings: Any) -> None:
+def test_a_file_over_the_size_limit_is_rejected(client: Any, settings: Any) -> None:
     settings.UPLOAD_MAX_BYTES = 100_000
-    answer = client.post("/my-team/upload/", form(b"#" * 100_001))
-    assert answer.status_code == 422
-    assert "larger than 0.1 MB" in answer.content.decode()
+    response = client.post("/my-team/upload/", form(b"#" * 100_001))
+    assert response.status_code == 422
+    assert "larger than 0.1 MB" in response.content.decode()
     assert client.post("/my-team/upload/", form(SOURCE + b"#" * 90_000)).status_code == 302
 
 
-def test_a_team_uploads_only_so_often_in_an_hour(bob: User, bobs_team: Any, settings: Any) -> None:
+def test_uploads_per_hour_are_limited(bob: User, bobs_team: Any, settings: Any) -> None:
     settings.UPLOADS_PER_HOUR = 2
     with time_machine.travel(timezone.now(), tick=False) as clock:
         ready_agent(bobs_team, bob)
@@ -191,7 +193,7 @@ def test_a_team_uploads_only_so_often_in_an_hour(bob: User, bobs_team: Any, sett
         assert uploaded(bobs_team, bob).version == 3
 
 
-def test_the_quota_of_one_team_is_not_that_of_another(
+def test_each_team_has_its_own_quota(
     bob: User, eve: User, bobs_team: Any, eves_team: Any, settings: Any
 ) -> None:
     settings.UPLOADS_PER_HOUR = 1
@@ -201,9 +203,9 @@ def test_the_quota_of_one_team_is_not_that_of_another(
 
 def test_a_team_has_one_check_at_a_time(client: Any, bob: User, bobs_team: Any) -> None:
     agent = uploaded(bobs_team, bob)
-    answer = client.post("/my-team/upload/", form())
-    assert answer.status_code == 422
-    assert WAIT_FOR_CHECK in answer.content.decode()
+    response = client.post("/my-team/upload/", form())
+    assert response.status_code == 422
+    assert WAIT_FOR_CHECK in response.content.decode()
     checked(agent, READY)
     assert client.post("/my-team/upload/", form()).status_code == 302
 
@@ -224,7 +226,7 @@ def test_two_uploads_at_the_same_moment_leave_one_check(
     assert [agent.version for agent in Agent.objects.all()] == [1]
 
 
-def test_a_check_that_broke_through_our_fault_does_not_block_the_team(
+def test_a_server_error_in_a_check_does_not_block_the_next_upload(
     bob: User, bobs_team: Any
 ) -> None:
     check = work.claim(Check, uploaded(bobs_team, bob).check_row.pk)
@@ -233,51 +235,51 @@ def test_a_check_that_broke_through_our_fault_does_not_block_the_team(
     assert uploaded(bobs_team, bob).version == 2
 
 
-def test_without_a_team_one_is_sent_to_found_one(client_of: Any, vic: User) -> None:
-    answer = client_of(vic).post("/my-team/upload/", form(), follow=True)
-    assert NO_TEAM in answer.content.decode()
+def test_a_user_without_a_team_is_asked_to_create_one(client_of: Any, vic: User) -> None:
+    response = client_of(vic).post("/my-team/upload/", form(), follow=True)
+    assert NO_TEAM in response.content.decode()
 
 
-def test_the_script_of_somebody_without_a_team_is_told_so(client_of: Any, vic: User) -> None:
+def test_a_json_upload_without_a_team_gets_an_error(client_of: Any, vic: User) -> None:
     headers = {"Accept": "application/json"}
-    answer = client_of(vic).post("/my-team/upload/", form(), headers=headers)
-    assert answer.status_code == 422
-    assert NO_TEAM in answer.json()["error"]
+    response = client_of(vic).post("/my-team/upload/", form(), headers=headers)
+    assert response.status_code == 422
+    assert NO_TEAM in response.json()["error"]
 
 
-def test_a_page_hands_in_only_for_whom_it_was_made(
+def test_a_form_rendered_for_another_user_is_rejected(
     client: Any, client_of: Any, eve: User, eves_team: Any
 ) -> None:
     page = client_of(eve).get("/my-team/").text
     [sender] = re.findall(r'name="sender" value="([^"]+)"', page)
-    answer = client.post("/my-team/upload/", form(sender=sender))
-    assert answer.status_code == 422
-    assert "signed in as bob, in the team Night Owls." in answer.text
+    response = client.post("/my-team/upload/", form(sender=sender))
+    assert response.status_code == 422
+    assert "signed in as bob, in the team Night Owls." in response.text
     assert not Agent.objects.exists()
-    [sender] = re.findall(r'name="sender" value="([^"]+)"', answer.text)
+    [sender] = re.findall(r'name="sender" value="([^"]+)"', response.text)
     assert client.post("/my-team/upload/", form(sender=sender)).status_code == 302
 
 
-def test_two_files_without_the_script_are_answered_with_what_to_do(client: Any) -> None:
+def test_uploading_two_files_is_rejected_with_advice(client: Any) -> None:
     both = [SimpleUploadedFile(name, SOURCE) for name in ("myTeam.py", "plans.py")]
-    answer = client.post("/my-team/upload/", {"file": both, "consent": "on"})
-    assert "only one file" in answer.text
+    response = client.post("/my-team/upload/", {"file": both, "consent": "on"})
+    assert "only one file" in response.text
     assert not Agent.objects.exists()
 
 
-def test_who_signed_out_learns_that_nothing_was_sent(bobs_team: Any) -> None:
-    answer = Client().post("/my-team/upload/", form(), follow=True)
-    assert answer.redirect_chain[-1][0] == "/accounts/sign-in/?next=/my-team/"
-    assert "signed out, so nothing was saved" in answer.text
+def test_a_signed_out_user_learns_that_nothing_was_saved(bobs_team: Any) -> None:
+    response = Client().post("/my-team/upload/", form(), follow=True)
+    assert response.redirect_chain[-1][0] == "/accounts/sign-in/?next=/my-team/"
+    assert "signed out, so nothing was saved" in response.text
 
 
-def test_a_form_of_an_older_sign_in_leads_back_to_the_page(bob: User, bobs_team: Any) -> None:
+def test_an_expired_form_links_back_to_the_team_page(bob: User, bobs_team: Any) -> None:
     browser = Client(enforce_csrf_checks=True)
     browser.force_login(bob)
-    answer = browser.post("/my-team/upload/", form(csrfmiddlewaretoken="x" * 32))
-    assert answer.status_code == 403
-    assert "form has expired" in answer.text
-    assert 'href="/my-team/">Back to My team' in answer.text
+    response = browser.post("/my-team/upload/", form(csrfmiddlewaretoken="x" * 32))
+    assert response.status_code == 403
+    assert "form has expired" in response.text
+    assert 'href="/my-team/">Back to My team' in response.text
 
 
 @pytest.mark.parametrize(
@@ -290,5 +292,5 @@ def test_a_form_of_an_older_sign_in_leads_back_to_the_page(bob: User, bobs_team:
         ("x" * 200 + ".zip", "x" * 96 + ".zip"),
     ],
 )
-def test_a_file_name_is_shown_without_tricks(name: str, shown: str) -> None:
+def test_a_displayed_file_name_is_sanitised(name: str, shown: str) -> None:
     assert shown_filename(name) == shown

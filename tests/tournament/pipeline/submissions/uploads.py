@@ -1,4 +1,4 @@
-"""Uploads and reports for the tests: real archives, and reports as the check would give them."""
+"""Helpers that create uploads from real archives and complete their checks with given reports."""
 
 from __future__ import annotations
 
@@ -37,17 +37,17 @@ def zipped(files: dict[str, bytes]) -> bytes:
 
 
 def form(data: bytes = SOURCE, name: str = "myTeam.py", **more: Any) -> dict[str, Any]:
-    """What the upload form sends."""
+    """Return the POST data of the upload form."""
     return {"file": SimpleUploadedFile(name, data), "consent": "on", **more}
 
 
 def uploaded(team: Team, user: User, data: bytes = SOURCE) -> Agent:
-    """A version whose check waits."""
+    """Upload a submission and return it, with its check still queued."""
     return upload(team=team, user=user, filename="myTeam.py", data=data)
 
 
 def checked(agent: Agent, report: dict[str, Any]) -> Agent:
-    """The version after a check with this report."""
+    """Finish the submission's check with `report`, and return the submission."""
     check = work.claim(Check, agent.check_row.pk)
     assert check is not None
     work.finish(check, report=report)
@@ -56,5 +56,5 @@ def checked(agent: Agent, report: dict[str, Any]) -> Agent:
 
 
 def ready_agent(team: Team, user: User) -> Agent:
-    """A version that may play."""
+    """Upload a submission, mark its check as passed, and return the submission."""
     return checked(uploaded(team, user), READY)

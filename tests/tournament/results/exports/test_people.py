@@ -1,4 +1,4 @@
-"""Who is in which team: a table for instructors."""
+"""Tests for the instructor's exports of people and their teams."""
 
 from __future__ import annotations
 
@@ -31,13 +31,15 @@ TEAMS = "/instructor/teams.csv"
 def table(answer):
     assert answer.status_code == 200
     content = answer.getvalue()
-    assert content.startswith(codecs.BOM_UTF8)  # else Excel misreads the names
+    assert content.startswith(codecs.BOM_UTF8)  # without it, Excel garbles the names
     return list(csv.DictReader(io.StringIO(content.decode("utf-8-sig"), newline="")))
 
 
 @pytest.fixture
 def owls(bob, vic, bobs_team):
-    """Bob, who leads, and Vic, whose name is known; their v1 plays and not v2."""
+    """Return a team of bob (the lead) and vic (who has a full name). Its v1 is active,
+    not its v2.
+    """
     Membership.objects.update(is_lead=True)
     Membership.objects.create(team=bobs_team, user=vic)
     vic.first_name, vic.last_name = "Zoë", "Müller"
@@ -48,7 +50,7 @@ def owls(bob, vic, bobs_team):
     return bobs_team
 
 
-def test_everybody_stands_in_the_table_with_their_team(owls, eve, client_of, ada):
+def test_everybody_is_listed_with_their_team(owls, eve, client_of, ada):
     rows = table(client_of(ada).get(TEAMS))
     found = {row["user"]: row for row in rows}
     assert [row["user"] for row in rows] == ["bob", "vic", "ada", "eve"]
@@ -60,18 +62,18 @@ def test_everybody_stands_in_the_table_with_their_team(owls, eve, client_of, ada
     assert (found["eve"]["team"], found["eve"]["version"]) == ("", "")
 
 
-def test_a_tournament_has_its_places_by_person(owls, eves_team, eve, client_of, ada):
+def test_a_tournament_export_lists_the_rank_of_each_person(owls, eves_team, eve, client_of, ada):
     ready_agent(eves_team, eve)
     cup = make_tournament(state=TournamentState.RUNNING)
     finish(enter(cup, [owls, eves_team])[0])
-    address = f"{cup.get_absolute_url()}people.csv"
-    rows = table(client_of(ada).get(address))
+    url = f"{cup.get_absolute_url()}people.csv"
+    rows = table(client_of(ada).get(url))
     assert {row["user"] for row in rows} == {"bob", "vic", "eve"}
     assert {row["rank"] for row in rows} == {"1", "2"}
-    assert address in client_of(ada).get(cup.get_absolute_url()).text
+    assert url in client_of(ada).get(cup.get_absolute_url()).text
 
 
-def test_who_leaves_a_team_keeps_what_it_came_to_and_who_joins_gets_nothing(
+def test_results_stay_with_the_people_who_were_members_at_the_start(
     owls, eves_team, bob, vic, eve, make_user, client_of, ada
 ):
     ready_agent(eves_team, eve)
@@ -89,14 +91,14 @@ def test_who_leaves_a_team_keeps_what_it_came_to_and_who_joins_gets_nothing(
         assert re.findall(r'data-team="(\d+)" class="is-own"', page) == [str(own.pk)]
 
 
-def test_entries_of_former_versions_get_who_is_known_to_have_been_in_the_team(
+def test_the_migration_infers_the_participants_of_old_entries(
     owls, eves_team, bob, vic, eve, make_user
 ):
     ready_agent(eves_team, eve)
     cup = started([owls, eves_team])
     new = make_user("new")
-    membership.leave(user=bob)  # he had uploaded
-    membership.leave(user=vic)  # she had not, but was invited
+    membership.leave(user=bob)  # he has uploaded a submission
+    membership.leave(user=vic)  # she has not, but she accepted an invitation
     invitation = {"state": "accepted", "expires_at": timezone.now()}
     at = cup.started_at - timedelta(minutes=1)
     Invitation.objects.create(team=owls, invitee=vic, answered_at=at, **invitation)
@@ -109,22 +111,22 @@ def test_entries_of_former_versions_get_who_is_known_to_have_been_in_the_team(
     assert set(found) == {("bob", "Night Owls"), ("vic", "Night Owls"), ("eve", "Early Birds")}
 
 
-def test_only_instructors_get_it(owls, client_of, bob, anonymous):
+def test_only_instructors_can_download_the_people_export(owls, client_of, bob, anonymous):
     cup = make_tournament(state=TournamentState.RUNNING)
     finish(enter(cup, [owls, *make_teams(1)])[0])
-    address = f"{cup.get_absolute_url()}people."
+    url = f"{cup.get_absolute_url()}people."
     for form in ("csv", "json"):
-        assert client_of(bob).get(address + form).status_code == 403
-        assert anonymous.get(address + form).status_code == 302
+        assert client_of(bob).get(url + form).status_code == 403
+        assert anonymous.get(url + form).status_code == 302
     assert "people.csv" not in client_of(bob).get(cup.get_absolute_url()).text
 
 
-def test_it_is_offered_beside_teams_and_people(client_of, ada, owls):
+def test_the_export_is_linked_from_the_teams_and_people_pages(client_of, ada, owls):
     for path in ("/instructor/teams/", "/instructor/people/"):
         assert 'href="/instructor/teams.csv"' in client_of(ada).get(path).text
 
 
-def test_people_say_how_they_are_called_when_they_sign_up_and_later(anonymous, client_of, ada):
+def test_users_can_set_their_name_at_sign_up_and_later(anonymous, client_of, ada):
     new = {"username": "zoe", "email": "zoe@uni.example", "password": PASSWORD}
     anonymous.post("/accounts/sign-up/", {**new, "first_name": " Zoë", "last_name": "van  Dijk "})
     names = {row["user"]: row["full_name"] for row in table(client_of(ada).get(TEAMS))}
@@ -135,14 +137,16 @@ def test_people_say_how_they_are_called_when_they_sign_up_and_later(anonymous, c
     assert names["zoe"] == "Zoë"
 
 
-def test_names_that_a_spreadsheet_would_run_are_text(owls, client_of, ada, vic):
+def test_names_that_look_like_formulas_are_escaped(owls, client_of, ada, vic):
     vic.first_name, vic.last_name = "=HYPERLINK(1)", ""
     vic.save()
     rows = table(client_of(ada).get(TEAMS))
     assert "'=HYPERLINK(1)" in {row["full_name"] for row in rows}
 
 
-def test_many_people_take_no_more_queries(client_of, ada, make_user, django_assert_max_num_queries):
+def test_the_query_count_does_not_grow_with_the_number_of_people(
+    client_of, ada, make_user, django_assert_max_num_queries
+):
     for number in range(20):
         make_user(f"student{number}")
     client = client_of(ada)

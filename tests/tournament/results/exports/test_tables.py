@@ -1,3 +1,5 @@
+"""Tests for the CSV, JSON and Excel exports of a tournament."""
+
 from __future__ import annotations
 
 import codecs
@@ -33,19 +35,19 @@ FORMULAS = ["=1+1", "+1", "-1", "@SUM(A1)", "\tx", "\rx", "=cmd|' /C calc'!A0"]
 
 
 @pytest.mark.parametrize("text", FORMULAS)
-def test_what_a_spreadsheet_would_run_is_quoted(text):
+def test_a_formula_is_escaped(text):
     assert harmless(text) == f"'{text}"
 
 
 @pytest.mark.slow
 @given(st.text())
-def test_no_text_begins_like_a_formula_and_all_else_stays_as_it_is(text):
+def test_escaping_leaves_no_formula_and_changes_nothing_else(text):
     assert not harmless(text).startswith(("=", "+", "-", "@", "\t", "\r"))
     assert harmless(text) in (text, f"'{text}")
 
 
 @given(st.lists(st.text(st.characters(exclude_categories=["Cs"])), min_size=1, max_size=4))
-def test_every_text_comes_back_out_of_the_csv(names):
+def test_any_text_round_trips_through_csv(names):
     text = "".join(as_csv([{"team": name, "score": -3} for name in names])).removeprefix("\ufeff")
     rows = list(csv.DictReader(io.StringIO(text, newline="")))
     assert [row["team"] for row in rows] == [harmless(name) for name in names]
@@ -65,7 +67,7 @@ def fetch(client, tournament, table, form):
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("name", FORMULAS[:4])
-def test_a_team_named_like_a_formula_does_no_harm_in_any_export(name, anonymous):
+def test_a_team_name_that_looks_like_a_formula_is_escaped_in_every_export(name, anonymous):
     tournament = make_tournament(state=TournamentState.RUNNING)
     job = finish(enter(tournament, make_teams(2))[0])
     job.first.team.name = name
@@ -79,7 +81,7 @@ def test_a_team_named_like_a_formula_does_no_harm_in_any_export(name, anonymous)
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("table", TABLES)
-def test_csv_and_json_hold_the_same_rows(table, anonymous):
+def test_csv_and_json_contain_the_same_rows(table, anonymous):
     tournament = season(4)
     rows = json.loads(fetch(anonymous, tournament, table, "json"))[table]
     text = fetch(anonymous, tournament, table, "csv").decode("utf-8-sig")
@@ -92,7 +94,7 @@ SHEETS = "{http://schemas.openxmlformats.org/spreadsheetml/2006/main}"
 
 
 def cells(workbook):
-    """The rows of the sheet with their values, as a spreadsheet reads them."""
+    """Return the cell values of the workbook's first sheet, as a list of rows."""
     with zipfile.ZipFile(io.BytesIO(workbook)) as book:
         texts = {name: book.read(name) for name in book.namelist()}
     for text in texts.values():
@@ -110,7 +112,7 @@ def cells(workbook):
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("table", TABLES)
-def test_a_workbook_holds_the_same_rows_with_numbers_as_numbers(table, anonymous):
+def test_a_workbook_contains_the_same_rows_with_typed_numbers(table, anonymous):
     tournament = season(4)
     Team.objects.filter(pk=tournament.entries.first().team_id).update(name="=1+1 <b>&\x01 Žoë")
     rows = json.loads(fetch(anonymous, tournament, table, "json"))[table]
@@ -145,14 +147,14 @@ def test_a_draft_has_no_export(anonymous, client_of, bob):
 
 
 @pytest.mark.django_db
-def test_a_csv_begins_with_the_mark_by_which_spreadsheets_know_utf_8(anonymous):
+def test_a_csv_file_starts_with_a_byte_order_mark(anonymous):
     content = fetch(anonymous, season(2), "standings", "csv")
     assert content.startswith(codecs.BOM_UTF8 + b"rank,team,")
 
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("table", ["jobs", "matches"])
-def test_a_table_that_is_read_in_pieces_is_whole(table, anonymous, monkeypatch):
+def test_an_export_is_the_same_for_any_batch_size(table, anonymous, monkeypatch):
     tournament = season(5)
     whole = fetch(anonymous, tournament, table, "json")
     for size in (1, 3, 10):
@@ -161,9 +163,7 @@ def test_a_table_that_is_read_in_pieces_is_whole(table, anonymous, monkeypatch):
 
 
 @pytest.mark.django_db
-def test_when_many_download_others_are_asked_to_come_back_and_pages_still_open(
-    anonymous, monkeypatch
-):
+def test_too_many_concurrent_downloads_get_a_503(anonymous, monkeypatch):
     url = f"{season(2).get_absolute_url()}matches.csv"
     one = Slots(1)
     monkeypatch.setattr(downloads, "slots", lambda kind: one)
@@ -177,7 +177,7 @@ def test_when_many_download_others_are_asked_to_come_back_and_pages_still_open(
 
 
 @pytest.mark.usefixtures("database_file")
-def test_what_is_read_at_one_moment_keeps_nobody_from_writing_and_does_not_change():
+def test_a_snapshot_is_consistent_and_does_not_block_writers():
     tournament = season(2)
     with snapshot():
         before = Tournament.objects.get().name

@@ -1,3 +1,5 @@
+"""Tests for notifications about results, errors and deadlines, and for their emails."""
+
 from smtplib import SMTPDataError
 from unittest.mock import patch
 
@@ -25,7 +27,7 @@ ERROR = (
 
 @pytest.fixture
 def student(clock, client_of, bob):
-    """He wants all mails."""
+    """Return a client for bob, who has subscribed to all emails."""
     client = client_of(bob)
     client.post("/my-team/notices/", {"mails_notices": "on", "mails_deadlines": "on"})
     return client
@@ -44,7 +46,7 @@ def send():
 
 
 @pytest.mark.database
-def test_a_team_is_told_its_place_and_why(student, rivals, bob, eve, mailoutbox):
+def test_a_team_is_notified_of_its_rank_and_the_reason(student, rivals, bob, eve, mailoutbox):
     started([*rivals, *make_teams(2)])
     play_jobs(4, crashes=rivals[:1])
     assert (told(bob), told(eve)) == ([ERROR], [])
@@ -67,7 +69,7 @@ def test_a_team_is_told_its_place_and_why(student, rivals, bob, eve, mailoutbox)
     assert "Mark as read" not in student.post("/my-team/notices/read/", follow=True).text
 
 
-def test_equal_errors_are_one_notice_until_the_error_or_the_version_is_another(rivals, bob):
+def test_a_repeated_error_is_notified_once_per_error_and_version(rivals, bob):
     for name, line in (("a", 35), ("b", 35), ("c", 36), ("new", 35)):
         if name == "new":
             give_agent(rivals[0])
@@ -90,7 +92,7 @@ def test_a_notification_in_the_old_wording_becomes_unread_only_if_the_result_cha
     assert stored.get().is_read == stays_read
 
 
-def test_who_left_the_team_learns_the_place_and_nothing_of_its_code(rivals, bob):
+def test_a_former_member_is_notified_of_the_rank_but_not_of_errors(rivals, bob):
     started(rivals)
     Membership.objects.filter(user=bob).delete()
     play_out(crashes=rivals[:1])
@@ -100,7 +102,7 @@ def test_who_left_the_team_learns_the_place_and_nothing_of_its_code(rivals, bob)
 @pytest.mark.parametrize(
     ("where", "name", "state"), [(EmailBackend, "open", "done"), (work, "finish", "failed")]
 )
-def test_a_mail_goes_once_though_its_worker_dies(mail, mailoutbox, clock, where, name, state):
+def test_an_email_is_sent_once_even_if_its_worker_dies(mail, mailoutbox, clock, where, name, state):
     with patch.object(where, name, side_effect=SystemExit), pytest.raises(SystemExit):
         send()
     clock.shift(HOUR)
@@ -108,7 +110,7 @@ def test_a_mail_goes_once_though_its_worker_dies(mail, mailoutbox, clock, where,
     assert (len(mailoutbox), NoticeMail.objects.get().state) == (1, state)
 
 
-def test_a_mail_waits_for_its_server_and_for_results_to_be_public(mail, mailoutbox, clock):
+def test_an_email_waits_for_the_mail_server_and_for_public_results(mail, mailoutbox, clock):
     with patch.object(EmailBackend, "send_messages", side_effect=SMTPDataError(451, "busy")):
         send()
     clock.shift(HOUR)
@@ -118,13 +120,13 @@ def test_a_mail_waits_for_its_server_and_for_results_to_be_public(mail, mailoutb
         assert len(mailoutbox) == mails
 
 
-def test_who_wants_no_more_mails_gets_none(mail, student, mailoutbox):
+def test_an_unsubscribed_user_gets_no_email(mail, student, mailoutbox):
     student.post("/my-team/notices/")
     send()
     assert mailoutbox == []
 
 
-def test_who_likes_is_reminded_once_of_a_deadline(student, rivals, clock, mailoutbox):
+def test_a_subscriber_is_reminded_of_a_deadline_once(student, rivals, clock, mailoutbox):
     closes = timezone.now() + DAY
     create_tournament(name="Cup", actor=None, layouts=LAYOUTS, submissions_close_at=closes)
     for hours, mails in ((11, 0), (2, 1), (2, 1)):
@@ -136,7 +138,7 @@ def test_who_likes_is_reminded_once_of_a_deadline(student, rivals, clock, mailou
     assert "v1 will play" in mailoutbox[0].body
 
 
-def test_nothing_of_a_deleted_person_stays_in_notices_or_reasons(mail, rivals, bob, eve):
+def test_deleting_a_person_clears_their_data_from_notifications_and_reasons(mail, rivals, bob, eve):
     cup = mail.notice.tournament
     controls.drop(job=cup.jobs.get(), actor=None, reason="Wrong board")
     extend(tournament=cup, team=rivals[0], until=None, reason="had flu", actor=None)

@@ -1,4 +1,7 @@
-"""Terms and comparisons whose truth is known: small ones in tests, whole ones in a benchmark."""
+"""Simulated terms and version comparisons with known true strengths.
+
+The tests run small simulations, and a benchmark runs full-size ones.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,10 @@ BASELINES = {-1: -1.0, -2: 0.5}
 
 
 def ends(lot, difference, matches):
-    """Wins, draws and losses; a third of the matches between equals are drawn."""
+    """Return random [wins, draws, losses] for `matches` matches at the given strength difference.
+
+    A third of the matches between equally strong teams are draws.
+    """
     odds = exp(difference / 2)
     drawn = lot.choices(range(3), (odds, 1, 1 / odds), k=matches)
     return [drawn.count(end) for end in range(3)]
@@ -26,13 +32,16 @@ def round_robin(lot, field):
 
 
 def groups(lot, field):
-    """Of five, which never meet another."""
+    """Return the pairings within groups of five. Teams from different groups never meet."""
     return (two for at in range(0, len(field), 5) for two in combinations(field[at : at + 5], 2))
 
 
 def term(lot, teams, nights, pairs=round_robin, baselines=BASELINES):
-    """The sums, all true strengths, and who plays at the end. Each day a third of the teams hand in
-    a version, which is mostly better, and one in ten of them broken."""
+    """Simulate a term, and return (results by pair, true strengths, the final entrants).
+
+    Each day, a third of the teams submit a new version. Most new versions are better, and one in
+    ten is broken.
+    """
     true = {key: lot.gauss(0, 1) for key in range(teams)}
     skill, field, sums = [*true.values()], [*true], {}
     true |= baselines
@@ -49,10 +58,13 @@ def term(lot, teams, nights, pairs=round_robin, baselines=BASELINES):
 
 
 def coverage(terms, teams, nights, pairs=round_robin, baselines=BASELINES):
-    """How often the truth lies in what the leaderboard shows at the end of a term."""
-    lot, held = random.Random(1), {"strengths": [], "differences": [], "places": []}
+    """Return how often the leaderboard's intervals contain the true values at the end of a term.
+
+    The dict has a share for each of "strengths", "differences" and "places" (ranks).
+    """
+    rng, covered = random.Random(1), {"strengths": [], "differences": [], "places": []}
     for _ in range(terms):
-        sums, true, field = term(lot, teams, nights, pairs, baselines)
+        sums, true, field = term(rng, teams, nights, pairs, baselines)
         scaled = on_scale(sums, field, baselines, {})
         found = scaled.strengths
         fixed = by_information({key: found[key] for key in baselines or field})
@@ -60,19 +72,21 @@ def coverage(terms, teams, nights, pairs=round_robin, baselines=BASELINES):
         off = {key: found[key].mean + shift - true[key] for key in field}
         order = sorted(field, key=true.get, reverse=True)
         places = ranges({key: found[key] for key in field})
-        for key, other in zip(field, lot.sample(field, teams), strict=True):
+        for key, other in zip(field, rng.sample(field, teams), strict=True):
             error = found[key].error
-            held["strengths"].append(abs(off[key]) < Z * hypot(error, scaled.link))
-            held["places"].append(places[key][0] <= order.index(key) + 1 <= places[key][1])
+            covered["strengths"].append(abs(off[key]) < Z * hypot(error, scaled.link))
+            covered["places"].append(places[key][0] <= order.index(key) + 1 <= places[key][1])
             if key != other:
                 apart = abs(off[key] - off[other])
-                held["differences"].append(apart < Z * hypot(error, found[other].error))
-    return {what: sum(hits) / len(hits) for what, hits in held.items()}
+                covered["differences"].append(apart < Z * hypot(error, found[other].error))
+    return {what: sum(hits) / len(hits) for what, hits in covered.items()}
 
 
 def comparison(lot, old, new):
-    """The verdict, and the matches that it took. Each version has its chances of a win, a draw and
-    a loss."""
+    """Simulate a comparison of two versions, and return (verdict, number of matches played).
+
+    `old` and `new` are each version's probabilities of a win, a draw and a loss.
+    """
     counts = [0] * 5
     for pairs in range(1, 401):
         before, after = (lot.choices((2, 1, 0), chances)[0] for chances in (old, new))

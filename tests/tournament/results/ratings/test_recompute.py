@@ -1,4 +1,4 @@
-"""Ratings follow whatever happens to results and versions, and pages only read them."""
+"""Tests that ratings are recomputed when results or versions change, and never by a page view."""
 
 import re
 
@@ -23,8 +23,8 @@ from tournament.results.ratings.selectors import NO_VERSION, NOT_PLAYED, TAKEN_O
 pytestmark = pytest.mark.usefixtures("rivals")
 
 
-def night(teams, **how):
-    """The older team wins."""
+def play_and_rate(teams, **how):
+    """Play and rate a tournament of `teams`, and return it. By default, the older team wins."""
     fields = {name: how.pop(name) for name in ("counts", "rounds", "course") if name in how}
     cup = started(teams, name=f"Night {Tournament.objects.count()}", **fields)
     play_out(**how)
@@ -36,7 +36,7 @@ def rating(team):
     return TeamRating.objects.get(team=team)
 
 
-def everything():
+def leaderboard_ratings():
     return [(line.team, line.rating.points, line.rating.margin) for line in leaderboard()]
 
 
@@ -54,16 +54,16 @@ def upload(team):
 
 @pytest.mark.slow
 @pytest.mark.database
-def test_a_mended_agent_begins_as_a_guess_and_owes_nothing_after_a_night(rivals, bob, client_of):
+def test_a_fixed_version_starts_provisional_and_recovers_in_one_tournament(rivals, bob, client_of):
     owls, field = rivals[0], [*rivals, *make_teams(3)]
-    night(field, crashes=[owls], rounds=3)
+    play_and_rate(field, crashes=[owls], rounds=3)
     broken = rating(owls)
     assert (broken.worst, broken.matches) == (5, 36)
     upload(owls)
     assert (rating(owls).points, rating(owls).version) == (broken.points, 2)
     assert rating(owls).margin > broken.margin
     assert "v2 Provisional" in text(client_of(bob), "/leaderboard/")
-    night(field, rounds=3)
+    play_and_rate(field, rounds=3)
     assert (leaderboard()[0].team, rating(owls).best) == (owls, 1)
     assert leaderboard()[0].tally.average < leaderboard()[1].tally.average
     page = text(client_of(bob), "/my-team/")
@@ -76,30 +76,30 @@ def test_a_mended_agent_begins_as_a_guess_and_owes_nothing_after_a_night(rivals,
 
 
 @pytest.mark.database
-def test_what_is_hidden_put_back_or_taken_out_leaves_no_trace(rivals):
+def test_hidden_requeued_and_removed_results_do_not_affect_ratings(rivals):
     field = [*rivals, *make_teams(1)]
-    night(field)
-    alone = everything()
-    second = night(field, upset=True)
-    both = everything()
+    play_and_rate(field)
+    alone = leaderboard_ratings()
+    second = play_and_rate(field, upset=True)
+    both = leaderboard_ratings()
     assert both != alone
     controls.show(tournament=second, actor=None, shown_until=HIDDEN)
     rate()
-    assert everything() == alone
+    assert leaderboard_ratings() == alone
     controls.show(tournament=second, actor=None)
     controls.requeue(job=second.jobs.first(), actor=None)
     rate()
-    assert everything() == alone
+    assert leaderboard_ratings() == alone
     play_out(upset=True)
-    night(field, counts=False)
-    assert everything() == both
+    play_and_rate(field, counts=False)
+    assert leaderboard_ratings() == both
     controls.take_out(entry=second.entries.last(), state="disqualified", reason="", actor=None)
     rate()
     assert sorted(rating(team).matches for team in field) == [6, 9, 9]
 
 
-def test_a_match_that_is_repeated_move_by_move_counts_once_and_a_ruling_counts(rivals):
-    first = night(rivals)
+def test_identical_matches_count_once_and_rulings_are_applied(rivals):
+    first = play_and_rate(rivals)
     started(rivals)
     play_out()
     for match in Match.objects.filter(job__tournament=first):
@@ -115,35 +115,35 @@ def test_a_match_that_is_repeated_move_by_move_counts_once_and_a_ruling_counts(r
     assert rating(rivals[0]).mean < before
 
 
-def test_a_baseline_is_the_fixed_point_also_of_the_next_course(rivals, robotics):
+def test_a_baseline_anchors_the_rating_scale_across_courses(rivals, robotics):
     (baseline,) = baselines(1)
     baseline.agents.update(sha256="cd" * 32)
-    night([*rivals, baseline])
-    night([*rivals, baseline], upset=True, rounds=2)
+    play_and_rate([*rivals, baseline])
+    play_and_rate([*rivals, baseline], upset=True, rounds=2)
     assert (rating(baseline).points, rating(baseline).places) == (2000, "")
     rivals[1].agents.update(sha256="ef" * 32)
     heir, newcomer = *baselines(1), *make_teams(1)
     heir.agents.update(sha256="ef" * 32)
     robotics.teams.add(heir, newcomer)
-    night([heir, newcomer], course=robotics)
+    play_and_rate([heir, newcomer], course=robotics)
     assert rating(heir).points == rating(rivals[1]).points != 2000
 
 
-def test_no_team_is_missing_without_a_word(rivals, make_team, make_user, anonymous):
+def test_the_leaderboard_explains_every_unrated_team(rivals, make_team, make_user, anonymous):
     make_team("Idle", make_user("ida"))
     give_agent(make_team("Late", make_user("lea")))
-    cup = night(rivals)
+    cup = play_and_rate(rivals)
     controls.take_out(entry=cup.entries.first(), state="disqualified", reason="", actor=None)
     rate()
     page = text(anonymous, "/leaderboard/")
     assert "Night Owls No rated matches Not rated" in page
-    for words in (f"{NO_VERSION}: Idle", f"{NOT_PLAYED}: Late", f"{TAKEN_OUT}: Early Birds"):
-        assert words in page
+    for expected in (f"{NO_VERSION}: Idle", f"{NOT_PLAYED}: Late", f"{TAKEN_OUT}: Early Birds"):
+        assert expected in page
     assert "once at least two" in text(anonymous, "/leaderboard/compare/")
 
 
-def test_pages_say_what_is_within_luck_and_fit_nothing(rivals, anonymous, monkeypatch):
-    cup = night([*rivals, *make_teams(2)])
+def test_pages_show_statistical_ties_without_refitting(rivals, anonymous, monkeypatch):
+    cup = play_and_rate([*rivals, *make_teams(2)])
     monkeypatch.delattr("tournament.results.ratings.bradley_terry.Fit.__init__")
     assert re.search(
         "2 statistically tied: 1st to 3rd Early Birds", text(anonymous, cup.get_absolute_url())
@@ -158,16 +158,16 @@ def test_pages_say_what_is_within_luck_and_fit_nothing(rivals, anonymous, monkey
 
 
 @pytest.mark.slow
-def test_every_page_with_an_interval_says_that_it_depends_on_the_layouts(rivals, bob, client_of):
-    cup = night([*rivals, *make_teams(2)])
+def test_every_page_with_an_interval_mentions_the_layouts(rivals, bob, client_of):
+    cup = play_and_rate([*rivals, *make_teams(2)])
     duel = "/leaderboard/compare/?team=early-birds&team=night-owls"
     for url in ("/", "/leaderboard/", "/my-team/", "/teams/early-birds/", duel):
         assert re.search(r"(the|these) layouts", text(client_of(bob), url)), url
     assert re.search(r"(the|these) layouts", text(client_of(bob), cup.get_absolute_url()))
 
 
-def test_one_worker_rates_a_course_and_a_lost_one_is_made_up_for(rivals, clock):
-    night(rivals)
+def test_one_worker_rates_a_course_at_a_time_and_lost_work_is_redone(rivals, clock):
+    play_and_rate(rivals)
     started(rivals)
     play_out()
     lost = work.claim(Refresh, Refresh.objects.get(state="queued").pk)
@@ -181,12 +181,12 @@ def test_one_worker_rates_a_course_and_a_lost_one_is_made_up_for(rivals, clock):
     assert Refresh.objects.count() == 1
 
 
-def test_a_site_that_had_no_ratings_gets_them_after_its_upgrade(rivals):
-    night(rivals)
-    before = everything()
+def test_migrate_computes_missing_ratings(rivals):
+    play_and_rate(rivals)
+    before = leaderboard_ratings()
     for model in (TournamentRating, VersionRating, TeamRating):
         model.objects.all().delete()
     Match.objects.update(fingerprint="")
     call_command("migrate", verbosity=0)
     rate()
-    assert everything() == before
+    assert leaderboard_ratings() == before

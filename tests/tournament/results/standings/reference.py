@@ -1,4 +1,4 @@
-"""The tables of tournaments, added up job by job: what the site's queries must come to."""
+"""A naive implementation of the standings, as a reference for the site's database queries."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from tournament.results.standings.points import Played, Tally, tally_of
 
 
 def tallies(keys: Iterable[int], jobs: Iterable[Played]) -> dict[int, Tally]:
-    """The tally of every key; jobs with a team outside `keys` do not count."""
+    """Return the tally of each team in `keys`. Jobs that involve any other team are ignored."""
     table = {key: Tally() for key in keys}
     for job in jobs:
         if job.first in table and job.second in table:

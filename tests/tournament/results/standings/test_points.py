@@ -1,3 +1,5 @@
+"""Tests for points, tie-breaks and ranks in the standings."""
+
 from __future__ import annotations
 
 from itertools import pairwise
@@ -45,7 +47,7 @@ def test_jobs_with_a_team_outside_the_table_do_not_count():
     assert table[2].points == 3
 
 
-def test_equal_points_are_separated_by_wins_then_score_then_matches_won():
+def test_ties_are_broken_by_wins_then_score_then_matches_won():
     lines = [
         Place(key=1, tally=Tally(jobs=3, drawn=3, score=9), name="three draws"),
         Place(key=2, tally=Tally(jobs=3, won=1, score=1), name="one win"),
@@ -56,7 +58,7 @@ def test_equal_points_are_separated_by_wins_then_score_then_matches_won():
     assert [line.rank for line in rank(lines)] == [1, 2, 3, 4]
 
 
-def test_teams_that_nothing_separates_share_a_rank_in_order_of_their_names():
+def test_fully_tied_teams_share_a_rank_and_are_sorted_by_name():
     lines = [
         Place(key=1, tally=Tally(jobs=1), name="zoe"),
         Place(key=2, tally=Tally(jobs=1), name="Abe"),

@@ -1,3 +1,5 @@
+"""Tests for the queries behind standings, cross tables, the leaderboard and statistics."""
+
 from __future__ import annotations
 
 import pytest
@@ -34,7 +36,7 @@ def cells(tournament):
     }
 
 
-def test_standings_are_what_the_same_jobs_add_up_to():
+def test_standings_match_the_reference_implementation():
     tournament = season(6, rounds=2)
     played = [
         Played(j.first_id, j.second_id, j.outcome, j.score, j.first_wins, j.second_wins)
@@ -44,14 +46,14 @@ def test_standings_are_what_the_same_jobs_add_up_to():
     assert {line.entry.pk: line.tally for line in standings(tournament)} == tallies(keys, played)
 
 
-def test_teams_without_a_counted_job_stand_in_the_table_with_zeros():
+def test_teams_without_a_counted_job_are_listed_with_zeros():
     tournament = make_tournament(state=TournamentState.RUNNING)
     enter(tournament, make_teams(3))
     assert [(line.rank, line.tally.jobs) for line in standings(tournament)] == [(1, 0)] * 3
 
 
 @pytest.mark.parametrize("state", [EntryState.WITHDRAWN, EntryState.DISQUALIFIED])
-def test_jobs_against_a_team_that_was_taken_out_count_for_nobody(state):
+def test_jobs_against_a_removed_team_do_not_count(state):
     tournament = make_tournament(state=TournamentState.RUNNING)
     teams = make_teams(3)
     for job in enter(tournament, teams):
@@ -81,7 +83,7 @@ def test_the_standings_count_each_teams_own_faults():
     assert faults == {job.first_id: 2, job.second_id: 0}
 
 
-def test_a_cell_and_its_mirror_tell_the_same_story_from_both_sides():
+def test_mirrored_cells_show_opposite_results():
     tournament = season(5, rounds=3)
     table = cells(tournament)
     mirrored = {"win": "loss", "loss": "win", "draw": "draw"}
@@ -181,7 +183,7 @@ def test_statistics_add_up_over_sides_ends_faults_and_layouts():
     assert statistics() == found
 
 
-def test_statistics_of_nothing_are_zeros():
+def test_statistics_without_matches_are_zero():
     assert statistics() == Statistics()
     assert statistics().total.margin == statistics().total.average_moves == 0
 

@@ -1,3 +1,5 @@
+"""Fixtures that provide the site as a BOINC project, and a manually stepped master."""
+
 from __future__ import annotations
 
 from collections.abc import Iterator

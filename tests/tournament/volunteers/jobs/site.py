@@ -1,4 +1,4 @@
-"""This site as the project that scripted hosts know, and a master that is driven by hand."""
+"""The site as a BOINC project for scripted hosts, and a master that tests step manually."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ PATIENCE = 90.0
 
 
 class SiteProject(Desk):
-    """What a `ScriptedHost` needs of a project, answered by the site's own parts."""
+    """The project that a `ScriptedHost` connects to, backed by the site's store and settings."""
 
     clock = staticmethod(time.time)
 
@@ -40,7 +40,9 @@ class SiteProject(Desk):
         self.store.add_app_version(AppVersion(0, app, "Pacman", 100, LINUX, "7.20.0", (program,)))
 
     def host(self, name: str, **behaviour: object) -> ScriptedHost:
-        """A new computer of a person, who is made and admitted if need be."""
+        """Return a new scripted host for the named user, who is created and admitted if
+        necessary.
+        """
         user, made = User.objects.get_or_create(
             username=name, defaults={"email": f"{name}@example.org"}
         )
@@ -56,7 +58,7 @@ class SiteProject(Desk):
 
 
 class DrivenMaster:
-    """A master of the site and hosts around it; `until` lets them work."""
+    """A site master that makes progress only while a test calls `until()`."""
 
     def __init__(self, name: str = "boinc") -> None:
         owner = master_lease.take(interface=name, workers=1)
@@ -78,7 +80,7 @@ class DrivenMaster:
         self._owner = owner
 
     def until(self, condition: Callable[[], bool], *hosts: ScriptedHost) -> None:
-        """Rounds of master and hosts until the condition holds."""
+        """Step the master and `hosts` until `condition()` is true."""
         end = time.monotonic() + PATIENCE
         while not condition():
             assert time.monotonic() < end, "it never came to that"
@@ -89,7 +91,7 @@ class DrivenMaster:
             self.dispatcher.rest(0.05)
 
     def leave(self) -> None:
-        """The master ends; hosts would go on."""
+        """Shut down the master without cancelling the work that hosts are computing."""
         self.dispatcher.abandon()
         self._pymw.leave()
         self._checker.close()

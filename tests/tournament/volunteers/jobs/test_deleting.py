@@ -1,4 +1,4 @@
-"""What is deleted when a workunit is done with, and what is not."""
+"""Tests for which files are deleted when a workunit is finished."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ def delete():
 
 
 @pytest.mark.parametrize("name", ["pacman_1_0", "pacman_1_0.part"], ids=["whole", "half"])
-def test_of_an_output_nothing_is_left(delete, name):
+def test_complete_and_partial_outputs_are_deleted(delete, name):
     output = project.uploads().path("pacman_1_0")
     output.parent.mkdir(parents=True)
     output.with_name(name).write_bytes(b"data")
@@ -25,7 +25,7 @@ def test_of_an_output_nothing_is_left(delete, name):
     assert list(output.parent.iterdir()) == []
 
 
-def test_archives_stay_for_other_jobs(delete):
+def test_archives_are_kept_for_other_jobs(delete):
     sha256 = store.put(b"an archive")
     delete(InputFile("p_1", "in_1", sha256, "0" * 32, 10, private=True))
     assert store.path(sha256).read_bytes() == b"an archive"

@@ -1,4 +1,4 @@
-"""Tournaments on the hosts of an official BOINC project."""
+"""Tests for tournaments that are computed by the hosts of an official BOINC project."""
 
 from __future__ import annotations
 
@@ -23,7 +23,9 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 @pytest.fixture
 def project(database_file, settings):
-    """The site's project, which takes files as large as the runtime image."""
+    """Serve a fake official project that accepts files as large as the runtime image,
+    and yield it.
+    """
     project = Project(apps=(APPS[ENGINE_VERSION],), most_file=10**9, most_request=10**9)
     with served(project) as url:
         settings.PYMW_INTERFACE = "official"
@@ -39,7 +41,7 @@ def master(project):
 
 
 @pytest.mark.slow
-def test_its_hosts_play_a_tournament_that_an_instructor_gave_them(project, master):
+def test_the_projects_hosts_play_a_tournament(project, master):
     cup = started(enter_agents("baseline", "greedy"), computed_by="project")
     master.until(finished(cup), SimpleNamespace(step=lambda: play_all(project)))
     (job,) = project.jobs.values()
@@ -47,7 +49,7 @@ def test_its_hosts_play_a_tournament_that_an_instructor_gave_them(project, maste
 
 
 @pytest.mark.slow
-def test_this_server_plays_what_its_hosts_make_up(project, master):
+def test_the_server_plays_a_job_whose_results_were_forged(project, master):
     def lie():
         while job := project.next_job():
             project.end(job, pack_output(ResultDocument(ok=True, value={"winner": "red"})))
@@ -57,7 +59,7 @@ def test_this_server_plays_what_its_hosts_make_up(project, master):
     assert len(project.jobs) == 3
 
 
-def test_a_project_that_refuses_the_site_stops_the_master_with_a_sentence(project):
+def test_a_project_that_rejects_the_site_stops_the_master(project):
     project.submitters = ()
     with pytest.raises(Stopped, match="not allowed to submit jobs"):
         run_master(stop=None, workers=1)

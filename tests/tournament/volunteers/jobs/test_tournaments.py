@@ -1,4 +1,4 @@
-"""Tournaments whose jobs go to hosts: who gets them, who is believed, what counts in the end."""
+"""Tests for tournaments computed by volunteers: job assignment, trust and final results."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 
 def finished(tournament):
-    def look():
+    def is_finished():
         tournament.refresh_from_db()
         return tournament.state == TournamentState.FINISHED
 
-    return look
+    return is_finished
 
 
 def digests():
@@ -42,8 +42,8 @@ def instructor():
     return user
 
 
-def introduce(host):
-    """The host calls for the first time, without asking for work."""
+def register(host):
+    """Make the host contact the scheduler without requesting work, and return its `Host` row."""
     host.wants = False
     host.step()
     host.wants = True
@@ -51,12 +51,12 @@ def introduce(host):
 
 
 def trusted(host):
-    """An instructor trusts the host."""
-    trust(host=introduce(host), actor=instructor())
+    """Register the host, have an instructor trust it, and return it."""
+    trust(host=register(host), actor=instructor())
     return host
 
 
-def test_volunteers_play_a_tournament_as_this_server_would(project, master):
+def test_volunteers_produce_the_same_results_as_the_server(project, master):
     cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
     hosts = [project.host("vera"), trusted(project.host("viktor"))]
     master.until(finished(cup), *hosts)
@@ -82,7 +82,7 @@ def test_two_newcomers_are_confirmed_by_the_server(project, master):
 
 
 @pytest.mark.slow
-def test_a_fault_costs_nothing_before_the_server_has_seen_it(project, master):
+def test_an_agent_fault_must_be_confirmed_by_the_server(project, master):
     cup = started(enter_agents("baseline", "crasher"), computed_by="volunteers")
     hosts = [project.host("vera"), project.host("viktor")]
     master.until(finished(cup), *hosts)
@@ -90,7 +90,7 @@ def test_a_fault_costs_nothing_before_the_server_has_seen_it(project, master):
     assert Host.objects.get(user=None).pk in job.hosts
 
 
-def test_a_liar_is_found_out_distrusted_and_changes_nothing(project, master):
+def test_a_host_that_forges_a_result_is_distrusted_and_ignored(project, master):
     cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
     liar = project.host("mallory", entry=f"{faulty_workers.__name__}:swapped_winner")
     hosts = [liar, project.host("vera"), project.host("viktor")]
@@ -104,8 +104,8 @@ def test_a_liar_is_found_out_distrusted_and_changes_nothing(project, master):
 
 
 @pytest.mark.slow
-def test_what_only_a_liar_computed_is_played_again(project, master):
-    """A trusted host went alone; when it is distrusted, its jobs are put back, and settled anew."""
+def test_a_job_computed_only_by_a_distrusted_host_is_rerun(project, master):
+    """The host's results needed no second result, so distrusting the host requeues its jobs."""
     cup = started(enter_agents("baseline", "greedy"), computed_by="trusted")
     host = trusted(project.host("vera"))
     Host.objects.filter(pk=host.hostid).update(consecutive_valid=10**6)
@@ -125,9 +125,7 @@ def test_what_only_a_liar_computed_is_played_again(project, master):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("computed_by", ["server", "volunteers"])
-def test_no_host_hears_of_a_job_for_this_server_or_that_no_program_plays(
-    project, master, computed_by
-):
+def test_server_only_and_unsupported_jobs_are_not_sent_to_hosts(project, master, computed_by):
     if computed_by == "volunteers":
         deprecate(number=100)
     cup = started(enter_agents("baseline", "greedy"), computed_by=computed_by)
@@ -138,7 +136,7 @@ def test_no_host_hears_of_a_job_for_this_server_or_that_no_program_plays(
 
 
 @pytest.mark.slow
-def test_what_no_host_takes_in_time_this_server_plays(project, settings):
+def test_the_server_plays_a_job_that_no_host_takes_in_time(project, settings):
     settings.VOLUNTEER_PATIENCE = 0.1
     cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
     master = DrivenMaster("fallback")
@@ -158,7 +156,7 @@ def test_until_submissions_close_only_trusted_hosts_compute(project, master):
     assert stranger.computed == []
 
 
-def test_nobody_computes_a_job_of_the_own_team(project, master):
+def test_a_volunteer_gets_no_job_of_their_own_team(project, master):
     teams = enter_agents("baseline", "greedy")
     started(teams, computed_by="volunteers")
     player, other = project.host("vera"), project.host("viktor")
@@ -170,7 +168,7 @@ def test_nobody_computes_a_job_of_the_own_team(project, master):
 
 
 @pytest.mark.slow
-def test_who_joins_a_team_while_its_job_is_out_has_no_say_in_it(project, master):
+def test_joining_a_team_withdraws_its_job_from_the_users_host(project, master):
     teams = enter_agents("baseline", "greedy")
     cup = started(teams, computed_by="trusted")
     player, other = (trusted(project.host(name)) for name in ("vera", "viktor"))
@@ -184,7 +182,7 @@ def test_who_joins_a_team_while_its_job_is_out_has_no_say_in_it(project, master)
     assert Job.objects.get().hosts == [other.hostid]
 
 
-def test_who_uploaded_an_agent_and_left_computes_none_of_its_jobs(project, master):
+def test_a_former_member_gets_no_job_of_an_agent_they_uploaded(project, master):
     teams = enter_agents("baseline", "greedy")
     author, other = project.host("vera"), project.host("viktor")
     teams[0].agents.update(uploaded_by=User.objects.get(username="vera"))
@@ -194,11 +192,11 @@ def test_who_uploaded_an_agent_and_left_computes_none_of_its_jobs(project, maste
 
 
 @pytest.mark.slow
-def test_a_new_master_goes_on_with_what_hosts_compute(project, master):
+def test_a_new_master_reattaches_to_running_workunits(project, master):
     cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
     hosts = [project.host("vera", slow=3), project.host("viktor", slow=3)]
-    under_way = Result.objects.filter(server_state=ServerState.IN_PROGRESS)
-    master.until(lambda: under_way.count() == 2, *hosts)
+    in_progress = Result.objects.filter(server_state=ServerState.IN_PROGRESS)
+    master.until(lambda: in_progress.count() == 2, *hosts)
     master.leave()
     second = DrivenMaster()
     try:
@@ -218,7 +216,7 @@ def test_a_cancelled_tournament_stops_its_hosts(project, master):
     assert not Match.objects.exists()
 
 
-def test_what_was_cancelled_while_no_master_ran_is_sent_to_nobody(project, master):
+def test_a_job_cancelled_while_no_master_ran_is_not_sent(project, master):
     cup = started(enter_agents("baseline", "greedy"), computed_by="volunteers")
     master.until(Result.objects.filter(server_state=ServerState.UNSENT).exists)
     master.leave()
@@ -232,7 +230,7 @@ def test_what_was_cancelled_while_no_master_ran_is_sent_to_nobody(project, maste
         second.leave()
 
 
-def test_who_joins_a_team_while_its_jobs_are_prepared_gets_none_of_them(project, monkeypatch):
+def test_a_user_who_joins_a_team_during_job_submission_gets_none_of_its_jobs(project, monkeypatch):
     teams = enter_agents("baseline", "greedy")
     started(teams, computed_by="volunteers")
     player, other = (project.host(name, slow=10**6) for name in ("vera", "viktor"))

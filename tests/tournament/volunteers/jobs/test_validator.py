@@ -1,4 +1,4 @@
-"""What the validator makes of outputs: honest ones, forged ones, and what is no output at all."""
+"""Tests for validating volunteers' outputs: genuine, forged and malformed ones."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from tournament.volunteers.jobs.validator import MatchJudge
 
 @pytest.fixture(scope="module")
 def played(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, Any], dict[str, Any]]:
-    """A spec and its honest result."""
+    """Play a short job, and return its spec and its genuine result."""
     folder = tmp_path_factory.mktemp("job")
     teams = []
     for name in ("greedy", "wanderer"):
@@ -57,7 +57,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> tuple[dict[str, Any], di
 
 @pytest.fixture
 def examine(played: Any, tmp_path: Path) -> Callable[..., Any]:
-    """examine(change) -> the finding for an output whose result was changed in place."""
+    """Return a function that applies `change` to a copy of the result and returns the finding."""
     spec, honest = played
 
     def look(change: Callable[[dict[str, Any]], None] = lambda result: None) -> Any:
@@ -76,12 +76,12 @@ def checker() -> Iterator[Validator]:
     made.close()
 
 
-def test_an_honest_result_is_evidence(examine):
+def test_a_genuine_result_gets_a_digest(examine):
     found = examine()
     assert (len(found.digest), found.problem, found.faults) == (64, "", False)
 
 
-def test_how_long_it_took_is_no_evidence(examine):
+def test_wall_clock_time_does_not_affect_the_digest(examine):
     def slower(result):
         result["matches"][1]["seconds"] += 100.0
         result["matches"][1]["logs"]["red"]["seconds"]["total"] += 1.0
@@ -89,7 +89,7 @@ def test_how_long_it_took_is_no_evidence(examine):
     assert examine(slower).digest == examine().digest
 
 
-def test_how_a_release_words_its_hints_is_no_evidence():
+def test_the_wording_of_hints_does_not_affect_the_digest():
     fault = {"kind": "crash", "message": "IndexError", "hint": "Look at the list."}
     log = {"stdout": "", "fault": fault}
     assert _as_played(log) == _as_played({**log, "fault": {**fault, "hint": "Test it first."}})
@@ -100,7 +100,7 @@ def test_how_a_release_words_its_hints_is_no_evidence():
 @pytest.mark.parametrize(
     "made_up", [{"stdout": "I was never here"}, {"drawn": "cells ff0000 1.1;"}, {"move": 7}]
 )
-def test_what_an_agent_printed_and_drew_in_which_move_is_evidence(examine, made_up):
+def test_agent_output_and_drawings_affect_the_digest(examine, made_up):
     def printed(result, **changes):
         call = {"call": "act", "agent": 1, "move": 3, "stdout": "I was here", "stderr": ""}
         call |= {"drawn": "", "truncated": False, **changes}
@@ -111,7 +111,7 @@ def test_what_an_agent_printed_and_drew_in_which_move_is_evidence(examine, made_
 
 
 @pytest.mark.parametrize("field", ["engine_version", "rules_version", "backend"])
-def test_another_version_is_refused_and_no_lie(examine, field):
+def test_another_version_is_rejected_but_not_as_forged(examine, field):
     found = examine(lambda result: result.update({field: "1999"}))
     assert f"wrong {field.replace('_', ' ')}" in found.problem
     assert not found.forged
@@ -129,7 +129,7 @@ def test_another_version_is_refused_and_no_lie(examine, field):
         lambda result: result.clear(),
     ],
 )
-def test_what_no_engine_can_come_to_is_forged(examine, forge):
+def test_an_impossible_result_is_forged(examine, forge):
     found = examine(forge)
     assert found.forged
     assert found.problem
@@ -147,22 +147,20 @@ def test_what_no_engine_can_come_to_is_forged(examine, forge):
     ],
     ids=["empty", "no gzip", "half", "other document", "deep", "bomb"],
 )
-def test_what_is_no_output_is_refused(played, tmp_path, data):
+def test_a_malformed_output_is_rejected(played, tmp_path, data):
     (tmp_path / "output").write_bytes(data)
     found = finding_of(played[0], tmp_path / "output")
     assert found.problem
     assert not found.digest
 
 
-def test_a_file_that_this_machine_cannot_read_is_no_hosts_fault(played, tmp_path):
+def test_a_local_read_error_is_not_blamed_on_the_host(played, tmp_path):
     with pytest.raises(OSError, match="nowhere"):
         finding_of(played[0], tmp_path / "nowhere")
 
 
 @pytest.mark.django_db
-def test_what_was_computed_for_a_job_before_it_is_played_again_is_no_error(
-    checker, played, tmp_path
-):
+def test_a_result_for_an_earlier_generation_of_a_job_is_valid(checker, played, tmp_path):
     started(enter_agents("baseline", "greedy"))
     job = Job.objects.get()
     Job.objects.filter(pk=job.pk).update(spec=played[0], generation=1)
@@ -173,7 +171,7 @@ def test_what_was_computed_for_a_job_before_it_is_played_again_is_no_error(
 
 
 @pytest.mark.django_db
-def test_nobody_is_a_liar_because_the_checking_process_was_killed(played, tmp_path):
+def test_a_crashed_validation_does_not_mark_the_result_as_forged(played, tmp_path):
     started(enter_agents("baseline", "greedy"))
     job = Job.objects.get()
     (tmp_path / "output").write_bytes(b"")
@@ -190,7 +188,7 @@ def _died():
 
 
 @pytest.mark.slow
-def test_agents_that_print_and_draw_as_much_as_is_kept_are_still_evidence(examine):
+def test_the_maximum_agent_output_fits_into_a_valid_result(examine):
     output = OutputByCall(MAX_LENGTH)
     for move in range(MAX_LENGTH // 2 + 6):
         output.begin("act", 0, move)
@@ -205,11 +203,12 @@ def test_agents_that_print_and_draw_as_much_as_is_kept_are_still_evidence(examin
                 log["calls"] = calls
 
     assert examine(chatty).digest
-    # Evidence and match have the fuel of each move, of which there are few here.
+    # The evidence and the match each store the fuel of every move. This short job has few moves, so
+    # the maximum size of those lists is added.
     assert len(json.dumps([calls] * 6, separators=(",", ":"))) + 6 * fuel < 0.95 * MOST_BYTES
 
 
-def test_a_host_that_could_not_play_says_why(played, tmp_path):
+def test_an_error_reported_by_a_host_is_passed_on(played, tmp_path):
     error = {"type": "JobError", "message": "The disk is full.", "traceback": ""}
     (tmp_path / "output").write_bytes(pack_output(ResultDocument(ok=False, error=error)))
     found = finding_of(played[0], tmp_path / "output")
@@ -218,7 +217,7 @@ def test_a_host_that_could_not_play_says_why(played, tmp_path):
 
 
 @pytest.mark.django_db
-def test_the_judge_holds_each_output_against_its_own_job(checker, played, tmp_path):
+def test_each_output_is_validated_against_its_own_job(checker, played, tmp_path):
     started(enter_agents("baseline", "greedy"))
     job = Job.objects.get()
     Job.objects.filter(pk=job.pk).update(spec=played[0])

@@ -1,4 +1,4 @@
-"""A small load on a real site: whatever simulated clients say they did is in its database."""
+"""Tests that a small simulated load on a real site matches what the site's database records."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def job():
 
 @pytest.fixture(scope="module")
 def loaded(tmp_path_factory, job):
-    """A site after a closed loop and an open one, and the figures of both."""
+    """Run a closed-loop and an open-loop load, and yield the site and the measurements of both."""
     folder = tmp_path_factory.mktemp("load")
     give_tables(folder / "var")
     with MeasuredSite(folder) as site:
@@ -38,7 +38,7 @@ def loaded(tmp_path_factory, job):
         yield site, closed, opened
 
 
-def moved(figures, what):
+def total_of(figures, what):
     return round(sum(figures[what]) * figures["seconds"] / len(figures[what]))
 
 
@@ -55,14 +55,14 @@ def test_every_visit_is_answered(loaded):
     assert closed["requests"]["scheduler"] * closed["seconds"] == pytest.approx(2 * HOSTS)
 
 
-def test_what_is_reported_was_uploaded_and_is_in_the_database(loaded):
+def test_reported_results_were_uploaded_and_stored(loaded):
     site, closed, _ = loaded
     over = results(site, "server_state = ? AND outcome = ?", ServerState.OVER, Outcome.SUCCESS)
     in_progress = results(site, "server_state = ?", ServerState.IN_PROGRESS)
     uploads = closed["requests"]["upload"] * closed["seconds"]
-    assert moved(closed, "reported") == pytest.approx(uploads)
-    assert 0 < moved(closed, "reported") <= over
-    assert moved(closed, "sent") <= over + in_progress <= 2 * WORKUNITS
+    assert total_of(closed, "reported") == pytest.approx(uploads)
+    assert 0 < total_of(closed, "reported") <= over
+    assert total_of(closed, "sent") <= over + in_progress <= 2 * WORKUNITS
     assert closed["cpu"] > 0
 
 
@@ -72,7 +72,7 @@ def test_nobody_computes_the_same_workunit_twice(loaded):
     assert results(site, f"{doubles} GROUP BY workunit_id, user_id HAVING COUNT(*) > 1)") == 0
 
 
-def test_what_was_reported_is_confirmed_by_playing_it_again(loaded, job, tmp_path):
+def test_reported_results_are_confirmed_by_resimulation(loaded, job, tmp_path):
     site, _, _ = loaded
     spec = tmp_path / "spec.json"
     spec.write_text(json.dumps(job.spec), "utf-8")

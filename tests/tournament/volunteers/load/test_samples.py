@@ -1,4 +1,4 @@
-"""What is made of the measurements, and whether simulated clients say what real ones say."""
+"""Tests for the load generator's statistics and the protocol messages of its simulated clients."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def body(request):
     return content
 
 
-def test_a_request_reports_what_is_held_and_asks_for_work(client):
+def test_a_request_reports_held_results_and_asks_for_work(client):
     client.held = [JOB]
     request = read_request(body(client.scheduler_request(wanted=3)))
     assert (request.hostid, request.authenticator) == (7, "ab" * 20)
@@ -62,19 +62,19 @@ def test_a_client_holds_what_it_was_sent(client):
 
 
 @pytest.mark.parametrize("reply", [b"<scheduler_reply>\n</scheduler_reply>", b"", ACK[:40]])
-def test_a_reply_that_forgets_a_report_is_a_failure(client, reply):
+def test_a_reply_without_an_acknowledgement_is_a_failure(client, reply):
     client.held = [JOB]
     with pytest.raises(BadReply):
         client.answered(reply)
     assert client.held == [JOB]
 
 
-def test_an_output_that_is_not_taken_is_a_failure():
+def test_a_rejected_upload_is_a_failure():
     with pytest.raises(BadReply):
         SimulatedClient.uploaded(b"<data_server_reply><status>1</status></data_server_reply>")
 
 
-def test_rates_are_told_by_window_and_latencies_by_kind():
+def test_rates_are_reported_per_window_and_latencies_per_kind():
     samples = Samples(began=10.0, ended=13.0)
     samples.add(Sample(Kind.SCHEDULER, 10.0, 10.5, reported=0, sent=4))
     samples.add(Sample(Kind.UPLOAD, 11.0, 11.25))
@@ -91,5 +91,5 @@ def test_a_percentile_is_one_of_the_values(share, value):
     assert percentile([float(n) for n in range(100, 0, -1)], share) == value
 
 
-def test_there_is_no_percentile_of_nothing():
+def test_the_percentile_of_no_values_is_zero():
     assert percentile([], 0.99) == 0.0
