@@ -1,4 +1,4 @@
-"""The client's side of a slot, for tests: files and shared memory as a BOINC client makes them."""
+"""A fake BOINC client that sets up a slot's files and shared memory as the real client does."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from pathlib import Path
 MEMORY = "boinc_mmap_file"
 CHANNEL, CHANNELS = 1024, 8
 CONTROL, HEARTBEAT, STATUS = 0, 4, 5
-"""Byte 0 of a channel says whether a message is there; then comes its text."""
+"""Channel indexes. Byte 0 of a channel is set while it holds a message, and the text follows."""
 INIT_DATA = """<app_init_data>
 <major_version>{version[0]}</major_version>
 <minor_version>{version[1]}</minor_version>
@@ -46,11 +46,15 @@ AUTHENTICATOR = "00000001c0ffee00c0ffee00c0ffee00c0ffee00"
 
 
 class Client:
-    """Makes a slot and a project directory below `base`, and talks through the shared memory.
+    """Fake BOINC client that creates a slot and a project directory under `base`.
 
-    `seen_as` is what the program sees `base` as, `version` the client's, `swap` the host's bytes,
-    `swap_percent` the share of them that BOINC may use;
-    `pid` the number of its process, if not this one's (0: it does not say).
+    It exchanges messages with the program in the slot through shared memory.
+
+    - `seen_as`: the path at which the program sees `base`.
+    - `version`: the client's version.
+    - `swap`: the host's swap space in bytes.
+    - `swap_percent`: the percentage of the swap space that BOINC may use.
+    - `pid`: the client's process ID. The default is the current process, and 0 means unknown.
     """
 
     def __init__(
@@ -85,7 +89,10 @@ class Client:
             self._memory = mmap(file.fileno(), CHANNEL * CHANNELS)
 
     def link(self, open_name: str, physical: str, data: bytes | None = None) -> Path:
-        """A file of the job: a soft link in the slot, its content in the project directory."""
+        """Create a BOINC soft link in the slot to a file in the project directory.
+
+        Write `data` to that file if given, and return the file's path.
+        """
         text = f"<soft_link>../../projects/{self.project.name}/{physical}</soft_link>\n"
         (self.slot / open_name).write_text(text)
         path = self.project / physical
@@ -94,7 +101,7 @@ class Client:
         return path
 
     def order(self, text: str, channel: int = CONTROL) -> bool:
-        """Send an order; False if the last one has not been taken."""
+        """Send a message to the program. Return False if the previous message is still unread."""
         start = channel * CHANNEL
         if self._memory[start]:
             return False
@@ -106,7 +113,7 @@ class Client:
         return self.order("<heartbeat/><wss>1.2e+07</wss>", HEARTBEAT)
 
     def status(self) -> dict[str, float]:
-        """What the program has reported since the last look; empty if nothing."""
+        """Read and clear the program's status message. Return an empty dict if there is none."""
         start = STATUS * CHANNEL
         if not self._memory[start]:
             return {}
@@ -116,6 +123,6 @@ class Client:
         return {name: float(number) for name, number in lines}
 
     def marks(self) -> dict[str, str]:
-        """The files with which a program says how it ended."""
+        """Return the marker files that record how the program exited, as a dict of name to text."""
         names = ("boinc_finish_called", "boinc_temporary_exit")
         return {n: (self.slot / n).read_text() for n in names if (self.slot / n).exists()}

@@ -1,4 +1,4 @@
-"""The native worker for this machine, built in seconds once its tools lie in the user's cache."""
+"""Builds the native worker for tests. This takes seconds once the toolchain is cached."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ LINUX = "x86_64-pc-linux-gnu"
 
 
 def native_worker(folder: Path, platform: str = LINUX) -> WorkerFolder:
-    """The worker for one platform, built into a folder."""
+    """Build the native worker for `platform` into `folder`."""
     command = [PACKAGING / "build_native.py", "--platform", platform, "--to", folder]
     done = subprocess.run([sys.executable, *command], capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr

@@ -1,4 +1,4 @@
-"""A short job for the worker, and what the engine itself makes of it."""
+"""A short sample job for the worker, with the result that the engine computes directly."""
 
 from __future__ import annotations
 
@@ -33,7 +33,9 @@ class Agent(CaptureAgent):
 
 
 def own_job(image: Image, folder: Path) -> Any:
-    """The spec of a short job, its archive, and its digests as the engine itself finds them."""
+    """Return a short job's spec, the path of its team archive, and the expected
+    evidence digests.
+    """
     team = TeamArchive({"myTeam.py": TEAM}, "myTeam.py")
     archive = folder / f"{team.sha256}.zip"
     archive.write_bytes(team.to_zip())

@@ -1,7 +1,8 @@
-"""Debian's boinc-client service without systemd: what it lets its programs do, and no more.
+"""Reproduces the restrictions of Debian's boinc-client service without systemd.
 
-As ProtectSystem=strict, ProtectHome and ReadWritePaths=/var/lib/boinc do: everything is there to
-read, homes are hidden, and one directory is there to write; here `/tmp` is not either.
+As with ProtectSystem=strict, ProtectHome and ReadWritePaths=/var/lib/boinc, the file system is
+read-only, home directories are hidden, and only the data directory is writable. Even `/tmp` is
+read-only in this setup.
 """
 
 from __future__ import annotations
@@ -14,7 +15,10 @@ NOBODY = 65534
 
 
 def in_service(command: list[str], *, data: Path, folder: str) -> list[str]:
-    """The command that runs another in `folder` of the data directory, as the service would."""
+    """Wrap `command` so that it runs with the service's restrictions.
+
+    `data` is mounted as the BOINC data directory, and `folder` is the working directory inside it.
+    """
     jail = ["bwrap", "--die-with-parent", "--unshare-net", "--ro-bind", "/", "/"]
     jail += ["--proc", "/proc", "--dev", "/dev"]
     for home in ("/home", "/root", "/var/lib"):
@@ -34,7 +38,7 @@ def _unprivileged() -> list[str]:
 
 
 def give_away(folder: Path) -> None:
-    """Let the service's user own everything below, as the client's own files are."""
+    """Make the service's user the owner of the whole folder, as with a real client's files."""
     if os.geteuid() == 0:
         for path in [folder, *folder.rglob("*")]:
             os.chown(path, NOBODY, NOBODY, follow_symlinks=False)

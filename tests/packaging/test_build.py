@@ -1,4 +1,4 @@
-"""The native worker as `make worker` builds it, for this machine only."""
+"""Tests for building the native worker as `make worker` does, for the current platform only."""
 
 from __future__ import annotations
 
@@ -22,13 +22,15 @@ def worker(tmp_path_factory: pytest.TempPathFactory) -> WorkerFolder:
 
 
 @pytest.mark.slow
-def test_the_same_sources_give_the_same_bytes(worker: WorkerFolder, tmp_path: Path) -> None:
+def test_the_build_is_reproducible(worker: WorkerFolder, tmp_path: Path) -> None:
     again = native_worker(tmp_path / "elsewhere")
     assert again.files == worker.files
     assert (tmp_path / "elsewhere" / LIST).read_bytes() == (worker.folder / LIST).read_bytes()
 
 
-def test_a_worker_is_a_program_and_the_library_of_our_wasmtime(worker: WorkerFolder) -> None:
+def test_a_worker_consists_of_a_program_and_the_installed_wasmtime_library(
+    worker: WorkerFolder,
+) -> None:
     program, library = worker.files[LINUX]
     assert (program.open_name, library.open_name) == ("", "library")
     assert worker.wasmtime == WASMTIME
@@ -37,7 +39,7 @@ def test_a_worker_is_a_program_and_the_library_of_our_wasmtime(worker: WorkerFol
 
 
 @pytest.mark.slow
-def test_a_library_of_another_system_is_not_taken_for_ours(
+def test_a_library_for_the_wrong_platform_is_rejected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.syspath_prepend(PACKAGING)
@@ -49,21 +51,21 @@ def test_a_library_of_another_system_is_not_taken_for_ours(
         script.build(tmp_path / "worker", [LINUX])
 
 
-def test_a_build_says_where_it_is_and_leaves_no_mix_of_two_workers(tmp_path, monkeypatch, capsys):
-    def broken_off(*_: Any) -> None:
+def test_a_build_prints_progress_and_is_unusable_if_interrupted(tmp_path, monkeypatch, capsys):
+    def interrupt(*_: Any) -> None:
         raise KeyboardInterrupt
 
     monkeypatch.syspath_prepend(PACKAGING)
     script = importlib.import_module("build_native")
-    monkeypatch.setattr(script, "library", broken_off)
-    monkeypatch.setattr("sys.argv", ["build_native.py", "--to", str(written(tmp_path, {}))])
+    monkeypatch.setattr(script, "library", interrupt)
+    monkeypatch.setattr("sys.argv", ["build_native.py", "--to", str(write_manifest(tmp_path, {}))])
     assert script.main() == 130
     assert f"Building for {LINUX} (1 of 6)" in capsys.readouterr().out
     with pytest.raises(UnusableFolder, match="interrupted, run it again"):
         WorkerFolder.read(tmp_path)
 
 
-def written(folder: Path, files: Any) -> Path:
+def write_manifest(folder: Path, files: Any) -> Path:
     text = json.dumps({"format": "pymw-worker/1", "wasmtime": WASMTIME, "files": files})
     (folder / LIST).write_text(text)
     return folder
@@ -82,18 +84,18 @@ def written(folder: Path, files: Any) -> Path:
         [],
     ],
 )
-def test_a_damaged_list_is_refused(tmp_path: Path, files: Any) -> None:
+def test_a_damaged_manifest_is_rejected(tmp_path: Path, files: Any) -> None:
     with pytest.raises(UnusableFolder, match="damaged"):
-        WorkerFolder.read(written(tmp_path, files))
+        WorkerFolder.read(write_manifest(tmp_path, files))
 
 
-def test_a_folder_without_a_worker_is_refused_with_what_to_do(tmp_path: Path) -> None:
+def test_a_folder_without_a_worker_is_rejected_with_a_hint(tmp_path: Path) -> None:
     with pytest.raises(UnusableFolder, match="make worker"):
         WorkerFolder.read(tmp_path)
 
 
-def test_a_file_that_changed_on_its_way_is_named(tmp_path: Path) -> None:
+def test_a_modified_file_is_named_in_the_error(tmp_path: Path) -> None:
     (tmp_path / "program").write_bytes(b"half")
     files = {LINUX: [{"path": "program", "open_name": "", "sha256": "0" * 64}]}
     with pytest.raises(UnusableFolder, match="program has changed"):
-        WorkerFolder.read(written(tmp_path, files))
+        WorkerFolder.read(write_manifest(tmp_path, files))

@@ -1,4 +1,4 @@
-"""Whole jobs with the native worker and the image that volunteers get: as the engine plays them."""
+"""Tests that the native worker, with the real runtime image, gives the engine's job results."""
 
 from __future__ import annotations
 
@@ -24,8 +24,9 @@ from .volunteer import Volunteer, until
 
 pytestmark = pytest.mark.stack
 WINDOWS = "windows_x86_64"
-FOR_WINE = ROOT / "tests" / "packaging" / "wine"
-AS_BUILT = ("-O2", "-s")  # so that the C library for Windows need not be compiled again
+WINE_SOURCES = ROOT / "tests" / "packaging" / "wine"
+# The build's own flags, so that the C library for Windows is not compiled again.
+BUILD_FLAGS = ("-O2", "-s")
 
 
 @pytest.fixture(scope="module")
@@ -33,8 +34,8 @@ def own(runtime_image: Image, tmp_path_factory: pytest.TempPathFactory) -> Any:
     return own_job(runtime_image, tmp_path_factory.mktemp("own"))
 
 
-class Serving(Volunteer):
-    """A machine whose client runs as Debian's service does, and holds addresses against swap."""
+class ServiceVolunteer(Volunteer):
+    """A host whose BOINC client runs as Debian's service and counts address space against swap."""
 
     def __init__(self, base: Path, worker: Path, own: Any, image: Image) -> None:
         super().__init__(base, seen_as=DATA, version=(8, 2, 15))
@@ -59,9 +60,9 @@ class Serving(Volunteer):
 
 
 @pytest.fixture
-def machine(tmp_path: Path, own: Any, runtime_image: Image) -> Serving:
-    """A machine that has played with this image before."""
-    serving = Serving(tmp_path, host(), own, runtime_image)
+def machine(tmp_path: Path, own: Any, runtime_image: Image) -> ServiceVolunteer:
+    """Return a host that already has compiled machine code for the runtime image."""
+    serving = ServiceVolunteer(tmp_path, host(), own, runtime_image)
     library = serving.project / "library_0123"
     library.unlink()
     shutil.copy(LIBRARY, library)
@@ -71,11 +72,12 @@ def machine(tmp_path: Path, own: Any, runtime_image: Image) -> Serving:
     return serving
 
 
-def test_it_plays_where_nothing_but_the_data_directory_can_be_written(
-    machine: Serving, own: Any
+def test_a_job_runs_when_only_the_data_directory_is_writable(
+    machine: ServiceVolunteer, own: Any
 ) -> None:
     with machine.started() as worker:
-        until(machine.output.exists, "its result")  # now it waits to be heard
+        # The worker stays alive until the client reads its last status.
+        until(machine.output.exists, "its result")
         states = [Path(f"/proc/{pid}/status").read_text() for pid in machine.processes()]
         assert (machine.end_of(worker), machine.log.read_text()) == (0, "")
     peak = max(int(state.partition("VmPeak:")[2].split()[0]) * 1024 for state in states)
@@ -85,7 +87,7 @@ def test_it_plays_where_nothing_but_the_data_directory_can_be_written(
     assert len(list((machine.project / "pymw_code").glob("*.code"))) == 1
 
 
-def test_teams_play_in_the_sandbox_or_not_at_all(machine: Serving) -> None:
+def test_a_job_that_requests_no_sandbox_is_rejected(machine: ServiceVolunteer) -> None:
     spec = {**machine.document.args[0], "backend": "none"}
     machine.task(WorkunitDocument("pacman_engine.job:play_job", args=[spec]))
     status, errors = machine.run()
@@ -93,8 +95,10 @@ def test_teams_play_in_the_sandbox_or_not_at_all(machine: Serving) -> None:
     assert "wasm backend, but the job asks for 'none'" in errors
 
 
-def test_what_the_service_forbids_is_forbidden_in_this_test(machine: Serving) -> None:
-    """Or the first one would say nothing."""
+def test_the_simulated_service_blocks_writes_outside_the_data_directory(
+    machine: ServiceVolunteer,
+) -> None:
+    """Check the test setup. Without these restrictions, the first test would prove nothing."""
     data = machine.project.parents[1]
     give_away(data)
 
@@ -110,25 +114,25 @@ def test_what_the_service_forbids_is_forbidden_in_this_test(machine: Serving) ->
 def test_the_worker_for_windows_plays_the_same_job(
     tmp_path: Path, own: Any, runtime_image: Image
 ) -> None:
-    machine = Serving(tmp_path, windows_program(tmp_path), own, runtime_image)
+    machine = ServiceVolunteer(tmp_path, windows_program(tmp_path), own, runtime_image)
     shutil.copy(next((tmp_path / "built").rglob("*.dll")), machine.project / "library_0123.dll")
     machine.link("library", "library_0123.dll")
     (machine.slot / "boinc_mmap_file").unlink()
-    client = for_wine(machine.project)
+    client = build_wine_client(machine.project)
     code = machine.project / "pymw_code" / f"{runtime_image.sha256[:32]}.code"
     code.parent.mkdir(mode=0o700)
-    kept = BUILT / f"windows-{code.name}"
-    if kept.exists():  # the image is compiled once
-        shutil.copy(kept, code)
-    told = in_wine(
+    cached_code = BUILT / f"windows-{code.name}"
+    if cached_code.exists():  # Reuse the compiled image from an earlier run.
+        shutil.copy(cached_code, code)
+    stdout = run_in_wine(
         [str(client), f"..\\..\\projects\\{machine.project.name}\\pyboinc.exe"], machine.slot
     )
     errors = (machine.slot / "stderr.txt").read_text()
-    assert (told, errors) == ("it stood still\nit ended with 0 and had told all\n", "")
+    assert (stdout, errors) == ("it stood still\nit ended with 0 and had told all\n", "")
     assert machine.marks() == {"boinc_finish_called": "0\n"}
     assert digests(read_output(machine.output, 64_000_000).value) == own[2]
-    if not kept.exists():
-        shutil.copy(code, kept)
+    if not cached_code.exists():
+        shutil.copy(code, cached_code)
 
 
 def windows_program(folder: Path) -> Path:
@@ -136,23 +140,23 @@ def windows_program(folder: Path) -> Path:
     return worker.folder / worker.files[WINDOWS][0].path
 
 
-def for_wine(folder: Path) -> Path:
-    """The client's part, and beside the worker a library that wine 8 lacks."""
-    missing = ["-shared", "-nostdlib", "-Wl,--entry=DllMain", FOR_WINE / "bcryptprimitives.c"]
+def build_wine_client(folder: Path) -> Path:
+    """Build the fake Windows client and a DLL that Wine 8 lacks, and return the client's path."""
+    missing = ["-shared", "-nostdlib", "-Wl,--entry=DllMain", WINE_SOURCES / "bcryptprimitives.c"]
     built = {
         "bcryptprimitives.dll": [*missing, "-ladvapi32"],
-        "client.exe": [FOR_WINE / "client.c"],
+        "client.exe": [WINE_SOURCES / "client.c"],
     }
     for name, options in built.items():
-        command = [*compiler(), "-target", "x86_64-windows-gnu", *AS_BUILT, *options]
+        command = [*compiler(), "-target", "x86_64-windows-gnu", *BUILD_FLAGS, *options]
         subprocess.run([*command, "-o", folder / name], check=True)
     return folder / "client.exe"
 
 
-def in_wine(command: list[str], folder: Path) -> str:
-    """What a program for Windows prints; nothing of wine is left running."""
-    own = {"WINEPREFIX": str(BUILT / "wine"), "WINEDLLOVERRIDES": "mscoree,mshtml="}
-    environment = {**os.environ, **own, "WINEDEBUG": "-all", "DISPLAY": ""}
+def run_in_wine(command: list[str], folder: Path) -> str:
+    """Run a Windows program in Wine and return its stdout. Stop the Wine server afterwards."""
+    wine_settings = {"WINEPREFIX": str(BUILT / "wine"), "WINEDLLOVERRIDES": "mscoree,mshtml="}
+    environment = {**os.environ, **wine_settings, "WINEDEBUG": "-all", "DISPLAY": ""}
     try:
         done = subprocess.run(
             ["wine", *command], cwd=folder, env=environment, stdout=subprocess.PIPE, text=True

@@ -1,7 +1,7 @@
-"""The worker in a slot, with the test in the client's place.
+"""Tests for the native worker in a BOINC slot, with the test acting as the client.
 
-What can go wrong on a volunteer's machine is a sentence in the client's log, and the job goes on,
-begins anew or goes elsewhere.
+Each failure on a volunteer's machine must produce a message in the client's log. The job must then
+continue, restart, or fail so that another host can take it.
 """
 
 from __future__ import annotations
@@ -24,11 +24,11 @@ from .host.native import LIBRARY
 from .volunteer import BEGUN, Volunteer, image, kill, stands_still, until
 
 BAD_DISK = Path(__file__).parent / "host" / "bad_disk.c"
-IMPATIENT = (
+SHORT_TIMEOUT_FLAGS = (
     *(str(BAD_DISK), "-Dfsync=fsync_on_a_full_disk", "-Dfcntl=fcntl_without_locks"),
     *("-DHEARTBEAT_PATIENCE=1", "-DWALL_FACTOR=0", "-DWALL_SPARE=0.5", "-DLOCK_PATIENCE=0"),
 )
-"""A worker that does not wait for minutes, and can be told that the disk is bad."""
+"""Compiler flags for a worker with short timeouts and simulated disk failures."""
 READ = WorkunitDocument("jobs:read", args=["data.txt"], files={"in_1": "data.txt"})
 
 
@@ -42,7 +42,7 @@ def with_steps(volunteer: Volunteer, count: int = 1) -> Volunteer:
     return volunteer
 
 
-def test_a_job_is_run_with_its_files_and_its_output_goes_where_the_link_leads(
+def test_a_job_reads_and_writes_its_files_through_soft_links(
     volunteer: Volunteer,
 ) -> None:
     volunteer.task(READ)
@@ -55,15 +55,15 @@ def test_a_job_is_run_with_its_files_and_its_output_goes_where_the_link_leads(
     assert status["current_cpu_time"] > status["checkpoint_cpu_time"] == 50.0
 
 
-def test_a_program_reads_no_file_of_the_slot_that_is_no_link(volunteer: Volunteer) -> None:
-    """init_data.xml is none, and holds the account key."""
+def test_a_job_cannot_read_slot_files_that_are_not_soft_links(volunteer: Volunteer) -> None:
+    """This rule protects `init_data.xml`, which is not a link and contains the account key."""
     volunteer.task(READ)
     (volunteer.slot / "in_1").write_text("the account key")
     assert volunteer.run() == (0, "")
     assert volunteer.result().value == ""
 
 
-def test_without_a_client_a_job_simply_runs(volunteer: Volunteer) -> None:
+def test_a_job_runs_without_a_client(volunteer: Volunteer) -> None:
     (volunteer.slot / "init_data.xml").unlink()
     (volunteer.slot / "boinc_mmap_file").unlink()
     volunteer.let(0)
@@ -74,16 +74,16 @@ def test_without_a_client_a_job_simply_runs(volunteer: Volunteer) -> None:
 def test_progress_and_checkpoints_are_reported(volunteer: Volunteer) -> None:
     with_steps(volunteer, 3).let(0)
     with volunteer.started() as worker:
-        told = until(
+        progress = until(
             lambda: (s := volunteer.status()) and s["fraction_done"] > BEGUN and s, "progress"
         )
-        assert told["fraction_done"] == pytest.approx(1 / 3)
-        assert told["checkpoint_cpu_time"] > 50.0
+        assert progress["fraction_done"] == pytest.approx(1 / 3)
+        assert progress["checkpoint_cpu_time"] > 50.0
         volunteer.let(1, 2)
         assert volunteer.end_of(worker) == 0
 
 
-def test_suspending_stops_the_job_and_resuming_lets_it_go_on(volunteer: Volunteer) -> None:
+def test_a_job_can_be_suspended_and_resumed(volunteer: Volunteer) -> None:
     with volunteer.started() as worker:
         pause(volunteer, worker)
         volunteer.let(0)
@@ -99,7 +99,7 @@ def pause(volunteer: Volunteer, worker: subprocess.Popen[str]) -> None:
 
 
 @pytest.mark.parametrize("paused", [False, True])
-def test_an_abort_ends_the_job_for_good(volunteer: Volunteer, paused: bool) -> None:
+def test_an_abort_ends_the_job_permanently(volunteer: Volunteer, paused: bool) -> None:
     with volunteer.started() as worker:
         if paused:
             pause(volunteer, worker)
@@ -108,7 +108,7 @@ def test_an_abort_ends_the_job_for_good(volunteer: Volunteer, paused: bool) -> N
     assert volunteer.marks() == {}
 
 
-def test_a_job_that_quits_goes_on_from_its_checkpoint(volunteer: Volunteer) -> None:
+def test_a_job_that_quits_resumes_from_its_checkpoint(volunteer: Volunteer) -> None:
     with_steps(volunteer, 3).let(0, 1)
     with volunteer.started() as worker:
         volunteer.wait_at(2)
@@ -120,7 +120,7 @@ def test_a_job_that_quits_goes_on_from_its_checkpoint(volunteer: Volunteer) -> N
     assert volunteer.result().value == {"begun": 2}
 
 
-def test_a_checkpoint_waits_until_the_volunteers_period_is_over(tmp_path: Path) -> None:
+def test_no_checkpoint_is_written_before_the_checkpoint_period_ends(tmp_path: Path) -> None:
     volunteer = with_steps(Volunteer(tmp_path, period=3600.0), 3)
     volunteer.let(0)
     with volunteer.started() as worker:
@@ -131,14 +131,14 @@ def test_a_checkpoint_waits_until_the_volunteers_period_is_over(tmp_path: Path) 
 
 
 @pytest.mark.parametrize("damage", [b"", b'{"half', b"[" * 100_000, b"9" * 5000])
-def test_a_job_whose_checkpoint_is_damaged_begins_anew(volunteer: Volunteer, damage: bytes) -> None:
+def test_a_job_with_a_damaged_checkpoint_restarts(volunteer: Volunteer, damage: bytes) -> None:
     (volunteer.slot / "checkpoint.json").write_bytes(damage)
     volunteer.let(0)
     assert volunteer.run() == (0, "")
     assert volunteer.result().value == {"begun": 0}
 
 
-def test_a_checkpoint_that_cannot_be_written_costs_nothing_else(volunteer: Volunteer) -> None:
+def test_a_failed_checkpoint_write_does_not_stop_the_job(volunteer: Volunteer) -> None:
     unwritable = volunteer.slot / "checkpoint.json"
     unwritable.mkdir()
     with_steps(volunteer, 3).let(0)
@@ -154,12 +154,12 @@ def test_a_checkpoint_that_cannot_be_written_costs_nothing_else(volunteer: Volun
     assert volunteer.result().ok
 
 
-def test_an_error_of_the_machine_is_tried_again_a_few_times_and_then_given_up(
+def test_a_transient_error_is_retried_a_limited_number_of_times(
     volunteer: Volunteer,
 ) -> None:
     volunteer.task(WorkunitDocument("jobs:fail", args=["overloaded"]))
     for _ in range(4):
-        assert put_off(volunteer) == "Overloaded: too much to do\n"
+        assert temporary_exit_reason(volunteer) == "Overloaded: too much to do\n"
         assert volunteer.marks()["boinc_temporary_exit"].startswith("60\n")
         (volunteer.slot / "boinc_temporary_exit").unlink()
     assert volunteer.run()[0] == 195
@@ -174,7 +174,7 @@ def test_an_error_of_the_machine_is_tried_again_a_few_times_and_then_given_up(
         ("os:system", "true", 206, "knows no such function"),
     ],
 )
-def test_what_no_other_try_mends_is_an_error_at_once(
+def test_a_permanent_error_fails_the_job_immediately(
     volunteer: Volunteer, function: str, how: str, status: int, words: str
 ) -> None:
     volunteer.task(WorkunitDocument(function, args=[how]))
@@ -184,7 +184,7 @@ def test_what_no_other_try_mends_is_an_error_at_once(
     assert volunteer.marks() == {}
 
 
-def test_words_that_a_volunteer_gives_to_all_programs_change_nothing(volunteer: Volunteer) -> None:
+def test_extra_command_line_arguments_are_ignored_in_a_slot(volunteer: Volunteer) -> None:
     volunteer.command += ["--nthreads", "2"]
     volunteer.let(0)
     assert volunteer.run() == (0, "")
@@ -192,15 +192,15 @@ def test_words_that_a_volunteer_gives_to_all_programs_change_nothing(volunteer: 
 
 
 @pytest.mark.slow
-def test_a_file_system_without_locks_will_do(tmp_path: Path, monkeypatch) -> None:
+def test_a_job_runs_on_a_file_system_without_locks(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setenv("NO_LOCKS", "1")
-    volunteer = with_steps(Volunteer(tmp_path, *IMPATIENT))
+    volunteer = with_steps(Volunteer(tmp_path, *SHORT_TIMEOUT_FLAGS))
     volunteer.let(0)
     assert volunteer.run() == (0, "")
     assert volunteer.result().ok
 
 
-def test_a_job_that_ended_while_its_client_was_away_is_not_run_again(volunteer: Volunteer) -> None:
+def test_a_job_whose_output_already_exists_is_not_run_again(volunteer: Volunteer) -> None:
     volunteer.output.write_bytes(b"what it came to")
     volunteer.let(0)
     assert volunteer.run() == (0, "")
@@ -208,7 +208,7 @@ def test_a_job_that_ended_while_its_client_was_away_is_not_run_again(volunteer: 
     assert volunteer.output.read_bytes() == b"what it came to"
 
 
-def test_outside_of_a_slot_unknown_arguments_are_refused(volunteer: Volunteer) -> None:
+def test_unknown_arguments_are_rejected_outside_a_slot(volunteer: Volunteer) -> None:
     (volunteer.slot / "init_data.xml").unlink()
     volunteer.command.append("--serve")
     status, errors = volunteer.run()
@@ -216,8 +216,11 @@ def test_outside_of_a_slot_unknown_arguments_are_refused(volunteer: Volunteer) -
     assert "usage" in errors
 
 
-def put_off(volunteer: Volunteer, **options: Any) -> str:
-    """Why the worker wants to be started again later, as the client's log has it too."""
+def temporary_exit_reason(volunteer: Volunteer, **options: Any) -> str:
+    """Run the worker, expect a temporary exit, and return the reason that it gave.
+
+    The reason must also appear in the client's log.
+    """
     status, errors = volunteer.run(**options)
     assert status == 0
     _, reason = volunteer.marks()["boinc_temporary_exit"].split("\n", 1)
@@ -225,7 +228,7 @@ def put_off(volunteer: Volunteer, **options: Any) -> str:
     return reason
 
 
-def test_a_job_that_is_killed_at_any_step_goes_on_from_there(volunteer: Volunteer) -> None:
+def test_a_job_killed_at_any_step_resumes_from_that_step(volunteer: Volunteer) -> None:
     with_steps(volunteer, 5)
     for step in range(4):
         with volunteer.started() as worker:
@@ -239,26 +242,30 @@ def test_a_job_that_is_killed_at_any_step_goes_on_from_there(volunteer: Voluntee
 
 
 @pytest.mark.parametrize("name", ["library", "image"])
-def test_a_file_that_a_virus_scanner_took_away_is_named(volunteer: Volunteer, name: str) -> None:
+def test_a_file_removed_by_a_virus_scanner_is_named_in_the_error(
+    volunteer: Volunteer, name: str
+) -> None:
     (volunteer.project / f"{name}_0123").unlink()
-    reason = put_off(volunteer)
+    reason = temporary_exit_reason(volunteer)
     assert f"{name}_0123" in reason
     assert "virus scanner" in reason
 
 
 @pytest.mark.parametrize("share", [0, 0.01, 0.5, 0.999])
-def test_half_a_library_or_image_is_called_damaged(volunteer: Volunteer, share: float) -> None:
+def test_a_truncated_library_or_image_is_reported_as_damaged(
+    volunteer: Volunteer, share: float
+) -> None:
     for name, whole in (("image", image()), ("library", LIBRARY.read_bytes())):
         path = volunteer.project / f"{name}_0123"
         path.unlink()
         path.write_bytes(whole[: int(len(whole) * share)])
-        reason = put_off(volunteer)
+        reason = temporary_exit_reason(volunteer)
         assert f"{name}_0123" in reason
         assert "damaged" in reason
 
 
 @pytest.mark.system
-def test_in_a_slot_where_it_may_not_write_it_says_so(volunteer: Volunteer) -> None:
+def test_a_read_only_slot_is_reported(volunteer: Volunteer) -> None:
     slot = str(volunteer.slot)
     jail = ["bwrap", "--dev-bind", "/", "/", "--ro-bind", slot, slot, "--chdir", slot, "--"]
     volunteer.command = [*jail, *volunteer.command]
@@ -269,48 +276,48 @@ def test_in_a_slot_where_it_may_not_write_it_says_so(volunteer: Volunteer) -> No
     )
 
 
-def test_on_a_full_disk_it_waits_for_room_to_say_so(
+def test_a_full_disk_is_reported_once_there_is_space_for_the_message(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("FULL_DISK", "1")
-    volunteer = with_steps(Volunteer(tmp_path, *IMPATIENT, period=3600.0))
+    volunteer = with_steps(Volunteer(tmp_path, *SHORT_TIMEOUT_FLAGS, period=3600.0))
     volunteer.let(0)
-    assert put_off(volunteer) == "Cannot write the result: No space left on device.\n"
+    assert temporary_exit_reason(volunteer) == "Cannot write the result: No space left on device.\n"
     monkeypatch.delenv("FULL_DISK")
     assert volunteer.run() == (0, "")
     assert volunteer.result().ok
 
 
-def test_a_machine_that_limits_memory_runs_no_job(volunteer: Volunteer) -> None:
+def test_a_job_is_postponed_if_ulimit_restricts_memory(volunteer: Volunteer) -> None:
     def limit() -> None:
         resource.setrlimit(resource.RLIMIT_DATA, (1 << 40, 1 << 40))
 
-    assert "ulimit -d" in put_off(volunteer, preexec_fn=limit)
+    assert "ulimit -d" in temporary_exit_reason(volunteer, preexec_fn=limit)
 
 
-def test_a_team_that_takes_far_longer_than_its_fuel_is_not_waited_for(tmp_path: Path) -> None:
-    volunteer = Volunteer(tmp_path, *IMPATIENT)
+def test_a_team_that_runs_far_slower_than_its_fuel_implies_times_out(tmp_path: Path) -> None:
+    volunteer = Volunteer(tmp_path, *SHORT_TIMEOUT_FLAGS)
     sha256 = hashlib.sha256(image()).hexdigest()
     volunteer.task(WorkunitDocument("jobs:team", image=sha256, wasmtime=WASMTIME))
-    assert "far more slowly than expected" in put_off(volunteer)
+    assert "far more slowly than expected" in temporary_exit_reason(volunteer)
 
 
-def test_machine_code_is_kept_for_later_jobs(volunteer: Volunteer) -> None:
+def test_machine_code_is_cached_for_later_jobs(volunteer: Volunteer) -> None:
     volunteer.let(0)
     assert volunteer.run() == (0, "")
     folder = volunteer.project / "pymw_code"
     (code,) = folder.glob("*.code")
     assert folder.stat().st_mode & 0o777 == 0o700
-    made = code.stat().st_ino
+    inode = code.stat().st_ino
     old = folder / "old.code"
     old.touch()
     os.utime(old, (0, 0))
     volunteer.output.unlink()
     assert volunteer.run() == (0, "")
-    assert [path.stat().st_ino for path in folder.glob("*.code")] == [made]
+    assert [path.stat().st_ino for path in folder.glob("*.code")] == [inode]
 
 
-def test_a_file_that_was_an_image_once_is_not_read_again(volunteer: Volunteer) -> None:
+def test_a_compiled_image_is_not_read_again_unless_its_size_changes(volunteer: Volunteer) -> None:
     volunteer.let(0)
     assert volunteer.run() == (0, "")
     image = volunteer.project / "image_0123"
@@ -320,7 +327,7 @@ def test_a_file_that_was_an_image_once_is_not_read_again(volunteer: Volunteer) -
     assert volunteer.result().ok
     image.write_bytes(b"cut off")
     volunteer.output.unlink()
-    assert "image_0123 is damaged or is not a runtime image" in put_off(volunteer)
+    assert "image_0123 is damaged or is not a runtime image" in temporary_exit_reason(volunteer)
 
 
 @pytest.mark.slow
@@ -341,7 +348,7 @@ def test_one_job_compiles_the_image_and_the_others_wait_for_its_code(
     assert len(list(folder.glob("*.code"))) == 1
 
 
-def test_machine_code_is_not_taken_from_where_others_can_write(volunteer: Volunteer) -> None:
+def test_a_world_writable_code_cache_is_not_used(volunteer: Volunteer) -> None:
     folder = volunteer.project / "pymw_code"
     folder.mkdir()
     folder.chmod(0o777)
@@ -352,7 +359,7 @@ def test_machine_code_is_not_taken_from_where_others_can_write(volunteer: Volunt
 
 
 @pytest.mark.slow
-def test_it_ends_when_its_client_has_gone(tmp_path: Path) -> None:
+def test_the_worker_exits_when_its_client_has_exited(tmp_path: Path) -> None:
     gone = subprocess.Popen(["true"])
     gone.wait()
     volunteer = with_steps(Volunteer(tmp_path, pid=gone.pid))
@@ -364,8 +371,8 @@ def test_it_ends_when_its_client_has_gone(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_a_client_without_a_number_must_let_its_heart_be_heard(tmp_path: Path) -> None:
-    volunteer = with_steps(Volunteer(tmp_path, *IMPATIENT, pid=0))
+def test_the_worker_exits_without_heartbeats_if_the_client_pid_is_unknown(tmp_path: Path) -> None:
+    volunteer = with_steps(Volunteer(tmp_path, *SHORT_TIMEOUT_FLAGS, pid=0))
     volunteer.heartbeat()
     with volunteer.started() as worker:
         until(volunteer.heartbeat, "the first one was heard")
@@ -373,8 +380,8 @@ def test_a_client_without_a_number_must_let_its_heart_be_heard(tmp_path: Path) -
     assert volunteer.marks() == {}
 
 
-def test_a_second_program_in_a_slot_comes_back_later(tmp_path: Path) -> None:
-    volunteer = with_steps(Volunteer(tmp_path, *IMPATIENT))
+def test_a_second_worker_in_the_same_slot_exits_temporarily(tmp_path: Path) -> None:
+    volunteer = with_steps(Volunteer(tmp_path, *SHORT_TIMEOUT_FLAGS))
     with volunteer.started():
         volunteer.wait_at(0)
         second = subprocess.run(volunteer.command, cwd=volunteer.slot)
@@ -393,7 +400,7 @@ def test_a_second_program_in_a_slot_comes_back_later(tmp_path: Path) -> None:
         ((8, 2, 16), 4e9, False),
     ],
 )
-def test_it_holds_few_addresses_where_a_client_counts_them_against_swap(
+def test_address_space_is_small_if_the_client_counts_it_against_swap(
     tmp_path: Path, version: tuple[int, int, int], swap: float, few: bool
 ) -> None:
     volunteer = with_steps(Volunteer(tmp_path, version=version, swap=swap))
@@ -406,7 +413,7 @@ def test_it_holds_few_addresses_where_a_client_counts_them_against_swap(
 
 @pytest.mark.system
 @pytest.mark.parametrize("end", ["resume", "kill"])
-def test_for_such_a_client_another_process_compiles_which_obeys_it_too(
+def test_the_separate_compiler_process_is_suspended_and_stopped_with_the_worker(
     tmp_path: Path, end: str
 ) -> None:
     volunteer = with_steps(Volunteer(tmp_path, version=(8, 2, 15)))
@@ -434,7 +441,7 @@ def is_paused(pid: int) -> bool:
     return "sigsuspend" in "".join(map(Path.read_text, Path(f"/proc/{pid}/task").glob("*/wchan")))
 
 
-def test_shared_memory_that_is_too_small_is_none(volunteer: Volunteer) -> None:
+def test_shared_memory_that_is_too_small_is_ignored(volunteer: Volunteer) -> None:
     (volunteer.slot / "boinc_mmap_file").unlink()
     (volunteer.slot / "boinc_mmap_file").touch()
     volunteer.let(0)

@@ -1,4 +1,7 @@
-"""BOINC 8.2.14 and 8.2.15 never resume a task whose address space exceeds their swap limit."""
+"""Tests for jobs whose address space outgrows the BOINC client's swap limit.
+
+BOINC 8.2.14 and 8.2.15 never resume such a task, so the worker must fail it.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,7 @@ def growing_job(folder: Path, **client: Any) -> Volunteer:
         ({"version": (8, 2, 14), "swap": 8 * SWAP, "swap_percent": 10}, ""),
     ],
 )
-def test_a_job_that_outgrows_the_limit_is_returned(
+def test_a_job_that_outgrows_the_swap_limit_exits_as_out_of_memory(
     tmp_path: Path, client: dict[str, Any], order: str
 ) -> None:
     volunteer = growing_job(tmp_path, **client)
@@ -48,7 +51,7 @@ def test_a_job_that_outgrows_the_limit_is_returned(
 @pytest.mark.parametrize(
     "client", [{"swap": 2 * SWAP}, {"swap": 0}, {"version": (8, 2, 13)}, {"version": (8, 2, 16)}]
 )
-def test_the_job_finishes_where_the_client_allows_it(
+def test_a_job_finishes_if_the_client_allows_its_size(
     tmp_path: Path, client: dict[str, Any]
 ) -> None:
     volunteer = growing_job(tmp_path, **client)

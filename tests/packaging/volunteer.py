@@ -1,4 +1,4 @@
-"""A volunteer's machine for tests: a slot with a job in it, and the worker running there."""
+"""A simulated volunteer's machine: a BOINC slot with a job and the native worker."""
 
 from __future__ import annotations
 
@@ -19,16 +19,16 @@ from .client import Client
 from .host.component import component
 from .host.native import LIBRARY, host
 
-PATIENCE = 600.0  # a slow machine compiles an image for minutes
+PATIENCE = 600.0  # A slow machine needs minutes to compile an image.
 BEGUN = 0.05
-"""The share that a worker tells before its job has told a larger one."""
+"""The fraction done that the worker reports until the job reports a larger fraction."""
 PROGRAM = Path(component.__code__.co_filename).with_name("steps.c")
 image = cache(lambda: component(PROGRAM))
-"""A small program in the place of the referee."""
+"""Return the bytes of a small WebAssembly component that replaces the runtime image."""
 
 
 def until(condition: Callable[[], Any], what: str, seconds: float = PATIENCE) -> Any:
-    """What the condition gives as soon as it gives something."""
+    """Poll `condition` and return its first truthy result. Fail after `seconds`."""
     end = time.monotonic() + seconds
     while not (found := condition()):
         assert time.monotonic() < end, f"{what}: not within {seconds} s"
@@ -37,7 +37,11 @@ def until(condition: Callable[[], Any], what: str, seconds: float = PATIENCE) ->
 
 
 class Volunteer(Client):
-    """A client's slot; `command` is the worker, compiled with `flags`, `told` what it reported."""
+    """A fake BOINC client with the native worker installed in its slot.
+
+    `command` starts the worker, which is compiled with `flags`. `reports` collects the worker's
+    status messages.
+    """
 
     def __init__(self, base: Path, *flags: str, **fields: Any) -> None:
         super().__init__(base, **fields)
@@ -54,7 +58,7 @@ class Volunteer(Client):
 
     @contextlib.contextmanager
     def started(self, **options: Any) -> Iterator[subprocess.Popen[str]]:
-        """The worker in this slot, which writes where clients let it write; killed in the end."""
+        """Start the worker in the slot with stderr redirected to the log, and kill it on exit."""
         with (
             self.log.open("w") as log,
             subprocess.Popen(
@@ -67,25 +71,27 @@ class Volunteer(Client):
                 worker.kill()
 
     def run(self, **options: Any) -> tuple[int, str]:
-        """Let the worker run to its end: exit status and what it printed for people."""
+        """Run the worker to completion, and return its exit status and its log without step
+        markers.
+        """
         with self.started(**options) as worker:
             status = self.end_of(worker)
         lines = self.log.read_text().splitlines(keepends=True)
         return status, "".join(line for line in lines if not line.startswith("at "))
 
     def end_of(self, worker: subprocess.Popen[str]) -> int:
-        """Hear what a worker reports until it ends; its exit status."""
+        """Collect status messages until the worker exits, and return its exit status."""
         until(lambda: self.listen() or worker.poll() is not None, "the worker's end")
         self.listen()
         return int(worker.returncode)
 
     def listen(self) -> None:
-        """Take what the worker has to say, as a client does every second."""
+        """Collect the worker's pending status message, as a real client does every second."""
         if status := self.status():
             self.told.append(status)
 
     def processes(self) -> set[int]:
-        """Those that run in this slot."""
+        """Return the IDs of the processes whose working directory is the slot."""
         found = set()
         for name in filter(str.isdigit, os.listdir("/proc")):
             with contextlib.suppress(OSError):
@@ -97,17 +103,20 @@ class Volunteer(Client):
         return read_output(self.output, 64_000_000)
 
     def wait_at(self, step: int) -> None:
-        """Until the job waits before this step."""
+        """Block until the job has reached `step` and is waiting for permission to run it."""
         until(lambda: f"at {step}\n" in self.log.read_text(), f"step {step}")
 
     def let(self, *steps: int) -> None:
-        """Let the job take these steps as soon as it comes to them."""
+        """Allow the job to run these steps as soon as it reaches them."""
         for step in steps:
             self.link(f"gate-{step}", f"gate_{step}", b"")
 
 
 def stands_still(worker: subprocess.Popen[str]) -> bool:
-    """The thread of the job, which looks all the time whether it may go on, does so no more."""
+    """Return True if all threads of the worker are asleep.
+
+    The job's thread busy-waits between steps, so it sleeps only while the job is suspended.
+    """
     states = Path(f"/proc/{worker.pid}/task").glob("*/stat")
     return all(path.read_text().rpartition(")")[2].split()[0] == "S" for path in states)
 

@@ -1,5 +1,7 @@
-/* In the place of fsync. With FULL_DISK in the environment the disk is full, and has room again
-   from the fourth file on. */
+/*
+ * Replacement for fsync. If FULL_DISK is set in the environment, the first three calls fail as
+ * on a full disk.
+ */
 #include <errno.h>
 #include <stdlib.h>
 
@@ -12,7 +14,7 @@ int fsync_on_a_full_disk(int file) {
     return -1;
 }
 
-/* In the place of fcntl. With NO_LOCKS in the environment the file system has none. */
+/* Replacement for fcntl. If NO_LOCKS is set in the environment, locking is unsupported. */
 #undef fcntl
 int fcntl(int file, int command, ...);
 int fcntl_without_locks(int file, int command, void *lock);

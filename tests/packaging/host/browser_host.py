@@ -1,9 +1,11 @@
-"""The host of `static/js/host/` in a real browser, which needs no driver for it.
+"""Runs the JavaScript sandbox runtime (`static/js/host/`) in a real browser, without a WebDriver.
 
-Its page (`tab.js`) asks a small server what to do next, and brings the answer with the next
-question. BROWSERS=webkit adds WebKitGTK, which stands for Safari: it has no JSPI, so it fails where
-a guest recurses deepest. Chromium's headless shell, unlike the browser, crashes when any module
-reads behind its memory.
+The page (`tab.js`) polls a small HTTP server for commands. Each poll carries the result of the
+previous command.
+
+BROWSERS=webkit adds WebKitGTK as a substitute for Safari. WebKitGTK has no JSPI, so it fails the
+tests with the deepest recursion. Chromium's headless shell, unlike the full browser, crashes when
+any module reads past the end of its memory.
 """
 
 from __future__ import annotations
@@ -42,7 +44,10 @@ _PAGE = b'<!doctype html><script type="module" src="/tests/packaging/host/tab.js
 
 
 class Tab:
-    """What the page can be asked; its other attributes stand for `wit_world`, as a `Talk` does."""
+    """Remote control for the test page in a browser tab.
+
+    Unknown attributes call the host functions of `wit_world`, as in `NativeHostProxy`.
+    """
 
     def __init__(self) -> None:
         self.questions: SimpleQueue[Any] = SimpleQueue()
@@ -51,7 +56,10 @@ class Tab:
         self.pid = 0
 
     def ask(self, name: str, *arguments: object) -> Any:
-        """What a function of `tab.js` gives."""
+        """Call a function of `tab.js` and return its result.
+
+        Raise `Refused` if the function throws.
+        """
         self.questions.put([name, *arguments])
         answer = self.answers.get(timeout=5 * PLENTY)
         if "error" in answer:
@@ -59,17 +67,26 @@ class Tab:
         return answer.get("value")
 
     def offer(self, *images: Image) -> list[str]:
-        """The names under which it can fetch these."""
+        """Make the images available for the page to download, and return their SHA-256
+        hex digests.
+        """
         self.images |= {image.sha256: image.path for image in images}
         return [image.sha256 for image in images]
 
     def run(self, images: Sequence[Image], request: str, files: Mapping[str, bytes]) -> Any:
-        """``word`` and ``rest`` of a program, with the ``shares`` and ``texts`` that it told."""
+        """Run an image's program in the page, and return the outcome as a dict.
+
+        `word` is the exit status and `rest` is the output. `shares` lists the reported progress
+        fractions, and `texts` lists the saved checkpoints.
+        """
         texts = {name: data.decode("latin-1") for name, data in files.items()}
         return self.ask("run", self.offer(*images), request, texts)
 
     def talk(self, image: Image, most_pages: int = 0) -> Tab:
-        """Forget all guests. With ``most_pages`` the device gives no more to any of them."""
+        """Start a new session with `image`, discarding all existing guests.
+
+        `max_pages` simulates a device that limits each guest to that many memory pages.
+        """
         self.ask("begin", *self.offer(image), most_pages)
         return self
 
@@ -80,17 +97,21 @@ class Tab:
 
 
 class Host:
-    """Run a slot folder's task in an image; see `tests/pacman_engine/in_image/host.py`."""
+    """Runs the task in a slot folder in a browser. Mirrors
+    `tests/pacman_engine/in_image/host.py`.
+    """
 
     def __init__(self, tab: Tab, slot: Path, image: Image) -> None:
         files = {path.name: path.read_bytes() for path in slot.iterdir()}
         self._run = partial(tab.run, [image], "task", files)
 
     def run(self) -> tuple[str, bytes]:
-        """The word that the program ends with, and what belongs to it."""
-        told = self._run()
-        self.shares, self.checkpoint = told["shares"], "".join(told["texts"][-1:])
-        return told["word"], told["rest"].encode("latin-1")
+        """Run the task, and return its exit status (such as "done") and its output or error
+        message.
+        """
+        outcome = self._run()
+        self.shares, self.checkpoint = outcome["shares"], "".join(outcome["texts"][-1:])
+        return outcome["word"], outcome["rest"].encode("latin-1")
 
 
 class _Handler(BaseHTTPRequestHandler):
@@ -125,19 +146,23 @@ class _Handler(BaseHTTPRequestHandler):
 
 
 def command_for(browser: str, home: Path) -> list[str]:
-    """How it is begun. What it would send to its makers goes to a proxy that is not there."""
-    nowhere = free_port()
+    """Return the command line that starts the browser.
+
+    Chromium and Firefox are given a proxy that does not exist, so their telemetry goes nowhere.
+    """
+    unused_port = free_port()
     if browser == "chromium":
         shell = program("chromium-headless-shell", "chromium-headless-shell")
-        flags = ["--no-sandbox", "--disable-gpu", "--remote-debugging-port=0"]  # or it ends at once
-        return [shell, *flags, f"--user-data-dir={home}", f"--proxy-server=127.0.0.1:{nowhere}"]
+        # Without a debugging port, the shell exits immediately.
+        flags = ["--no-sandbox", "--disable-gpu", "--remote-debugging-port=0"]
+        return [shell, *flags, f"--user-data-dir={home}", f"--proxy-server=127.0.0.1:{unused_port}"]
     if browser == "webkit":
         mini = next(Path("/usr/lib").glob("*/webkit2gtk-*/MiniBrowser"))
         return [program("xvfb-run", "xvfb xauth"), "-a", str(mini)]
     preferences = {
         "network.proxy.type": 1,
         "network.proxy.socks": "127.0.0.1",
-        "network.proxy.socks_port": nowhere,
+        "network.proxy.socks_port": unused_port,
         "network.proxy.failover_direct": False,
         "network.proxy.allow_bypass": False,
         "network.dns.forceResolve": "127.0.0.1",
@@ -154,7 +179,7 @@ def command_for(browser: str, home: Path) -> list[str]:
 
 @contextmanager
 def opened(browser: str) -> Iterator[Tab]:
-    """A tab in a browser that has never run before."""
+    """Start the browser with a fresh profile, yield its tab, and kill the browser afterwards."""
     with (
         tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as home,
         ThreadingHTTPServer(("127.0.0.1", 0), _Handler) as server,

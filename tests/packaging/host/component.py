@@ -1,4 +1,4 @@
-"""Small components for tests: C without a library, wrapped as a runtime image is."""
+"""Compiles freestanding C programs to WebAssembly components that act as runtime images."""
 
 from __future__ import annotations
 
@@ -37,11 +37,11 @@ IMPORTS = {
 }
 OPTIONS = '(memory (core memory $memory "memory")) (realloc (core func $memory "allocate"))'
 CORE_MODULE = 1
-"""The number of that kind of section in a component."""
+"""The ID of a core module section in the component binary format."""
 
 
 def component(source: Path) -> bytes:
-    """The component of a program in C, whose function `call` answers requests."""
+    """Compile a C program into a component. The program's `call` function handles requests."""
     core = _compiled(source)
     head, mark, tail = wasmtime.wat2wasm(_wrapper()).partition(_section(_empty()))
     assert mark
@@ -49,7 +49,7 @@ def component(source: Path) -> bytes:
 
 
 def _wrapper() -> str:
-    """A component around a module that has the right functions and does nothing."""
+    """Return the WAT source of a component that wraps an empty placeholder module."""
     imports = [f'(import "{name}" (func ${name} {kind}))' for name, kind in IMPORTS.items()]
     lowered = [f"(core func ${name} (canon lower (func ${name}) {OPTIONS}))" for name in IMPORTS]
     given = " ".join(f'(export "{name}" (func ${name}))' for name in IMPORTS)
@@ -77,7 +77,7 @@ def _section(module: bytes) -> bytes:
 
 
 def compiler() -> list[str]:
-    """The compiler that the native worker is made with, for any target."""
+    """Return the command for the Zig C cross-compiler, which also builds the native worker."""
     sys.path.append(str(ROOT / "packaging" / "worker"))
     from pinned import CACHE
     from pinned import compiler as zig

@@ -1,4 +1,7 @@
-"""The hosts that are held to ours: the native one, under sanitizers, and that of each browser."""
+"""Fixtures for the sandbox runtimes that are compared with the Python runtime.
+
+These are the native runtime, built with sanitizers, and the JavaScript runtime in each browser.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,7 @@ from .native_guests import talk
 
 @pytest.fixture(scope="package")
 def tab_in():
-    """tab_in(browser): the same tab for all tests of this folder."""
+    """Provide `tab_in(browser)`, which returns one shared tab per browser for this package."""
     with ExitStack() as stack:
         yield cache(lambda browser: stack.enter_context(opened(browser)))
 
@@ -33,7 +36,7 @@ def native_talk(tmp_path_factory):
 
 @pytest.fixture(params=["native", *IN_BROWSERS])
 def wit_world(request, tab_in):
-    """The functions of a host, as the program in an image has them."""
+    """Return each sandbox runtime's host functions, as a program inside an image sees them."""
     if request.param == "native":
         return request.getfixturevalue("native_talk")
     return tab_in(request.param).talk(current_image())

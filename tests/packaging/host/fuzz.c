@@ -1,8 +1,10 @@
-/* Tries the functions for texts and digests on random bytes for some seconds, under sanitizers.
-
-    fuzz SECONDS SEED
-
-Each input lies at the very end of its memory, so that a step beyond it is seen. */
+/*
+ * Fuzzes the text and digest functions with random bytes. Build it with sanitizers.
+ *
+ *     fuzz SECONDS SEED
+ *
+ * Each input ends exactly where its allocation ends, so that any overrun is detected.
+ */
 #include "digest.h"
 #include "text.h"
 #include <stdio.h>
@@ -18,7 +20,7 @@ static void check(int good, const char *what) {
     exit(1);
 }
 
-/* Bytes that often are the parts of characters, and lines. */
+/* Return a random byte, biased towards UTF-8 fragments and line breaks. */
 static uint8_t some_byte(void) {
     static const uint8_t often[] = {0, '\n', ' ', 'a', 0x7f, 0x80, 0xbf, 0xc2, 0xc3, 0xc4, 0xe2, 0xff};
     int drawn = rand();

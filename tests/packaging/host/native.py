@@ -1,7 +1,7 @@
-"""The native host for this machine, built from its sources.
+"""Builds and runs the native sandbox runtime on the current machine.
 
-With the compiler of the system, whose sanitizers find what is out of bounds; where there is none,
-with the one that volunteers' programs are made with.
+The system's C compiler is preferred, because its sanitizers detect out-of-bounds accesses. The
+fallback is the compiler that builds the volunteer app.
 """
 
 from __future__ import annotations
@@ -26,27 +26,27 @@ SOURCES = ROOT / "packaging" / "worker" / "host"
 LIBRARY = next(Path(wasmtime.__file__).parent.glob("*/*wasmtime.*"))
 BUILT = ROOT / "var" / "test-host"
 _FLAGS = ("-std=c11", "-O1", "-Wall", "-Wextra", "-Werror", f"-I{SOURCES}")
-_OURS = shutil.which("cc", path=FULL_PATH) is None
+_USE_ZIG = shutil.which("cc", path=FULL_PATH) is None
 SANITIZERS = ("-O0",)
-if not _OURS:
+if not _USE_ZIG:
     SANITIZERS += ("-fsanitize=address,undefined", "-fno-sanitize-recover=all")
 _LIBRARIES = ("-lpthread", "-ldl", "-lm")
 ENDINGS = ("done", "refused", "later", "failed")
 
 
 def c_compiler() -> list[str]:
-    """The command that compiles for this machine."""
-    return compiler() if _OURS else ["env", f"PATH={FULL_PATH}", "cc"]
+    """Return the C compiler command for the current machine."""
+    return compiler() if _USE_ZIG else ["env", f"PATH={FULL_PATH}", "cc"]
 
 
 def host(*flags: str) -> Path:
-    """The host, compiled with these flags too."""
+    """Compile the native runtime with the extra `flags`, and return the executable's path."""
     size = f"-DLIBRARY_SIZE={LIBRARY.stat().st_size}"
     return compiled("host", sorted(SOURCES.glob("*.c")), size, *flags)
 
 
 def compiled(name: str, sources: list[Path], *flags: str) -> Path:
-    """A program of C sources; compiled once until they or the flags change."""
+    """Compile C sources and return the executable's path, cached until sources or flags change."""
     command = [*c_compiler(), *_FLAGS, *flags, *map(str, sources)]
     texts = [path.read_bytes() for path in (*sources, *sorted(SOURCES.glob("*.h")))]
     key = hashlib.sha256(b"\0".join([" ".join(command).encode(), *texts])).hexdigest()[:16]
@@ -60,31 +60,34 @@ def compiled(name: str, sources: list[Path], *flags: str) -> Path:
 
 
 def bring_code(image: Image, folder: Path) -> Path:
-    """A folder with the machine code of an image, as if an earlier job had made it.
+    """Copy the image's machine code into `folder`, as if an earlier job had compiled it.
 
-    It is the code that our own host uses: both make the same.
+    The code comes from the Python runtime's cache. Both runtimes generate identical code.
     """
     wasm.prepare(image)
     folder.mkdir(mode=0o700, exist_ok=True)
-    made = wasm._code_path(image)
+    source = wasm._code_path(image)
     code = folder / f"{image.sha256[:32]}.code"
     part = code.with_suffix(".part")
-    shutil.copyfile(made, part)
-    part.replace(code)  # a first job may have begun
+    shutil.copyfile(source, part)
+    part.replace(code)  # Atomic, because a job may already be running.
     return folder
 
 
 class Host:
-    """Run a slot folder's task in an image; see `tests/pacman_engine/in_image/host.py`."""
+    """Runs the task in a slot folder natively. Mirrors `tests/pacman_engine/in_image/host.py`."""
 
     def __init__(self, slot: Path, image: Image) -> None:
         self._slot = slot
         self._image = image
-        self.shares: list[float] = []  # told to a client only
+        # Stays empty, because progress is reported only to a BOINC client.
+        self.shares: list[float] = []
         self.checkpoint = ""
 
     def run(self) -> tuple[str, bytes]:
-        """The word that the program ends with, and what belongs to it."""
+        """Run the task, and return its exit status (such as "done") and its output or error
+        message.
+        """
         with tempfile.TemporaryDirectory() as name:
             folder = Path(name)
             slot = shutil.copytree(self._slot, folder / "slot")

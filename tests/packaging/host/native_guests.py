@@ -1,4 +1,4 @@
-"""Guests of the native host, used from here as a program in one of them uses the others."""
+"""Lets a test control guests of the native runtime, as a program inside a guest would."""
 
 from __future__ import annotations
 
@@ -19,11 +19,11 @@ from .native import LIBRARY, SANITIZERS, SOURCES, bring_code, compiled
 
 
 class Refused(Exception):
-    """The host ends whoever asks such a thing."""
+    """The runtime rejected a host call. A real guest would be terminated for making that call."""
 
 
 class Talk:
-    """Stands for `wit_world`: its functions are those of `program.c`."""
+    """Replacement for `wit_world` that forwards each call to the host functions in `program.c`."""
 
     def __init__(self, process: subprocess.Popen[bytes]) -> None:
         self._to, self._from = process.stdin, process.stdout
@@ -54,7 +54,10 @@ class Talk:
 
 @contextmanager
 def talk(image: Image, folder: Path) -> Iterator[Talk]:
-    """A host with an image; ``folder`` gets its machine code."""
+    """Start the native runtime with `image`, and yield a proxy for its host functions.
+
+    The image's machine code is stored under `folder`.
+    """
     sources = [path for path in sorted(SOURCES.glob("*.c")) if path.name != "main.c"]
     program = compiled("talk", [*sources, Path(__file__).with_name("talk.c")], *SANITIZERS)
     command = [program, LIBRARY, bring_code(image, folder / "code"), image.path]
@@ -66,7 +69,7 @@ def talk(image: Image, folder: Path) -> Iterator[Talk]:
 
 
 def guest_class(wit_world: Talk) -> Any:
-    """`Guest` as a program in a guest has it, for guests of this host."""
+    """Return the `Guest` class that is used inside images, bound to the given host functions."""
     path = STAND_INS["pymw_bridge.interpreter.wasm"]
     spec = importlib.util.spec_from_file_location("remote_wasm", path)
     module = importlib.util.module_from_spec(spec)

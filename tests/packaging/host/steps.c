@@ -1,6 +1,9 @@
-/* The program of a job without an interpreter, for tests of the slot: its functions are
-   jobs:steps, jobs:read, jobs:team, jobs:grow and jobs:fail. Compiled for WebAssembly without a
-   library; `component.py` wraps it. */
+/*
+ * A fake job program for the slot tests, which needs no Python interpreter.
+ *
+ * It implements jobs:steps, jobs:read, jobs:team, jobs:grow and jobs:fail. It is compiled to
+ * WebAssembly without a C library, and `wasm_component.py` wraps it as a component.
+ */
 
 typedef struct { char *data; unsigned size; } text;
 #define HOST(name) __attribute__((import_module("host"), import_name(name)))
@@ -23,7 +26,7 @@ static unsigned length(const char *words) {
 
 static char reply[70000];
 static unsigned used;
-static void byte(int value) { /* as a character up to U+00FF, in UTF-8 */
+static void byte(int value) { /* Append as U+0000 to U+00FF, encoded in UTF-8. */
     value &= 0xff;
     if (value < 0x80) {
         reply[used++] = (char)value;
@@ -48,7 +51,7 @@ static unsigned checksum(const char *data, unsigned size) {
     return ~sum;
 }
 
-/* The output file: gzip of a document, whose text is stored as it is. */
+/* The output file is a result document in gzip format, stored without compression. */
 static char document[5000];
 static void done(const char *value) {
     static const char *const parts[] = {
@@ -59,7 +62,7 @@ static void done(const char *value) {
         for (const char *at = parts[i] ? parts[i] : value; *at; at++) document[size++] = *at;
     say("done\n\x1f\x8b\b");
     little(0, 7);
-    byte(1); /* the last block, stored */
+    byte(1); /* Final deflate block, uncompressed. */
     little(size, 2);
     little(~size, 2);
     for (unsigned i = 0; i < size; i++) byte(document[i]);
@@ -67,14 +70,14 @@ static void done(const char *value) {
     little(size, 4);
 }
 
-static text file(const char *name) { /* without its "ok\n"; no data if there is none */
+static text file(const char *name) { /* Without the "ok\n" prefix. Null data if missing. */
     text content;
     host_file_read(name, length(name), &content);
     if (content.size < 3 || content.data[0] != 'o') return (text){0, 0};
     return (text){content.data + 3, content.size - 3};
 }
 
-/* Says where it is, and waits for the file of that number. */
+/* Print the step number, then wait until the gate file for that step exists. */
 static void wait_at(int step) {
     char at[] = "at 0\n", gate[] = "gate-0";
     at[3] = gate[5] = (char)('0' + step);
@@ -107,7 +110,7 @@ static void read(void) {
     done(value);
 }
 
-/* A team that does not come back: another guest of the same image, which the task names. */
+/* Simulate a team that never returns, in a second guest of the image that the task names. */
 static void team(const char *image) {
     static const char terms[] = "50.0.1 67108864 0 0 0 65536 65536";
     text told;
@@ -115,7 +118,7 @@ static void team(const char *image) {
     guest_call(0, 1ull << 60, "spin", 4, &told);
 }
 
-/* Takes 300 MB of memory between two steps, as two large agents do. */
+/* Allocate 300 MB of memory between two steps, as two large agents would. */
 static void grow(void) {
     wait_at(0);
     __builtin_wasm_memory_grow(0, 300000000 / 65536);
@@ -123,7 +126,7 @@ static void grow(void) {
     done("null");
 }
 
-/* What comes after these words in the task; null if they are not in it. */
+/* Return a pointer to the text after `words` in the task, or null if `words` is not found. */
 static const char *after(text task, const char *words) {
     unsigned size = length(words);
     for (unsigned i = 0; i + size < task.size; i++) {

@@ -1,4 +1,4 @@
-// The page of tab.py: does what it is asked with the host of static/js/host/.
+// The test page of browser_host.py. It runs the test's commands on the runtime in static/js/host/.
 import { hex, unlatin } from "/static/js/host/bytes.js";
 import { loadImage } from "/static/js/host/images.js";
 import { rewritten } from "/static/js/host/rewrite/module.js";
@@ -24,7 +24,8 @@ const ABLE = {
     return told({ image: await loadImage(name), mostPages });
   },
   talk: (name, ...values) => told({ name, values }),
-  // For each call [function, number, fuel] of a new instance: [what it gave or "trap", the fuel left].
+  // Run each [function, argument, fuel] call in a new instance. Return [result or "trap", fuel left] for
+  // each.
   async counted(bytes, mostPages, calls) {
     const { file, pages } = rewritten(unlatin(bytes));
     const module = await WebAssembly.compile(await file.arrayBuffer());

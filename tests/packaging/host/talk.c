@@ -1,9 +1,13 @@
-/* Answers what a program may ask of the host, for a test that is the program: `native.Talk`.
-
-    talk LIBRARY FOLDER IMAGE
-
-A question is the name of a function in a line, an argument in each further line, `n NUMBER` or
-`s SIZE` and so many bytes, and an empty line. The answer is `ok SIZE` or `no SIZE` and its bytes. */
+/*
+ * Serves the runtime's host functions over stdin and stdout, so that a test can act as the
+ * program in an image. The other end is in `native_guests.py`.
+ *
+ *     talk LIBRARY FOLDER IMAGE
+ *
+ * A request is a line with the function name, one line per argument, and an empty line. An
+ * argument is `n NUMBER`, or `s SIZE` followed by SIZE bytes. The reply is `ok SIZE` or
+ * `no SIZE`, followed by SIZE bytes.
+ */
 #include "guest.h"
 #include "program.h"
 #include "system.h"

@@ -1,4 +1,5 @@
-// Answers what a program may ask of the host, for a test that is the program; in a Worker, with its stack.
+// Serves the runtime's host functions, so that a test can act as the program in an image. It runs in a Web
+// Worker, and therefore with a Web Worker's stack size.
 import { programImports } from "/static/js/host/program.js";
 
 let functions;

@@ -1,6 +1,7 @@
-"""Guests do and pay the same in the native host and in browsers as in ours, whatever they try.
+"""Tests that hostile guests behave and use fuel identically in all sandbox runtimes.
 
-The native host runs under sanitizers here: they end it at the first access that is out of bounds.
+The native and browser runtimes are compared with the Python runtime. The native runtime is built
+with sanitizers, which abort it at the first out-of-bounds access.
 """
 
 from __future__ import annotations
@@ -18,8 +19,8 @@ from tests.system.attacks.table import TABLE
 
 from .native_guests import guest_class
 
-BRIEF = replace(LIMITS, move=0.05, warning=0.04)
-"""For loops without end, of which less tells as much."""
+SHORT_LIMITS = replace(LIMITS, move=0.05, warning=0.04)
+"""Shorter limits for infinite loops, where running longer would prove nothing more."""
 NAMES = [
     *HOST_FUNCTIONS,
     "replaces its side of the talk by a flood",
@@ -54,8 +55,11 @@ LONG_CHAIN = TABLE["raises the limit and recurses"].body
 IN_C_ALONE = TABLE["nests too deep for its native stack"].body
 
 
-def played(body, wit_world=None, limits=LIMITS):
-    """The record of an attack, but for its seconds; by default in our own host."""
+def play_attack(body, wit_world=None, limits=LIMITS):
+    """Play a match with the attack code in `body`, and return its record with `seconds` zeroed.
+
+    Without `wit_world`, the match runs in the Python runtime.
+    """
     with pytest.MonkeyPatch.context() as patch:
         if wit_world is not None:
             patch.setattr(wasm, "Guest", guest_class(wit_world))
@@ -67,26 +71,26 @@ def played(body, wit_world=None, limits=LIMITS):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", BODIES)
 def test_an_attack_ends_the_same_way_in_all_hosts(name, wit_world):
-    limits = BRIEF if name.startswith("loops") else LIMITS
-    assert played(BODIES[name], wit_world, limits) == played(BODIES[name], limits=limits)
+    limits = SHORT_LIMITS if name.startswith("loops") else LIMITS
+    assert play_attack(BODIES[name], wit_world, limits) == play_attack(BODIES[name], limits=limits)
 
 
 @pytest.mark.parametrize("body", [THROUGH_C, LONG_CHAIN], ids=["through C", "50 000 frames"])
-def test_a_recursion_gets_as_deep_in_all_hosts(body, wit_world):
-    assert played(body, wit_world) == played(body)
+def test_recursion_reaches_the_same_depth_in_all_hosts(body, wit_world):
+    assert play_attack(body, wit_world) == play_attack(body)
 
 
 @pytest.mark.slow
-def test_the_native_host_has_our_stack(native_talk):
-    assert played(IN_C_ALONE, native_talk) == played(IN_C_ALONE)
+def test_the_native_host_has_the_same_stack_size_as_the_python_host(native_talk):
+    assert play_attack(IN_C_ALONE, native_talk) == play_attack(IN_C_ALONE)
 
 
-def test_the_small_stack_of_a_browser_is_no_fault_of_a_team(tab):
+def test_a_browser_stack_overflow_is_a_host_fault(tab):
     with pytest.raises(HostFault, match="this device has too little stack"):
-        played(IN_C_ALONE, tab.talk(current_image()))
+        play_attack(IN_C_ALONE, tab.talk(current_image()))
 
 
-def test_memory_that_a_device_refuses_is_no_fault_of_a_team(tab):
+def test_memory_denied_by_the_device_is_a_host_fault(tab):
     small = tab.talk(current_image(), most_pages=1000)
     with pytest.raises(HostFault, match="this device has too little memory"):
-        played(BODIES["takes all memory and plays on"], small)
+        play_attack(BODIES["takes all memory and plays on"], small)

@@ -1,4 +1,7 @@
-"""What the hosts in C and JavaScript have written down is what they have in common with others."""
+"""Tests that constants and declarations in the C and JavaScript runtimes match their originals.
+
+The originals are in the Python runtime and in the wasmtime package.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,7 @@ IN_PYTHON = {
 
 
 def in_python(name: str) -> object:
-    """A constant as C writes it."""
+    """Return the value of a Python constant in the form that the C header uses."""
     value = IN_PYTHON[name]
     if isinstance(value, dict):
         pairs = ", ".join(f'{{"{key}", "{text}"}}' for key, text in value.items())
@@ -39,7 +42,7 @@ def in_python(name: str) -> object:
 
 
 @pytest.mark.parametrize("name", DEFINED)
-def test_constants_are_those_of_the_interpreter(name):
+def test_c_constants_match_the_python_constants(name):
     text = DEFINED[name]
     while text in DEFINED:
         text = DEFINED[text]
@@ -47,7 +50,7 @@ def test_constants_are_those_of_the_interpreter(name):
     assert value == in_python(name)
 
 
-def test_constants_of_browsers_are_those_of_the_interpreter():
+def test_javascript_constants_match_the_python_constants():
     text = (ROOT / "static/js/host/constants.js").read_text()
     written = dict(re.findall(r"^export const (\w+) = (.+?)n?;$", text, re.M))
     found = {name: json.loads(written.get(value, value)) for name, value in written.items()}
@@ -56,7 +59,7 @@ def test_constants_of_browsers_are_those_of_the_interpreter():
     assert found == {name: IN_PYTHON[name] for name in found}
 
 
-# -- the library -----------------------------------------------------------------------------------
+# -- wasmtime declarations --
 
 HEADER = (SOURCES / "wasmtime.h").read_text()
 FUNCTIONS = re.findall(r"^    F\((.+), (wasm\w+), \((.*)\)\) ?\\?$", HEADER, re.M)
@@ -69,32 +72,32 @@ NUMBERS = {
 }
 
 
-def kind_of(written: str) -> object:
-    """What a C type is to a caller: a pointer, or a number of some size."""
+def c_type_kind(written: str) -> object:
+    """Return "pointer" for a C pointer type, and the matching ctypes type for any other C type."""
     pointer = "*" in written or written == "wt_callback"
     return "pointer" if pointer else NUMBERS[written]
 
 
-def kind_there(declared: object) -> object:
+def ctypes_kind(declared: object) -> object:
     pointer = isinstance(declared, type) and not hasattr(declared, "_type_")
     pointer = pointer or not isinstance(getattr(declared, "_type_", ""), str)
     return "pointer" if pointer or declared is ctypes.c_void_p else declared
 
 
 @pytest.mark.parametrize(("result", "name", "arguments"), FUNCTIONS, ids=[f[1] for f in FUNCTIONS])
-def test_functions_of_the_library_are_called_as_its_package_calls_them(result, name, arguments):
+def test_function_signatures_match_the_wasmtime_package(result, name, arguments):
     declared = getattr(wasmtime, f"_{name}")
-    plain = re.sub(r"\(\*\)\(.*?\)", "*", arguments)  # a callback
+    plain = re.sub(r"\(\*\)\(.*?\)", "*", arguments)  # function pointers
     ours = [] if plain == "void" else plain.split(", ")
-    assert [kind_of(one) for one in ours] == [kind_there(one) for one in declared.argtypes]
-    assert kind_of(result) == (declared.restype and kind_there(declared.restype))
+    assert [c_type_kind(one) for one in ours] == [ctypes_kind(one) for one in declared.argtypes]
+    assert c_type_kind(result) == (declared.restype and ctypes_kind(declared.restype))
 
 
-def test_no_function_of_the_library_is_left_out():
+def test_every_declared_wasmtime_function_is_checked():
     assert len(FUNCTIONS) == HEADER.count("    F(")
 
 
-SHAPES = {
+STRUCTS = {
     "wt_bytes": wasmtime.wasm_byte_vec_t,
     "wt_val": wasmtime.wasmtime_component_val_t,
     "wt_list": wasmtime.wasmtime_component_vallist_t,
@@ -104,9 +107,9 @@ SHAPES = {
 }
 
 
-def test_values_have_the_shapes_that_the_library_gives_them(tmp_path):
+def test_struct_layouts_match_the_wasmtime_package(tmp_path):
     lines = ['#include "wasmtime.h"']
-    for name, shape in SHAPES.items():
+    for name, shape in STRUCTS.items():
         lines.append(f'_Static_assert(sizeof({name}) == {ctypes.sizeof(shape)}, "{name}");')
     for name, value in re.findall(r"WT_(\w+) = (\d+)", HEADER):
         assert int(value) == getattr(kinds, f"WASMTIME_COMPONENT_{name}").value

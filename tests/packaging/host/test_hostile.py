@@ -1,4 +1,4 @@
-"""Nothing that comes from outside ends a host, or makes the native one read what is not its own."""
+"""Tests that hostile input cannot crash a sandbox runtime or cause out-of-bounds reads."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ ROUNDS = 200
 
 
 @pytest.mark.slow
-def test_any_bytes_are_a_text_or_none():
+def test_text_and_digest_functions_survive_fuzzing():
     sources = [SOURCES / "text.c", SOURCES / "digest.c", Path(__file__).with_name("fuzz.c")]
     fuzz = compiled("fuzz", sources, *SANITIZERS)
     seed = str(secrets.randbits(30))
@@ -35,18 +35,20 @@ TERMS = f"{WASMTIME} 1000000 {TODAY.host_call} 1 1 1 1"
 NUMBERS = (0, 1, 2, 3, 15, 16, 2**31, 2**32 - 1)
 
 
-def some_text(lots: random.Random, sha256: str) -> str:
-    """A text that may mean something, whole or in part, or any characters."""
+def random_text(lots: random.Random, sha256: str) -> str:
+    """Return a random argument: a meaningful string or a prefix of one, often with junk
+    appended.
+    """
     known = [sha256, TERMS, "", "task", "init_data.xml", "../code", "C:\\x", "\xff" * 1_001, "ok 1"]
     text = lots.choice(known)
     cut = text[: lots.randrange(len(text) + 1)] if lots.random() < 0.5 else text
     return cut + lots.choice(["", "", " ", "\0", "\n", "\U0001f600", "9" * 30, "-1"])
 
 
-def test_a_program_may_ask_for_anything(wit_world):
+def test_random_host_calls_do_not_crash_the_host(wit_world):
     image = current_image()
     seed = secrets.randbits(30)
-    lots = random.Random(seed)
+    rng = random.Random(seed)
     kinds = {
         "guest_open": "sss",
         "guest_call": "nns",
@@ -58,9 +60,9 @@ def test_a_program_may_ask_for_anything(wit_world):
         "checkpoint_load": "",
     }
     for _ in range(ROUNDS):
-        name = lots.choice(list(kinds))
+        name = rng.choice(list(kinds))
         arguments = [
-            lots.choice(NUMBERS) if kind == "n" else some_text(lots, image.sha256)
+            rng.choice(NUMBERS) if kind == "n" else random_text(rng, image.sha256)
             for kind in kinds[name]
         ]
         try:
@@ -71,34 +73,34 @@ def test_a_program_may_ask_for_anything(wit_world):
     assert wit_world.image_label(image.sha256) == image.label
 
 
-# -- files -----------------------------------------------------------------------------------------
+# -- Missing and damaged files --
 
 
 def run(folder: Path, library: object, image: object) -> tuple[str, str]:
-    """How the host ends with these files, and what it says."""
+    """Run the native runtime, and return its exit status name and the first line of its stderr."""
     command = [host(), "--library", library, "--code", folder, "run", image]
     done = subprocess.run(command, cwd=folder, capture_output=True, text=True)
     return ENDINGS[done.returncode], done.stderr.splitlines()[0]
 
 
 @pytest.mark.parametrize("change", ["missing", "half", "longer"])
-def test_a_library_that_is_missing_or_another_one_is_said(tmp_path, change):
+def test_a_missing_or_modified_library_is_reported(tmp_path, change):
     library = tmp_path / "library"
     content = LIBRARY.read_bytes()
     if change != "missing":
         library.write_bytes(content[:1_000_000] if change == "half" else content + b"more")
-    ending, words = run(tmp_path, library, current_image().path)
+    ending, message = run(tmp_path, library, current_image().path)
     assert ending == "later"
-    assert words.startswith("library cannot be used: it is missing, damaged or the wrong version")
+    assert message.startswith("library cannot be used: it is missing, damaged or the wrong version")
 
 
-def test_an_image_that_is_none_is_said(tmp_path):
+def test_an_invalid_image_is_reported(tmp_path):
     path = tmp_path / "image"
     whole = current_image().path.read_bytes()
     for content in (whole[: len(whole) // 2], b"\0asm", b"", b"a text"):
         path.write_bytes(content)
-        ending, words = run(tmp_path, LIBRARY, path)
+        ending, message = run(tmp_path, LIBRARY, path)
         assert ending == "later"
-        assert words.startswith("image is damaged or is not a runtime image: ")
-    assert "it is not WebAssembly" in words
+        assert message.startswith("image is damaged or is not a runtime image: ")
+    assert "it is not WebAssembly" in message
     assert run(tmp_path, LIBRARY, tmp_path / "none") == ("later", "Cannot read the runtime image.")

@@ -1,4 +1,4 @@
-"""The referee inside an image plays a job as the engine outside does, to the last digit of fuel."""
+"""Tests that the referee inside an image gives exactly the engine's results, including fuel."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from tests.pacman_engine.in_image import host
 from tests.pacman_engine.in_image.test_browser_api import zipped
 from tests.pacman_engine.test_job import LAYOUTS
 
-TALKER = b"""\
+PRINTING_TEAM = b"""\
 import sys, time
 from captureAgents import CaptureAgent
 
@@ -33,8 +33,8 @@ class Talker(CaptureAgent):
         print("a warning", file=sys.stderr)
         return gameState.getLegalActions(self.index)[0]
 """
-DIGGER = (
-    TALKER
+HOSTILE_TEAM = (
+    PRINTING_TEAM
     + b"""\
 
 class Digger(Talker):
@@ -54,9 +54,11 @@ Talker = Digger
 
 @pytest.fixture(scope="module")
 def slot(tmp_path_factory):
-    """A task as a volunteer's client has it; its spec is in spec.json."""
+    """Return a BOINC slot folder that contains a task. The job's spec is also in `spec.json`."""
     folder = tmp_path_factory.mktemp("slot")
-    teams = [TeamArchive({"myTeam.py": code}, "myTeam.py") for code in (TALKER, DIGGER)]
+    teams = [
+        TeamArchive({"myTeam.py": code}, "myTeam.py") for code in (PRINTING_TEAM, HOSTILE_TEAM)
+    ]
     red, blue = ({"name": f"team {n}", "sha256": t.sha256} for n, t in enumerate(teams))
     image = current_image().sha256
     spec = job_spec(
@@ -81,16 +83,16 @@ def without_seconds(result):
 
 @pytest.fixture(params=["python", "native", *IN_BROWSERS])
 def host_of(request, tab_in):
-    """host_of(slot, image) -> what runs the task there: in Python, in C or in a browser."""
+    """Provide `host_of(slot, image)`, which creates a Python, C or browser runner for the task."""
     ours = {"python": host.Host, "native": native.Host}
     return ours.get(request.param) or partial(Host, tab_in(request.param))
 
 
 @pytest.mark.slow
-def test_a_job_comes_out_the_same_but_for_its_seconds(slot, host_of, monkeypatch):
+def test_a_job_gives_the_same_result_apart_from_timing(slot, host_of, monkeypatch):
     host = host_of(slot, current_image())
-    word, output = host.run()
-    assert word == "done", output
+    status, output = host.run()
+    assert status == "done", output
     monkeypatch.chdir(slot)
     expected = play_job(json.loads((slot / "spec.json").read_text()))
     assert without_seconds(read_output(output, 10**8).value) == without_seconds(expected)
@@ -102,15 +104,15 @@ def test_a_job_comes_out_the_same_but_for_its_seconds(slot, host_of, monkeypatch
     assert len(json.loads(host.checkpoint)["matches"]) == 3
 
 
-def test_what_is_no_task_for_it_is_refused(host_of, tmp_path):
+def test_an_unsupported_function_is_rejected(host_of, tmp_path):
     (tmp_path / "task").write_bytes(WorkunitDocument("os:system", args=["true"]).dump())
-    word, why = host_of(tmp_path, current_image()).run()
-    assert (word, why) == ("refused", b"This program does not support the function os:system.")
+    status, why = host_of(tmp_path, current_image()).run()
+    assert (status, why) == ("refused", b"This program does not support the function os:system.")
 
 
-def test_a_zip_of_windows_is_opened_with_the_few_codecs_of_an_image(tab):
-    files = {"myTeam.py": TALKER, "gr_n.py": b""}
+def test_a_zip_with_windows_file_names_opens_inside_the_image(tab):
+    files = {"myTeam.py": PRINTING_TEAM, "gr_n.py": b""}
     upload = zipped(files)["upload"].replace(b"gr_n", "grün".encode("cp850"))
     question = json.dumps({"do": "open", "name": "a.zip", "main": ""}).encode()
-    told = tab.run([current_image()], "question", {"question": question, "upload": upload})
-    assert [name for name, _ in json.loads(told["rest"])["files"]] == ["grün.py", "myTeam.py"]
+    outcome = tab.run([current_image()], "question", {"question": question, "upload": upload})
+    assert [name for name, _ in json.loads(outcome["rest"])["files"]] == ["grün.py", "myTeam.py"]

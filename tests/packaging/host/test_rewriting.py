@@ -1,4 +1,4 @@
-"""Modules that were rewritten for browsers compute and count what wasmtime does, to the unit."""
+"""Tests that modules rewritten for browsers give exactly wasmtime's results and fuel counts."""
 
 from __future__ import annotations
 
@@ -11,8 +11,9 @@ from pymw_bridge.interpreter.engine import make_engine
 from tests.live_site import ROOT
 from tests.pymw_bridge.interpreter.test_wasmtime_versions import COSTS, MODULE
 
-PAGES, MUCH = 9, 20_000
-# What stands for a value (V), a float (F), a statement (S); at some depth only the first two do.
+PAGES, AMPLE_FUEL = 9, 20_000
+# Productions for a value (V), a float (F) and a statement (S). Beyond a certain depth, only the
+# first two productions of each symbol are used.
 GRAMMAR = {
     "V": [
         "(local.get 0)",
@@ -47,9 +48,9 @@ GRAMMAR = {
 }
 
 
-def grown(text: str, lots: random.Random, depth: int = 0) -> str:
+def expand_grammar(text: str, lots: random.Random, depth: int = 0) -> str:
     return "".join(
-        grown(lots.choice(GRAMMAR[letter][: 2 if depth > 3 else None]), lots, depth + 1)
+        expand_grammar(lots.choice(GRAMMAR[letter][: 2 if depth > 3 else None]), lots, depth + 1)
         if letter in GRAMMAR
         else letter
         for letter in text
@@ -61,14 +62,14 @@ def in_wasmtime(code, calls):
     module = Module(engine, code)
     for name, number, fuel in calls:
         store = Store(engine)
-        store.set_fuel(MUCH)
+        store.set_fuel(AMPLE_FUEL)
         function = Instance(store, module, []).exports(store)[name]
         store.set_fuel(fuel)
         try:
-            gave = function(store, number)
+            result = function(store, number)
         except Trap:
-            gave = "trap"
-        yield [gave, store.get_fuel()]
+            result = "trap"
+        yield [result, store.get_fuel()]
         store.close()
 
 
@@ -80,34 +81,34 @@ def compare(tab, text, calls):
 
 
 def test_each_kind_of_instruction_costs_what_wasmtime_charges(tab):
-    compare(tab, MODULE, [[name, number, MUCH] for name in COSTS for number in (2, 30)])
+    compare(tab, MODULE, [[name, number, AMPLE_FUEL] for name in COSTS for number in (2, 30)])
 
 
-def test_functions_by_lot_end_alike_with_much_fuel_and_with_little(tab):
-    lots = random.Random(1)
+def test_random_functions_match_wasmtime_with_high_and_low_fuel(tab):
+    rng = random.Random(1)
     body = "(block $out S S S) (drop (br_if 0 V V)) (block $out S S) (i32.xor V (global.get 0))"
     functions = [
-        f'(func (export "{name}") (param i32) (result i32) (local i32) {grown(body, lots)})'
+        f'(func (export "{name}") (param i32) (result i32) (local i32) {expand_grammar(body, rng)})'
         for name in range(60)
     ]
     text = f"""(module (memory 1 {PAGES}) (global (mut i32) (i32.const 5)) {" ".join(functions)}
       (func $other (param i32) (result i32) (i32.popcnt (local.get 0))))"""
     calls = [
-        [str(name), lots.choice((0, 3, 205)), fuel]
+        [str(name), rng.choice((0, 3, 205)), fuel]
         for name in range(len(functions))
-        for fuel in (MUCH, MUCH, *lots.sample(range(1, 200), 3))
+        for fuel in (AMPLE_FUEL, AMPLE_FUEL, *rng.sample(range(1, 200), 3))
     ]
-    traps = sum(gave == "trap" for gave, _ in compare(tab, text, calls))
+    traps = sum(result == "trap" for result, _ in compare(tab, text, calls))
     assert 20 < traps < len(calls) / 2
 
 
-def test_digests_are_those_of_python_at_each_length(tab):
+def test_digests_match_hashlib_for_every_input_length(tab):
     data = [random.randbytes(size) for size in range(400)]
     expected = [[hashlib.shake_128(d).hexdigest(len(d)), hashlib.md5(d).hexdigest()] for d in data]
     assert tab.ask("digests", [each.decode("latin-1") for each in data]) == expected
 
 
-def test_browsers_use_nothing_that_another_rewriter_has_made():
+def test_the_browser_cache_key_matches_the_rewriter_sources():
     host = ROOT / "static/js/host"
     texts = [path.read_text() for path in (host / "bytes.js", *sorted(host.glob("rewrite/*.js")))]
     digest = hashlib.sha256("".join(texts).encode()).hexdigest()[:8]

@@ -1,5 +1,5 @@
-/* A library of Windows that wine 8 lacks: all that wasmtime wants of it. */
-__declspec(dllimport) unsigned char SystemFunction036(void *data, unsigned long size); /* random */
+/* A minimal version of a Windows DLL that Wine 8 lacks, with only what wasmtime needs. */
+__declspec(dllimport) unsigned char SystemFunction036(void *data, unsigned long size); /* RNG */
 __declspec(dllexport) int ProcessPrng(unsigned char *data, unsigned long long size) {
     return SystemFunction036(data, (unsigned long)size);
 }

@@ -1,6 +1,9 @@
-/* The client's part on Windows: client.exe PROGRAM, run in a slot.
-
-Shares memory with the program, pauses it once, says whether it stood still and how it ended. */
+/*
+ * A fake BOINC client for Windows. Run `client.exe PROGRAM` in a slot.
+ *
+ * It shares memory with the program and suspends the program once. It prints whether the
+ * program actually paused, and its exit status.
+ */
 #define WIN32_LEAN_AND_MEAN
 #include <windows.h>
 #include <stdio.h>
@@ -24,7 +27,7 @@ static unsigned long long cpu(void) {
            ((unsigned long long)user.dwHighDateTime << 32 | user.dwLowDateTime);
 }
 
-/* Its main thread still looks for orders, which takes next to nothing. */
+/* The suspended program's main thread still polls for messages, which uses almost no CPU time. */
 static void pause_once(void) {
     const unsigned long long second = 10000000;
     order("<suspend/>");

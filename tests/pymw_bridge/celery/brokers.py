@@ -1,4 +1,4 @@
-"""Brokers of a test's own: Debian's servers, on free ports and with folders of their own."""
+"""Private Redis and RabbitMQ servers for tests, each on free ports and in its own folder."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from tests.certificate import certificate
 from tests.live_site import free_port
 from tests.subprocesses import await_true, program
 
-_RABBITMQ = "/usr/lib/rabbitmq/bin/rabbitmq-server"  # the one in PATH changes to another user
+_RABBITMQ = "/usr/lib/rabbitmq/bin/rabbitmq-server"  # The script on PATH switches to another user.
 _ON_LOOPBACK = "-kernel inet_dist_use_interface {127,0,0,1}"
-_THRIFTY = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"  # no thread spins while it waits
+_LOW_CPU_FLAGS = "+S 1:1 +sbwt none +sbwtdcpu none +sbwtdio none"  # disables busy waiting
 _STRICT = """[{rabbit, [
     {max_message_size, 2000000}, {consumer_timeout, 3000}, {channel_tick_interval, 500},
     {ssl_listeners, [{"127.0.0.2", %d}, {"127.0.0.1", %d}]},
@@ -25,7 +25,7 @@ _STRICT = """[{rabbit, [
 
 
 class Redis:
-    """A server that keeps nothing; `start` and `kill` it as often as you like."""
+    """A Redis server without persistence, which can be started and killed repeatedly."""
 
     def __init__(self, folder: Path, address: str = "127.0.0.1") -> None:
         self._folder = folder
@@ -48,23 +48,23 @@ class Redis:
 
     def start(self) -> None:
         self._folder.mkdir(exist_ok=True)
-        words = [word for name, value in self.options().items() for word in (f"--{name}", value)]
-        self._run([program("redis-server", "redis-server"), *words])
+        args = [word for name, value in self.options().items() for word in (f"--{name}", value)]
+        self._run([program("redis-server", "redis-server"), *args])
         self._await_port(self._port)
 
     def kill(self) -> None:
-        """End it with all that it holds."""
+        """Kill the server and all its child processes."""
         while self._processes:
             process = self._processes.pop()
             with suppress(ProcessLookupError):
                 os.killpg(process.pid, signal.SIGKILL)
             process.wait()
 
-    def _run(self, words: list[str], **environment: str) -> None:
+    def _run(self, args: list[str], **environment: str) -> None:
         with (self._folder / "log").open("ab") as log:
             self._processes.append(
                 subprocess.Popen(
-                    words,
+                    args,
                     env={**os.environ, **environment},
                     cwd=self._folder,
                     stdin=subprocess.DEVNULL,
@@ -76,7 +76,7 @@ class Redis:
 
     def _await_port(self, port: int) -> None:
         await_true(
-            lambda: _answers(self._address, port),
+            lambda: _accepts_connections(self._address, port),
             f"port {port} answers",
             self._processes[-1],
             log=(self._folder / "log").read_text,
@@ -84,7 +84,7 @@ class Redis:
 
 
 class RabbitMQ(Redis):
-    """The same with Debian's RabbitMQ, which keeps its queues."""
+    """A RabbitMQ server that can be started and killed repeatedly. Its queues survive restarts."""
 
     @property
     def url(self) -> str:
@@ -106,7 +106,7 @@ class RabbitMQ(Redis):
             RABBITMQ_NODE_IP_ADDRESS=self._address,
             RABBITMQ_NODE_PORT=str(self._port),
             RABBITMQ_DIST_PORT=str(distribution),
-            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=f"{_ON_LOOPBACK} {_THRIFTY}",
+            RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=f"{_ON_LOOPBACK} {_LOW_CPU_FLAGS}",
             RABBITMQ_MNESIA_BASE=str(self._folder / "data"),
             RABBITMQ_LOG_BASE=str(self._folder / "logs"),
             RABBITMQ_ENABLED_PLUGINS_FILE=str(self._folder / "plugins"),
@@ -121,7 +121,9 @@ class RabbitMQ(Redis):
 
 
 class StrictRabbitMQ(RabbitMQ):
-    """With TLS, and limits that tests meet: 2 MB a message, 3 seconds to acknowledge one."""
+    """A RabbitMQ server with TLS and tight limits: 2 MB per message, 3 s to acknowledge
+    a message.
+    """
 
     def settings(self) -> str:
         self.certificate, key = certificate(self._folder)
@@ -131,7 +133,7 @@ class StrictRabbitMQ(RabbitMQ):
 
 @contextmanager
 def running(broker: Redis) -> Iterator[Redis]:
-    """The broker, started, until the block ends."""
+    """Start the broker, and kill it when the block exits."""
     try:
         broker.start()
         yield broker
@@ -139,7 +141,7 @@ def running(broker: Redis) -> Iterator[Redis]:
         broker.kill()
 
 
-def _answers(address: str, port: int) -> bool:
+def _accepts_connections(address: str, port: int) -> bool:
     try:
         socket.create_connection((address, port), timeout=1).close()
     except OSError:

@@ -1,4 +1,4 @@
-"""A line to a server of the tests that can fall silent, as behind a balancer or in a tunnel."""
+"""A TCP proxy that can silently drop traffic, as a load balancer or a tunnel may."""
 
 from __future__ import annotations
 
@@ -10,14 +10,18 @@ from urllib.parse import urlsplit
 
 
 class Line:
-    """`url` leads to the server. What was open during a silence stays open, and silent."""
+    """A TCP proxy in front of a test's server. Clients connect to `url`.
+
+    Inside `silent()`, nothing is forwarded. Connections that were open during that block stay open
+    but never carry data again.
+    """
 
     def __init__(self, url: str) -> None:
         self._port = urlsplit(url).port
         self._door = socket.create_server(("127.0.0.1", 0))
         self.url = url.replace(f":{self._port}", f":{self._door.getsockname()[1]}")
         self._sockets = [self._door]
-        self._era = 0  # odd during a silence
+        self._era = 0  # odd while the proxy is silent
         self._accepting = threading.Thread(target=self._accept, daemon=True)
 
     def __enter__(self) -> Line:
@@ -40,12 +44,12 @@ class Line:
     def _accept(self) -> None:
         with suppress(OSError):
             while True:
-                near, era = self._door.accept()[0], self._era
-                self._sockets.append(near)
+                client, era = self._door.accept()[0], self._era
+                self._sockets.append(client)
                 if era % 2 == 0:
-                    far = socket.create_connection(("127.0.0.1", self._port))
-                    self._sockets.append(far)
-                    for ends in ((near, far), (far, near)):
+                    upstream = socket.create_connection(("127.0.0.1", self._port))
+                    self._sockets.append(upstream)
+                    for ends in ((client, upstream), (upstream, client)):
                         threading.Thread(target=self._carry, args=(*ends, era), daemon=True).start()
 
     def _carry(self, source: socket.socket, target: socket.socket, era: int) -> None:

@@ -1,4 +1,4 @@
-"""A lab's machine inside the test: a real Celery worker in a thread, and a broker in memory."""
+"""An in-process lab machine: a real Celery worker in a thread, with an in-memory broker."""
 
 from __future__ import annotations
 
@@ -27,14 +27,14 @@ MEMORY = "memory://localhost/"
 
 
 def compute(document: bytes, image: str, *, progress: Callable[[float], None]) -> ResultDocument:
-    """What the interpreter makes of a document, without the interpreter."""
+    """Run a workunit document's task directly, in place of the sandboxed interpreter."""
     task = WorkunitDocument.load(document)
     files = {opened: Path(name).absolute() for opened, name in task.files.items()}
     return scripted.compute(task, files, progress)
 
 
 def an_interface(folder: Path, broker: str = MEMORY, **options: object) -> CeleryInterface:
-    """Whose functions travel with an image that nobody will ever run."""
+    """Return a Celery interface that ships functions with a dummy image, which is never run."""
     image = folder / "image"
     image.write_bytes(b"no image")
     found = Image(hashlib.sha256(b"no image").hexdigest(), image)
@@ -50,7 +50,7 @@ def lab_machine(
     entries: Mapping[str, str] = MappingProxyType({}),
     compute: str = f"{__name__}:compute",
 ) -> Iterator[Executor]:
-    """A worker that takes so many tasks at a time."""
+    """Run a Celery worker with `workers` threads, and yield its executor."""
     broker = broker_at(MEMORY, program)
     with ExitStack() as stack:
         pymw = stack.enter_context(Master(get_interface("inline")))
@@ -58,9 +58,9 @@ def lab_machine(
         executor = Executor(broker, pymw, cache, entries, compute=compute)
         stack.callback(executor.close)
         app, before = executor.app(), app_or_default()
-        stack.callback(before.set_default)  # a worker takes its own for that of the process
+        stack.callback(before.set_default)  # A worker makes its own app the process-wide default.
         stack.callback(before.set_current)
-        app.log.setup = lambda **options: None  # and the logs too
+        app.log.setup = lambda **options: None  # Stop the worker from reconfiguring logging.
         setup_app_for_worker(app, "ERROR", None)
         worker = TestWorkController(
             app=app,
@@ -71,7 +71,7 @@ def lab_machine(
             without_mingle=True,
             without_gossip=True,
         )
-        # Celery's own `start_worker` ends all workers of the process with one.
+        # Avoid Celery's `start_worker`, which stops every worker in the process when it exits.
         thread = threading.Thread(target=worker.start, daemon=True)
         thread.start()
         worker.ensure_started()

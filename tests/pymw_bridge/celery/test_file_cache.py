@@ -1,4 +1,4 @@
-"""Files of masters on a machine: fetched once, checked, and not kept for ever."""
+"""Tests for a Celery worker's file cache: files are fetched once, verified and later evicted."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ def cache(tmp_path):
     return FileCache(tmp_path / "files", ImageStore(tmp_path / "images"))
 
 
-def nobody() -> None:
+def fail_if_waiting() -> None:
     raise AssertionError("nobody has to wait")
 
 
@@ -32,20 +32,20 @@ def test_a_file_is_fetched_once(cache, kind):
         return CONTENTS[sha256]
 
     for _ in range(2):
-        found = getattr(cache, kind)(ONE, fetch, nobody)
+        found = getattr(cache, kind)(ONE, fetch, fail_if_waiting)
         assert getattr(found, "path", found).read_bytes() == b"one"
     assert fetched == [ONE]
 
 
-def test_a_file_with_other_content_is_refused(cache, tmp_path):
+def test_a_file_with_the_wrong_digest_is_rejected(cache, tmp_path):
     with pytest.raises(Gone, match="corrupted in transfer"):
-        cache.file(ONE, lambda sha256: b"two", nobody)
+        cache.file(ONE, lambda sha256: b"two", fail_if_waiting)
     assert list((tmp_path / "files").iterdir()) == []
 
 
-def test_data_files_that_nobody_has_used_for_an_hour_are_removed(cache):
-    one = cache.file(ONE, CONTENTS.__getitem__, nobody)
+def test_data_files_unused_for_an_hour_are_removed(cache):
+    one = cache.file(ONE, CONTENTS.__getitem__, fail_if_waiting)
     os.utime(one, (0, 0))
-    two = cache.file(TWO, CONTENTS.__getitem__, nobody)
+    two = cache.file(TWO, CONTENTS.__getitem__, fail_if_waiting)
     assert (one.exists(), two.exists()) == (False, True)
-    assert cache.file(ONE, CONTENTS.__getitem__, nobody).read_bytes() == b"one"
+    assert cache.file(ONE, CONTENTS.__getitem__, fail_if_waiting).read_bytes() == b"one"

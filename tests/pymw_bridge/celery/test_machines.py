@@ -1,4 +1,4 @@
-"""Real workers at real brokers: what is killed, or away, costs nothing and doubles nothing."""
+"""Tests with real Celery workers and brokers: crashes and outages lose or duplicate no task."""
 
 from __future__ import annotations
 
@@ -27,15 +27,17 @@ pytestmark = pytest.mark.stack
 
 ROOT = Path(__file__).parents[3]
 WAIT = "tests.pymw_bridge.master.jobs:half_way"
-SAY = "tests.pymw_bridge.master.jobs:identity"
+IDENTITY = "tests.pymw_bridge.master.jobs:identity"
 HANG = "tests.pymw_bridge.master.jobs:hang"
 DIE = "tests.pymw_bridge.master.jobs:kill_myself"
-ENTRIES = [WAIT, SAY, HANG, DIE]
+ENTRIES = [WAIT, IDENTITY, HANG, DIE]
 
 
 @contextmanager
-def leaving(interface: object) -> Iterator[Master]:
-    """A master that waits for nothing in the end: what failed must not hang."""
+def non_waiting_master(interface: object) -> Iterator[Master]:
+    """Yield a master that does not wait for its tasks on exit, so that a failing test
+    cannot hang.
+    """
     master = Master(interface)
     try:
         yield master
@@ -44,25 +46,25 @@ def leaving(interface: object) -> Iterator[Master]:
 
 
 def worker(url: str) -> Program:
-    """The program of a lab's machine, as its operator starts it."""
+    """Return a Celery worker process, with the command line that a lab's operator would use."""
     options = ["--processes", "2", *(word for entry in ENTRIES for word in ("--entry", entry))]
     command = [sys.executable, "-m", "pymw_bridge.celery", "worker", *options]
     return Program(command, {"CELERY_BROKER_URL": url})
 
 
 @pytest.mark.parametrize("kind", [Redis, RabbitMQ])
-def test_killed_workers_and_brokers_lose_nothing_and_double_nothing(
+def test_killing_workers_and_brokers_loses_and_duplicates_no_task(
     kind, tmp_path, monkeypatch, caplog
 ):
     monkeypatch.setattr(server, "LEASE", 8.0)
     broker, flag = kind(tmp_path / "broker"), tmp_path / "flag"
     interface = get_interface("celery", broker=broker.url, entries=ENTRIES)
-    ends: Counter[object] = Counter()
-    with leaving(interface) as master, worker(broker.url) as first:
+    completions: Counter[object] = Counter()
+    with non_waiting_master(interface) as master, worker(broker.url) as first:
         long = [master.submit_task(WAIT, (str(flag),)) for _ in range(2)]
-        short = [master.submit_task(SAY, (n,)) for n in range(20)]
+        short = [master.submit_task(IDENTITY, (n,)) for n in range(20)]
         for task in [*long, *short]:
-            task.add_done_callback(lambda done: ends.update([done]))
+            task.add_done_callback(lambda done: completions.update([done]))
         first.await_line("cannot reach the broker .*; retrying")
         assert "cannot reach the broker" in interface.get_status()["trouble"]
         with running(broker):
@@ -79,23 +81,24 @@ def test_killed_workers_and_brokers_lose_nothing_and_double_nothing(
                 assert all(task.exception(LIMIT) is None for task in long)
                 second.process.terminate()
                 assert second.await_end() == 0
-    assert set(ends.values()) == {1}
-    assert len(ends) == 22
+    assert set(completions.values()) == {1}
+    assert len(completions) == 22
 
 
 @pytest.mark.parametrize("kind", [Redis, StrictRabbitMQ])
-def test_a_lab_goes_on_after_its_line_fell_silent_and_carries_large_tasks(kind, tmp_path):
+def test_a_worker_recovers_from_a_silent_connection_and_handles_large_tasks(kind, tmp_path):
     flag, large = tmp_path / "flag", os.urandom(2_500_000).hex()
     with running(kind(tmp_path / "broker")) as broker, Line(broker.url) as line:
         interface = get_interface("celery", broker=line.url, entries=ENTRIES)
-        with leaving(interface) as master, worker(line.url) as machine:
+        with non_waiting_master(interface) as master, worker(line.url) as machine:
             long = [master.submit_task(WAIT, (str(flag),)) for _ in range(3)]
             wait_until(lambda: [task.progress for task in long] == [0.5, 0.5, 0])
             if kind is StrictRabbitMQ:
                 assert_certificates_are_checked(broker)
-                machine.await_line("PRECONDITION_FAILED")  # tasks take longer than it waits
+                # Tasks exceed the acknowledgement timeout.
+                machine.await_line("PRECONDITION_FAILED")
             with line.silent():
-                later = [master.submit_task(SAY, (value,)) for value in (1, 2, 3, large)]
+                later = [master.submit_task(IDENTITY, (value,)) for value in (1, 2, 3, large)]
                 flag.touch()
                 machine.await_line("cannot reach the broker")
                 machine.await_true(lambda: "cannot reach" in interface.get_status()["trouble"])
@@ -115,10 +118,10 @@ def assert_certificates_are_checked(broker: StrictRabbitMQ) -> None:
             connect(host, query)
 
 
-def test_what_hangs_dies_or_is_cancelled_on_a_machine_ends_as_it_would_here(tmp_path):
+def test_timeouts_crashes_and_cancellation_behave_as_they_do_locally(tmp_path):
     with running(Redis(tmp_path / "broker")) as broker, worker(broker.url):
         interface = get_interface("celery", broker=broker.url, entries=ENTRIES)
-        with leaving(interface) as master:
+        with non_waiting_master(interface) as master:
             hanging = master.submit_task(HANG, timeout=3)
             dying = master.submit_task(DIE)
             unwanted = master.submit_task(HANG)
@@ -129,19 +132,19 @@ def test_what_hangs_dies_or_is_cancelled_on_a_machine_ends_as_it_would_here(tmp_
                 dying.result(LIMIT)
             wait_until(lambda: unwanted.progress == 0.5)
             assert unwanted.cancel()
-            assert [master.submit_task(SAY, (n,)).result(LIMIT) for n in range(2)] == [0, 1]
+            assert [master.submit_task(IDENTITY, (n,)).result(LIMIT) for n in range(2)] == [0, 1]
             wait_until(lambda: interface.get_status()["hosts"] == {})
 
 
-def test_a_second_machine_shares_nothing_with_the_first_but_the_broker(tmp_path):
+def test_a_remote_worker_needs_nothing_but_the_broker(tmp_path):
     command = ["unshare", "--user", "--map-root-user", "--net", sys.executable]
     program = [*command, "-m", "tests.pymw_bridge.celery.two_machines", str(tmp_path)]
-    told = subprocess.run(program, cwd=ROOT, capture_output=True, text=True, timeout=LIMIT)
-    assert told.returncode == 0, f"needs ip, and user and network namespaces: {told.stderr}"
-    assert json.loads(told.stdout) == [["of the first machine"], ["lab2"]]
+    process = subprocess.run(program, cwd=ROOT, capture_output=True, text=True, timeout=LIMIT)
+    assert process.returncode == 0, f"needs ip, and user and network namespaces: {process.stderr}"
+    assert json.loads(process.stdout) == [["of the first machine"], ["lab2"]]
 
 
-def test_a_worker_without_a_broker_says_what_to_give_it():
+def test_a_worker_explains_a_missing_or_invalid_broker_url():
     command = [sys.executable, "-m", "pymw_bridge.celery", "worker"]
     for address, reason in {
         "": "no broker URL was given",

@@ -1,4 +1,4 @@
-"""A master and its workers: whatever is lost or comes twice, each task counts once."""
+"""Tests that a Celery master counts each task once, despite lost or duplicated messages."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ POW = "builtins:pow"
 LIMIT = 60
 
 
-class Hand:
-    """A worker that does by hand what it is told to, and nothing else."""
+class FakeWorker:
+    """A fake Celery worker that sends only the messages that the test tells it to send."""
 
     _numbers = itertools.count(1)
 
@@ -37,11 +37,11 @@ class Hand:
         self._messages: queue.SimpleQueue[Message] = queue.SimpleQueue()
         self._transport = Transport(broker_at(MEMORY, "pymw"), self.name, self._messages.put)
         self._transport.open()
-        # It asks once; an answer to an inbox that is just being made would be lost.
+        # Requests are sent only once, and a reply to an inbox that does not exist yet is lost.
         wait_until(lambda: self._transport.up_since and interface._transport.up_since)
 
     def ask(self, kind: str, **content: object) -> dict:
-        """The answer to a question about the one attempt of this hand."""
+        """Send a request about this worker's single attempt, and return the reply's content."""
         number = str(next(self._numbers))
         self._transport.send(self._master, Message(kind, self.name, number, self.name, content))
         while (answer := self.next()).number != number:
@@ -49,11 +49,11 @@ class Hand:
         return answer.content
 
     def next(self) -> Message:
-        """The next message."""
+        """Wait for the next message from the master and return it."""
         return self._messages.get(timeout=LIMIT)
 
     def take(self) -> list | None:
-        """The arguments of the task that the master hands over."""
+        """Request a task and return its arguments, or None if the master has no task."""
         job = self.ask("work", host=self.name)
         return WorkunitDocument.load(unpacked(job["document"], 10_000)).args if job else None
 
@@ -67,7 +67,7 @@ class Hand:
 
 @pytest.fixture
 def interface(tmp_path) -> CeleryInterface:
-    """For a program whose wakes no Celery worker hears."""
+    """Return an interface whose wake-up messages reach no real Celery worker."""
     return an_interface(tmp_path, entries=(POW,), program="by-hand")
 
 
@@ -79,26 +79,26 @@ def master(interface) -> Iterator[Master]:
 
 
 @pytest.fixture
-def hands(interface, master) -> Iterator[Iterator[Hand]]:
-    made: list[Hand] = []
+def hands(interface, master) -> Iterator[Iterator[FakeWorker]]:
+    made: list[FakeWorker] = []
 
-    def all_wait_for_hands() -> bool:
+    def all_tasks_reached_interface() -> bool:
         status = master.status()
-        there = sum(status[state] for state in ("queued", "sent", "running"))
-        return there == status["interface"]["tasks_in_flight"]
+        open_tasks = sum(status[state] for state in ("queued", "sent", "running"))
+        return open_tasks == status["interface"]["tasks_in_flight"]
 
-    def more() -> Iterator[Hand]:
+    def more() -> Iterator[FakeWorker]:
         while True:
-            made.append(Hand(interface))
-            wait_until(all_wait_for_hands)
+            made.append(FakeWorker(interface))
+            wait_until(all_tasks_reached_interface)
             yield made[-1]
 
     yield more()
-    for hand in made:
-        hand.close()
+    for worker in made:
+        worker.close()
 
 
-def test_a_question_that_comes_twice_gets_the_same_task(master, hands):
+def test_a_repeated_request_gets_the_same_task(master, hands):
     tasks = [master.submit_task(POW, (2, n)) for n in range(2)]
     first, second = next(hands), next(hands)
     assert first.take() == first.take() == [2, 0]
@@ -110,16 +110,16 @@ def test_a_question_that_comes_twice_gets_the_same_task(master, hands):
     assert [task.result(LIMIT) for task in tasks] == [1, 2]
 
 
-def test_the_most_important_task_goes_first(master, hands):
+def test_the_highest_priority_task_is_assigned_first(master, hands):
     tasks = [master.submit_task(POW, (2, n), priority=n % 3) for n in range(4)]
     workers = [next(hands) for _ in tasks]
-    assert [hand.take() for hand in workers] == [[2, 2], [2, 1], [2, 0], [2, 3]]
-    for hand in workers:
-        hand.bring(0)
+    assert [worker.take() for worker in workers] == [[2, 2], [2, 1], [2, 0], [2, 3]]
+    for worker in workers:
+        worker.bring(0)
 
 
 @pytest.mark.slow
-def test_what_a_lost_worker_had_another_gets_and_only_one_result_counts(master, hands, monkeypatch):
+def test_the_task_of_a_lost_worker_is_reassigned_and_counts_once(master, hands, monkeypatch):
     task = master.submit_task(POW, (2, 5))
     lost, other = next(hands), next(hands)
     assert lost.take() == [2, 5]
@@ -135,18 +135,19 @@ def test_what_a_lost_worker_had_another_gets_and_only_one_result_counts(master, 
 
 
 @pytest.mark.slow
-def test_a_task_that_loses_every_worker_fails_at_last(master, hands, monkeypatch):
+def test_a_task_fails_after_losing_three_workers(master, hands, monkeypatch):
     task = master.submit_task(POW, (2, 5))
     for _ in range(3):
         assert next(hands).take() == [2, 5]
-        monkeypatch.setattr(server, "LEASE", 0.0)  # not before: a lost worker's inbox is emptied
+        # Only after taking the task, because a lost worker's inbox is purged.
+        monkeypatch.setattr(server, "LEASE", 0.0)
         wait_until(lambda: master.status()["interface"]["hosts"] == {})
         monkeypatch.setattr(server, "LEASE", LIMIT)
     with pytest.raises(WorkerDied, match="3 workers were lost"):
         task.result(LIMIT)
 
 
-def test_a_worker_that_ends_gives_its_task_back(master, hands):
+def test_a_task_released_by_a_stopping_worker_is_reassigned(master, hands):
     task = master.submit_task(POW, (2, 5))
     leaving, other = next(hands), next(hands)
     assert leaving.take() == [2, 5]
@@ -156,23 +157,23 @@ def test_a_worker_that_ends_gives_its_task_back(master, hands):
     assert task.result(LIMIT) == 32
 
 
-def test_a_result_that_is_none_fails_its_task_with_a_sentence(master, hands):
+def test_an_unreadable_result_fails_its_task_with_a_message(master, hands):
     task = master.submit_task(POW, (2, 5))
-    hand = next(hands)
-    hand.take()
-    hand.ask("end", result="nonsense")
-    with pytest.raises(TaskError, match=f"the result from {hand.name} cannot be read"):
+    worker = next(hands)
+    worker.take()
+    worker.ask("end", result="nonsense")
+    with pytest.raises(TaskError, match=f"the result from {worker.name} cannot be read"):
         task.result(LIMIT)
 
 
-def test_a_part_of_a_result_that_comes_twice_counts_once(master, hands):
+def test_a_duplicated_result_chunk_counts_once(master, hands):
     task = master.submit_task(POW, (2, 5))
-    hand = next(hands)
-    hand.take()
+    worker = next(hands)
+    worker.take()
     output = pack_output(ResultDocument(ok=True, value=32))
     for at in (0, 0, 10, 0):
-        assert hand.ask("part", offset=at, data=packed(output[at : at + 10])) == {"wanted": True}
-    hand.ask("end", result=packed(output[20:]))
+        assert worker.ask("part", offset=at, data=packed(output[at : at + 10])) == {"wanted": True}
+    worker.ask("end", result=packed(output[20:]))
     assert task.result(LIMIT) == 32
 
 
@@ -185,9 +186,9 @@ def test_arguments_that_are_too_large_fail_with_their_size(master, hands, monkey
 
 
 def test_files_that_were_not_offered_are_not_read(master, hands):
-    hand = next(hands)
-    assert hand.ask("piece", sha256="0" * 64, offset=0) == {}
-    assert hand.ask("piece", sha256="/etc/hostname", offset=0) == {}
+    worker = next(hands)
+    assert worker.ask("piece", sha256="0" * 64, offset=0) == {}
+    assert worker.ask("piece", sha256="/etc/hostname", offset=0) == {}
 
 
 @pytest.mark.slow
@@ -215,26 +216,26 @@ def test_two_masters_share_a_machine_and_each_gets_its_own_results(tmp_path, mon
 
 
 @pytest.mark.slow
-def test_wakes_that_are_lost_are_sent_again(tmp_path, monkeypatch):
+def test_lost_wake_up_messages_are_sent_again(tmp_path, monkeypatch):
     monkeypatch.setattr(wakeups, "_LOOK", 0.1)
     broker = broker_at(MEMORY, "pymw")
-    with Master(an_interface(tmp_path)) as master, broker.connection() as line:
+    with Master(an_interface(tmp_path)) as master, broker.connection() as connection:
         task = master.submit(jobs.identity, 5)
-        wait_until(lambda: line.default_channel.queue_purge(broker.queue))
+        wait_until(lambda: connection.default_channel.queue_purge(broker.queue))
         with lab_machine(tmp_path):
             assert task.result(LIMIT) == 5
 
 
-def test_a_task_that_nobody_wants_any_more_is_stopped(master, interface, hands):
+def test_a_worker_learns_that_its_task_was_cancelled(master, interface, hands):
     task = master.submit_task(POW, (2, 5))
-    hand = next(hands)
-    hand.take()
+    worker = next(hands)
+    worker.take()
     assert task.cancel()
-    assert hand.ask("beat", progress=0.5) == {"wanted": False}
+    assert worker.ask("beat", progress=0.5) == {"wanted": False}
 
 
 @pytest.mark.slow
-def test_workers_of_another_release_get_nothing_and_are_named(tmp_path, monkeypatch):
+def test_workers_of_another_release_get_no_tasks_and_are_reported(tmp_path, monkeypatch):
     monkeypatch.setattr(interface_module, "_LONELY", 0.0)
     newer = an_interface(tmp_path, program="newer")
     with lab_machine(tmp_path, program="older"), Master(newer) as master:
@@ -244,11 +245,11 @@ def test_workers_of_another_release_get_nothing_and_are_named(tmp_path, monkeypa
         assert task.cancel()
 
 
-def test_a_master_that_ends_tells_its_workers(master, hands):
+def test_a_master_notifies_its_workers_when_it_shuts_down(master, hands):
     task = master.submit_task(POW, (2, 5))
-    hand = next(hands)
-    hand.take()
-    hand.bring(32)
+    worker = next(hands)
+    worker.take()
+    worker.bring(32)
     assert task.result(LIMIT) == 32
     master.shutdown()
-    assert hand.next().kind == "gone"
+    assert worker.next().kind == "gone"

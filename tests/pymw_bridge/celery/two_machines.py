@@ -1,6 +1,7 @@
-"""Two machines in one: a program that `unshare` starts as the first, and that makes the second.
+"""Simulates two machines with Linux namespaces. Start this program under `unshare`.
 
-The second has its own network, name, and no sight of the folder in which the first has its files.
+The program is the first machine and creates the second. The second machine has its own network and
+hostname, and cannot see the folder that holds the first machine's files.
 """
 
 from __future__ import annotations
@@ -22,7 +23,10 @@ _AS_SECOND = 'hostname "$0"; echo made; read go; mount -t tmpfs none "$1"; shift
 
 
 def main(folder: Path) -> None:
-    """Let the second machine read what only the first one has."""
+    """Run a task on the second machine that reads a file that only the first machine has.
+
+    Print the task's result and the names of the hosts that ran it, as JSON.
+    """
     secret = folder / "secret.txt"
     secret.write_text("of the first machine")
     _run("ip link set lo up")
@@ -41,10 +45,10 @@ def main(folder: Path) -> None:
 
 @contextmanager
 def second_machine(hidden: Path, command: list[str]) -> Iterator[None]:
-    """Runs a command there until the block ends."""
-    words = ["unshare", "--net", "--mount", "--uts", "sh", "-c", _AS_SECOND, NAME, str(hidden)]
+    """Run `command` on a simulated second machine that cannot see the folder `hidden`."""
+    args = ["unshare", "--net", "--mount", "--uts", "sh", "-c", _AS_SECOND, NAME, str(hidden)]
     with subprocess.Popen(
-        [*words, *command], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+        [*args, *command], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
     ) as machine:
         assert machine.stdin is not None
         assert machine.stdout is not None
@@ -54,9 +58,9 @@ def second_machine(hidden: Path, command: list[str]) -> Iterator[None]:
             _run(f"ip link set far netns {machine.pid}")
             _run(f"ip address add {FIRST}/24 dev near")
             _run("ip link set near up")
-            there = f"nsenter --net=/proc/{machine.pid}/ns/net ip"
-            _run(f"{there} address add {SECOND}/24 dev far")
-            _run(f"{there} link set far up")
+            remote_ip = f"nsenter --net=/proc/{machine.pid}/ns/net ip"
+            _run(f"{remote_ip} address add {SECOND}/24 dev far")
+            _run(f"{remote_ip} link set far up")
             print("go", file=machine.stdin, flush=True)
             yield
         finally:

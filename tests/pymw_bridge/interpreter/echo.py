@@ -1,4 +1,4 @@
-"""A tiny recipe: a guest that gives back what it is told."""
+"""A minimal image recipe for tests, whose guest returns each request reversed."""
 
 from __future__ import annotations
 
@@ -17,5 +17,5 @@ def answer(request):
 
 
 def echo(source: str = SOURCE) -> Recipe:
-    """The recipe, or one with another program."""
+    """Return a recipe with `source` as the guest's program."""
     return Recipe(entry="echo_program", sources={"echo_program.py": source.encode()})

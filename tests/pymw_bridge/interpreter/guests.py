@@ -1,7 +1,7 @@
-"""Python inside the runtime image of this engine, one fresh guest for every piece of source.
+"""Helpers that run Python source code in a fresh sandboxed guest of the current runtime image.
 
-The source is the main file of a team, so it finds what an agent finds; it answers by printing, or
-by putting a value that JSON can carry into `result`.
+The source runs as a team's main file, so it has the same environment as an agent. It can print, or
+assign a JSON-serialisable value to `result`.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ print(json.dumps(globals().get("result"), default=repr))
 
 @dataclass(frozen=True)
 class Ran:
-    """What a piece of source did: its result, its fault if it raised, its output, its fuel."""
+    """The outcome of running source code in a guest: its `result` value, fault, output and fuel."""
 
     result: Any
     fault: TeamFault | None
@@ -46,7 +46,7 @@ class Ran:
 
 
 def setup(random_key: str = "key") -> TeamSetup:
-    """The setup of a team that is only loaded."""
+    """Return a minimal setup for a team that is loaded but never plays."""
     return TeamSetup(
         red=True,
         layout=Layout.parse(BOARD, "test"),
@@ -64,9 +64,10 @@ def run_in_guest(
     random_key: str = "key",
     image: Image | None = None,
 ) -> Ran:
-    """Run source in a guest with ``files`` beside it (in /home); at most so many seconds of fuel.
+    """Run `source` in a guest, with at most `seconds` reference seconds of fuel.
 
-    The source must not leave an indentation open, and is dedented.
+    `files` are placed next to the source, in /home. The source is dedented, and must not end with
+    an unfinished block.
     """
     texts = {"main.py": dedent(source) + _TAIL, **(files or {})}
     content = {n: t.encode() if isinstance(t, str) else t for n, t in texts.items()}
@@ -85,19 +86,19 @@ def _run(archive: TeamArchive, seconds: float, random_key: str, image: Image | N
         team.close()
     output = team.output()
     stdout, _, answer = output.stdout.partition(f"{_MARK}\n")
-    result, _, rest = answer.partition("\n")  # threads that come to their end afterwards print more
+    result, _, rest = answer.partition("\n")  # Threads may print after the result.
     return Ran(json.loads(result or "null"), fault, stdout + rest, output.stderr, team.fuel)
 
 
 def result_of(source: str, files: dict[str, str | bytes] | None = None, **options: Any) -> Any:
-    """The result of source that must come to its end without a fault."""
+    """Run `source` in a guest, assert that it has no fault, and return its `result` value."""
     ran = run_in_guest(source, files, **options)
     assert ran.fault is None, told(ran)
     return ran.result
 
 
 def told(ran: Ran) -> str:
-    """A fault as a text for people, with the output."""
+    """Format a guest's fault, traceback and output for an assertion message."""
     if ran.fault is None:
         return ran.stdout + ran.stderr
     frames = "\n".join(f"{f['file']}:{f['line']} {f['code']}" for f in ran.fault.traceback)

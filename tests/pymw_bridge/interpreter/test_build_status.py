@@ -1,4 +1,4 @@
-"""Long work of one process, as others see it."""
+"""Tests for the build status that a process shares with other processes during a long build."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 from pymw_bridge.interpreter.build_status import Announced, Phase, Standing
 from pymw_bridge.interpreter.errors import ImageError
 
-WORKS = """
+BUILDER_PROGRAM = """
 import sys
 from pathlib import Path
 from pymw_bridge.interpreter.build_status import Announced
@@ -21,51 +21,51 @@ with Announced(Path(sys.argv[1]), "thing", "key").working(None) as tell:
 """
 
 
-def test_others_ask_for_work_and_see_the_step_until_its_process_ends_or_is_killed(tmp_path):
-    work = Announced(tmp_path, "thing", "key")
-    assert work.standing() == Standing(Phase.MISSING)
-    work.want()
-    assert work.standing().phase == Phase.WANTED
-    command = [sys.executable, "-c", WORKS, str(tmp_path)]
+def test_other_processes_see_the_current_step_until_the_builder_exits(tmp_path):
+    build = Announced(tmp_path, "thing", "key")
+    assert build.standing() == Standing(Phase.MISSING)
+    build.want()
+    assert build.standing().phase == Phase.WANTED
+    command = [sys.executable, "-c", BUILDER_PROGRAM, str(tmp_path)]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as worker:
         assert worker.stdout.readline()
-        work.want()
-        assert work.standing() == Standing(Phase.BUILDING, "step 1")
-        work.forget()
-        assert work.standing() == Standing(Phase.BUILDING, "step 1")
+        build.want()
+        assert build.standing() == Standing(Phase.BUILDING, "step 1")
+        build.forget()
+        assert build.standing() == Standing(Phase.BUILDING, "step 1")
         worker.kill()
-    assert work.standing() == Standing(Phase.MISSING)
+    assert build.standing() == Standing(Phase.MISSING)
 
 
-def test_the_reason_of_a_failure_is_kept_until_something_else_is_made(tmp_path):
-    work = Announced(tmp_path, "thing", "key")
-    with pytest.raises(ImageError), work.working(None):
+def test_a_failure_is_remembered_for_the_same_build_key(tmp_path):
+    build = Announced(tmp_path, "thing", "key")
+    with pytest.raises(ImageError), build.working(None):
         raise ImageError("There is no room.")
-    work.want()
-    assert work.standing() == Standing(Phase.FAILED, "There is no room.")
+    build.want()
+    assert build.standing() == Standing(Phase.FAILED, "There is no room.")
     assert Announced(tmp_path, "thing", "other").standing() == Standing(Phase.MISSING)
-    work.forget()
-    with work.working(None):
-        assert work.standing().phase == Phase.BUILDING
-    assert work.standing() == Standing(Phase.MISSING)
+    build.forget()
+    with build.working(None):
+        assert build.standing().phase == Phase.BUILDING
+    assert build.standing() == Standing(Phase.MISSING)
 
 
 @pytest.mark.slow
-def test_who_waits_for_another_process_reads_how_it_gets_on(tmp_path):
-    command = [sys.executable, "-c", WORKS, str(tmp_path)]
+def test_a_waiting_process_reports_the_progress_of_the_builder(tmp_path):
+    command = [sys.executable, "-c", BUILDER_PROGRAM, str(tmp_path)]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as worker:
         assert worker.stdout.readline()
-        told = []
+        messages = []
 
         def read(text):
-            told.append(text)
+            messages.append(text)
             worker.kill()
 
         with Announced(tmp_path, "thing", "key").working(read):
-            assert told == ["Waiting for another process to finish the build: step 1"]
+            assert messages == ["Waiting for another process to finish the build: step 1"]
 
 
-def test_without_a_place_for_a_lock_the_work_is_done_all_the_same(tmp_path):
+def test_the_build_runs_even_if_the_lock_file_cannot_be_created(tmp_path):
     (tmp_path / "file").touch()
-    with Announced(tmp_path / "file" / "cache", "thing", "key").working(None) as tell:
-        tell("step 1")
+    with Announced(tmp_path / "file" / "cache", "thing", "key").working(None) as report_step:
+        report_step("step 1")

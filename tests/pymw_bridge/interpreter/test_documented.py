@@ -22,7 +22,7 @@ RULES = (DOCS / "rules.md").read_text(encoding="utf-8")
 
 
 def rows_of(heading: str, first: str, text: str = TEXT) -> list[list[str]]:
-    """The cells of the table that begins with the column ``first`` below a heading."""
+    """Return the rows of the Markdown table under `heading` whose first column is named `first`."""
     section = text.split(f"## {heading}\n", 1)[1].split("\n## ", 1)[0]
     table = section.split(f"| {first} |", 1)[1].split("\n\n", 1)[0]
     lines = table.splitlines()[2:]
@@ -37,7 +37,7 @@ def number(text: str) -> int:
     return int(text.replace(" ", ""))
 
 
-def test_the_documented_library_is_the_one_that_is_baked_in() -> None:
+def test_the_documented_standard_library_matches_the_image() -> None:
     cells = [cell for _, cell in rows_of("The standard library", "Purpose", RULES)]
     documented = [name for cell in cells for name in names_in(cell)]
     assert sorted(documented) == sorted(stdlib.MODULES)
@@ -46,20 +46,20 @@ def test_the_documented_library_is_the_one_that_is_baked_in() -> None:
 def test_every_documented_constant_has_its_value() -> None:
     found = {}
     for names, values, _ in rows_of("The clock", "constant"):
-        shown = [number(value) for value in values.split(",")]
-        for place, name in enumerate(names_in(names)):
-            found[name] = shown[min(place, len(shown) - 1)]
+        documented = [number(value) for value in values.split(",")]
+        for index, name in enumerate(names_in(names)):
+            found[name] = documented[min(index, len(documented) - 1)]
     assert len(found) > 5
     assert found == {name: getattr(constants, name.removeprefix("constants.")) for name in found}
 
 
-def test_no_constant_that_results_depend_on_is_left_out() -> None:
+def test_every_constant_that_affects_results_is_documented() -> None:
     numbers = {name for name, value in vars(constants).items() if isinstance(value, int)}
     assert {name for name in numbers if f"`constants.{name}`" not in TEXT} == {"TICK"}
 
 
 class Recorder:
-    """Takes the place of a linker and notes which functions it is given."""
+    """A fake wasmtime linker that records the functions added to it."""
 
     def __init__(self) -> None:
         self.given: dict[str, Any] = {}
@@ -81,13 +81,13 @@ class Recorder:
 
 @pytest.fixture
 def charged() -> list[int]:
-    """What the host functions have charged."""
+    """Return the list that collects the fuel charged by host functions."""
     return []
 
 
 @pytest.fixture
 def linked(charged: list[int]) -> dict[str, Any]:
-    """Every function that a guest is linked to, by the name of its interface and its own."""
+    """Return every host function linked into a guest, keyed by interface and function name."""
     recorder: Any = Recorder()
     host_functions.Imports(b"seed", lambda: 0, charged.append, lambda target, data: None).link(
         recorder
@@ -96,7 +96,7 @@ def linked(charged: list[int]) -> dict[str, Any]:
 
 
 def documented_functions() -> dict[str, str]:
-    """The functions of the table of host functions, as they are linked, with what they cost."""
+    """Return the documented fuel cost of each host function, keyed by its linked name."""
     found = {}
     for names, _, fuel in rows_of("All that a guest is linked to", "function"):
         interface = ""
@@ -110,7 +110,7 @@ def documented_functions() -> dict[str, str]:
     return found
 
 
-def test_the_documented_host_functions_are_all_that_is_linked(linked: dict[str, Any]) -> None:
+def test_the_documented_host_functions_match_the_linked_functions(linked: dict[str, Any]) -> None:
     assert set(documented_functions()) == set(linked)
     assert f"@{host_functions.WASI}" in TEXT
 
@@ -133,14 +133,14 @@ def test_every_host_function_costs_what_is_documented(
         assert sum(charged) == fixed + sum(units * cost for cost in each), name
 
 
-def test_the_image_asks_for_what_the_host_links_under_that_very_name(
+def test_the_image_imports_host_functions_under_their_linked_names(
     linked: dict[str, Any],
 ) -> None:
-    """Else a new builder has new names, and the clock of the C library would be a trap."""
+    """A new builder version may rename the imports, and the C library's clock would then trap."""
     engine, component = wasm._loaded(current_image())
-    asked = set(component.type.imports(engine))
-    assert {name.partition(" ")[0] for name in linked} <= asked
-    others = asked - {name.partition(" ")[0] for name in linked}
+    imported = set(component.type.imports(engine))
+    assert {name.partition(" ")[0] for name in linked} <= imported
+    others = imported - {name.partition(" ")[0] for name in linked}
     assert {name for name in others if ":" not in name and f"`{name}`" not in TEXT} == set()
     others = {name for name in others if ":" in name}
     kinds = ("io/", "cli/std", "cli/exit", "cli/terminal", "filesystem/types", "sockets/")
@@ -148,7 +148,7 @@ def test_the_image_asks_for_what_the_host_links_under_that_very_name(
     assert all(name.endswith(f"@{host_functions.WASI}") for name in others)
 
 
-def test_the_documented_version_of_python_is_that_of_the_image() -> None:
+def test_the_documented_python_version_matches_the_image() -> None:
     version = result_of("import sys; result = list(sys.version_info[:2])")
     assert f"CPython {version[0]}.{version[1]}" in TEXT
     assert f"Python {version[0]}.{version[1]}" in RULES

@@ -1,4 +1,4 @@
-"""How many addresses a guest holds, and that it has the same memory however many they are."""
+"""Tests for the address space that a guest reserves, which must not affect its usable memory."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ PAGE = 65_536
 
 @pytest.fixture
 def memory(monkeypatch):
-    """memory(config) -> a store and the memory of one page of an instance in it."""
+    """Provide `memory(config)`, which returns a store and a new instance's one-page memory."""
     from wasmtime import Instance, Module, Store
 
     stores = []
@@ -35,8 +35,8 @@ def memory(monkeypatch):
         store.close()
 
 
-def addresses() -> int:
-    """Bytes of addresses that this process holds."""
+def address_space_size() -> int:
+    """Return the size of the current process's address space in bytes."""
     return int(Path("/proc/self/statm").read_text().split()[0]) * 4096
 
 
@@ -44,11 +44,11 @@ def addresses() -> int:
     ("config", "least", "most"),
     [(Config, 4 << 30, 5 << 30), (FewAddresses, 0, 150 << 20)],
 )
-def test_a_guest_holds_all_that_it_can_name_or_little(memory, config, least, most):
-    memory(config)  # what only the first one needs is there now
-    before = addresses()
+def test_a_guest_reserves_4_gb_or_little_address_space_as_configured(memory, config, least, most):
+    memory(config)  # Warm up, so that one-off allocations are not measured.
+    before = address_space_size()
     memory(config)
-    assert least <= addresses() - before < most
+    assert least <= address_space_size() - before < most
 
 
 @pytest.mark.parametrize("config", [Config, FewAddresses])

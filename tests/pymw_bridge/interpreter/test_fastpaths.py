@@ -1,4 +1,4 @@
-"""The interpreter of an image is made quicker, and does what it did."""
+"""Tests that the fast paths patched into an image's interpreter do not change its behaviour."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ VALUE = NUMBER | tuples(NUMBER) | st.recursive(NUMBER | st.sampled_from(OTHERS),
 
 @settings(max_examples=30)
 @given(st.lists(VALUE, min_size=2, max_size=12))
-def test_values_compare_in_a_guest_as_in_any_python(texts):
+def test_values_compare_in_a_guest_as_in_standard_python(texts):
     source = f"texts = {texts!r}\n{COMPARE}"
     outside: dict[str, object] = {}
     exec(source, outside)
@@ -71,7 +71,7 @@ PLAIN = """
   (func $half (export "half") (param i32) (result i32) (i32.div_s (local.get 0) (i32.const 2)))
   (func (export "quarter") (param i32) (result i32) (call $half (call $half (local.get 0)))))
 """
-QUICKER = """
+FAST_PATHS = """
 (module
   (func $is_ten (param i32) (result i32) (i32.eq (local.get 0) (global.get $Ten)))
   (func $half (param $x i32) (result i32)
@@ -84,9 +84,9 @@ def module(text: str) -> Module:
     return Module(bytes(wasmtime.wat2wasm(text)))
 
 
-def test_a_function_takes_the_place_of_another_which_it_can_still_call():
+def test_a_replacement_function_can_call_the_original():
     changed = module(PLAIN)
-    replace_functions(changed, QUICKER)
+    replace_functions(changed, FAST_PATHS)
     store = wasmtime.Store()
     kind = wasmtime.GlobalType(wasmtime.ValType.i32(), mutable=False)
     numbers = [wasmtime.Global(store, kind, wasmtime.Val.i32(value)) for value in (0, 10)]
@@ -97,8 +97,8 @@ def test_a_function_takes_the_place_of_another_which_it_can_still_call():
     assert [made["quarter"](store, x) for x in (8, 20)] == [2, 55]
 
 
-def test_an_interpreter_of_another_make_is_refused_with_a_reason():
+def test_an_unexpected_interpreter_build_is_rejected_with_a_reason():
     with pytest.raises(ImageError, match="it has no Ten"):
-        replace_functions(module("(module)"), QUICKER)
+        replace_functions(module("(module)"), FAST_PATHS)
     with pytest.raises(ImageError, match="no Python interpreter"):
         quickened(b"\0asm\x0d\0\x01\0")

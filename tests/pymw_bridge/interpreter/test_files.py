@@ -1,4 +1,4 @@
-"""Files in memory: random work on them gives what the same work gives on real files."""
+"""Tests for the guest's in-memory file system, including random comparisons with real files."""
 
 from __future__ import annotations
 
@@ -57,8 +57,8 @@ STEPS = st.one_of(
 )
 
 
-class Worker:
-    """Carries out steps with the functions of a system, real or in memory, below a root."""
+class OperationRunner:
+    """Runs file operations under a root folder, on either the real or the in-memory file system."""
 
     def __init__(self, system: Any, open_file: Callable[..., Any], root: str) -> None:
         self._os = system
@@ -68,7 +68,7 @@ class Worker:
         self._os.chdir(root)
 
     def do(self, step: tuple[Any, ...]) -> Any:
-        """The result of a step, or the class of the exception that it raised."""
+        """Run an operation, and return its result or the name of the exception that it raised."""
         name, *arguments = step
         if name in (
             "open",
@@ -127,13 +127,16 @@ def memory_system() -> System:
 
 @settings(max_examples=150)
 @given(st.lists(STEPS, max_size=25))
-def test_work_on_files_in_memory_gives_what_it_gives_on_real_ones(steps):
+def test_random_operations_give_the_same_results_as_on_real_files(steps):
     system = memory_system()
     system.mkdir("/root")
     before = Path.cwd()
     folder = tempfile.mkdtemp()
     try:
-        real, ours = Worker(os, open, folder), Worker(system, system.opened.open, "/root")
+        real, ours = (
+            OperationRunner(os, open, folder),
+            OperationRunner(system, system.opened.open, "/root"),
+        )
         for number, step in enumerate(steps):
             expected, found = real.do(step), ours.do(step)
             assert found == expected, f"step {number}: {step}"
@@ -183,7 +186,7 @@ def test_listings_are_sorted_and_times_fixed(system):
     assert system.stat("z").st_mtime == FIXED_TIME
 
 
-def test_text_is_read_as_it_was_saved_unless_an_encoding_is_named(system):
+def test_the_encoding_of_a_text_file_is_detected_unless_given(system):
     text = "für\n"
     for encoding in ("utf-8", "utf-8-sig", "utf-16", "cp1252"):
         put(system, "/saved", text.encode(encoding))
@@ -193,7 +196,7 @@ def test_text_is_read_as_it_was_saved_unless_an_encoding_is_named(system):
     assert system.opened.open("/saved", errors="ignore").read() == "fr\n"
 
 
-def test_what_is_mounted_costs_nothing_until_it_is_written_to():
+def test_a_mounted_file_uses_no_quota_until_it_is_modified():
     files = MemoryFiles(limit=1_000)
     files.mount("/home/big", bytes(100_000))
     system = System(files, lambda stream, data: None)
@@ -208,7 +211,7 @@ def test_what_is_mounted_costs_nothing_until_it_is_written_to():
     assert len(files.find("/home/big").data) == 100_000
 
 
-def test_what_is_written_is_limited_and_stays_written(system):
+def test_writes_stop_at_the_quota_and_earlier_data_is_kept(system):
     left = system._files.left
     with system.opened.open("much", "wb", 0) as file, pytest.raises(OSError, match="No space"):
         repeat(100, lambda number: file.write(bytes(1_000_000)))
@@ -216,7 +219,7 @@ def test_what_is_written_is_limited_and_stays_written(system):
 
 
 @pytest.mark.parametrize("times", [1, 3])
-def test_a_file_far_behind_its_end_is_paid_for_whole(system, times):
+def test_holes_in_a_sparse_file_count_against_the_quota(system, times):
     with system.opened.open("hole", "wb", 0) as file:
         for _ in range(times):
             file.seek(10**9)
@@ -237,7 +240,7 @@ def test_names_are_limited_in_number_length_and_depth(system):
         repeat(MAX_DEPTH + 1, lambda number: (system.mkdir("d"), system.chdir("d")))
 
 
-def test_open_files_are_limited_and_their_numbers_used_again(system):
+def test_open_files_are_limited_and_descriptors_are_reused(system):
     files = []
     with pytest.raises(OSError, match="Too many open files"):
         repeat(MAX_OPEN, lambda number: files.append(system.opened.open("f", "ab")))
@@ -248,7 +251,7 @@ def test_open_files_are_limited_and_their_numbers_used_again(system):
         file.close()
 
 
-def test_low_level_calls_work_on_numbers(system):
+def test_low_level_calls_work_on_file_descriptors(system):
     number = system.open("f", os.O_RDWR | os.O_CREAT)
     assert system.write(number, b"hello") == 5
     assert system.lseek(number, 1, os.SEEK_SET) == 1
@@ -261,7 +264,7 @@ def test_low_level_calls_work_on_numbers(system):
             call(number)
 
 
-def test_standard_streams_have_the_first_numbers():
+def test_the_standard_streams_are_descriptors_0_to_2():
     written = []
     system = System(MemoryFiles(), lambda stream, data: written.append((stream, data)))
     assert system.read(0, 10) == b""
@@ -271,7 +274,7 @@ def test_standard_streams_have_the_first_numbers():
     assert not system.isatty(1)
 
 
-def test_what_needs_a_computer_below_refuses(system):
+def test_calls_that_need_a_real_operating_system_fail(system):
     for name, function in system.functions().items():
         assert callable(function), name
     for name in ("link", "symlink", "dup", "pread"):
@@ -298,14 +301,14 @@ REWRITES = {
 
 
 @pytest.mark.parametrize("drop", REWRITES.values(), ids=REWRITES)
-def test_what_is_dropped_gives_its_place_back(system, drop):
+def test_discarding_the_content_of_a_file_frees_its_quota(system, drop):
     for _ in range(40):
         with system.opened.open("f", "wb", 0) as file:
             file.write(bytes(1_000_000))
         drop(system)
 
 
-def test_what_is_removed_while_it_is_open_keeps_its_place(system):
+def test_a_removed_file_uses_quota_while_it_is_open(system):
     kept = []
 
     def hold(number):
@@ -318,7 +321,7 @@ def test_what_is_removed_while_it_is_open_keeps_its_place(system):
     assert 10 < len(kept) < 20
 
 
-def test_names_that_are_removed_give_theirs_back(system):
+def test_removed_entries_do_not_count_against_the_entry_limit(system):
     for _ in range(12_000):
         system.mkdir("d")
         system.rmdir("d")

@@ -1,4 +1,4 @@
-"""The watch over guests: how long they take is no time in which the whole process stood still."""
+"""Tests that a guest's wall-clock timeout excludes time in which the process was suspended."""
 
 from __future__ import annotations
 
@@ -10,8 +10,10 @@ from pymw_bridge.interpreter import guest_thread
 from pymw_bridge.interpreter.errors import WallClock
 
 
-class Waiting:
-    """The messages of a guest thread, and the clock: a wait takes as long as is foreseen here."""
+class FakeMessageQueue:
+    """A fake message queue and clock. Each `get` overruns its timeout by the next value
+    in `waits`.
+    """
 
     def __init__(self, waits):
         self.now = 1_000.0
@@ -24,9 +26,12 @@ class Waiting:
         raise Empty
 
 
-def attend(monkeypatch, seconds, waits):
-    """What comes of a call that may take so many seconds, when waits take so much longer."""
-    messages = Waiting(waits)
+def supervise(monkeypatch, seconds, waits):
+    """Supervise a guest call with a timeout of `seconds`, and return its result.
+
+    `waits` lists the extra seconds that each poll of the message queue takes.
+    """
+    messages = FakeMessageQueue(waits)
     monkeypatch.setattr(guest_thread, "monotonic", lambda: messages.now)
     watched = guest_thread._GuestThread()
     watched.messages = messages
@@ -34,10 +39,10 @@ def attend(monkeypatch, seconds, waits):
     return guest_thread._attend(watched)
 
 
-def test_a_process_that_is_stopped_for_hours_does_not_blame_its_guest(monkeypatch):
-    assert attend(monkeypatch, 60.0, [0.0, 10_000.0, 0.01, 5_000.0, 0.0]) == "done"
+def test_a_suspended_process_does_not_time_out_its_guest(monkeypatch):
+    assert supervise(monkeypatch, 60.0, [0.0, 10_000.0, 0.01, 5_000.0, 0.0]) == "done"
 
 
-def test_a_guest_that_runs_too_long_is_noticed_all_the_same(monkeypatch):
+def test_a_slow_guest_still_times_out_after_a_suspension(monkeypatch):
     with pytest.raises(WallClock):
-        attend(monkeypatch, 60.0, [10_000.0] + [0.01] * 60)
+        supervise(monkeypatch, 60.0, [10_000.0] + [0.01] * 60)

@@ -1,4 +1,4 @@
-"""Images: built once, found by name, refused when damaged; machine code is loaded with care."""
+"""Tests for building, storing and finding runtime images, and for the machine code cache."""
 
 from __future__ import annotations
 
@@ -33,8 +33,8 @@ print("has", image.sha256)
 """
 
 
-def test_of_two_processes_that_want_an_image_one_builds_it(store, tmp_path):
-    os.mkfifo(built := tmp_path / "built")  # a build lasts until the test says what it came to
+def test_only_one_of_two_concurrent_processes_builds_an_image(store, tmp_path):
+    os.mkfifo(built := tmp_path / "built")  # The build blocks until the test writes its output.
     command = [sys.executable, "-c", BUILD, store.folder, built]
     with Program(command) as first:
         first.await_line("Building")
@@ -46,14 +46,14 @@ def test_of_two_processes_that_want_an_image_one_builds_it(store, tmp_path):
     assert first.lines[1:] == second.lines[1:] == [f"has {image.sha256}"]
 
 
-def test_an_image_that_is_there_is_not_built_again(store, monkeypatch):
+def test_an_existing_image_is_not_built_again(store, monkeypatch):
     monkeypatch.setattr("pymw_bridge.interpreter.build._build", None)
     image = store.add(WASM, echo().key)
     assert ensure(echo(), store) == image
 
 
 @pytest.mark.slow
-def test_a_program_that_cannot_be_built_in_says_why_and_leaves_nothing(tmp_path):
+def test_a_failed_build_reports_the_error_and_stores_nothing(tmp_path):
     store = ImageStore(tmp_path / "images")
     broken = echo("def answer(:\n")
     with pytest.raises(ImageError, match="could not be built") as raised:
@@ -64,7 +64,7 @@ def test_a_program_that_cannot_be_built_in_says_why_and_leaves_nothing(tmp_path)
     assert store.of_recipe(broken.key) is None
 
 
-def test_without_its_builder_an_image_is_refused_with_what_to_do(tmp_path, monkeypatch):
+def test_a_missing_builder_is_reported_with_an_install_hint(tmp_path, monkeypatch):
     def missing(name):
         raise importlib.metadata.PackageNotFoundError(name)
 
@@ -73,7 +73,7 @@ def test_without_its_builder_an_image_is_refused_with_what_to_do(tmp_path, monke
         ensure(echo(), ImageStore(tmp_path))
 
 
-def test_where_nothing_can_be_kept_is_said(tmp_path):
+def test_an_unwritable_image_store_is_reported(tmp_path):
     (tmp_path / "file").write_text("")
     with pytest.raises(ImageError, match="Cannot store"):
         ensure(echo(), ImageStore(tmp_path / "file" / "images"))
@@ -90,13 +90,13 @@ def test_any_change_gives_another_key(monkeypatch):
     assert len(keys) == 6
 
 
-def test_the_programs_of_the_guest_and_its_constants_are_part_of_the_key():
+def test_the_guest_modules_and_constants_are_part_of_the_key():
     names = set(echo().files)
     inside = {f"inside/{n}.py" for n in ("files", "opening", "threads", "locks", "machine")}
     assert {f"pymw_bridge/interpreter/{n}" for n in (*inside, "constants.py")} <= names
 
 
-# -- the store -------------------------------------------------------------------------------------
+# -- Image store --
 
 
 @pytest.fixture
@@ -104,7 +104,7 @@ def store(tmp_path):
     return ImageStore(tmp_path / "images")
 
 
-def test_images_are_named_by_their_content_and_found_by_a_beginning_of_it(store):
+def test_images_are_named_by_digest_and_found_by_prefix(store):
     one, two = store.add(WASM + b"1", "key1"), store.add(WASM + b"2", "key2")
     assert one.sha256 == hashlib.sha256(WASM + b"1").hexdigest()
     assert one.read() == WASM + b"1"
@@ -116,7 +116,7 @@ def test_images_are_named_by_their_content_and_found_by_a_beginning_of_it(store)
 
 
 @pytest.mark.parametrize("text", ["", "abc", "0" * 8, "0" * 64, "../x", "none.wasm", "x\0y"])
-def test_what_is_no_image_is_not_found(store, text):
+def test_an_unknown_image_name_is_not_found(store, text):
     store.add(WASM, "key")
     with pytest.raises((ImageError, ValueError)):
         store.find(text)
@@ -132,7 +132,7 @@ def test_a_file_is_an_image_if_it_is_webassembly(store, tmp_path):
         store.find(str(file))
 
 
-def test_a_beginning_of_several_images_asks_for_more_digits(store, monkeypatch):
+def test_an_ambiguous_prefix_asks_for_more_digits(store, monkeypatch):
     images = [Image("0" * 8 + letter * 56, store.folder) for letter in "ab"]
     monkeypatch.setattr(ImageStore, "all", lambda self: images)
     with pytest.raises(ImageError, match="more digits"):
@@ -151,31 +151,33 @@ def test_a_damaged_image_is_refused(store):
         image.read()
 
 
-def test_what_is_no_component_cannot_be_loaded(store):
+def test_an_invalid_component_cannot_be_loaded(store):
     with pytest.raises(ImageError, match=r"cannot be loaded: [^\n]+\.$"):
         wasm.prepare(store.add(WASM, "key"))
 
 
-# -- compiled code ---------------------------------------------------------------------------------
+# -- Machine code cache --
 
 
 @pytest.fixture
 def code(tmp_path):
-    """Where code would lie, in a folder that is fit for it."""
+    """Return a path for cached machine code, in a folder with safe permissions."""
     folder = tmp_path / "compiled"
     folder.mkdir(mode=0o700)
     return code_cache.path_of(Image("a" * 64, tmp_path), "settings", folder)
 
 
 def make_twice(path):
-    """Whether code may be loaded from there, and how often it was made in two attempts."""
+    """Request the cached code twice, and return (whether it may be loaded, number of
+    compilations).
+    """
     made = []
-    may = [code_cache.load_or_make(path, lambda: made.append(1) or b"code") for _ in range(2)]
-    assert may[0] == may[1]
-    return may[0], len(made)
+    loadable = [code_cache.load_or_make(path, lambda: made.append(1) or b"code") for _ in range(2)]
+    assert loadable[0] == loadable[1]
+    return loadable[0], len(made)
 
 
-def test_code_is_made_once_and_kept_private(code):
+def test_code_is_compiled_once_and_stored_privately(code):
     assert make_twice(code) == (True, 1)
     assert code.stat().st_mode & 0o777 == 0o600
     assert code.read_bytes() == b"code"
@@ -189,7 +191,7 @@ def test_code_is_not_loaded_from_a_folder_that_others_can_write_to(code):
         assert make_twice(code) == (False, 0)
 
 
-def test_code_that_others_could_write_is_made_again(code):
+def test_code_that_others_can_write_to_is_recompiled(code):
     code.write_bytes(b"foul")
     code.chmod(0o666)
     assert not code_cache.is_private(code)
@@ -197,12 +199,12 @@ def test_code_that_others_could_write_is_made_again(code):
     assert code.read_bytes() == b"code"
 
 
-def test_code_behind_a_link_is_made_again(code, tmp_path):
-    foul = tmp_path / "foul"
-    foul.write_bytes(b"foul")
-    code.symlink_to(foul)
+def test_code_behind_a_symlink_is_recompiled(code, tmp_path):
+    planted = tmp_path / "foul"
+    planted.write_bytes(b"foul")
+    code.symlink_to(planted)
     assert make_twice(code) == (True, 1)
-    assert foul.read_bytes() == b"foul"
+    assert planted.read_bytes() == b"foul"
     assert code.read_bytes() == b"code"
 
 
@@ -217,7 +219,7 @@ def test_code_of_another_user_is_not_loaded(code):
     assert make_twice(code) == (False, 0)
 
 
-def test_code_is_named_for_image_settings_and_machine(code, tmp_path, monkeypatch):
+def test_the_code_path_depends_on_image_settings_and_machine(code, tmp_path, monkeypatch):
     paths = {code}
     paths.add(code_cache.path_of(Image("b" * 64, tmp_path), "settings", code.parent))
     paths.add(code_cache.path_of(Image("a" * 64, tmp_path), "other", code.parent))
@@ -228,17 +230,17 @@ def test_code_is_named_for_image_settings_and_machine(code, tmp_path, monkeypatc
     assert len(paths) == 5
 
 
-# -- the image of this engine ----------------------------------------------------------------------
+# -- The current runtime image --
 
 
-def test_an_image_that_is_not_built_is_not_built_where_that_is_not_wanted(tmp_path, monkeypatch):
+def test_a_missing_image_is_not_built_if_building_is_disabled(tmp_path, monkeypatch):
     monkeypatch.setenv("IMAGES_DIR", str(tmp_path))
     with pytest.raises(ImageError, match="`python -m pacman_engine image build`"):
         runtime.current_image(build=False)
     assert list(tmp_path.iterdir()) == []
 
 
-def test_images_lie_where_the_environment_says(tmp_path, monkeypatch):
+def test_the_images_folder_follows_the_environment_variables(tmp_path, monkeypatch):
     monkeypatch.delenv("IMAGES_DIR", raising=False)
     monkeypatch.setenv("VAR_DIR", str(tmp_path))
     assert runtime.images_folder() == tmp_path / "images"

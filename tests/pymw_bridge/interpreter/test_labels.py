@@ -1,4 +1,4 @@
-"""What an image says of itself, read from the end of its file."""
+"""Tests for image labels, which are stored at the end of the image file."""
 
 from __future__ import annotations
 
@@ -13,12 +13,12 @@ PRINTABLE = st.text(st.characters(min_codepoint=32, max_codepoint=126), max_size
 
 
 @given(data=st.binary(max_size=400), first=PRINTABLE, label=PRINTABLE.filter(bool))
-def test_the_last_label_is_read_again(tmp_path_factory, data, first, label):
+def test_the_most_recent_label_is_read_back(tmp_path_factory, data, first, label):
     store = ImageStore(tmp_path_factory.getbasetemp() / "labelled")
     assert store.keep(labelled(labelled(data, first), label)).label == label
 
 
-def test_what_has_none_says_nothing(tmp_path):
+def test_an_unlabelled_or_missing_image_has_an_empty_label(tmp_path):
     assert ImageStore(tmp_path).keep(b"\0asm").label == ""
     assert Image("ab" * 32, tmp_path / "gone.wasm").label == ""
 

@@ -1,4 +1,4 @@
-"""What a guest cannot have: importable all the same, with errors that say why."""
+"""Tests for the standard library in a guest, and for clear errors where a feature is missing."""
 
 from __future__ import annotations
 
@@ -77,11 +77,11 @@ def test_every_allowed_module_can_be_imported_in_a_guest():
                 result.append([name, repr(error)])
         """
     )
-    # Names of older versions, for a Python that still has them.
+    # These deprecated modules are listed only for Python versions that still have them.
     assert {name for name, _ in failed} <= {"sre_compile", "sre_constants", "sre_parse"}, failed
 
 
-def test_all_that_real_teams_import_from_the_library_is_there():
+def test_standard_modules_that_real_teams_import_are_available():
     assert result_of(
         f"""
         import importlib
@@ -91,7 +91,7 @@ def test_all_that_real_teams_import_from_the_library_is_there():
 
 
 @pytest.mark.parametrize("name", LEFT_OUT)
-def test_what_is_left_out_of_the_library_is_missing_and_nothing_worse(name):
+def test_an_excluded_module_fails_with_an_ordinary_exception(name):
     module, _, function = name.partition(".")
     call = f"; {name}({module}.sleep(0))" if function else ""
     ran = run_in_guest(
@@ -134,13 +134,13 @@ UNREACHABLE = {
 
 
 @pytest.mark.parametrize("source", UNREACHABLE)
-def test_what_cannot_be_reached_raises_an_error_that_says_so(source):
+def test_an_unavailable_feature_raises_a_clear_error(source):
     ran = run_in_guest(source)
     assert ran.fault is not None
     assert UNREACHABLE[source] in ran.fault.message
 
 
-def test_harmless_questions_about_the_computer_have_answers():
+def test_harmless_system_queries_return_fixed_values():
     found = result_of(
         """
         import getpass, locale, os, platform, shutil, signal, socket, sys, multiprocessing
@@ -197,13 +197,13 @@ def test_sleeping_costs_as_much_fuel_as_it_lasts():
 
 
 @pytest.mark.parametrize("seconds", [-1, float("nan"), "x", None])
-def test_a_sleep_that_makes_no_sense_is_refused_as_everywhere(seconds):
+def test_an_invalid_sleep_duration_is_rejected(seconds):
     clocks = Clocks(lambda: 0, lambda nanoseconds: None)
     with pytest.raises((ValueError, TypeError)):
         clocks.sleep(seconds)
 
 
-def test_a_sleep_of_an_eternity_is_cut_to_what_a_host_can_count():
+def test_a_huge_sleep_duration_is_clamped_to_64_bits():
     slept = []
     clocks = Clocks(lambda: 0, slept.append)
     for seconds in (float("inf"), 1e300, 10**100):
@@ -220,16 +220,16 @@ DRAWS = """
 """
 
 
-def test_randomness_is_a_function_of_the_key_and_no_draw_is_like_another():
+def test_random_values_depend_only_on_the_key_and_differ_by_source():
     one, again = result_of(DRAWS), result_of(DRAWS)
     other = result_of(DRAWS, random_key="other")
     assert one == again
     assert not set(map(str, one[:7])) & set(map(str, other[:7]))
     assert len(set(map(str, one[:7]))) == 7
-    assert one[9:] == other[9:]  # hash order is a constant of the image
+    assert one[9:] == other[9:]  # Hash values are fixed by the image.
 
 
-def test_output_comes_out_line_by_line_and_in_full():
+def test_output_is_captured_in_order_and_in_full():
     ran = run_in_guest(
         """
         import os, sys, warnings
@@ -245,7 +245,7 @@ def test_output_comes_out_line_by_line_and_in_full():
     assert "UserWarning: careful" in ran.stderr
 
 
-def test_a_stream_hands_on_what_it_gets_byte_by_byte():
+def test_a_text_stream_forwards_its_bytes_unchanged():
     pieces = []
     stream = text_stream(1, lambda number, text: pieces.append((number, text)))
     stream.write("grün\n")
@@ -258,7 +258,7 @@ def test_a_stream_hands_on_what_it_gets_byte_by_byte():
     assert not stream.isatty()
 
 
-def test_a_crash_in_a_thread_is_told_and_ends_only_the_thread():
+def test_a_crash_in_a_thread_is_printed_and_ends_only_that_thread():
     ran = run_in_guest(
         """
         import threading
@@ -278,7 +278,7 @@ def test_a_crash_in_a_thread_is_told_and_ends_only_the_thread():
 @pytest.mark.parametrize(
     "wait", ["time.sleep(2)", "while not go.is_set(): time.sleep(0.01)", "while not go.is_set(): 0"]
 )
-def test_a_thread_that_waits_for_an_agent_that_stands_still_is_told_so(wait):
+def test_a_thread_that_waits_for_the_blocked_main_thread_gets_an_error(wait):
     ran = run_in_guest(
         f"""
         import threading, time
@@ -298,7 +298,7 @@ def test_a_thread_that_waits_for_an_agent_that_stands_still_is_told_so(wait):
 
 
 @pytest.mark.slow
-def test_an_alarm_without_a_handler_ends_the_agent_and_says_why():
+def test_an_alarm_without_a_handler_stops_the_agent_with_a_message():
     ran = run_in_guest("import signal; signal.alarm(1)\nwhile True: pass")
     assert ran.fault is not None
     assert ran.fault.message == "SystemExit: SIGALRM came, and no handler was set for it"

@@ -1,4 +1,4 @@
-"""No team is blamed for memory that the machine lacks."""
+"""Tests that no guests run on a system that limits memory, where teams would be blamed unfairly."""
 
 from __future__ import annotations
 
@@ -29,15 +29,13 @@ def test_a_process_whose_memory_is_limited_runs_no_guests(limit, option):
     assert f"ulimit {option} unlimited" in done.stdout
 
 
-def test_a_process_without_limits_is_fit():
+def test_a_process_without_memory_limits_may_run_guests():
     assert resource.getrlimit(resource.RLIMIT_AS)[0] == resource.RLIM_INFINITY
     assert memory_limits.unfit() is None
 
 
 @pytest.mark.parametrize(("setting", "fit"), [("0\n", True), ("1\n", True), ("2\n", False)])
-def test_a_system_that_gives_out_no_more_than_it_has_runs_no_guests(
-    tmp_path, monkeypatch, setting, fit
-):
+def test_a_system_without_memory_overcommit_runs_no_guests(tmp_path, monkeypatch, setting, fit):
     file = tmp_path / "overcommit_memory"
     file.write_text(setting)
     monkeypatch.setattr(memory_limits, "_OVERCOMMIT", file)

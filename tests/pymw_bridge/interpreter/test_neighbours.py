@@ -1,4 +1,4 @@
-"""Guests of one process, side by side in several threads, know nothing of each other."""
+"""Tests that a failure in one guest or in the sandbox runtime is not blamed on another guest."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ HONEST = "result = sum(len(str(i)) for i in range(3_000))"
 ROUNDS = 12
 
 
-def test_what_one_guest_is_refused_ends_no_other():
+def test_a_rejected_host_call_in_one_guest_does_not_affect_other_guests():
     sources = [REFUSED, HONEST] * ROUNDS
     with ThreadPoolExecutor(4) as threads:
         ran = list(threads.map(run_in_guest, sources))
@@ -34,31 +34,31 @@ def test_what_one_guest_is_refused_ends_no_other():
         assert honest.result == 10 + 90 * 2 + 900 * 3 + 2_000 * 4
 
 
-def test_a_failure_of_the_host_is_no_fault_of_the_guest():
+def test_a_host_failure_is_not_blamed_on_the_guest():
     def broken(stream: int, data: bytes) -> None:
         raise OSError("the disk is full")
 
     source = base64.b64encode(b"print(1)").decode()
     setup = setup_message(guests.setup(), "main.py")
 
-    def ask() -> None:
+    def call_guest() -> None:
         guest = Guest(current_image(), seed=b"seed", write=broken)
         guest.call(json.dumps(["load", setup, {"main.py": source}]), 10**10)
 
     with pytest.raises(InterpreterError, match="disk is full") as caught:
-        in_guest_thread(ask)
+        in_guest_thread(call_guest)
     assert not isinstance(caught.value, Interrupted)
 
 
 @pytest.mark.parametrize("way", ["convert_to_c", "convert_from_c"])
-def test_a_host_without_memory_for_a_text_is_no_fault_of_the_guest(monkeypatch, way):
-    def ask() -> None:
+def test_a_host_memory_error_in_string_conversion_is_not_blamed_on_the_guest(monkeypatch, way):
+    def call_guest() -> None:
         guest = Guest(current_image(), seed=b"seed", write=lambda stream, data: None)
         monkeypatch.setattr(String, way, no_memory)
         guest.call('["hello"]', 10**10)
 
     with pytest.raises(InterpreterError, match="MemoryError") as caught:
-        in_guest_thread(ask)
+        in_guest_thread(call_guest)
     assert not isinstance(caught.value, Interrupted)
 
 

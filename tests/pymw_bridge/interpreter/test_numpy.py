@@ -1,4 +1,4 @@
-"""numpy in a guest: what agents import, what they draw, and the files that they read and write."""
+"""Tests for numpy in a guest: imports, random numbers, and reading and writing arrays."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ read = [np.load("one.npy"), np.load("two.npz")["b"].T, np.load("three.npz")["a"]
 result = [[np.array_equal(table, one) for one in read], np.load("net.npz")["first"].shape,
           np.load("five.npy", allow_pickle=True)[0]]
 """
-# As Python 2 and numpy 1 wrote it, with the names that modules had then.
+# A pickle written by Python 2 and numpy 1, with the old module names.
 OLD_PICKLE = (
     b"cnumpy.core.multiarray\n_reconstruct\n(cnumpy\nndarray\n(I0\ntS'b'\ntR(I1\n(I2\ntcnumpy\ndtype\n"
     b"(S'i1'\nI0\nI1\ntR(I3\nS'|'\nNNNI-1\nI-1\nI0\ntbI00\nS'\\x05\\x06'\ntb."
@@ -50,11 +50,11 @@ result = [str(one) for one in result]
 
 @pytest.fixture
 def result_of(numpy_image):
-    """Runs source in a guest that has numpy."""
+    """Provide a `result_of` function that runs source code in the runtime image with numpy."""
     return functools.partial(guests.result_of, image=numpy_image)
 
 
-def test_all_that_is_listed_can_be_imported(result_of):
+def test_all_listed_numpy_modules_can_be_imported(result_of):
     source = f"""
         import importlib
         result = [importlib.import_module(name).__name__ for name in {numpy_support.MODULES!r}]
@@ -62,23 +62,23 @@ def test_all_that_is_listed_can_be_imported(result_of):
     assert result_of(source) == numpy_support.MODULES
 
 
-def test_all_of_its_names_can_be_taken_at_once(result_of):
+def test_a_star_import_of_numpy_works(result_of):
     assert result_of("from numpy import *\nresult = list(map(int, arange(3)))") == [0, 1, 2]
 
 
-def test_what_numpy_draws_follows_from_the_match(result_of):
+def test_numpy_random_numbers_depend_on_the_random_key_of_the_match(result_of):
     first, same, other = (result_of(DRAWS, random_key=key) for key in ("a", "a", "b"))
     assert first == same
     assert first[0] != other[0]
-    assert first[1] == other[1] == 0.417022004702574  # as on every computer
+    assert first[1] == other[1] == 0.417022004702574  # the standard value for this seed
 
 
-def test_arrays_are_written_and_read_as_files_of_the_agent(result_of):
+def test_arrays_can_be_saved_to_and_loaded_from_files(result_of):
     result = result_of(FILES, {"net.npz": weights()})
     assert result == [[True] * 5, [7, 32], {"a": 1}]
 
 
-def test_arrays_that_were_pickled_long_ago_can_be_read(result_of):
+def test_arrays_pickled_by_python_2_can_be_read(result_of):
     source = """
         import pickle
         result = pickle.load(open("old.pickle", "rb"), encoding="latin-1").tolist()
@@ -86,5 +86,5 @@ def test_arrays_that_were_pickled_long_ago_can_be_read(result_of):
     assert result_of(source, {"old.pickle": OLD_PICKLE}) == [5, 6]
 
 
-def test_it_differs_from_other_computers_as_documented(result_of):
+def test_numpy_differs_from_native_builds_as_documented(result_of):
     assert result_of(DIFFERENCES) == ["False", "False", "True", "int32"]

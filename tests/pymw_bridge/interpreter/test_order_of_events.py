@@ -1,7 +1,8 @@
-"""Timers, alarms, threads and time-outs: a guest prints the same order of events as any Python.
+"""Tests that timers, alarms, threads and timeouts fire in a guest in the same order as natively.
 
-Every program runs in a guest, on its one stack and by its virtual clock, and in a plain Python with
-real threads and a real clock. A busy machine can turn real events round, so that one tries again.
+Each program runs in a guest, which has a single stack and a virtual clock, and in a standard Python
+with real threads and a real clock. A busy machine can reorder real events, so the standard Python
+run is retried.
 """
 
 from __future__ import annotations
@@ -294,7 +295,7 @@ PROGRAMS = {
 }
 
 
-def at_home(program: str) -> str:
+def run_natively(program: str) -> str:
     done = subprocess.run(
         [sys.executable, "-c", program], stdin=subprocess.DEVNULL, capture_output=True, text=True
     )
@@ -303,8 +304,8 @@ def at_home(program: str) -> str:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", PROGRAMS)
-def test_events_come_in_the_same_order_as_at_home(name):
+def test_events_occur_in_the_same_order_as_in_standard_python(name):
     program = HEAD + dedent(PROGRAMS[name])
     ran = run_in_guest(program.replace("os._exit(0)", "return"))
     assert ran.fault is None, told(ran)
-    assert ran.stdout in (at_home(program) for _ in range(9))
+    assert ran.stdout in (run_natively(program) for _ in range(9))

@@ -1,4 +1,4 @@
-"""What one checkout has compiled, the next one takes over."""
+"""Tests for the cache that shares compiled packages between checkouts."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def cache(tmp_path: Path) -> PackageCache:
     return PackageCache(tmp_path / "cache")
 
 
-def test_a_kept_package_is_brought_whole(cache: PackageCache, tmp_path: Path) -> None:
+def test_a_cached_package_is_restored_completely(cache: PackageCache, tmp_path: Path) -> None:
     cache.keep(package(tmp_path / "one" / "abc"))
     other = tmp_path / "other" / "abc"
     cache.bring(other)
@@ -33,7 +33,9 @@ def test_a_kept_package_is_brought_whole(cache: PackageCache, tmp_path: Path) ->
     assert [path.name for path in other.parent.iterdir()] == ["abc"]
 
 
-def test_what_a_checkout_has_is_left_as_it_is(cache: PackageCache, tmp_path: Path) -> None:
+def test_an_existing_package_in_a_checkout_is_not_overwritten(
+    cache: PackageCache, tmp_path: Path
+) -> None:
     cache.keep(package(tmp_path / "one" / "abc"))
     own = package(tmp_path / "other" / "abc", "its own")
     cache.bring(own)
@@ -48,7 +50,7 @@ def test_only_the_latest_package_is_kept(cache: PackageCache, tmp_path: Path) ->
     assert not (tmp_path / "other" / "abc").exists()
 
 
-def test_without_a_place_for_it_there_is_no_cache(tmp_path: Path) -> None:
+def test_an_unwritable_cache_folder_disables_the_cache(tmp_path: Path) -> None:
     (tmp_path / "file").touch()
     nowhere = PackageCache(tmp_path / "file" / "cache")
     nowhere.keep(package(tmp_path / "one" / "abc"))
@@ -57,18 +59,18 @@ def test_without_a_place_for_it_there_is_no_cache(tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-def test_one_checkout_makes_a_package_and_the_others_wait_and_take_it(
+def test_one_checkout_builds_a_package_while_the_others_wait_for_it(
     cache: PackageCache, tmp_path: Path
 ) -> None:
     begun, waited = Event(), Event()
 
-    def make(say: Progress) -> None:
-        say("half of it")
+    def make(report: Progress) -> None:
+        report("half of it")
         begun.set()
         assert waited.wait(PLENTY)
         package(tmp_path / "one" / "abc")
 
-    def never(say: Progress) -> None:
+    def never(report: Progress) -> None:
         raise AssertionError("made twice")
 
     def read(text: str) -> None:
@@ -83,7 +85,7 @@ def test_one_checkout_makes_a_package_and_the_others_wait_and_take_it(
     assert (tmp_path / "other" / "abc" / "numpy" / "core.so").read_text() == "compiled"
 
 
-def test_half_built_work_is_gone_on_with_where_it_was_begun_and_nowhere_else(
+def test_a_partial_build_is_resumed_only_in_its_original_folder(
     cache: PackageCache, tmp_path: Path
 ) -> None:
     found = []
@@ -93,7 +95,7 @@ def test_half_built_work_is_gone_on_with_where_it_was_begun_and_nowhere_else(
         (folder / "work-abc").mkdir(exist_ok=True)
 
     def obtain(folder: Path) -> None:
-        cache.obtain(folder / "abc", lambda say: make(folder), lambda text: None)
+        cache.obtain(folder / "abc", lambda report: make(folder), lambda text: None)
 
     obtain(tmp_path / "checkout")
     obtain(tmp_path / "checkout")

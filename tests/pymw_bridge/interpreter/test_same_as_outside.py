@@ -1,6 +1,6 @@
-"""What students do with files, modules and threads gives the same inside a guest as outside.
+"""Tests that typical uses of files, modules and threads work in a guest as in standard Python.
 
-Every scenario runs twice: in a guest, and in a plain Python in a folder of its own.
+Each scenario runs twice: in a guest, and in a standard Python in a temporary folder.
 """
 
 from __future__ import annotations
@@ -305,12 +305,12 @@ SCENARIOS = {
 
 
 @pytest.mark.parametrize("name", SCENARIOS)
-def test_a_guest_does_it_as_any_python_does(name, tmp_path):
+def test_a_guest_gives_the_same_result_as_standard_python(name, tmp_path):
     source = dedent(SCENARIOS[name])
     for path, content in FILES.items():
-        place = tmp_path / path
-        place.parent.mkdir(parents=True, exist_ok=True)
-        place.write_bytes(content if isinstance(content, bytes) else content.encode())
+        target = tmp_path / path
+        target.parent.mkdir(parents=True, exist_ok=True)
+        target.write_bytes(content if isinstance(content, bytes) else content.encode())
     (tmp_path / "main.py").write_text(
         source + "\nimport json\njson.dump(result, open('out', 'w'))\n"
     )

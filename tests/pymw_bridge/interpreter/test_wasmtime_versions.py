@@ -1,4 +1,4 @@
-"""Every release of wasmtime that guests may run in charges what the others charge."""
+"""Tests that every supported wasmtime release charges the same fuel for each instruction."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ COSTS = {
         "(table.init $u $e (i32.const 0) (i32.const 0) (i32.const 1)) (drop (table.size $u))"
     ),
 }
-OF_TABLE = {
+EXPECTED_FUEL = {
     "numbers": (18, 18),
     "loops": (20, 244),
     "ways": (7, 7),
@@ -65,17 +65,17 @@ def used(name: str, number: int) -> int:
     return 100_000 - store.get_fuel()
 
 
-def test_instructions_cost_what_they_cost_in_the_release_that_documents_name():
-    assert {name: (used(name, 2), used(name, 30)) for name in COSTS} == OF_TABLE
+def test_instruction_costs_match_the_reference_wasmtime_release():
+    assert {name: (used(name, 2), used(name, 30)) for name in COSTS} == EXPECTED_FUEL
 
 
 @pytest.mark.parametrize(
     ("release", "known"),
     [(WASMTIME, True), (RELEASE, True), ("51.0.7", True), ("48.0.0", False), ("510.0.0", False)],
 )
-def test_guests_run_in_releases_whose_table_is_known(release, known):
+def test_guests_run_only_in_releases_with_known_fuel_costs(release, known):
     assert runs_guests(release) is known
 
 
-def test_the_release_that_is_installed_is_the_one_that_is_looked_after():
+def test_the_installed_wasmtime_is_the_pinned_release():
     assert version("wasmtime") == RELEASE

@@ -1,4 +1,4 @@
-"""Masters on every interface, and a watch on processes that are left behind."""
+"""Fixtures that create masters on every interface and check for leaked processes."""
 
 from __future__ import annotations
 
@@ -26,29 +26,33 @@ PROCESSES = ["generic", "multicore"]
 
 @pytest.fixture(params=PLAIN)
 def interface_name(request):
-    """The interfaces that need nothing but this machine."""
+    """Parametrise a test over the interfaces that run locally without external services."""
     return request.param
 
 
 @pytest.fixture(params=PROCESSES)
 def process_interface(request):
-    """The interfaces whose tasks have processes of their own."""
+    """Parametrise a test over the interfaces that run tasks in separate processes."""
     return request.param
 
 
 @pytest.fixture(scope="module")
 def a_lab_machine(tmp_path_factory):
-    """A Celery worker for a file of tests: it takes seconds to end, and polls while it lives."""
+    """Run one Celery worker per test module.
+
+    The worker takes seconds to stop, so tests share it. It polls while it runs, so it does not
+    outlive the module.
+    """
     with lab_machine(tmp_path_factory.mktemp("lab"), workers=2) as executor:
         yield executor
 
 
 @pytest.fixture
 def interface_of(tmp_path, request):
-    """interface_of("boinc", workers=2): any interface by name, with all that it needs.
+    """Provide `interface_of(name, workers=1)`, which creates an interface and its dependencies.
 
-    The projects of `boinc` and `official` have scripted hosts, `celery` has a worker in a thread;
-    `fallback` hands on to a pool.
+    The `boinc` and `official` projects get scripted hosts, and `celery` gets a worker in a thread.
+    `fallback` falls back to a process pool.
     """
     with contextlib.ExitStack() as stack:
 
@@ -74,7 +78,10 @@ def interface_of(tmp_path, request):
 
 @pytest.fixture
 def make_master():
-    """make_master("multicore", workers=2, journal=...) -> Master, shut down after the test."""
+    """Provide a factory for masters that are shut down after the test.
+
+    For example, `make_master("multicore", workers=2, journal=path)`.
+    """
     masters = []
 
     def make(interface="inline", *, workers=1, journal=None, matcher=None, **options):
@@ -111,7 +118,7 @@ def eventually():
 
 
 def wait_until(condition, seconds=300):
-    """Wait for something that other processes bring about; fails if it does not come true."""
+    """Poll until `condition()` is true, and fail the test after `seconds`."""
     end = time.monotonic() + seconds
     while not condition():
         assert time.monotonic() < end, "it never came true"
@@ -120,7 +127,7 @@ def wait_until(condition, seconds=300):
 
 @pytest.fixture
 def time_passes(monkeypatch):
-    """time_passes(master, seconds): so much later it is for deadlines of running tasks, at once."""
+    """Provide `time_passes(master, seconds)`, which advances the clock for task deadlines."""
     clock = SimpleNamespace(ahead=0.0)
     later = SimpleNamespace(monotonic=lambda: time.monotonic() + clock.ahead)
     monkeypatch.setattr(backlog, "time", later)
@@ -134,7 +141,7 @@ def time_passes(monkeypatch):
 
 @pytest.fixture
 def alive():
-    """alive(pid): whether a process runs (a zombie does not)."""
+    """Provide `alive(pid)`, which returns True if the process exists and is not a zombie."""
 
     def check(pid):
         try:

@@ -1,4 +1,4 @@
-"""Functions that the tests of the bridge send to workers."""
+"""Sample task functions that the `pymw_bridge` tests send to workers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An interface whose tasks end when a test says so."""
+"""A PyMW interface whose tasks are finished manually by the test."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from tests.timeouts import PLENTY
 
 
 class Gate:
-    """An interface that holds its tasks until they are let through one by one."""
+    """An interface that runs one task at a time and holds it until the test calls `finish_next`."""
 
     returns_at_once = True
 

@@ -1,4 +1,4 @@
-"""A file that is kept is there whole, as its owner closed it, or as it was before."""
+"""Tests that an atomic write leaves either the complete new file or the unchanged old file."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import pytest
 from pymw_bridge.atomic_file import PUBLIC, replacing, write_whole
 
 
-def test_the_new_content_takes_the_place_of_the_old_and_leaves_nothing_beside_it(tmp_path):
+def test_a_write_replaces_the_file_and_leaves_no_temporary_file(tmp_path):
     path = tmp_path / "key"
     write_whole(path, b"old", PUBLIC)
     assert path.stat().st_mode & 0o777 == 0o644
@@ -19,7 +19,7 @@ def test_the_new_content_takes_the_place_of_the_old_and_leaves_nothing_beside_it
     assert os.listdir(tmp_path) == ["key"]
 
 
-def test_what_cannot_be_written_to_its_end_changes_nothing(tmp_path):
+def test_a_failed_write_changes_nothing(tmp_path):
     path = tmp_path / "key"
     write_whole(path, b"old")
     with pytest.raises(TypeError), replacing(path) as file:
@@ -28,10 +28,10 @@ def test_what_cannot_be_written_to_its_end_changes_nothing(tmp_path):
     assert os.listdir(tmp_path) == ["key"]
 
 
-def test_content_and_name_are_on_the_disk_before_it_counts_as_written(tmp_path, monkeypatch):
-    told = []
+def test_the_file_and_its_directory_are_synced_around_the_rename(tmp_path, monkeypatch):
+    calls = []
     sync, replace = os.fsync, os.replace
-    monkeypatch.setattr(os, "fsync", lambda file: (told.append("sync"), sync(file)))
-    monkeypatch.setattr(os, "replace", lambda a, b: (told.append("replace"), replace(a, b)))
+    monkeypatch.setattr(os, "fsync", lambda file: (calls.append("sync"), sync(file)))
+    monkeypatch.setattr(os, "replace", lambda a, b: (calls.append("replace"), replace(a, b)))
     write_whole(tmp_path / "key", b"content")
-    assert told == ["sync", "replace", "sync"]
+    assert calls == ["sync", "replace", "sync"]

@@ -1,4 +1,4 @@
-"""Everything at once: whatever happens to workers and tasks, each task ends exactly once."""
+"""Stress test: each task ends exactly once despite errors, crashes, timeouts and cancellations."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from tests.pymw_bridge.master import jobs
 
 
 def submit(master, lots, number):
-    """A task of some kind, and the states in which it may end."""
+    """Submit a task of a random kind, and return the task and the name of the kind."""
     kind = lots.choice(["good"] * 12 + ["bad", "exit", "dies", "hangs", "retried", "cancelled"])
     if kind == "bad":
         return master.submit(jobs.divide_by_zero), kind
@@ -37,20 +37,20 @@ def submit(master, lots, number):
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(4))
 def test_each_task_ends_exactly_once(process_interface, make_master, seed):
-    lots = random.Random(f"chaos {seed}")
+    rng = random.Random(f"chaos {seed}")
     master = make_master(process_interface, workers=2)
-    ends = collections.Counter()
+    completions = collections.Counter()
     tasks = []
     for number in range(60):
-        task, kind = submit(master, lots, number)
-        task.add_done_callback(lambda done: ends.update([done]))
+        task, kind = submit(master, rng, number)
+        task.add_done_callback(lambda done: completions.update([done]))
         tasks.append((task, kind, number))
-        if number % 20 == 10:  # and someone kills workers that have done nothing wrong
+        if number % 20 == 10:  # Also kill healthy workers from time to time.
             for pid in master.status()["interface"]["worker_pids"][:1]:
-                with contextlib.suppress(ProcessLookupError):  # it has just ended by itself
+                with contextlib.suppress(ProcessLookupError):  # The worker has just exited.
                     os.kill(pid, signal.SIGKILL)
     assert not wait([task for task, _, _ in tasks], timeout=120).not_done
-    assert set(ends.values()) == {1}
+    assert set(completions.values()) == {1}
     for task, kind, number in tasks:
         check_end(task, kind, number)
     status = master.status()
@@ -64,7 +64,7 @@ def check_end(task, kind, number):
         assert task.result() == number
     elif kind == "retried":
         assert task.result() is None
-    elif kind == "hangs":  # or it was its worker that was killed from outside
+    elif kind == "hangs":  # The test may have killed the worker before the timeout.
         assert isinstance(task.exception(), TaskTimeout | WorkerDied)
     elif kind == "bad":
         assert task.exception().exc_type in ("ZeroDivisionError", "WorkerDied")

@@ -1,4 +1,4 @@
-"""Documents and values as JSON."""
+"""Tests for encoding values, task documents and result documents as JSON."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ plain = st.recursive(
 @pytest.mark.slow
 @settings(max_examples=150, deadline=None)
 @given(values)
-def test_a_value_comes_back_as_it_was(value):
+def test_values_round_trip(value):
     text = dump_value(value)
     assert text.isascii()
     back = load_value(text)
@@ -69,7 +69,7 @@ def test_equal_sets_give_equal_text(items):
     assert dump_value(items) == dump_value({*reversed(list(items))})
 
 
-def test_numbers_that_json_lacks_come_back():
+def test_numbers_that_json_cannot_represent_round_trip():
     assert math.isnan(load_value(dump_value(math.nan)))
     assert load_value(dump_value([math.inf, -math.inf])) == [math.inf, -math.inf]
     assert load_value(dump_value(7**2000)) == 7**2000
@@ -84,12 +84,12 @@ class Colour(IntEnum):
     "value",
     [object(), Colour.RED, OrderedDict(a=1), namedtuple("P", "x")(1), len, {1: {2: bytearray()}}],
 )
-def test_what_would_come_back_as_something_else_is_refused(value):
+def test_a_value_that_cannot_round_trip_is_rejected(value):
     with pytest.raises(CodecError, match="cannot be written"):
         dump_value(value)
 
 
-def test_what_contains_itself_is_refused():
+def test_a_self_referential_value_is_rejected():
     endless: list = []
     endless.append(endless)
     with pytest.raises(CodecError, match="contains itself"):
@@ -98,7 +98,7 @@ def test_what_contains_itself_is_refused():
 
 @settings(max_examples=100, deadline=None)
 @given(st.binary(max_size=60) | st.text(max_size=60) | plain.map(json.dumps))
-def test_no_text_does_more_than_raise_a_codec_error(text):
+def test_arbitrary_text_raises_at_most_a_codec_error(text):
     for load in (load_value, TaskDocument.load, ResultDocument.load):
         with contextlib.suppress(CodecError):
             load(text)
@@ -143,7 +143,7 @@ def test_a_value_has_a_size_limit():
 @given(
     st.lists(plain, max_size=3), st.dictionaries(st.text(), plain, max_size=2), st.lists(st.text())
 )
-def test_task_documents_come_back(args, kwargs, files):
+def test_task_documents_round_trip(args, kwargs, files):
     document = TaskDocument("module:function", args, kwargs, files)
     assert TaskDocument.load(document.dump()) == document
     assert TaskDocument.load(document.dump().encode()) == document
@@ -151,7 +151,7 @@ def test_task_documents_come_back(args, kwargs, files):
 
 @settings(max_examples=60, deadline=None)
 @given(plain, st.text(), st.floats(min_value=0, allow_infinity=False, allow_nan=False))
-def test_result_documents_come_back(value, printed, seconds):
+def test_result_documents_round_trip(value, printed, seconds):
     document = ResultDocument(ok=True, value=value, stdout=printed, seconds=seconds)
     assert ResultDocument.load(document.dump()) == document
     error = {"type": "ValueError", "message": printed, "traceback": ""}

@@ -1,4 +1,4 @@
-"""A program of 2008, after changing its import."""
+"""Tests for `pymw_bridge.compat`, which runs legacy PyMW programs with only the import changed."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ PROGRAM = '''
 
 
 @pytest.mark.parametrize("name", ["generic", "multicore"])
-def test_a_program_runs_as_it_is(tmp_path, name):
+def test_a_legacy_program_runs_unchanged(tmp_path, name):
     script = tmp_path / "monte_pi.py"
     script.write_text(textwrap.dedent(PROGRAM).format(root=str(ROOT)))
     done = subprocess.run(
@@ -76,7 +76,7 @@ def master():
         yield master
 
 
-def test_names_of_a_task(master):
+def test_a_task_has_the_legacy_attributes(master):
     task = master.submit_task(jobs.identity, (4,))
     assert master.get_result(task) == (task, 4)
     assert isinstance(task, pymw.PyMW_Task)
@@ -88,7 +88,7 @@ def test_names_of_a_task(master):
     task.cleanup(True)
 
 
-def test_times_are_none_until_the_end():
+def test_times_are_none_until_the_task_ends():
     with pymw.PyMW_Master(interface=pymw.MulticoreInterface(num_workers=1)) as master:
         task = master.submit_task(jobs.sleep_long, (1,))
         assert task.get_total_time() is None
@@ -98,11 +98,11 @@ def test_times_are_none_until_the_end():
         assert master.get_result([task], blocking=False) == (None, None)
 
 
-def test_progress_of_nothing_is_nothing(master):
+def test_the_progress_of_none_is_an_empty_list(master):
     assert master.get_progress(None) == []
 
 
-def test_an_empty_list_means_any(master):
+def test_get_result_with_an_empty_list_waits_for_any_task(master):
     task = master.submit_task(jobs.identity, (4,))
     assert master.get_result([]) == (task, 4)
 
@@ -125,7 +125,7 @@ def test_a_cancelled_task_gives_an_error(master):
         task.close()
 
 
-def test_the_scheduler_function_is_asked():
+def test_a_custom_scheduler_function_is_called():
     asked = []
 
     def last_first(tasks, workers):
@@ -140,7 +140,7 @@ def test_the_scheduler_function_is_asked():
     assert len(asked) == 4
 
 
-def test_the_folder_of_an_official_project_is_no_way_to_it(tmp_path):
+def test_an_official_boinc_project_cannot_be_given_by_its_folder(tmp_path):
     (tmp_path / "config.xml").write_text("<boinc/>")
     with pytest.raises(pymw.InterfaceException, match="URL instead of its folder"):
         pymw.interfaces.boinc.BOINCInterface(tmp_path)

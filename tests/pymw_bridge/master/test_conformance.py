@@ -1,7 +1,4 @@
-"""What every interface must do: the fourteen cases of the original's own tests.
-
-The names in the docstrings are those of the original cases.
-"""
+"""Conformance tests for every interface, ported from the original PyMW's fourteen test cases."""
 
 from __future__ import annotations
 
@@ -18,7 +15,7 @@ from tests.pymw_bridge.master.conftest import INTERFACES, VOLUNTEERS
 
 @pytest.fixture(params=INTERFACES)
 def everywhere(request):
-    """The name of any interface."""
+    """Parametrise a test over the names of all interfaces."""
     return request.param
 
 
@@ -28,8 +25,8 @@ def master(everywhere, interface_of):
         yield master
 
 
-def test_only_tasks_have_results(master):
-    """testGetResultNoSubmit"""
+def test_get_result_rejects_values_that_are_not_tasks(master):
+    """Port of PyMW's `testGetResultNoSubmit`."""
     master.submit_task(jobs.null)
     with pytest.raises(TaskException):
         master.get_result(1234)
@@ -37,14 +34,14 @@ def test_only_tasks_have_results(master):
         master.get_result([1, 2, 3, 4])
 
 
-def test_a_result_of_nothing_submitted_is_an_error(master):
-    """testGetAnyResultNoSubmit"""
+def test_get_result_without_submitted_tasks_is_an_error(master):
+    """Port of PyMW's `testGetAnyResultNoSubmit`."""
     with pytest.raises(TaskException, match="No tasks"):
         master.get_result()
 
 
 def test_a_script_that_does_not_exist_fails_its_task(master, everywhere):
-    """testBadExecutable; volunteers get no scripts, so there it is refused at once"""
+    """Port of PyMW's `testBadExecutable`. Remote interfaces reject any script at submission."""
     if everywhere in VOLUNTEERS:
         with pytest.raises(TaskException, match="a script cannot be sent to other machines"):
             master.submit_task("there_is_no_such_script")
@@ -57,8 +54,8 @@ def test_a_script_that_does_not_exist_fails_its_task(master, everywhere):
         master.submit_task(2)
 
 
-def test_a_number_is_no_executable(master):
-    """testBadExecutableType"""
+def test_a_number_is_rejected_as_an_executable(master):
+    """Port of PyMW's `testBadExecutableType`."""
     with pytest.raises(TaskException, match="not int"):
         master.submit_task(1)
     with pytest.raises(TypeError):
@@ -66,8 +63,10 @@ def test_a_number_is_no_executable(master):
 
 
 @pytest.mark.parametrize("python", ["/there/is/no/python", "/bin/false", __file__])
-def test_a_wrong_interpreter_fails_the_task_and_hangs_nothing(process_interface, python):
-    """testBadPython; section 5, row 5: a tool that fails is not waited for"""
+def test_a_wrong_interpreter_fails_the_task_without_hanging(process_interface, python):
+    """Port of PyMW's `testBadPython`. The master must not wait for an interpreter that
+    has failed.
+    """
     interface = get_interface(process_interface, workers=2, python=python)
     with pymw.PyMW_Master(interface=interface) as master:
         tasks = [master.submit_task(jobs.null) for _ in range(3)]
@@ -77,8 +76,8 @@ def test_a_wrong_interpreter_fails_the_task_and_hangs_nothing(process_interface,
             assert caught.value.task is task
 
 
-def test_an_error_of_the_program_arrives(master):
-    """testProgramError"""
+def test_an_exception_in_a_task_reaches_the_master(master):
+    """Port of PyMW's `testProgramError`."""
     task = master.submit_task(jobs.divide_by_zero)
     with pytest.raises(TaskError, match="division by zero") as caught:
         master.get_result(task)
@@ -88,7 +87,7 @@ def test_an_error_of_the_program_arrives(master):
 
 
 def test_stdout_and_stderr_are_captured(master):
-    """testStdoutStderr"""
+    """Port of PyMW's `testStdoutStderr`."""
     task = master.submit_task(jobs.print_both)
     master.get_result(task)
     assert (task._stdout, task._stderr) == ("stdout test", "stderr test")
@@ -96,7 +95,7 @@ def test_stdout_and_stderr_are_captured(master):
 
 
 def test_map_reduce(master):
-    """testMapReduce"""
+    """Port of PyMW's `testMapReduce`."""
     mapreduce = pymw.PyMW_MapReduce(master)
     task = mapreduce.submit_task_mapreduce(
         jobs.squares, jobs.total, num_worker=10, input_data=list(range(1, 21))
@@ -108,7 +107,7 @@ def test_map_reduce(master):
 
 
 def test_data_files_arrive(master, tmp_path):
-    """testSendFiles"""
+    """Port of PyMW's `testSendFiles`."""
     files = [tmp_path / f"file{number}.txt" for number in range(10)]
     for file in files:
         file.write_text(f"content of {file.name}")
@@ -118,7 +117,7 @@ def test_data_files_arrive(master, tmp_path):
 
 
 def test_standard_operation(master):
-    """testStandardOperation"""
+    """Port of PyMW's `testStandardOperation`."""
     tasks = [master.submit_task(jobs.identity, input_data=(i % 10,)) for i in range(30)]
     one_by_one = [master.get_result(task)[1] for task in tasks[:10]]
     of_list = [master.get_result(tasks[10:20])[1] for _ in range(10)]
@@ -129,8 +128,8 @@ def test_standard_operation(master):
         assert task.get_execution_time() >= 0
 
 
-class _Wrapped:
-    """An interface whose optional methods are spoiled."""
+class _FaultyInterface:
+    """An inline interface whose methods can be replaced with faulty versions by keyword."""
 
     def __init__(self, **spoiled):
         self._inner = get_interface("inline")
@@ -145,23 +144,23 @@ def _raise(*_args):
     raise RuntimeError("spoiled")
 
 
-def test_a_status_that_is_no_dict_is_an_error_in_the_status():
-    """testBadStatusReturn"""
-    with pymw.PyMW_Master(interface=_Wrapped(get_status=lambda: 1)) as master:
+def test_a_non_dict_interface_status_is_reported_as_an_error():
+    """Port of PyMW's `testBadStatusReturn`."""
+    with pymw.PyMW_Master(interface=_FaultyInterface(get_status=lambda: 1)) as master:
         assert master.get_status()["interface_status"] == "error"
         assert master.get_status()["tasks"] == []
 
 
-def test_a_status_that_raises_is_an_error_in_the_status(caplog):
-    """testBadStatusException"""
-    with pymw.PyMW_Master(interface=_Wrapped(get_status=_raise), loglevel=40) as master:
+def test_an_exception_in_get_status_is_reported_as_an_error(caplog):
+    """Port of PyMW's `testBadStatusException`."""
+    with pymw.PyMW_Master(interface=_FaultyInterface(get_status=_raise), loglevel=40) as master:
         assert master.get_status()["interface_status"] == "error"
     assert "spoiled" in caplog.text
 
 
-def test_an_interface_that_raises_fails_the_task_with_its_text():
-    """testBadTaskExecution"""
-    with pymw.PyMW_Master(interface=_Wrapped(execute_task=_raise)) as master:
+def test_an_exception_in_execute_task_fails_the_task():
+    """Port of PyMW's `testBadTaskExecution`."""
+    with pymw.PyMW_Master(interface=_FaultyInterface(execute_task=_raise)) as master:
         task = master.submit_task(jobs.null)
         with pytest.raises(TaskError, match="spoiled") as caught:
             master.get_result(task)
@@ -169,10 +168,10 @@ def test_an_interface_that_raises_fails_the_task_with_its_text():
         assert isinstance(caught.value.__cause__, RuntimeError)
 
 
-def test_spoiled_worker_functions_do_not_stop_a_task(caplog):
-    """testBadWorkerFuncs; section 5, row 23: errors are logged, not swallowed"""
+def test_failing_optional_interface_methods_do_not_stop_a_task(caplog):
+    """Port of PyMW's `testBadWorkerFuncs`. The errors must be logged, not swallowed."""
     names = ("get_available_workers", "reserve_worker", "worker_finished", "attach")
-    interface = _Wrapped(**dict.fromkeys(names, _raise))
+    interface = _FaultyInterface(**dict.fromkeys(names, _raise))
     with pymw.PyMW_Master(interface=interface, loglevel=40) as master:
         task = master.submit_task(jobs.identity, (5,))
         assert master.get_result(task)[1] == 5
@@ -180,6 +179,6 @@ def test_spoiled_worker_functions_do_not_stop_a_task(caplog):
         assert f"{name}() failed" in caplog.text
 
 
-def test_an_interface_needs_one_method():
+def test_an_interface_must_define_execute_task():
     with pytest.raises(InterfaceException, match="execute_task"):
         pymw.PyMW_Master(interface=object())

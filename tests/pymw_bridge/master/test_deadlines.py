@@ -1,4 +1,4 @@
-"""A task's timeout: each attempt has all of it, and nothing is kept for it afterwards."""
+"""Tests that each attempt gets a task's full timeout, and that deadlines do not leak tasks."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def test_a_timeout_stops_the_attempt(gated, gate):
     assert isinstance(caught.value, TimeoutError)
 
 
-def test_ended_tasks_are_let_go_long_before_their_deadline(make_master):
+def test_finished_tasks_are_garbage_collected_before_their_deadline(make_master):
     master = make_master()
     references = []
     for _ in range(300):
@@ -38,7 +38,7 @@ def test_ended_tasks_are_let_go_long_before_their_deadline(make_master):
     assert sum(reference() is not None for reference in references) < 100
 
 
-def test_a_task_that_ended_at_its_very_deadline_is_let_go(gated, gate, eventually):
+def test_a_task_that_finishes_at_its_deadline_is_garbage_collected(gated, gate, eventually):
     asked = threading.Event()
     gate.kill_task = lambda task: asked.set()
     task = gated.submit_task(jobs.null, timeout=0.01)
@@ -60,7 +60,7 @@ def test_each_attempt_has_the_whole_timeout(gated, gate):
     assert gate.killed == [task] * 3
 
 
-def test_time_begins_anew_for_a_task_that_a_pool_took_back(tmp_path, monkeypatch):
+def test_the_timeout_restarts_when_a_pool_requeues_a_task(tmp_path, monkeypatch):
     now = [100.0]
     monkeypatch.setattr(time, "monotonic", lambda: now[0])
     call = CallMaker(tmp_path).make(jobs.null, (), {})

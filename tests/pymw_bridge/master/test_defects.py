@@ -1,7 +1,4 @@
-"""The defects of 2009 that this library must not have, on every interface.
-
-The rows in the docstrings are those of the table of defects in the specification.
-"""
+"""Regression tests for known defects of the original PyMW (2009), run on the local interfaces."""
 
 from __future__ import annotations
 
@@ -26,7 +23,7 @@ PACKAGE = Path(pymw_bridge.__file__).parent
 
 
 def test_a_result_from_outside_is_never_unpickled():
-    """Row 1: a result of a volunteer is JSON with a schema; a pickle is refused unread."""
+    """A volunteer's result must be JSON that follows a schema. A pickle is rejected unread."""
 
     class Bomb:
         def __reduce__(self):
@@ -36,21 +33,21 @@ def test_a_result_from_outside_is_never_unpickled():
         ResultDocument.load(pickle.dumps(Bomb()))
 
 
-def test_only_what_talks_to_own_children_can_unpickle():
-    """Row 1: the modules that can unpickle are few, and known."""
+def test_only_modules_for_local_child_processes_can_unpickle():
+    """Only a short, fixed list of modules may import pickle."""
     allowed = {
-        "call.py",  # pickles only
-        "here.py",  # pickles only
-        "shipping/shipment.py",  # pickles only
+        "call.py",  # only writes pickles
+        "here.py",  # only writes pickles
+        "shipping/shipment.py",  # only writes pickles
         "child/bundle.py",
-        "child/locks.py",  # pickles only
+        "child/locks.py",  # only writes pickles
         "child/main.py",
         "child/fork_server.py",
         "child/run.py",
         "child/wire.py",
         "local/fork_server.py",
-        "local/pool.py",  # pickles only
-        "shipping/generators.py",  # pickles only
+        "local/pool.py",  # only writes pickles
+        "shipping/generators.py",  # only writes pickles
         "local/process.py",
         "local/settle.py",
     }
@@ -70,8 +67,7 @@ def test_only_what_talks_to_own_children_can_unpickle():
 
 
 @pytest.mark.slow
-def test_nothing_is_given_to_a_shell():
-    """Rows 3 and 4: no shell is ever asked."""
+def test_no_command_is_run_through_a_shell():
     for path in PACKAGE.rglob("*.py"):
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, ast.Call):
@@ -80,8 +76,8 @@ def test_nothing_is_given_to_a_shell():
                 assert not any(word.arg == "shell" for word in node.keywords), path
 
 
-def test_what_a_task_prints_is_only_text(interface_name, make_master, tmp_path):
-    """Row 3: prints were once run as shell commands."""
+def test_task_output_is_never_executed(interface_name, make_master, tmp_path):
+    """The original PyMW ran a task's printed output as shell commands."""
     victim = tmp_path / "victim"
     task = make_master(interface_name).submit(print, f"touch {victim}; $(touch {victim})")
     task.result()
@@ -89,10 +85,12 @@ def test_what_a_task_prints_is_only_text(interface_name, make_master, tmp_path):
     assert not victim.exists()
 
 
-def test_the_same_function_with_other_files_sees_the_other_files(
+def test_data_files_with_the_same_name_are_not_mixed_up_between_tasks(
     interface_name, make_master, tmp_path
 ):
-    """Rows 6 and 7: a second bundle of the same names is not the first."""
+    """A second bundle of data files must not be confused with an earlier bundle of the
+    same names.
+    """
     master = make_master(interface_name)
     for number in range(3):
         (tmp_path / str(number)).mkdir()
@@ -106,8 +104,10 @@ def test_the_same_function_with_other_files_sees_the_other_files(
     assert [task.result() for task in tasks] == [[f"bundle {n}"] for n in range(3)]
 
 
-def test_one_failure_leaves_the_others_alone(interface_name, make_master):
-    """Rows 16, 17 and 20: a typed error on that task only, which the error names."""
+def test_one_failure_does_not_affect_other_tasks(interface_name, make_master):
+    """A failure raises a typed error for the failed task only, and the error refers to
+    that task.
+    """
     master = make_master(interface_name, workers=2)
     tasks = [
         master.submit(jobs.divide_by_zero) if number % 3 == 0 else master.submit(abs, -number)
@@ -122,10 +122,12 @@ def test_one_failure_leaves_the_others_alone(interface_name, make_master):
             assert caught.value.task is task
 
 
-def test_results_stay_and_come_first_one_first(interface_name):
-    """Row 19: get_result twice hung for ever, and "any" was the last one."""
+def test_results_can_be_fetched_again_and_arrive_in_completion_order(interface_name):
+    """In the original PyMW, a repeated `get_result` hung, and "any result" meant the newest."""
     with pymw.PyMW_Master(get_interface(interface_name)) as master:
-        tasks = [_known(master.submit_task(jobs.identity, (number,))) for number in range(6)]
+        tasks = [
+            _wait_for_callbacks(master.submit_task(jobs.identity, (number,))) for number in range(6)
+        ]
         assert master.get_result(tasks[0])[1] == 0
         assert master.get_result(tasks[0])[1] == 0
         assert [master.get_result()[1] for _ in range(5)] == [1, 2, 3, 4, 5]
@@ -135,16 +137,16 @@ def test_results_stay_and_come_first_one_first(interface_name):
         assert master.get_result(tasks[3])[1] == 3
 
 
-def _known(task):
-    """The task, when everybody has been told of its end."""
-    told = threading.Event()
-    task.add_done_callback(lambda done: told.set())
-    assert told.wait(PLENTY)
+def _wait_for_callbacks(task):
+    """Wait until the task's done callbacks have run, and return the task."""
+    notified = threading.Event()
+    task.add_done_callback(lambda done: notified.set())
+    assert notified.wait(PLENTY)
     return task
 
 
-def test_two_threads_that_want_any_result_get_different_ones(interface_name):
-    """Row 19: one thread could starve the other."""
+def test_two_threads_that_fetch_any_result_get_different_tasks(interface_name):
+    """In the original PyMW, one thread could starve the other."""
     with pymw.PyMW_Master(get_interface(interface_name, workers=2)) as master:
         tasks = [master.submit_task(jobs.identity, (number,)) for number in range(20)]
         got = []
@@ -162,8 +164,7 @@ def test_two_threads_that_want_any_result_get_different_ones(interface_name):
         assert len(got) == 20
 
 
-def test_what_was_printed_before_a_crash_is_kept(interface_name, make_master):
-    """Row 21: the crash log."""
+def test_output_printed_before_a_crash_is_kept(interface_name, make_master):
     task = make_master(interface_name).submit(jobs.print_then_fail)
     with pytest.raises(TaskError) as caught:
         task.result()
@@ -174,8 +175,8 @@ def test_what_was_printed_before_a_crash_is_kept(interface_name, make_master):
     assert task.stdout == "last words\n"
 
 
-def test_an_exit_is_an_error_like_any_other(interface_name, make_master):
-    """Row 21: a task that calls sys.exit ends itself, not its worker or its master."""
+def test_sys_exit_is_an_ordinary_task_error(interface_name, make_master):
+    """A task that calls `sys.exit` fails, but its worker and its master keep running."""
     master = make_master(interface_name)
     with pytest.raises(TaskError) as caught:
         master.submit(jobs.exit_with, 3).result()
@@ -183,8 +184,8 @@ def test_an_exit_is_an_error_like_any_other(interface_name, make_master):
     assert master.submit(abs, -1).result() == 1
 
 
-def test_no_except_is_bare_and_no_error_passes_in_silence():
-    """Row 23: sixteen bare excepts swallowed everything."""
+def test_the_package_has_no_bare_or_silent_broad_except():
+    """The original PyMW had sixteen bare `except` clauses that swallowed every error."""
     for path in PACKAGE.rglob("*.py"):
         for node in ast.walk(ast.parse(path.read_text())):
             if isinstance(node, ast.ExceptHandler):
@@ -194,15 +195,15 @@ def test_no_except_is_bare_and_no_error_passes_in_silence():
 
 
 def test_two_hundred_tasks_from_eight_threads(interface_name, make_master):
-    """Rows 23 and 24: no submission is forgotten, and threads stay few."""
+    """No submission may be lost, and the number of threads must stay small."""
     master = make_master(interface_name, workers=2)
     tasks: list[list] = [[] for _ in range(8)]
-    most = []
+    thread_counts = []
 
     def submit(mine):
         for number in range(25):
             mine.append(master.submit(abs, -number))
-            most.append(threading.active_count())
+            thread_counts.append(threading.active_count())
 
     before = threading.active_count()
     threads = [threading.Thread(target=submit, args=(mine,)) for mine in tasks]
@@ -211,18 +212,18 @@ def test_two_hundred_tasks_from_eight_threads(interface_name, make_master):
     for thread in threads:
         thread.join()
     assert [task.result() for mine in tasks for task in mine] == list(range(25)) * 8
-    assert max(most) <= before + len(threads) + 10
+    assert max(thread_counts) <= before + len(threads) + 10
 
 
 @pytest.mark.slow
 def test_thousands_of_tasks(make_master):
-    """Row 25: 800 was the largest run ever reported."""
+    """The largest run reported for the original PyMW had 800 tasks."""
     master = make_master("multicore", workers=2)
     assert sum(master.map(abs, range(5000))) == sum(range(5000))
 
 
 def test_progress_is_reported(process_interface, make_master, tmp_path, eventually):
-    """Row 27: progress was 0 or 1."""
+    """In the original PyMW, progress was always 0 or 1."""
     flag = tmp_path / "go"
     task = make_master(process_interface).submit_task(jobs.half_way, (str(flag),))
     eventually(lambda: task.progress == 0.5)
@@ -233,14 +234,13 @@ def test_progress_is_reported(process_interface, make_master, tmp_path, eventual
 
 
 def test_progress_is_a_number_from_0_to_1(interface_name, make_master):
-    """Row 27"""
     task = make_master(interface_name).submit(jobs.report_nonsense)
     task.result()
     assert task.progress == 1.0
 
 
 def test_a_master_leaves_no_traces(interface_name, make_master, tmp_path, monkeypatch):
-    """Row 30: no directory appears where the program runs, and the root logger is not touched."""
+    """A master must not create a folder in the working directory or change the root logger."""
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
     handlers, level = list(logging.root.handlers), logging.root.level
@@ -261,12 +261,12 @@ def _with_helper(value):
     return _helper(value)
 
 
-# What stands outside the table, in the sections on submission.
+# -- Defects in task submission --
 
 
 @pytest.mark.parametrize("value", [0, "", False, 0.0, "text", {}, {"a": 1}])
 def test_a_falsy_argument_is_an_argument(interface_name, make_master, value):
-    """Section 1.2: 0 and "" meant "no arguments", and a text was taken apart."""
+    """The original PyMW treated 0 and "" as no arguments, and split a string into characters."""
     assert make_master(interface_name).submit_task(jobs.identity, value).result() == value
 
 
@@ -278,8 +278,8 @@ def test_only_none_means_no_arguments(interface_name, make_master):
     assert master.submit_task(jobs.number_of_arguments, [1, 2, 3]).result() == 3
 
 
-def test_lists_are_taken_where_tuples_were(interface_name, make_master, tmp_path):
-    """Section 1.2: a list of files was "unhashable"."""
+def test_lists_are_accepted_in_place_of_tuples(interface_name, make_master, tmp_path):
+    """In the original PyMW, a list of data files failed as "unhashable"."""
     (tmp_path / "a").write_text("A")
     task = make_master(interface_name).submit_task(
         _uses_module_and_helper, ["a"], ["math"], [_helper], [tmp_path / "a"]
@@ -295,7 +295,7 @@ def _uses_module_and_helper(name):
 
 
 def test_modules_are_imported_for_shipped_source(process_interface, make_master):
-    """Section 1.2: modules become imports, also dotted ones."""
+    """Each name in `modules` becomes an import on the worker, including dotted names."""
     task = make_master(process_interface).submit_task(
         _needs_imports, ('{"a": 1}',), modules=("json", "os.path")
     )
@@ -307,14 +307,14 @@ def _needs_imports(text):
 
 
 def test_methods_can_be_executed(interface_name, make_master):
-    """Section 1.2: a bound method lost its self."""
+    """In the original PyMW, a bound method lost its `self`."""
     task = make_master(interface_name).submit_task(jobs.Point(1, 2).moved, (3,))
     assert task.result() == jobs.Point(4, 2)
 
 
 @pytest.mark.parametrize("kind", [TypeError, TaskException])
 def test_a_lambda_is_refused_at_submission(interface_name, make_master, kind):
-    """Section 1.2: a lambda was a syntax error on the worker."""
+    """In the original PyMW, a lambda caused a syntax error on the worker."""
     with pytest.raises(kind, match="lambda"):
         make_master(interface_name).submit(lambda: 1)
 
@@ -325,7 +325,7 @@ def test_a_closure_is_refused_at_submission(interface_name, make_master):
 
 
 def test_equal_names_of_data_files_are_refused(interface_name, make_master, tmp_path):
-    """Section 1.2: one overwrote the other."""
+    """In the original PyMW, one data file overwrote the other."""
     for name in ("one", "two"):
         (tmp_path / name).mkdir()
         (tmp_path / name / "x").write_text(name)
@@ -340,7 +340,7 @@ def test_equal_names_of_data_files_are_refused(interface_name, make_master, tmp_
 
 @pytest.mark.parametrize("name", ["", ".", "..", "../x", "a/b", "/etc/x", "a\0b"])
 def test_a_data_file_cannot_leave_its_directory(make_master, tmp_path, name):
-    """Section 2: the names in the zip were not looked at."""
+    """The original PyMW did not validate the file names in its zip archive."""
     (tmp_path / "x").write_text("x")
     with pytest.raises(TaskException, match="plain file name"):
         make_master("inline").submit_task(jobs.null, data_files=[(tmp_path / "x", name)])
@@ -351,10 +351,8 @@ def test_a_missing_data_file_is_refused_at_submission(make_master, tmp_path):
         make_master("inline").submit_task(jobs.null, data_files=[tmp_path / "nothing"])
 
 
-def test_a_script_is_run_and_what_it_emits_first_is_its_result(
-    interface_name, make_master, tmp_path
-):
-    """Section 1.2: the path of a script could not work at all."""
+def test_the_first_value_that_a_script_emits_is_its_result(interface_name, make_master, tmp_path):
+    """In the original PyMW, submitting the path of a script did not work at all."""
     script = tmp_path / "script.py"
     script.write_text(
         "import sys\n"
@@ -368,9 +366,7 @@ def test_a_script_is_run_and_what_it_emits_first_is_its_result(
     assert task.stdout == "['1', '2']\n"
 
 
-def test_the_name_of_the_main_program_is_a_word_like_any_other(
-    interface_name, make_master, tmp_path
-):
+def test_the_string_dunder_main_is_an_ordinary_argument(interface_name, make_master, tmp_path):
     master = make_master(interface_name)
     assert master.submit(jobs.identity, "__main__").result() == "__main__"
     (tmp_path / "script.py").write_text("pymw_emit_result(pymw_input[0])")

@@ -1,4 +1,4 @@
-"""How a master ends: waiting for its tasks, cancelling them, or leaving them to others."""
+"""Tests for shutting down a master: waiting for its tasks, cancelling them or leaving them."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def test_shutdown_without_waiting_lets_the_tasks_end(gate):
     master.shutdown(wait=True)
 
 
-def test_shutdown_can_cancel_what_has_not_begun(gate):
+def test_shutdown_can_cancel_queued_tasks(gate):
     master = Master(gate)
     running = master.submit(jobs.null)
     gate.wait()
@@ -64,7 +64,7 @@ if __name__ == "__main__":
 
 
 @pytest.mark.slow
-def test_a_program_that_does_not_wait_ends_when_its_tasks_have(tmp_path):
+def test_a_program_that_does_not_wait_exits_only_after_its_tasks(tmp_path):
     done, program = tmp_path / "done", tmp_path / "program.py"
     program.write_text(PROGRAM.format(done=str(done)))
     root = str(Path(__file__).parents[3])
@@ -72,7 +72,7 @@ def test_a_program_that_does_not_wait_ends_when_its_tasks_have(tmp_path):
     assert done.exists()
 
 
-def test_ctrl_c_inside_with_stops_everything(gate):
+def test_ctrl_c_inside_the_with_block_cancels_all_tasks(gate):
     tasks = []
 
     def program():
@@ -87,7 +87,7 @@ def test_ctrl_c_inside_with_stops_everything(gate):
     assert gate.killed == tasks[:1]
 
 
-def test_leaving_a_durable_interface_keeps_what_can_be_found_again(gate):
+def test_leaving_a_durable_interface_keeps_tasks_that_have_a_key(gate):
     gate.durable = True
     master = Master(gate)
     begun = master.submit_task(jobs.null, key="begun")
@@ -104,7 +104,7 @@ def test_leaving_a_durable_interface_keeps_what_can_be_found_again(gate):
     assert begun.state is TaskState.LEFT
 
 
-def test_a_master_that_leaves_begins_nothing_any_more(gate):
+def test_a_leaving_master_starts_no_more_tasks(gate):
     begun = []
 
     def kill_task(task):
@@ -120,7 +120,7 @@ def test_a_master_that_leaves_begins_nothing_any_more(gate):
     assert all(task.cancelled() for task in tasks)
 
 
-def test_leaving_cancels_what_an_interface_cannot_keep(gate):
+def test_leaving_a_non_durable_interface_cancels_its_tasks(gate):
     master = Master(gate)
     task = master.submit_task(jobs.null, key="begun")
     gate.wait()

@@ -1,6 +1,7 @@
-"""Programs as people write them: what their functions use is there on every interface.
+"""Tests that the globals which a typical program's functions use are shipped on every interface.
 
-Each is a main program that knows a `master`; what it leaves in `result` must not depend on it.
+Each sample runs as the main program with a predefined `master`. The value that it assigns to
+`result` must not depend on the interface.
 """
 
 from __future__ import annotations
@@ -315,7 +316,7 @@ PROGRAMS = {
         "no 1",
     ),
 }
-# Arguments and results that are no JSON, which volunteers cannot have.
+# Programs with non-JSON arguments or results, which remote interfaces do not support.
 OBJECTS = {
     "generators that are called or passed": (
         """
@@ -394,7 +395,7 @@ OBJECTS = {
 }
 
 
-BESIDE = {
+SIBLING_MODULES = {
     "helpers_beside": """
 import more_beside as m
 from more_beside import more
@@ -420,9 +421,9 @@ result = master.submit(f).result()
 
 
 def results_of(master, programs, folder):
-    """What each program says, run as the main program of this process."""
+    """Run each program as `__main__`, and return a dict of its `result` or its error message."""
     results = {}
-    for name, text in BESIDE.items():
+    for name, text in SIBLING_MODULES.items():
         (folder / f"{name}.py").write_text(text)
     sys.path.insert(0, str(folder))
     try:
@@ -436,7 +437,7 @@ def results_of(master, programs, folder):
                 results[name] = str(error)
     finally:
         sys.path.remove(str(folder))
-        for name in BESIDE:
+        for name in SIBLING_MODULES:
             sys.modules.pop(name, None)
     return results
 
@@ -451,9 +452,11 @@ def check_results(programs, results):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("interface", INTERFACES)
-def test_everyday_programs_give_the_same_everywhere(interface, interface_of, tmp_path):
+def test_typical_programs_give_the_same_results_on_every_interface(
+    interface, interface_of, tmp_path
+):
     programs = PROGRAMS if interface in VOLUNTEERS else PROGRAMS | OBJECTS
-    if interface in ("generic", "multicore", *VOLUNTEERS):  # the others have it at hand
+    if interface in ("generic", "multicore", *VOLUNTEERS):  # Other interfaces run in this process.
         programs = programs | {"an open file": (FAILS_ELSEWHERE, "'log' is not defined: its value")}
     if interface in VOLUNTEERS:
         programs["tasks of tasks"] = (OBJECTS["tasks of tasks"][0], "own machine can submit tasks")
@@ -474,17 +477,17 @@ with Master(get_interface("multicore")) as master:
 
 
 def test_a_program_needs_no_file(tmp_path):
-    """`python -c`, `python < file`; what came through a pipe cannot be read again."""
+    """Programs from `python -c` and `python < file` work, but piped source cannot be read again."""
     (tmp_path / "program").write_text(SMALL)
     environment = {**os.environ, "PYTHONPATH": str(Path(__file__).resolve().parents[3])}
 
-    def said(*words, **options):
+    def run_python(*args, **options):
         done = subprocess.run(
-            [sys.executable, *words], env=environment, capture_output=True, text=True, **options
+            [sys.executable, *args], env=environment, capture_output=True, text=True, **options
         )
         return done.stdout or done.stderr.splitlines()[-1]
 
-    assert said("-c", SMALL) == "4.0\n"
+    assert run_python("-c", SMALL) == "4.0\n"
     with open(tmp_path / "program") as file:
-        assert said(stdin=file) == "4.0\n"
-    assert "define it in a file" in said(input=SMALL)
+        assert run_python(stdin=file) == "4.0\n"
+    assert "define it in a file" in run_python(input=SMALL)

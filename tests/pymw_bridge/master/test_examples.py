@@ -1,4 +1,4 @@
-"""The examples and the benchmark: each is a program that runs."""
+"""Smoke tests for the PyMW example programs and the null task benchmark."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def run(name, *words):
     )
 
 
-def test_no_example_is_forgotten():
+def test_every_example_is_tested():
     assert sorted(path.stem for path in EXAMPLES.glob("*.py")) == sorted(name for name, *_ in RUNS)
 
 
@@ -46,7 +46,7 @@ def test_an_example_runs_on_each_interface(name, words, expected, interface_name
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [name for name, *_ in RUNS])
-def test_an_example_explains_itself_and_refuses_nonsense(name):
+def test_an_example_has_help_and_rejects_invalid_options(name):
     shown = run(name, "--help")
     assert shown.returncode == 0
     assert "--interface" in shown.stdout
@@ -63,7 +63,7 @@ def test_a_missing_file_is_refused():
     assert "Traceback" not in refused.stderr
 
 
-def test_the_same_simulation_gives_the_same_lines():
+def test_the_simulation_example_is_deterministic():
     assert run("worker_sim").stdout == run("worker_sim").stdout
 
 

@@ -1,4 +1,4 @@
-"""What gets stuck in the first interface is run by the second, once."""
+"""Tests that `FallbackInterface` runs a stalled task on its second interface exactly once."""
 
 from __future__ import annotations
 
@@ -21,8 +21,8 @@ from tests.pymw_bridge.master import jobs
 from tests.timeouts import PLENTY
 
 
-class Crowd:
-    """A first interface whose hosts do what a test says; its tasks stay until then."""
+class FakeRemoteInterface:
+    """A fake first interface that holds each task until the test finishes or stalls it."""
 
     returns_at_once = True
     durable = True
@@ -57,7 +57,7 @@ class Crowd:
 
 @pytest.fixture
 def crowd():
-    return Crowd()
+    return FakeRemoteInterface()
 
 
 @pytest.fixture
@@ -65,20 +65,20 @@ def master(make_master, crowd):
     return make_master(FallbackInterface(crowd, get_interface("multicore"), patience=0.02))
 
 
-def test_a_task_that_gets_on_stays_with_the_first(master, crowd, eventually):
+def test_a_task_that_makes_progress_stays_on_the_first_interface(master, crowd, eventually):
     task = master.submit(jobs.identity, 3)
-    leg = crowd.next()
-    leg.task_started()
-    leg.set_progress(0.5)
+    proxy = crowd.next()
+    proxy.task_started()
+    proxy.set_progress(0.5)
     eventually(lambda: len(crowd.asked) > 2)
     assert (task.state, task.progress, task.moved) == (TaskState.RUNNING, 0.5, "")
-    leg.set_output("said", "warned")
-    leg.task_finished(None, 42)
+    proxy.set_output("said", "warned")
+    proxy.task_finished(None, 42)
     assert task.result(timeout=PLENTY) == 42
     assert (task.stdout, task.stderr, crowd.killed) == ("said", "warned", [])
 
 
-def test_a_stuck_task_is_cancelled_there_and_run_by_the_second(master, crowd, caplog):
+def test_a_stalled_task_is_cancelled_and_run_on_the_second_interface(master, crowd, caplog):
     caplog.set_level("INFO", logger="pymw_bridge")
     task = master.submit(jobs.identity, 3)
     crowd.next()
@@ -91,7 +91,7 @@ def test_a_stuck_task_is_cancelled_there_and_run_by_the_second(master, crowd, ca
     assert master.status()["interface"]["moved"] == 1
 
 
-def test_a_first_that_comes_back_has_what_the_second_had_no_room_for(
+def test_a_recovered_first_interface_keeps_tasks_that_were_not_moved_yet(
     master, crowd, tmp_path, eventually
 ):
     flag = tmp_path / "flag"
@@ -101,57 +101,57 @@ def test_a_first_that_comes_back_has_what_the_second_had_no_room_for(
     eventually(lambda: len(crowd.killed) >= 2 and any(task.progress for task in tasks))
     crowd.stuck = ""
     flag.touch()
-    for leg in crowd.held:
-        leg.task_finished(None, "in the lab")
+    for proxy in crowd.held:
+        proxy.task_finished(None, "in the lab")
     assert sorted(task.result(PLENTY) for task in tasks) == 2 * ["done"] + 4 * ["in the lab"]
 
 
-def test_while_the_first_stays_away_the_second_gets_all(master, crowd):
+def test_all_tasks_move_while_the_first_interface_is_unavailable(master, crowd):
     crowd.stuck = "the lab is away"
     assert list(master.map(jobs.identity, range(50), timeout=PLENTY)) == list(range(50))
 
 
-def test_progress_begins_anew_with_the_second(master, crowd, tmp_path, eventually):
+def test_progress_restarts_on_the_second_interface(master, crowd, tmp_path, eventually):
     flag = tmp_path / "flag"
     task = master.submit(jobs.half_way, str(flag))
-    leg = crowd.next()
-    leg.task_started()
-    leg.set_progress(0.9)
+    proxy = crowd.next()
+    proxy.task_started()
+    proxy.set_progress(0.9)
     crowd.stuck = "its host has gone"
     eventually(lambda: task.progress == 0.5)
-    leg.set_progress(1.0)
+    proxy.set_progress(1.0)
     assert task.progress == 0.5
     flag.touch()
     assert task.result(timeout=PLENTY) == "done"
 
 
-def test_what_the_first_finds_out_later_counts_no_more(master, crowd, eventually):
+def test_a_late_result_from_the_first_interface_is_ignored(master, crowd, eventually):
     task = master.submit(jobs.identity, "of the second")
-    leg = crowd.next()
+    proxy = crowd.next()
     crowd.stuck = "its host has gone"
     eventually(lambda: task.moved)
-    leg.task_finished(None, "of the first")
+    proxy.task_finished(None, "of the first")
     assert task.result(timeout=PLENTY) == "of the second"
 
 
-def test_a_task_that_its_hosts_failed_moves_too(master, crowd):
+def test_a_task_whose_workunit_failed_moves_to_the_second_interface(master, crowd):
     task = master.submit(jobs.identity, 5)
-    leg = crowd.next()
-    leg.task_finished(leg.failure("three hosts gave it up", WorkunitFailed))
+    proxy = crowd.next()
+    proxy.task_finished(proxy.failure("three hosts gave it up", WorkunitFailed))
     assert task.result(timeout=PLENTY) == 5
     assert task.moved == "three hosts gave it up"
 
 
-def test_an_error_of_the_program_is_the_result(master, crowd):
+def test_an_exception_in_the_task_does_not_trigger_the_fallback(master, crowd):
     task = master.submit(jobs.identity, 5)
-    leg = crowd.next()
-    leg.task_finished(leg.failure("by zero", exc_type="ZeroDivisionError"))
+    proxy = crowd.next()
+    proxy.task_finished(proxy.failure("by zero", exc_type="ZeroDivisionError"))
     with pytest.raises(TaskError, match="by zero") as caught:
         task.result(timeout=PLENTY)
     assert (caught.value.task, task.moved) == (task, "")
 
 
-def test_retries_of_a_moved_task_stay_with_the_second(master, crowd, tmp_path):
+def test_retries_of_a_moved_task_stay_on_the_second_interface(master, crowd, tmp_path):
     task = master.submit_task(jobs.die_until, (str(tmp_path), 2), retries=2)
     crowd.next()
     crowd.stuck = "no host asked for work"
@@ -159,7 +159,7 @@ def test_retries_of_a_moved_task_stay_with_the_second(master, crowd, tmp_path):
     assert len(crowd.held) == 1
 
 
-def test_a_time_limit_holds_with_the_second(master, crowd):
+def test_the_timeout_is_enforced_on_the_second_interface(master, crowd):
     task = master.submit_task(jobs.hang, timeout=0.3)
     crowd.next()
     crowd.stuck = "no host asked for work"
@@ -169,7 +169,7 @@ def test_a_time_limit_holds_with_the_second(master, crowd):
 
 
 @pytest.mark.parametrize("moved", [False, True])
-def test_a_cancelled_task_ends_wherever_it_is(master, crowd, eventually, moved):
+def test_a_cancelled_task_is_stopped_on_either_interface(master, crowd, eventually, moved):
     task = master.submit(jobs.hang)
     crowd.next()
     if moved:
@@ -180,32 +180,32 @@ def test_a_cancelled_task_ends_wherever_it_is(master, crowd, eventually, moved):
     eventually(lambda: not master.status()["interface"]["second"]["tasks_in_flight"])
 
 
-def test_a_task_cancelled_on_its_way_begins_nowhere(make_master, crowd, eventually):
-    on_its_way, cancelled = threading.Event(), threading.Event()
+def test_a_task_cancelled_during_dispatch_does_not_run(make_master, crowd, eventually):
+    dispatching, cancelled = threading.Event(), threading.Event()
 
     class Slow(FallbackInterface):
         def execute_batch(self, tasks):
-            on_its_way.set()
+            dispatching.set()
             assert cancelled.wait(timeout=PLENTY)
             super().execute_batch(tasks)
 
     master = make_master(Slow(crowd, get_interface("inline"), patience=60))
     late = master.submit(jobs.null)
-    assert on_its_way.wait(timeout=PLENTY)
+    assert dispatching.wait(timeout=PLENTY)
     assert late.cancel()
     cancelled.set()
     following = master.submit(jobs.null)
-    eventually(lambda: any(leg.outer is following for leg in crowd.held))
-    # The late one may have come so far as to be killed there, or not even that.
+    eventually(lambda: any(proxy.outer is following for proxy in crowd.held))
+    # The cancelled task either reached the first interface and was killed, or never arrived.
     eventually(lambda: len(crowd.held) - len(crowd.killed) == 1)
-    (leg,) = (leg for leg in crowd.held if leg not in crowd.killed)
-    assert leg.outer is following
-    leg.task_finished(None, "fine")
+    (proxy,) = (proxy for proxy in crowd.held if proxy not in crowd.killed)
+    assert proxy.outer is following
+    proxy.task_finished(None, "fine")
     assert following.result(timeout=PLENTY) == "fine"
     master.shutdown()
 
 
-def test_a_key_may_come_back_while_its_task_is_being_cancelled(make_master, crowd):
+def test_a_key_can_be_resubmitted_while_its_task_is_being_cancelled(make_master, crowd):
     again = []
 
     class Slow(FallbackInterface):
@@ -223,7 +223,7 @@ def test_a_key_may_come_back_while_its_task_is_being_cancelled(make_master, crow
     assert again[0].result(timeout=PLENTY) == "fine"
 
 
-def test_a_task_must_suit_both(make_master, crowd):
+def test_a_task_must_be_accepted_by_both_interfaces(make_master, crowd):
     def refuse(task):
         raise TaskException("not for volunteers")
 
@@ -233,12 +233,12 @@ def test_a_task_must_suit_both(make_master, crowd):
         master.submit(jobs.null)
 
 
-def test_an_interface_that_cannot_tell_keeps_its_tasks(make_master):
+def test_an_interface_that_cannot_report_stalls_keeps_its_tasks(make_master):
     master = make_master(FallbackInterface("inline", "inline", patience=0.01))
     assert master.submit(jobs.identity, 1).result(timeout=PLENTY) == 1
 
 
-def test_a_master_that_leaves_leaves_tasks_with_keys_to_the_first(crowd):
+def test_leaving_keeps_tasks_with_keys_on_the_first_interface(crowd):
     master = Master(FallbackInterface(crowd, get_interface("multicore"), patience=60))
     kept = master.submit_task(jobs.null, key="kept")
     lost = master.submit_task(jobs.identity, (1,))
@@ -246,10 +246,10 @@ def test_a_master_that_leaves_leaves_tasks_with_keys_to_the_first(crowd):
         crowd.next()
     master.leave()
     assert (kept.state, lost.state) == (TaskState.LEFT, TaskState.CANCELLED)
-    assert [leg.key for leg in crowd.killed] == [None]
+    assert [proxy.key for proxy in crowd.killed] == [None]
     assert crowd.closed is True
 
 
-def test_a_name_that_is_no_interface_is_refused():
+def test_an_unknown_interface_name_is_rejected():
     with pytest.raises(InterfaceException, match="unknown interface 'nowhere'"):
         FallbackInterface("inline", "nowhere")

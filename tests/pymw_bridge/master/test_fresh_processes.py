@@ -1,4 +1,4 @@
-"""What processes of `generic` find when they begin, and where their modules come from."""
+"""Tests for preloaded modules and import paths in the `generic` interface's fresh processes."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ NEEDS_PYMW = """
 
 @pytest.fixture
 def program(tmp_path, monkeypatch):
-    """The directory of a program with a module whose functions need PyMW."""
+    """Return a program directory with a module whose functions need `pymw_bridge`."""
     (tmp_path / "needs_pymw.py").write_text(textwrap.dedent(NEEDS_PYMW))
     monkeypatch.syspath_prepend(tmp_path)
     return tmp_path
@@ -37,25 +37,25 @@ def program(tmp_path, monkeypatch):
 
 @pytest.fixture
 def experienced(make_master, program, eventually):
-    """A master whose fresh processes have PyMW at hand, because tasks before had to import it."""
+    """Return a master whose fresh processes preload `pymw_bridge`, as earlier tasks imported it."""
     master = make_master("generic")
     assert not master.submit_task("needs_pymw:was_ready").result()
     eventually(lambda: master.submit_task("needs_pymw:was_ready").result())
     return master
 
 
-def test_what_forks_fresh_processes_has_no_thread_that_could_hold_a_lock(experienced):
+def test_the_fork_server_has_no_extra_thread_that_could_hold_a_lock(experienced):
     assert experienced.submit_task("needs_pymw:threads_of_parent").result() == 1
 
 
-def test_a_module_of_the_program_goes_before_one_that_is_at_hand(experienced, program):
+def test_a_module_of_the_program_takes_precedence_over_a_preloaded_module(experienced, program):
     assert experienced.submit_task("needs_pymw:whose_statistics").result() == "Python's"
     (program / "statistics.py").write_text("owner = 'the program'")
     assert experienced.submit_task("needs_pymw:whose_statistics").result() == "the program"
     assert not experienced.submit_task("needs_pymw:was_ready").result()
 
 
-def test_a_folder_of_the_program_hides_no_module(experienced, program):
+def test_a_plain_folder_does_not_shadow_a_preloaded_module(experienced, program):
     (program / "statistics").mkdir()
     assert experienced.submit_task("needs_pymw:whose_statistics").result() == "Python's"
     assert experienced.submit_task("needs_pymw:was_ready").result()
@@ -63,7 +63,7 @@ def test_a_folder_of_the_program_hides_no_module(experienced, program):
 
 @pytest.fixture
 def other_python(tmp_path):
-    """An interpreter with a standard library of its own: another path to the same files."""
+    """Return a copy of the interpreter that finds the same standard library under another path."""
     library = Path(os.__file__).parent
     own = tmp_path / "other" / library.relative_to(sys.base_prefix)
     own.parent.mkdir(parents=True)

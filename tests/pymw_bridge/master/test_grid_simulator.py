@@ -1,4 +1,6 @@
-"""The grid simulator as programs of 2008 use it, and as programs of release 0.1.0 do."""
+"""Tests for the grid simulator, as used by legacy PyMW programs and by programs for
+release 0.1.0.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +22,7 @@ def simulator():
 
 @pytest.fixture
 def simulate(simulator):
-    """simulate(function, inputs, matcher) -> results in the order of submission"""
+    """Provide `simulate(function, inputs, matcher)`, which returns results in submission order."""
 
     def run(function, inputs, matcher=None):
         with pymw.PyMW_Master(interface=simulator, scheduler_func=matcher) as master:
@@ -35,7 +37,7 @@ def instructions(worker, number=600):
     return number / worker.speed
 
 
-def test_a_task_says_what_it_costs_on_a_worker(simulator, simulate):
+def test_a_task_returns_its_cost_on_a_worker(simulator, simulate):
     simulator.generate_workers(2, lambda number: 1.0 + number, lambda: 1.0)
     assert simulate(instructions, [None] * 3) == [600, 300, 300]
     assert [worker.tasks_done for worker in simulator.hosts] == [1, 2]
@@ -45,7 +47,7 @@ def test_a_task_says_what_it_costs_on_a_worker(simulator, simulate):
     assert status["virtual_seconds"] == 600
 
 
-def test_a_worker_takes_longer_while_others_use_it(simulator, simulate):
+def test_a_task_takes_longer_on_a_partly_available_worker(simulator, simulate):
     simulator.generate_workers(1, lambda: 1, lambda: [(100, 0.5), (100, 0.0), (1000, 1.0)])
     assert simulate(instructions, [(150,)]) == [150]
     status = simulator.get_status()
@@ -65,7 +67,9 @@ def estimate(worker):
         (([], []), 150),
     ],
 )
-def test_a_simulation_speaks_as_that_of_2008(simulator, available, wall):
+def test_a_simulation_supports_the_legacy_availability_and_status_formats(
+    simulator, available, wall
+):
     simulator.generate_workers(2, lambda number: 2, lambda number: available)
     with pymw.PyMW_Master(interface=simulator) as master:
         for task in [master.submit_task(estimate) for _ in range(2)]:
@@ -75,7 +79,7 @@ def test_a_simulation_speaks_as_that_of_2008(simulator, available, wall):
     assert status["cur_sim_time"] == status["median_wall_time"] == wall
 
 
-def test_a_matcher_sees_the_workers_that_are_done_first(simulator, simulate):
+def test_a_matcher_is_offered_the_workers_that_finish_first(simulator, simulate):
     simulator.add_worker(VirtualHost("slow", speed=1.0))
     simulator.add_worker(VirtualHost("fast", speed=10.0))
 
@@ -103,18 +107,20 @@ class Study:
         ("tests.pymw_bridge.master.test_grid_simulator:instructions", (40,), 40),
     ],
 )
-def test_any_function_can_be_asked(simulator, simulate, function, arguments, seconds):
+def test_methods_partials_and_references_work_as_cost_functions(
+    simulator, simulate, function, arguments, seconds
+):
     simulator.add_worker(VirtualHost("one"))
     assert simulate(function, [arguments]) == [seconds]
 
 
-def test_what_is_no_number_of_seconds_fails_the_task(simulator, simulate):
+def test_a_non_numeric_cost_fails_the_task(simulator, simulate):
     simulator.add_worker(VirtualHost("one"))
     with pytest.raises(pymw.TaskException, match="seconds, not 'much'"):
         simulate(functools.partial(answering, answer="much"), [None])
 
 
-def test_an_error_shows_the_lines_of_the_program_alone(simulator, simulate):
+def test_a_traceback_contains_only_the_frames_of_the_program(simulator, simulate):
     simulator.add_worker(VirtualHost("one"))
     with pytest.raises(pymw.TaskException, match="division by zero") as caught:
         simulate(instructions_of_nobody, [None])
@@ -131,8 +137,8 @@ def instructions_of_nobody(worker):
     return 1 / 0
 
 
-def test_without_workers_of_the_program_tasks_really_run():
-    """As in release 0.1.0."""
+def test_tasks_really_run_if_the_program_adds_no_workers():
+    """Programs written for release 0.1.0 rely on this behaviour."""
     for simulator in (GridSimulatorInterface(2, cost=5.0), GridSimulatorInterface(trace_files=[])):
         with pymw.PyMW_Master(interface=simulator) as master:
             task = master.submit_task(jobs.add, (3, 4))
@@ -140,6 +146,6 @@ def test_without_workers_of_the_program_tasks_really_run():
 
 
 @pytest.mark.parametrize("arguments", [{"trace_files": ["a.tab"]}, {"workers": ["a.tab"]}])
-def test_trace_files_are_refused_in_a_sentence(arguments):
+def test_trace_files_are_rejected_with_a_hint(arguments):
     with pytest.raises(pymw.InterfaceException, match=r"add_worker.* or generate_workers"):
         GridSimulatorInterface(**arguments)

@@ -1,4 +1,4 @@
-"""Journals: what a program that is run again finds done."""
+"""Tests for journals, which let a restarted program reuse the results of finished tasks."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def path(tmp_path):
 def test_a_finished_task_is_restored_and_not_computed_again(
     interface_name, make_master, path, tmp_path
 ):
-    """Section 5, row 26: the state was lost with the master."""
+    """The original PyMW lost all results when the master exited."""
     for _ in range(3):
         master = make_master(interface_name, journal=path)
         tasks = [
@@ -68,7 +68,7 @@ def test_a_failure_is_tried_again_by_the_next_run(make_master, path, tmp_path):
         assert len(journal) == 0
 
 
-def test_equal_submissions_are_different_experiments(make_master, path, tmp_path):
+def test_identical_submissions_are_separate_tasks(make_master, path, tmp_path):
     for _ in range(2):
         master = make_master(journal=path)
         for task in [master.submit_task(jobs.leave_a_mark, (str(tmp_path), "x")) for _ in "abc"]:
@@ -77,7 +77,7 @@ def test_equal_submissions_are_different_experiments(make_master, path, tmp_path
     assert (tmp_path / "x").read_text() == "xxx"
 
 
-def test_a_value_that_is_no_json_is_computed_again(make_master, path, caplog):
+def test_a_result_that_cannot_be_saved_is_computed_again(make_master, path, caplog):
     for _ in range(2):
         master = make_master(journal=path)
         assert master.submit_task(jobs.Point, (1, 2), key="k").result() == jobs.Point(1, 2)
@@ -85,7 +85,7 @@ def test_a_value_that_is_no_json_is_computed_again(make_master, path, caplog):
     assert "cannot be saved in the journal: a Point cannot be written" in caplog.text
 
 
-def test_a_journal_that_cannot_write_does_not_cost_the_result(make_master, caplog):
+def test_a_journal_write_error_does_not_lose_the_result(make_master, caplog):
     class Broken:
         def find(self, key):
             return None
@@ -101,8 +101,8 @@ def test_a_journal_that_cannot_write_does_not_cost_the_result(make_master, caplo
 
 
 @contextlib.contextmanager
-def a_full_disk(most_bytes):
-    """No file grows beyond so many bytes."""
+def full_disk(most_bytes):
+    """Simulate a full disk by limiting every file's size to `max_bytes`."""
     before = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (most_bytes, before[1]))
     try:
@@ -111,30 +111,30 @@ def a_full_disk(most_bytes):
         resource.setrlimit(resource.RLIMIT_FSIZE, before)
 
 
-def test_an_entry_that_was_half_written_spoils_no_later_one(path):
+def test_a_partly_written_entry_does_not_corrupt_later_entries(path):
     with FileJournal(path) as journal:
         journal.record([Entry("a", 1)])
-        with a_full_disk(path.stat().st_size + 10), pytest.raises(OSError, match="too large"):
+        with full_disk(path.stat().st_size + 10), pytest.raises(OSError, match="too large"):
             journal.record([Entry("b", 2)])
         journal.record([Entry("c", 3)])
     with FileJournal(path) as journal:
         assert [journal.find(key) and journal.find(key).value for key in "abc"] == [1, None, 3]
 
 
-def test_one_journal_serves_one_program(path):
+def test_a_journal_can_be_opened_only_once_at_a_time(path):
     with FileJournal(path), pytest.raises(JournalError, match="in use"):
         FileJournal(path)
     FileJournal(path).close()
 
 
-def test_a_file_that_is_no_journal_is_refused_and_not_touched(path):
+def test_a_file_that_is_not_a_journal_is_rejected_and_unchanged(path):
     path.write_text("my diary\nsecond line\n")
     with pytest.raises(JournalError, match="is not a journal"):
         FileJournal(path)
     assert path.read_text() == "my diary\nsecond line\n"
 
 
-def test_a_directory_that_does_not_exist_is_said_so(tmp_path):
+def test_a_missing_directory_is_reported(tmp_path):
     with pytest.raises(JournalError, match="cannot be opened"):
         FileJournal(tmp_path / "no" / "journal")
 
@@ -168,7 +168,7 @@ values = st.recursive(
     cut=st.integers(min_value=0, max_value=10_000),
     more=values,
 )
-def test_a_journal_cut_anywhere_gives_what_was_whole_and_goes_on(
+def test_a_truncated_journal_keeps_complete_entries_and_can_be_appended_to(
     tmp_path_factory, entries, cut, more
 ):
     path = tmp_path_factory.mktemp("journal") / "j"
@@ -209,8 +209,11 @@ PROGRAM = """
 """
 
 
-def anybody_has(variable):
-    """Whether a process runs with this in its environment, as workers have it of their master."""
+def any_process_has(variable):
+    """Return True if any process has `variable` ("NAME=value") in its environment.
+
+    Workers inherit their master's environment, so this finds surviving workers.
+    """
     for environment in Path("/proc").glob("[0-9]*/environ"):
         with contextlib.suppress(OSError):
             if variable.encode() in environment.read_bytes().split(b"\0"):
@@ -219,8 +222,8 @@ def anybody_has(variable):
 
 
 @pytest.mark.slow
-def test_a_program_killed_again_and_again_computes_each_task_once(tmp_path, eventually):
-    """Section 5, row 26. A task may begin again whose end nobody had seen; no other may."""
+def test_a_repeatedly_killed_program_computes_each_task_once(tmp_path, eventually):
+    """Only a task whose completion was not yet recorded may run again."""
     temporary = tmp_path / "temporary"
     temporary.mkdir()
     marks = tmp_path / "marks"
@@ -244,7 +247,7 @@ def test_a_program_killed_again_and_again_computes_each_task_once(tmp_path, even
                     run.send_signal(signal.SIGKILL)
                     break
         known_done = limit
-        eventually(lambda: not anybody_has(f"TMPDIR={temporary}"))
+        eventually(lambda: not any_process_has(f"TMPDIR={temporary}"))
     torn = (tmp_path / "journal").read_bytes()
     (tmp_path / "journal").write_bytes(torn + b'{"key": "torn')
     lines = torn.splitlines()[1:]
@@ -259,7 +262,7 @@ def test_a_program_killed_again_and_again_computes_each_task_once(tmp_path, even
     assert len(os.listdir(marks)) == 300
 
 
-def test_keys_name_code_input_and_files(tmp_path):
+def test_keys_depend_on_code_input_and_files(tmp_path):
     maker = CallMaker(tmp_path)
     file = tmp_path / "data"
 
@@ -290,8 +293,8 @@ def test_a_key_changes_with_the_file_of_a_script(tmp_path):
     assert len(keys) == 2
 
 
-def test_an_object_of_ones_own_can_be_the_journal(make_master):
-    """On a site the rows of jobs are the journal."""
+def test_a_custom_object_can_be_the_journal(make_master):
+    """The tournament site uses its job rows as the journal."""
 
     class Rows:
         def __init__(self):
@@ -323,7 +326,7 @@ def work(x):
 """
 
 
-def test_a_function_of_the_main_program_is_other_work_when_its_helpers_are(tmp_path, monkeypatch):
+def test_the_key_of_a_main_program_function_depends_on_its_helpers(tmp_path, monkeypatch):
     def key_with(step):
         (tmp_path / "program.py").write_text(WITH_HELPER.format(step=step))
         linecache.checkcache()
@@ -336,7 +339,7 @@ def test_a_function_of_the_main_program_is_other_work_when_its_helpers_are(tmp_p
     assert key_with(1) == key_with(1) != key_with(22)
 
 
-def test_the_journal_of_a_later_version_is_left_to_it(tmp_path):
+def test_a_journal_of_a_later_version_is_rejected_and_unchanged(tmp_path):
     path = tmp_path / "results.journal"
     path.write_bytes(b'{"format":"pymw-journal/2"}\n[1]\n')
     with pytest.raises(JournalError, match="another version"):

@@ -1,4 +1,4 @@
-"""Map-reduce."""
+"""Tests for `MapReduce` and for splitting its input."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.pymw_bridge.master import jobs
 
 
 @pytest.mark.parametrize("reducers", [-1, 1, 3])
-def test_all_is_mapped_and_reduced(make_master, reducers):
+def test_all_input_is_mapped_and_reduced(make_master, reducers):
     master = make_master("multicore", workers=2)
     task = MapReduce(master).submit(
         jobs.squares, jobs.total, 4, list(range(1, 21)), red_worker=reducers
@@ -32,27 +32,27 @@ def test_reducers_get_the_map_results_in_order(make_master):
     assert task.result() == ["abcdefghij"]
 
 
-def test_a_map_that_fails_fails_the_whole(make_master):
-    """The original never finished."""
+def test_a_failing_map_fails_the_whole_task(make_master):
+    """In the original PyMW, the map-reduce task never finished in this case."""
     task = MapReduce(make_master()).submit(jobs.fail_if_negative, jobs.total, 3, [1, -2, 3])
     with pytest.raises(TaskError, match="negative") as caught:
         task.result()
     assert caught.value.task in task.parts
 
 
-def test_a_reduce_that_fails_fails_the_whole(make_master):
+def test_a_failing_reduce_fails_the_whole_task(make_master):
     task = MapReduce(make_master()).submit(jobs.identity, jobs.fail_if_negative, 3, [1, -2, 3])
     with pytest.raises(TaskError, match="negative"):
         task.result()
 
 
-def test_map_results_that_cannot_be_added_fail_the_whole(make_master):
+def test_map_results_that_cannot_be_concatenated_fail_the_whole_task(make_master):
     task = MapReduce(make_master()).submit(jobs.null_of, jobs.total, 2, [1, 2], red_worker=1)
     with pytest.raises(TypeError):
         task.result()
 
 
-def test_nothing_gives_nothing(make_master):
+def test_empty_input_gives_an_empty_result(make_master):
     assert MapReduce(make_master()).submit(jobs.squares, jobs.total, 3, []).result() == []
     assert MapReduce(make_master()).submit(jobs.squares, jobs.total).result() == []
 
@@ -67,7 +67,7 @@ def test_cancelling_cancels_the_parts(make_master, eventually):
 
 
 @pytest.mark.parametrize("numbers", [{"num_worker": 0}, {"red_worker": 0}, {"red_worker": -2}])
-def test_senseless_numbers_are_refused(make_master, numbers):
+def test_invalid_worker_counts_are_rejected(make_master, numbers):
     with pytest.raises(TaskException):
         MapReduce(make_master()).submit(jobs.squares, jobs.total, input_data=[1], **numbers)
 

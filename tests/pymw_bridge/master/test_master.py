@@ -1,4 +1,4 @@
-"""The master as an Executor, its tasks as Futures."""
+"""Tests for `Master` as an `Executor`, and for its tasks as futures."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from tests.pymw_bridge.master.manual_interface import Gate
 from tests.timeouts import PLENTY
 
 
-def test_it_is_an_executor(interface_name):
+def test_a_master_is_an_executor(interface_name):
     with Master(get_interface(interface_name, workers=2)) as executor:
         assert isinstance(executor, concurrent.futures.Executor)
         assert executor.submit(pow, 2, 10).result() == 1024
@@ -46,7 +46,7 @@ def test_a_task_is_named_after_its_function(make_master):
     assert str(master.submit_task(f"{jobs.__name__}:null")) == f"{jobs.__name__}.null_2"
 
 
-def test_a_reference_names_a_function(interface_name, make_master):
+def test_a_task_can_be_a_module_and_function_reference(interface_name, make_master):
     master = make_master(interface_name)
     assert master.submit_task("tests.pymw_bridge.master.jobs:add", (1, 2, 3)).result() == 6
     with pytest.raises(TaskError) as caught:
@@ -68,12 +68,12 @@ def test_input_that_cannot_be_pickled_is_refused_at_submission(make_master, valu
 @pytest.mark.parametrize(
     "options", [{"timeout": 0}, {"timeout": -1}, {"timeout": float("nan")}, {"retries": -1}]
 )
-def test_senseless_options_are_refused(make_master, options):
+def test_invalid_options_are_rejected(make_master, options):
     with pytest.raises(TaskException):
         make_master().submit_task(jobs.null, **options)
 
 
-def test_higher_priority_goes_first(gated, gate):
+def test_higher_priority_tasks_run_first(gated, gate):
     first = gated.submit(jobs.null)
     gate.wait()
     gate.arrived.release()
@@ -84,14 +84,14 @@ def test_higher_priority_goes_first(gated, gate):
     assert order == [first, high, *plain, low]
 
 
-def test_as_completed_yields_first_one_first(gated, gate):
+def test_as_completed_yields_in_completion_order(gated, gate):
     tasks = [gated.submit_task(jobs.null, priority=number) for number in range(4)]
     order = [gate.let_through() for _ in range(4)]
     assert list(gated.as_completed(tasks)) == order
     assert list(gated.as_completed()) == []
 
 
-def test_as_completed_knows_when_a_task_was_cancelled(gated, gate):
+def test_as_completed_yields_a_cancelled_task_in_order(gated, gate):
     tasks = [gated.submit(jobs.null) for _ in range(3)]
     gate.let_through()
     tasks[2].cancel()
@@ -99,7 +99,7 @@ def test_as_completed_knows_when_a_task_was_cancelled(gated, gate):
     assert list(gated.as_completed(tasks)) == [tasks[0], tasks[2], tasks[1]]
 
 
-def test_as_completed_gives_up_in_time(gated, gate):
+def test_as_completed_times_out(gated, gate):
     gated.submit(jobs.null)
     with pytest.raises(TimeoutError, match="1 of 1"):
         next(gated.as_completed(timeout=0.01))
@@ -117,8 +117,8 @@ def test_a_queued_task_can_be_cancelled(gated, gate):
     assert gate.killed == []
 
 
-class Nosy(Task):
-    """Whoever schedules it may be interrupted when it asks for the state."""
+class InterruptingTask(Task):
+    """A task that calls `interrupt` once when the scheduler thread reads its state."""
 
     interrupt = None
 
@@ -134,8 +134,8 @@ class Nosy(Task):
         self.__dict__["state"] = state
 
 
-def test_a_task_that_comes_while_a_cancelled_one_is_taken_out_is_not_lost(gated, gate):
-    gated.task_class = Nosy
+def test_a_task_submitted_while_a_cancelled_task_is_dequeued_is_not_lost(gated, gate):
+    gated.task_class = InterruptingTask
     urgent = []
     submission = threading.Thread(
         target=lambda: urgent.append(gated.submit_task(jobs.null, priority=9))
@@ -178,7 +178,7 @@ def test_a_finished_task_cannot_be_cancelled(make_master):
     assert not task.cancelled()
 
 
-def test_late_news_of_a_cancelled_task_change_nothing(gated, gate):
+def test_late_updates_to_a_cancelled_task_are_ignored(gated, gate):
     task = gated.submit(jobs.null)
     gate.wait()
     task.cancel()
@@ -188,7 +188,7 @@ def test_late_news_of_a_cancelled_task_change_nothing(gated, gate):
     assert task.state is TaskState.CANCELLED
 
 
-def test_news_that_come_twice_count_once(gated, gate):
+def test_a_task_can_be_finished_only_once(gated, gate):
     task = gated.submit(jobs.null)
     gate.let_through(value=1)
     task.task_finished(None, 2)
@@ -215,7 +215,7 @@ def test_a_retry_can_succeed(gated, gate):
     assert task.attempts == 2
 
 
-def test_a_task_that_was_given_back_loses_no_attempt(gated, gate):
+def test_a_requeued_task_does_not_use_up_an_attempt(gated, gate):
     task = gated.submit(jobs.null)
     gate.held.remove(gate.wait())
     task.give_back()
@@ -240,7 +240,7 @@ def test_a_finished_key_is_remembered_without_its_task(make_master, tmp_path):
     assert (tmp_path / "x").read_text() == "x"
 
 
-def test_a_key_that_failed_may_try_again(gated, gate):
+def test_the_key_of_a_failed_task_can_be_submitted_again(gated, gate):
     failed = gated.submit_task(jobs.null, key="a")
     gate.let_through(error=ValueError())
     with pytest.raises(TaskError):
@@ -294,7 +294,7 @@ def test_the_matcher_chooses_task_and_worker(make_master):
 
 
 @pytest.mark.parametrize("answer", [("nonsense", "nobody"), ValueError("broken")])
-def test_a_broken_matcher_stops_nothing(interface_name, make_master, answer, caplog):
+def test_a_broken_matcher_does_not_block_tasks(interface_name, make_master, answer, caplog):
     def matcher(tasks, workers):
         if isinstance(answer, Exception):
             raise answer
@@ -334,7 +334,7 @@ def test_times_are_in_order(interface_name, make_master):
     assert times.total >= times.execution >= 0
 
 
-def test_a_task_cannot_leave_a_last_state(make_master):
+def test_a_task_cannot_leave_a_terminal_state(make_master):
     task = make_master().submit(jobs.null)
     task.result()
     for state in TaskState:
@@ -356,7 +356,7 @@ def test_results_too_large_are_refused(make_master):
     assert caught.value.exc_type == "ResultTooLarge"
 
 
-def test_large_input_and_results_travel(interface_name, make_master):
+def test_large_inputs_and_results_are_transferred(interface_name, make_master):
     data = bytes(range(256)) * 20_000
     assert make_master(interface_name).submit(jobs.identity, data).result() == data
 

@@ -1,4 +1,4 @@
-"""The shared command line, and interfaces by name."""
+"""Tests for the shared command-line options and for looking up interfaces by name."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def test_each_name_gives_an_interface(interface_name):
     assert type(interface).__name__.lower().startswith(interface_name)
 
 
-def test_the_tests_know_all_interfaces():
+def test_the_tests_cover_all_interfaces():
     from tests.pymw_bridge.master.conftest import INTERFACES as tested
 
     assert sorted(tested) == sorted(INTERFACES)
@@ -33,12 +33,12 @@ def test_options_reach_the_interface(make_master):
     assert get_interface(parsed).get_status()["num_total_workers"] == 3
 
 
-def test_an_unknown_interface_says_what_there_is():
+def test_an_unknown_interface_lists_the_valid_names():
     with pytest.raises(InterfaceException, match="choose one of inline, generic"):
         get_interface("condor")
 
 
-def test_an_unknown_option_says_what_there_is():
+def test_an_unknown_option_lists_the_valid_options():
     with pytest.raises(InterfaceException, match="workers, python, nice"):
         get_interface("multicore", niceness=3)
 
@@ -54,7 +54,7 @@ def test_argparse_programs_get_their_options():
     assert (parsed.interface, parsed.num_workers) == ("inline", 4)
 
 
-def test_optparse_programs_of_2008_get_their_options():
+def test_legacy_optparse_programs_get_their_options():
     parser = optparse.OptionParser()
     parser.add_option("-t", "--tasks", default="5")
     options, args = parse_options(parser, ["-i", "grid_simulator", "-n", "4", "-t", "9", "rest"])
@@ -62,20 +62,20 @@ def test_optparse_programs_of_2008_get_their_options():
     assert type(get_interface(options)).__name__ == "SimulatorInterface"
 
 
-OWN_OPTIONS_OF_2008 = {
+LEGACY_PROGRAM_OPTIONS = {
     "monte_pi": ["-t"],
     "null_test": ["-t", "-s"],
     "prime_finder": ["-r", "-s"],
     "string_counter": [],
     "genetic_algorithm": [],
-    "worker_sim": ["-n", "-i"],  # what a program has already it keeps
+    "worker_sim": ["-n", "-i"],  # Options that the program already defines are kept.
 }
 
 
 @pytest.mark.parametrize("interface", ["inline", "multicore", "grid_simulator"])
-def test_programs_of_2008_get_past_their_options(interface):
-    """Each adds its own options, then the shared ones, and asks for them by the names of 2008."""
-    for name, words in OWN_OPTIONS_OF_2008.items():
+def test_the_option_setup_of_legacy_programs_works(interface):
+    """Each program adds its own options, then the shared options, and reads them by legacy name."""
+    for name, words in LEGACY_PROGRAM_OPTIONS.items():
         parser = optparse.OptionParser(usage="usage: %prog [options]")
         for word in words:
             dest = {"-n": "n_workers", "-i": "interface"}.get(word, f"own{word[1]}")
@@ -88,13 +88,13 @@ def test_programs_of_2008_get_past_their_options(interface):
 
 
 @pytest.mark.parametrize("parser", [[], [optparse.OptionParser()]])
-def test_options_have_the_names_and_defaults_of_2008(parser, monkeypatch):
+def test_options_have_their_legacy_names_and_defaults(parser, monkeypatch):
     monkeypatch.setattr("sys.argv", ["program", "a word"])
     options, rest = parse_options(*parser)
     assert (options.interface, options.n_workers, rest) == ("generic", 4, ["a word"])
     assert options.g_loc == options.p_home == options.custom_app_dir == ""
     assert options.custom_app_args == options.app_args == ""
-    options.n_workers = 7  # programs correct what they were given
+    options.n_workers = 7  # Legacy programs modify their parsed options.
     assert options.num_workers == 7
     with pytest.raises(AttributeError, match="option 'nonsense'"):
         _ = options.nonsense
@@ -106,10 +106,10 @@ def test_an_option_of_the_program_keeps_its_default():
     assert parse_options(parser, [])[0].n_workers == 3
 
 
-def test_options_without_a_meaning_say_so(capsys):
+def test_options_without_effect_print_a_warning(capsys):
     parse_options(args=["-g", "ganga", "-c", "apps", "-a", "x", "-p", "project"])
-    said = capsys.readouterr().err.splitlines()
-    assert [line.partition(": ")[2].partition(" has no effect")[0] for line in said] == [
+    warnings = capsys.readouterr().err.splitlines()
+    assert [line.partition(": ")[2].partition(" has no effect")[0] for line in warnings] == [
         "-p",
         "-g",
         "-c",
@@ -118,11 +118,11 @@ def test_options_without_a_meaning_say_so(capsys):
 
 
 @pytest.mark.parametrize("kind", [argparse.ArgumentParser, optparse.OptionParser])
-def test_the_project_is_the_one_that_was_named(kind, tmp_path, capsys):
+def test_the_p_option_selects_the_project(kind, tmp_path, capsys):
     for interface in ("boinc", "fallback"):
         parsed = parse_options(kind(), ["-i", interface, "-p", str(tmp_path)])
         options = parsed if kind is argparse.ArgumentParser else parsed[0]
-        with pytest.raises(InterfaceException, match=str(tmp_path)):  # which is none yet
+        with pytest.raises(InterfaceException, match=str(tmp_path)):  # not a project folder
             get_interface(options)
     parsed = parse_options(kind(), ["-i", "official", "-p", "example.org"])
     with pytest.raises(InterfaceException, match=r"'example\.org' is not a valid project URL"):
@@ -136,7 +136,7 @@ def test_the_project_is_the_one_that_was_named(kind, tmp_path, capsys):
 
 @pytest.mark.parametrize("interface", ["boinc", "fallback"])
 @pytest.mark.parametrize("kind", [argparse.ArgumentParser, optparse.OptionParser])
-def test_a_project_with_an_address_is_an_official_one(kind, interface, monkeypatch):
+def test_a_project_url_selects_the_official_interface(kind, interface, monkeypatch):
     monkeypatch.delenv("PYMW_OFFICIAL_KEY", raising=False)
     parsed = parse_options(kind(), ["-i", interface, "-p", "https://boinc.example.org/lab/"])
     options = parsed if kind is argparse.ArgumentParser else parsed[0]
@@ -145,7 +145,7 @@ def test_a_project_with_an_address_is_an_official_one(kind, interface, monkeypat
             get(options)
 
 
-def test_a_program_may_have_a_p_of_its_own():
+def test_a_program_may_define_its_own_p_option():
     parser = argparse.ArgumentParser()
     parser.add_argument("-p", "--points", type=int)
     assert parse_options(parser, ["-p", "5"]).points == 5
@@ -162,7 +162,7 @@ def test_bad_options_end_with_status_2(words, kind, capsys):
     assert "Traceback" not in capsys.readouterr().err
 
 
-def test_the_public_names_are_what_the_package_says():
+def test_all_exported_names_are_sorted_and_exist():
     assert sorted(pymw_bridge.__all__) == pymw_bridge.__all__
     assert set(pymw_bridge.__all__) <= set(dir(pymw_bridge))
     for name in pymw_bridge.__all__:

@@ -1,4 +1,4 @@
-"""Whole programs in the manner of 2008, run as their users do, with every option of that time."""
+"""Tests that run complete legacy PyMW programs from the command line, with all legacy options."""
 
 from __future__ import annotations
 
@@ -16,14 +16,14 @@ from tests.timeouts import PLENTY
 
 ROOT = Path(__file__).resolve().parents[3]
 
-BEGINNING = f"""
+PREAMBLE = f"""
     from optparse import OptionParser
     import sys
     sys.path.insert(0, {str(ROOT)!r})
     import pymw_bridge.compat as pymw
 """
 
-# The interface is what -i names; the program corrects what it was given.
+# This program takes its interface from -i and modifies its parsed options.
 PRIMES = """
     def is_prime(number):
         return number > 1 and all(number % i for i in range(2, int(math.sqrt(number)) + 1))
@@ -52,7 +52,7 @@ PRIMES = """
     print(len(primes), max(primes))
 """
 
-# The program makes its interface itself.
+# This program constructs its interface itself.
 LETTERS = """
     def count_letters(name):
         with open(name) as text:
@@ -81,30 +81,35 @@ WITHOUT_EFFECT = ["-g", "-c", "-a"]
 
 @pytest.fixture
 def run(tmp_path):
-    """run(text, *words) -> (lines of stdout, what it says to have no effect)"""
+    """Provide `run(source, *args)`, which runs a legacy program.
+
+    The function returns the lines of stdout and the options that were reported to have no effect.
+    """
     (tmp_path / "letters.txt").write_text("some letters")
 
-    def start(text, *words):
+    def start(text, *args):
         program = tmp_path / "program.py"
-        program.write_text(textwrap.dedent(BEGINNING) + textwrap.dedent(text))
+        program.write_text(textwrap.dedent(PREAMBLE) + textwrap.dedent(text))
         done = subprocess.run(
-            [sys.executable, program.name, *words, "-g", "ganga", "-c", "apps", "-a", "fast"],
+            [sys.executable, program.name, *args, "-g", "ganga", "-c", "apps", "-a", "fast"],
             capture_output=True,
             text=True,
             timeout=PLENTY,
             cwd=tmp_path,
         )
         assert done.returncode == 0, done.stderr
-        said = [line.removeprefix("program.py: ") for line in done.stderr.splitlines()]
-        assert all(" has no effect: " in line for line in said), done.stderr
-        return done.stdout.splitlines(), [line.partition(" has no effect: ")[0] for line in said]
+        warnings = [line.removeprefix("program.py: ") for line in done.stderr.splitlines()]
+        assert all(" has no effect: " in line for line in warnings), done.stderr
+        return done.stdout.splitlines(), [
+            line.partition(" has no effect: ")[0] for line in warnings
+        ]
 
     return start
 
 
 @pytest.fixture
 def volunteers(tmp_path):
-    """The folder of a project with hosts; nobody runs the image that functions travel with."""
+    """Yield the folder of a BOINC project with scripted hosts, which never run its dummy image."""
     project = ScriptedProject(tmp_path / "project")
     ImageStore(project.folder / "images").add(b"no image", recipe().key)
     with Crowd([project.host("ann"), project.host("bob")], lambda: None):
@@ -113,29 +118,29 @@ def volunteers(tmp_path):
 
 
 @pytest.mark.parametrize("interface", LOCAL)
-def test_a_program_gets_the_interface_that_is_named(run, interface):
-    told, without_effect = run(PRIMES, "-i", interface, "-n", "2", "-r", "100")
-    assert told == ["2 ganga apps fast", "25 97"]
+def test_a_program_runs_on_the_interface_given_on_the_command_line(run, interface):
+    output, without_effect = run(PRIMES, "-i", interface, "-n", "2", "-r", "100")
+    assert output == ["2 ganga apps fast", "25 97"]
     assert without_effect == WITHOUT_EFFECT
 
 
 @pytest.mark.slow
-def test_a_program_gets_volunteers(run, volunteers):
-    told, without_effect = run(PRIMES, "-i", "boinc", "-p", volunteers)
-    assert told == ["4 ganga apps fast", "15 47"]
+def test_a_program_runs_on_boinc(run, volunteers):
+    output, without_effect = run(PRIMES, "-i", "boinc", "-p", volunteers)
+    assert output == ["4 ganga apps fast", "15 47"]
     assert without_effect == [*WITHOUT_EFFECT, "max_nbytes", "setting the number of hosts per task"]
 
 
 @pytest.mark.parametrize("interface", ["generic", "multicore", "grid_simulator"])
-def test_a_program_makes_its_interface_itself(run, interface):
-    told, without_effect = run(LETTERS, "-i", interface, "-n", "2", "-p", "project")
-    assert told == ["12 [1.0]", "True"]
+def test_a_program_constructs_a_local_interface_itself(run, interface):
+    output, without_effect = run(LETTERS, "-i", interface, "-n", "2", "-p", "project")
+    assert output == ["12 [1.0]", "True"]
     assert without_effect == ["-p", *WITHOUT_EFFECT]
 
 
 @pytest.mark.slow
-def test_a_program_asks_volunteers_itself(run, volunteers):
-    """Each thing without effect is said once."""
+def test_a_program_constructs_the_boinc_interface_itself(run, volunteers):
+    """Each option without effect is reported only once."""
     assert run(LETTERS, "-i", "boinc", "-p", volunteers) == (["12 [1.0]", "True"], WITHOUT_EFFECT)
 
 
@@ -170,5 +175,5 @@ SIMULATION = """
 
 
 def test_a_program_simulates_a_grid(run):
-    told, _ = run(SIMULATION, "-i", "grid_simulator", "-n", "5", "-t", "20")
-    assert told == ["True 20", "True ['mean', 'median', 'stddev']"]
+    output, _ = run(SIMULATION, "-i", "grid_simulator", "-n", "5", "-t", "20")
+    assert output == ["True 20", "True ['mean', 'median', 'stddev']"]

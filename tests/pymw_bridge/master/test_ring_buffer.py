@@ -1,4 +1,4 @@
-"""The ends of streams."""
+"""Tests for the ring buffer that keeps the last bytes of an output stream."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from pymw_bridge.child.ring_buffer import OVERHEAD, Tail
 
 @settings(max_examples=150, deadline=None)
 @given(st.integers(min_value=1, max_value=20), st.lists(st.binary(max_size=50), max_size=10))
-def test_a_tail_is_the_end_of_what_was_written(capacity, pieces):
+def test_the_buffer_keeps_the_last_bytes_written(capacity, pieces):
     memory = bytearray(b"\xee" * (OVERHEAD + capacity + 3))
     tail = Tail(memory, 2, capacity)
     tail.clear()
@@ -31,7 +31,7 @@ def test_a_character_that_was_cut_in_two_is_dropped():
     assert tail.text() == "[3 earlier bytes omitted]\ncd"
 
 
-def test_a_cleared_tail_is_empty():
+def test_a_cleared_buffer_is_empty():
     tail = Tail(bytearray(OVERHEAD + 4), 0, 4)
     tail.write(b"abcdef")
     tail.clear()

@@ -1,4 +1,4 @@
-"""Each task has its own random numbers, and a seed still decides them all."""
+"""Tests that each task gets its own random stream, and that a seed still determines all streams."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ print(len({NEW.random(), *sum(rows, [])}))
 
 @pytest.fixture
 def result(make_master, tmp_path):
-    """What some lines after `HEAD` leave in `result`, as the main program."""
+    """Provide a function that runs `HEAD` plus `lines` as a main program and returns `result`."""
 
     def run(lines, interface="multicore", workers=1):
         master = make_master(interface, workers=workers)
@@ -54,7 +54,7 @@ def result(make_master, tmp_path):
     return run
 
 
-def test_a_seeded_program_draws_the_same_on_any_workers(result):
+def test_a_seeded_program_gets_the_same_numbers_on_any_workers(result):
     lines = "result = list(master.map(throw, range(6)))"
     drawn = result(lines)
     assert len(set(drawn)) == 6
@@ -69,38 +69,38 @@ def test_a_seeded_program_draws_the_same_on_any_workers(result):
         "master.submit(step, STREAMS[n]) and master.submit(step, STREAMS[n]).result()[0]",
     ],
 )
-def test_seeds_that_a_program_gives_to_its_tasks_stay(result, task):
+def test_explicit_per_task_seeds_are_respected(result, task):
     expected = [random.Random(n).random() for n in range(3)]
     assert result(f"result = [{task} for n in range(3)]") == expected
 
 
-def test_a_generator_that_is_handed_from_task_to_task_goes_on(result):
-    here = random.Random(7)
+def test_a_generator_passed_between_tasks_continues_its_sequence(result):
+    reference = random.Random(7)
     lines = "result = master.submit(step, master.submit(step, RNG).result()[1]).result()[0]"
-    assert result(lines) == [here.random(), here.random()][1]
+    assert result(lines) == [reference.random(), reference.random()][1]
 
 
-def test_tasks_do_not_draw_what_their_program_draws_between_them(result):
+def test_tasks_and_their_program_draw_different_numbers(result):
     lines = "result = [(RNG.random(), master.submit(throw).result()) for _ in range(4)]"
     assert len({number for pair in result(lines) for number in pair}) == 8
 
 
-def test_a_task_is_told_that_the_master_of_its_program_does_not_travel(result):
-    told = result("result = master.submit(deeper).result()")
-    assert "a Master works only in the process that created it" in told
+def test_using_the_master_inside_a_task_raises_a_clear_error(result):
+    message = result("result = master.submit(deeper).result()")
+    assert "a Master works only in the process that created it" in message
 
 
 @given(st.integers() | st.text(max_size=100) | st.floats(allow_nan=False))
-def test_a_seed_shows_until_something_is_drawn(seed):
-    lots = random.Random(seed)
-    assert just_seeded(lots)
-    lots.getrandbits(32 * 624)
-    assert not just_seeded(lots)
+def test_a_freshly_seeded_generator_is_detected_until_it_is_used(seed):
+    rng = random.Random(seed)
+    assert just_seeded(rng)
+    rng.getrandbits(32 * 624)
+    assert not just_seeded(rng)
     assert not just_seeded(random.Random())
 
 
 @pytest.mark.system
-def test_generators_and_functions_of_numpy_travel_like_others(tmp_path):
+def test_numpy_generators_and_functions_are_shipped_like_others(tmp_path):
     pinned = (ROOT / "pymw_bridge/interpreter/packages/numpy.txt").read_text()
     (release,) = [word for word in pinned.split() if word.startswith("numpy==")]
     pip = [sys.executable, "-m", "pip", "install", "-q", "--no-compile", "--target", tmp_path]

@@ -1,4 +1,4 @@
-"""Virtual hosts in virtual time."""
+"""Tests for the simulator interface, which runs tasks on virtual hosts in virtual time."""
 
 from __future__ import annotations
 
@@ -15,14 +15,18 @@ from tests.pymw_bridge.master import jobs
 
 
 def history(seed, **crowd):
-    """Submit 60 tasks to 5 flaky hosts; what became of each, and when all were done."""
+    """Run 60 tasks on 5 flaky virtual hosts.
+
+    Return the (succeeded, attempts) pair of each task, the final virtual time, and the number of
+    tasks that each host completed.
+    """
     hosts = make_hosts(5, seed=seed, availability=0.6, spread=0.4, **crowd)
     simulator = SimulatorInterface(hosts=hosts, cost=600.0, lost_after=7200.0)
     with Master(simulator) as master:
         with simulator.paused():
             tasks = [master.submit_task(abs, (-n,), retries=3) for n in range(60)]
-        ends = [(task.exception() is None, task.attempts) for task in tasks]
-    return ends, simulator.now, [host.tasks_done for host in hosts]
+        outcomes = [(task.exception() is None, task.attempts) for task in tasks]
+    return outcomes, simulator.now, [host.tasks_done for host in hosts]
 
 
 def test_the_same_seed_gives_the_same_history():
@@ -31,10 +35,10 @@ def test_the_same_seed_gives_the_same_history():
     assert history(1, **crowd) != history(2, **crowd)
 
 
-def test_retries_bring_all_tasks_home_from_flaky_hosts():
-    ends, _, done = history(3, error_rate=0.1, loss_rate=0.05)
-    assert all(ok for ok, _ in ends)
-    assert max(attempts for _, attempts in ends) > 1
+def test_retries_complete_all_tasks_on_flaky_hosts():
+    outcomes, _, done = history(3, error_rate=0.1, loss_rate=0.05)
+    assert all(ok for ok, _ in outcomes)
+    assert max(attempts for _, attempts in outcomes) > 1
     assert sum(done) == 60
 
 
@@ -62,14 +66,14 @@ def test_cost_may_depend_on_the_task():
 
 
 @pytest.mark.parametrize("cost", [-1.0, float("nan"), lambda task: -5])
-def test_a_senseless_cost_fails_the_task(cost):
+def test_an_invalid_cost_fails_the_task(cost):
     with Master(SimulatorInterface(1, cost=cost)) as master:
         task = master.submit(abs, 1)
     with pytest.raises(TaskError, match="must not be negative"):
         task.result()
 
 
-def test_a_host_that_is_away_is_waited_for():
+def test_a_task_waits_while_its_host_is_unavailable():
     host = VirtualHost("late", trace=((50.0, 0.0), (10.0, 1.0), (40.0, 0.5)))
     simulator = SimulatorInterface(hosts=[host], cost=20.0)
     with Master(simulator) as master:
@@ -148,7 +152,7 @@ def test_a_timeline_does_the_work_that_its_segments_allow(found, begin, work):
     assert end >= begin + work
 
 
-def test_a_flaky_trace_has_the_availability_asked_for():
+def test_a_flaky_trace_has_the_requested_availability():
     trace = list(itertools.islice(flaky_trace(1, "h", 0.25, 3600.0), 4000))
     on = sum(length for length, part in trace if part)
     assert on / sum(length for length, _ in trace) == pytest.approx(0.25, abs=0.03)

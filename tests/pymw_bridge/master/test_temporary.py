@@ -1,4 +1,4 @@
-"""What masters leave behind when they are killed together with all their workers."""
+"""Tests for removing the temporary directories of masters that were killed with their workers."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def test_a_dead_masters_directory_is_removed_when_it_is_old(tmp_path, monkeypatc
     assert left == set(ages) - {f"pymw-workers-{gone.pid}-old", "pymw-workers-nobodys"}
 
 
-def test_the_directory_of_workers_names_its_master(make_master):
+def test_the_worker_directory_name_contains_the_pid_of_the_master(make_master):
     master = make_master("multicore")
     directory = master._port.interface._directory
     assert directory.name.startswith(f"pymw-workers-{os.getpid()}-")

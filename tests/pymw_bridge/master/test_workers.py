@@ -1,4 +1,4 @@
-"""Worker processes: what they are given, what they cannot do to the master, how they end."""
+"""Tests for local worker processes: crashes, timeouts, output, directories and shutdown."""
 
 from __future__ import annotations
 
@@ -61,7 +61,7 @@ def test_the_task_of_a_killed_worker_is_tried_again(process_interface, make_mast
     ("function", "argument", "how"),
     [(jobs.leave, 3, "exited with status 3"), (jobs.kill_myself, signal.SIGSEGV, "SIGSEGV")],
 )
-def test_an_error_says_how_the_worker_ended(
+def test_the_error_reports_how_the_worker_exited(
     process_interface, make_master, function, argument, how
 ):
     with pytest.raises(WorkerDied, match=how):
@@ -82,7 +82,7 @@ def test_a_task_that_hangs_is_stopped_at_its_timeout(
     assert master.submit(abs, -1).result() == 1
 
 
-def test_the_timeout_of_a_task_begins_with_the_task(make_master, tmp_path, eventually):
+def test_the_timeout_starts_when_the_task_starts(make_master, tmp_path, eventually):
     master = make_master("multicore")
     flag = tmp_path / "go"
     first = master.submit_task(jobs.half_way, (str(flag),))
@@ -109,7 +109,7 @@ def test_cancelling_a_running_task_stops_its_worker(
     assert master.submit(abs, -1).result() == 1
 
 
-def test_a_stopped_worker_takes_its_whole_family_along(
+def test_stopping_a_worker_kills_all_its_descendants(
     process_interface, make_master, tmp_path, eventually, alive
 ):
     task = make_master(process_interface).submit(jobs.family, str(tmp_path))
@@ -124,7 +124,7 @@ def test_a_stopped_worker_takes_its_whole_family_along(
 def test_tasks_behind_a_long_one_move_to_a_free_worker(make_master, tmp_path, eventually):
     master = make_master("multicore", workers=2)
     for task in [master.submit(jobs.null) for _ in range(500)]:
-        task.result()  # now much is sent ahead
+        task.result()  # After many fast tasks, the pool queues tasks on workers in advance.
     flag = tmp_path / "go"
     tasks = [
         master.submit_task(jobs.half_way, (str(flag),)) if number == 5 else master.submit(abs, -1)
@@ -136,7 +136,9 @@ def test_tasks_behind_a_long_one_move_to_a_free_worker(make_master, tmp_path, ev
     assert tasks[5].result() == "done"
 
 
-def test_cancelling_what_was_sent_ahead_disturbs_nothing_else(make_master, tmp_path, eventually):
+def test_cancelling_a_prefetched_task_does_not_affect_other_tasks(
+    make_master, tmp_path, eventually
+):
     master = make_master("multicore")
     for task in [master.submit(jobs.null) for _ in range(500)]:
         task.result()
@@ -154,7 +156,7 @@ def test_cancelling_what_was_sent_ahead_disturbs_nothing_else(make_master, tmp_p
     assert first.attempts == 1
 
 
-def test_a_task_cancelled_on_its_way_to_a_worker_leaves_it_free(make_master):
+def test_a_task_cancelled_during_dispatch_frees_its_worker(make_master):
     submitted, tasks = threading.Event(), []
 
     class Late(MulticoreInterface):
@@ -170,10 +172,10 @@ def test_a_task_cancelled_on_its_way_to_a_worker_leaves_it_free(make_master):
     assert tasks[0].cancelled()
 
 
-# Output.
+# -- Output --
 
 
-def test_a_flood_keeps_its_end_and_a_bounded_size(interface_name, make_master):
+def test_excessive_output_is_truncated_to_its_end(interface_name, make_master):
     task = make_master(interface_name, output_limit=10_000).submit(jobs.flood, 3)
     task.result()
     assert task.stdout.endswith("x\nthe end\n") or task.stdout.endswith("xthe end\n")
@@ -212,10 +214,10 @@ def test_a_task_may_close_its_streams(process_interface, make_master):
     assert task.stdout == "still here\n"
 
 
-# The directory of a task.
+# -- Task directories --
 
 
-def test_data_files_lie_alone_in_a_fresh_directory(interface_name, make_master, tmp_path):
+def test_a_task_directory_contains_only_its_data_files(interface_name, make_master, tmp_path):
     (tmp_path / "a").write_text("A")
     master = make_master(interface_name)
     task = master.submit_task(jobs.list_directory, data_files=[(tmp_path / "a", "b")])
@@ -225,7 +227,7 @@ def test_data_files_lie_alone_in_a_fresh_directory(interface_name, make_master, 
 def test_modules_among_the_data_files_are_not_imported(
     process_interface, make_master, tmp_path, monkeypatch
 ):
-    """Whoever sends data must not thereby replace code."""
+    """Sending a data file must not be a way to replace code."""
     (tmp_path / "colorsys.py").write_text("raise SystemExit('imported')")
     monkeypatch.syspath_prepend("")
     master = make_master(process_interface)
@@ -257,7 +259,7 @@ def test_the_directory_of_a_killed_task_is_gone_too(process_interface, make_mast
     assert not directory.exists()
 
 
-def test_a_task_that_spoils_its_files_does_not_spoil_ours(interface_name, make_master, tmp_path):
+def test_a_task_cannot_modify_the_original_data_files(interface_name, make_master, tmp_path):
     (tmp_path / "a").write_text("A")
     task = make_master(interface_name).submit_task(
         jobs.overwrite, ("a",), data_files=[tmp_path / "a"]
@@ -287,7 +289,7 @@ def gone_file(tmp_path):
     return Gone()
 
 
-def test_a_task_that_changes_directory_changes_it_for_itself(make_master, tmp_path):
+def test_a_directory_change_does_not_affect_later_tasks(make_master, tmp_path):
     master = make_master("multicore")
     master.submit(jobs.change_directory, str(tmp_path)).result()
     assert master.submit(jobs.where).result() == os.getcwd()
@@ -295,7 +297,7 @@ def test_a_task_that_changes_directory_changes_it_for_itself(make_master, tmp_pa
 
 def test_workers_can_be_nice(process_interface, make_master):
     task = make_master(process_interface, nice=5).submit(jobs.niceness)
-    assert task.result() == min(os.nice(0) + 5, 19)  # nothing is nicer
+    assert task.result() == min(os.nice(0) + 5, 19)  # 19 is the maximum
 
 
 def test_each_generic_task_has_a_process_of_its_own(make_master):
@@ -304,14 +306,14 @@ def test_each_generic_task_has_a_process_of_its_own(make_master):
     assert len(set(pids)) == 6
 
 
-def test_pool_workers_live_on_or_are_replaced_as_asked(make_master):
+def test_pool_workers_are_replaced_according_to_tasks_per_worker(make_master):
     for tasks_per_worker, expected in ((0, 1), (3, 2)):
         master = make_master("multicore", tasks_per_worker=tasks_per_worker)
         pids = {master.submit(jobs.pid).result() for _ in range(6)}
         assert len(pids) == expected
 
 
-# The end of the master.
+# -- Master exit --
 
 PROGRAM = """
 import sys, time
@@ -361,7 +363,7 @@ def test_workers_end_with_their_master_however_it_ends(
         eventually(lambda: not list(temporary.glob("pymw-workers-*")))
 
 
-def test_idle_workers_clear_up_after_a_master_that_was_killed(
+def test_idle_workers_clean_up_after_their_master_is_killed(
     process_interface, tmp_path, eventually
 ):
     temporary = tmp_path / "temporary"
@@ -383,7 +385,7 @@ def test_idle_workers_clear_up_after_a_master_that_was_killed(
         eventually(lambda: not list(temporary.glob("pymw-workers-*")))
 
 
-def test_a_program_that_just_ends_leaves_nothing_behind(tmp_path, eventually, alive):
+def test_a_program_that_exits_without_shutdown_leaves_no_processes(tmp_path, eventually, alive):
     with start_program("multicore", tmp_path, "") as program:
         pids = (
             list(map(int, (tmp_path / "pids").read_text().split()))
@@ -396,7 +398,7 @@ def test_a_program_that_just_ends_leaves_nothing_behind(tmp_path, eventually, al
 
 
 def test_functions_of_the_main_program_run_on_workers(tmp_path):
-    """Functions, methods, classes and the current directory of a program that is no module."""
+    """Functions, methods and classes are shipped from a script that cannot be imported."""
     script = tmp_path / "program.py"
     script.write_text(
         textwrap.dedent(f"""

@@ -1,4 +1,4 @@
-"""A jail for each test that wants one."""
+"""Provides the `prober` fixture, which opens native jails and closes them after the test."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Ways in which a process could have itself killed by SIGKILL, as if somebody else had done it.
+"""Code snippets with which a process tries to get SIGKILL, to look as if killed from outside.
 
-Each finds `library`, the C library, and `time`.
+Each snippet can use `library` (the C library) and the `time` module.
 """
 
 from __future__ import annotations

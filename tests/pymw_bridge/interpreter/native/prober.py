@@ -1,4 +1,4 @@
-"""A program for a jail: runs whatever text it is sent. Never import it outside of one."""
+"""A program that executes any source code that it receives. Import it only inside a jail."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ def prepare(folder, note):
 
 
 def run(source):
-    """The text's ``result``, shown; or what it raised."""
+    """Execute `source`, and return a dict with its `result` variable as text or its exception."""
     names = {}
     try:
         exec(source, names)

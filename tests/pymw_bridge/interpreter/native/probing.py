@@ -1,4 +1,4 @@
-"""Running hostile text in a native jail, whole or with some of its walls left out."""
+"""Helpers that run hostile code (probes) in a native jail, with all or some isolation layers."""
 
 from __future__ import annotations
 
@@ -11,13 +11,15 @@ from pymw_bridge.interpreter.native.layers import LAYERS
 from pymw_bridge.interpreter.native.process import Program
 
 PLENTY = 120.0
-"""As in `tests.timeouts`, which is not where other users start this."""
+"""A copy of the timeout in `tests.timeouts`, which is unavailable when another user
+runs this file.
+"""
 PROGRAM = Program("prober", (Path(__file__).with_name("prober.py"),))
 
 
 @dataclass(frozen=True)
 class Answer:
-    """What a probe came to: its ``result``, or the class and text of what it raised."""
+    """The outcome of a probe: its `result` as text, or its exception's class name and message."""
 
     result: str | None
     error: str = ""
@@ -29,10 +31,10 @@ class Answer:
 
 
 class Prober:
-    """Opens jails, runs probes in them, and closes all of them in the end.
+    """Opens native jails, runs probes in them, and closes them all in `close`.
 
-    ``without`` names layers to leave out. The namespaces are there for all that is hostile, so that
-    it never sees the machine; nor is any probe ever root.
+    The `without` option names isolation layers to omit. Hostile probes always run inside
+    namespaces, so that they never see the host system, and no probe runs as root.
     """
 
     def __init__(self):
@@ -46,13 +48,15 @@ class Prober:
         return cell
 
     def probe(self, source, seconds=PLENTY, **options):
-        """Run a probe in a fresh jail; what the jail raises (TooSlow, Closed, ...) goes through."""
+        """Run a probe in a fresh jail. Jail exceptions such as `TooSlow` and `Closed` propagate."""
         return ask(self.open(**options), source, seconds)
 
     def probe_behind(self, layers, source):
-        """Run a probe in a jail of the namespaces and these layers only."""
-        walls = {"namespaces", "user", *layers}
-        return self.probe(source, without=[name for name in LAYERS if name not in walls])
+        """Run a probe in a jail that has only the namespaces, the unprivileged user and
+        `layers`.
+        """
+        enabled = {"namespaces", "user", *layers}
+        return self.probe(source, without=[name for name in LAYERS if name not in enabled])
 
     def close(self):
         for cell in self.cells:
@@ -60,6 +64,6 @@ class Prober:
 
 
 def ask(cell, source, seconds=PLENTY):
-    """Run a probe in an open jail."""
+    """Run a probe in a jail that is already open."""
     reply, _ = cell.ask(textwrap.dedent(source), seconds)
     return Answer(reply.get("result"), reply.get("error", ""), reply.get("text", ""))

@@ -1,6 +1,6 @@
-"""A jailed process on a machine that has no namespaces for it, and perhaps not much else.
+"""Tests for the native jail on a machine without namespaces, and possibly without other layers.
 
-Nothing hostile runs here: what holds is limits, and a folder of its own.
+These tests run no hostile code, because only resource limits and a private folder remain.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ def cell(prober, request):
     return prober.open({"a/notes.txt": b"hello"}, TIGHT, without=request.param)
 
 
-def test_it_has_its_files_the_library_and_a_user_of_its_own(cell):
+def test_the_process_has_its_files_the_standard_library_and_its_own_user(cell):
     answer = ask(
         cell,
         "import os, sqlite3, xml.etree.ElementTree, concurrent.futures, encodings.idna, tempfile\n"
@@ -57,11 +57,11 @@ def test_it_has_its_files_the_library_and_a_user_of_its_own(cell):
         ("import threading; threading.Thread(target=print).start()", "RuntimeError"),
     ],
 )
-def test_the_limits_hold(cell, source, error):
+def test_resource_limits_are_enforced(cell, source, error):
     assert ask(cell, source).error in error.split("|")
 
 
-def test_time_is_up_for_it_too(cell):
+def test_the_time_limit_is_enforced(cell):
     with pytest.raises(TooSlow):
         ask(cell, "while True: pass", 0.3)
 
@@ -74,27 +74,27 @@ def test_time_is_up_for_it_too(cell):
     ],
     ids=["with a lot", "too deep"],
 )
-def test_a_folder_that_is_filled_is_found_out(cell, source):
+def test_an_overfull_working_directory_is_detected(cell, source):
     with pytest.raises(TooFull):
         ask(cell, source)
 
 
-# The folder.
+# -- Working directory --
 
 
-def test_a_folder_is_removed_whatever_is_in_it_and_however_deep(tmp_path):
+def test_a_working_directory_is_removed_regardless_of_content_and_depth(tmp_path):
     folder, outside = tmp_path / "folder", tmp_path / "outside"
     outside.mkdir()
     (folder / "a" / "b").mkdir(parents=True)
     (folder / "link").symlink_to(outside)
     os.mkfifo(folder / "a" / "pipe")
-    place = os.open(folder, os.O_RDONLY)
-    for _ in range(1500):  # deeper than any path can name, or anything recurse
-        os.mkdir("d", dir_fd=place)
-        below = os.open("d", os.O_RDONLY, dir_fd=place)
-        os.close(place)
-        place = below
-    os.close(place)
+    folder_fd = os.open(folder, os.O_RDONLY)
+    for _ in range(1500):  # deeper than the path length and recursion limits
+        os.mkdir("d", dir_fd=folder_fd)
+        below = os.open("d", os.O_RDONLY, dir_fd=folder_fd)
+        os.close(folder_fd)
+        folder_fd = below
+    os.close(folder_fd)
     assert workdir.too_full(folder, ProcessLimits())
     for closed in (folder / "a" / "b", folder / "a"):
         closed.chmod(0)
@@ -102,7 +102,7 @@ def test_a_folder_is_removed_whatever_is_in_it_and_however_deep(tmp_path):
     assert [path.name for path in tmp_path.iterdir()] == ["outside"]
 
 
-def test_a_folder_that_a_killed_process_left_is_removed_when_it_is_old(tmp_path, monkeypatch):
+def test_an_old_working_directory_of_a_dead_process_is_removed(tmp_path, monkeypatch):
     monkeypatch.setattr(workdir.tempfile, "gettempdir", lambda: str(tmp_path))
     gone = subprocess.Popen(["true"])
     gone.wait()

@@ -1,4 +1,4 @@
-"""The lists of system calls: the kernel's numbers, and programs that the kernel can run."""
+"""Tests for the native jail's seccomp filter: its system call numbers and its BPF program."""
 
 from __future__ import annotations
 
@@ -28,28 +28,28 @@ def steps_for(machine):
 
 
 def run(machine, number, *arguments, audit=None):
-    """What the filter answers to a call: a small machine like the kernel's."""
+    """Return the filter's verdict on a system call, using a minimal BPF interpreter."""
     audit = seccomp._AUDIT[machine] if audit is None else audit
     values = [*arguments, *[0] * (6 - len(arguments))]
     data = struct.pack("<IIQ6Q", number, audit, 0, *values)
     steps = steps_for(machine)
-    place = loaded = 0
+    counter = loaded = 0
     while True:
-        code, if_true, if_false, value = steps[place]
-        place += 1
+        code, if_true, if_false, value = steps[counter]
+        counter += 1
         if code == seccomp.RETURN:
             return value
         if code == seccomp.LOAD:
             (loaded,) = struct.unpack_from("<I", data, value)
         elif code == seccomp.JUMP_IF_EQUAL:
-            place += if_true if loaded == value else if_false
+            counter += if_true if loaded == value else if_false
         else:
             assert code == seccomp.JUMP_IF_ANY_BIT
-            place += if_true if loaded & value else if_false
+            counter += if_true if loaded & value else if_false
 
 
 @pytest.mark.parametrize("machine", seccomp.MACHINES)
-def test_the_numbers_are_those_of_the_kernel(machine):
+def test_system_call_numbers_match_the_kernel_headers(machine):
     if not HEADERS[machine].exists():
         pytest.skip(f"the kernel's header for {machine} is not installed")
     text = HEADERS[machine].read_text()
@@ -72,7 +72,7 @@ def test_exactly_the_listed_calls_are_allowed(machine):
 
 
 @pytest.mark.parametrize("machine", seccomp.MACHINES)
-def test_calls_with_commands_are_allowed_some(machine):
+def test_calls_that_take_a_command_allow_only_the_listed_commands(machine):
     column = seccomp.MACHINES.index(machine)
     for numbers, commands in syscalls._COMMANDS.values():
         for command in (*range(64), *range(1024, 1040), *range(0x5400, 0x5460)):
@@ -81,7 +81,7 @@ def test_calls_with_commands_are_allowed_some(machine):
 
 
 @pytest.mark.parametrize("machine", seccomp.MACHINES)
-def test_a_code_that_looks_like_a_signal_is_refused(machine):
+def test_an_exit_code_that_looks_like_a_signal_is_rejected(machine):
     column = seccomp.MACHINES.index(machine)
     for numbers in syscalls._ENDS.values():
         for code in range(512):
@@ -90,4 +90,4 @@ def test_a_code_that_looks_like_a_signal_is_refused(machine):
 
 
 def test_calls_of_another_architecture_are_refused():
-    assert run("x86_64", 0, audit=0x40000003) == REFUSED  # 32 bits, where 0 is another call
+    assert run("x86_64", 0, audit=0x40000003) == REFUSED  # 32-bit x86, where 0 is another call

@@ -1,4 +1,6 @@
-"""A process in the native jail: its ends, its time, its room, and what its starter knows of it."""
+"""Tests for a process in the native jail: termination, time and disk limits, and
+start-up checks.
+"""
 
 from __future__ import annotations
 
@@ -32,18 +34,18 @@ pytestmark = pytest.mark.system
 ROOT = Path(__file__).resolve().parents[4]
 
 
-def ended(process, seconds=PLENTY):
-    """Whether a process (by a descriptor of it) ends within so many seconds."""
+def exits_within(process, seconds=PLENTY):
+    """Return True if the process with the pidfd `process` exits within `seconds`."""
     return bool(select.select([process], [], [], seconds)[0])
 
 
 def exit_code(cell):
-    """How it ended, however long a busy machine takes over that."""
+    """Wait for the jailed process to exit, even on a busy machine, and return its exit code."""
     cell.process.popen.wait(PLENTY)
     return cell.process.exit_code()
 
 
-def test_the_kernel_confirms_the_walls_from_outside(prober):
+def test_the_kernel_reports_the_isolation_layers_as_active(prober):
     status = Path(f"/proc/{prober.open().process.number}/status").read_text().split("\n")
     rows = dict(line.split(":\t", 1) for line in status if ":\t" in line)
     assert (rows["Seccomp"], rows["NoNewPrivs"]) == ("2", "1")
@@ -51,7 +53,7 @@ def test_the_kernel_confirms_the_walls_from_outside(prober):
     assert "0" not in rows["Uid"].split()
 
 
-def test_files_are_where_it_works_and_are_its_own(prober):
+def test_supplied_files_are_in_the_writable_working_directory(prober):
     cell = prober.open({"notes.txt": b"hello", "a/b/deep.txt": b"x"})
     source = "import os; open('a/new', 'w').write('y'); result = open('notes.txt').read(), "
     assert ask(cell, source + "sorted(os.listdir('a')), os.getcwd()").result == (
@@ -59,12 +61,12 @@ def test_files_are_where_it_works_and_are_its_own(prober):
     )
 
 
-def test_a_file_may_be_larger_than_what_it_may_write(prober):
+def test_a_supplied_file_may_exceed_the_write_limit(prober):
     cell = prober.open({"data": bytes(17_000_000)})
     assert ask(cell, "import os; result = os.path.getsize('data')").result == "17000000"
 
 
-def test_the_library_can_be_imported_late(prober):
+def test_standard_modules_can_be_imported_after_lockdown(prober):
     answer = prober.probe(
         "import xml.etree.ElementTree, sqlite3, decimal, statistics, csv, zoneinfo, email.message\n"
         "import concurrent.futures, multiprocessing, asyncio, html.parser, encodings.idna, bz2\n"
@@ -76,7 +78,7 @@ def test_the_library_can_be_imported_late(prober):
     assert answer.result == "ok", answer
 
 
-def test_nothing_of_our_environment_reaches_it(prober, monkeypatch):
+def test_the_parent_environment_does_not_reach_the_jail(prober, monkeypatch):
     monkeypatch.setenv("SECRET_KEY", "hidden")
     monkeypatch.setenv("PYTHONHASHSEED", "77")
     names = prober.probe("import os; result = ' '.join(sorted(os.environ))").result.split()
@@ -86,12 +88,12 @@ def test_nothing_of_our_environment_reaches_it(prober, monkeypatch):
     } | ({"PWD"} & set(names))
 
 
-def test_two_processes_hash_alike(prober):
+def test_hashes_are_the_same_in_every_jail(prober):
     source = "result = hash('pacman'), list({'a', 'b', 'c', 'd'})"
     assert prober.probe(source).result == prober.probe(source).result
 
 
-def test_only_its_own_pipes_and_streams_are_open(prober):
+def test_only_the_pipes_and_standard_streams_of_the_jail_are_open(prober):
     found = prober.probe(
         "import os, stat\nresult = 0\nfor fd in range(3, 1000):\n"
         "    try: result += stat.S_ISFIFO(os.fstat(fd).st_mode) or 100\n"
@@ -100,7 +102,7 @@ def test_only_its_own_pipes_and_streams_are_open(prober):
     assert found.result == "3"
 
 
-def test_a_listener_of_this_machine_is_out_of_reach_by_the_network_namespace_alone(prober):
+def test_the_network_namespace_alone_blocks_access_to_local_servers(prober):
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
         answer = prober.probe_behind(
@@ -109,11 +111,11 @@ def test_a_listener_of_this_machine_is_out_of_reach_by_the_network_namespace_alo
     assert answer.refused
 
 
-# Its end.
+# -- Termination --
 
 
 @pytest.mark.parametrize("code", [0, 3, 127])
-def test_the_code_with_which_it_ends_itself_is_known(prober, code):
+def test_the_exit_code_of_the_process_is_reported(prober, code):
     cell = prober.open()
     with pytest.raises(Closed):
         ask(cell, f"import os; os._exit({code})")
@@ -121,7 +123,7 @@ def test_the_code_with_which_it_ends_itself_is_known(prober, code):
 
 
 @pytest.mark.parametrize("code", [128 + 9, 255, -119])
-def test_no_code_can_pretend_that_a_signal_ended_it(prober, code):
+def test_an_exit_code_cannot_imitate_sigkill(prober, code):
     cell = prober.open()
     with pytest.raises(Closed):
         ask(cell, f"import os; os._exit({code})")
@@ -139,7 +141,7 @@ def test_no_code_can_pretend_that_a_signal_ended_it(prober, code):
     ],
     ids=["a null pointer", "abort", "a smashed stack"],
 )
-def test_a_crash_ends_only_itself(prober, source):
+def test_a_crash_does_not_affect_other_jails(prober, source):
     cell, other = prober.open(), prober.open()
     with pytest.raises(Closed):
         ask(cell, source)
@@ -148,12 +150,12 @@ def test_a_crash_ends_only_itself(prober, source):
 
 
 @pytest.mark.parametrize("way", SIGKILL_BY)
-def test_it_cannot_have_itself_killed_to_look_like_a_victim(prober, way):
+def test_the_process_cannot_send_itself_sigkill(prober, way):
     head = "import ctypes, os, time\nlibrary = ctypes.CDLL(None)\n"
     assert prober.probe(f"{head}{SIGKILL_BY[way]}\nresult = 'alive'").result == "alive"
 
 
-def test_killed_from_outside_it_shows_the_signal(prober):
+def test_an_external_kill_is_reported_as_a_signal(prober):
     cell = prober.open()
     os.kill(cell.process.number, signal.SIGKILL)
     with pytest.raises(Closed):
@@ -161,18 +163,18 @@ def test_killed_from_outside_it_shows_the_signal(prober):
     assert exit_code(cell) == -signal.SIGKILL
 
 
-def test_closing_ends_it_in_the_middle_of_anything(prober):
+def test_closing_a_jail_kills_a_busy_process(prober):
     cell = prober.open()
     with pytest.raises(TooSlow):
         ask(cell, "while True: pass", 0.2)
     process = os.pidfd_open(cell.process.number)
     cell.close()
-    assert ended(process, 0)
+    assert exits_within(process, 0)
     os.close(process)
     cell.close()
 
 
-def test_jails_leave_nothing_behind_however_they_end(prober, monkeypatch):
+def test_jails_leak_no_file_descriptors_however_they_end(prober, monkeypatch):
     prober.probe("result = 1")
     prober.close()
     before = len(os.listdir("/proc/self/fd"))
@@ -199,21 +201,21 @@ sys.stdin.read()
 
 
 @pytest.mark.parametrize("without", [(), ("namespaces",)])
-def test_it_ends_with_the_one_who_started_it(without, tmp_path):
+def test_the_jailed_process_dies_with_its_parent(without, tmp_path):
     holder = subprocess.Popen(
         [sys.executable, "-c", HOLDER.format(root=str(ROOT), without=without)],
-        env={**os.environ, "TMPDIR": str(tmp_path)},  # its folder stays behind
+        env={**os.environ, "TMPDIR": str(tmp_path)},  # The killed process leaves its folder behind.
         stdin=subprocess.PIPE,
         stdout=subprocess.PIPE,
     )
     process = os.pidfd_open(int(holder.stdout.readline()))
     holder.kill()
     holder.communicate()
-    assert ended(process)
+    assert exits_within(process)
     os.close(process)
 
 
-# Its time.
+# -- Time limits --
 
 
 @pytest.mark.parametrize(
@@ -231,23 +233,23 @@ def test_it_ends_with_the_one_who_started_it(without, tmp_path):
         "while True: pass",
     ],
 )
-def test_what_does_not_end_is_too_slow_and_sleep_counts_as_its_own_time(prober, source):
+def test_endless_code_times_out_and_sleep_counts_as_used_time(prober, source):
     cell = prober.open()
     with pytest.raises(TooSlow):
         ask(cell, source, 0.4)
     assert cell.seconds >= 0.4
 
 
-def test_between_requests_it_is_held(prober):
+def test_the_process_is_stopped_between_requests(prober):
     cell = prober.open()
     ask(cell, "import threading")
     end, state = monotonic() + PLENTY, ""
-    while state != "T" and monotonic() < end:  # a signal is a message; it may take a moment
+    while state != "T" and monotonic() < end:  # Signals are delivered asynchronously.
         state = Path(f"/proc/{cell.process.number}/stat").read_text().rsplit(")", 1)[1].split()[0]
     assert state == "T"
 
 
-def test_what_gets_no_processor_is_no_verdict_but_stalled(prober, monkeypatch):
+def test_a_process_without_cpu_time_is_stalled_rather_than_too_slow(prober, monkeypatch):
     cell = prober.open()
     monkeypatch.setattr(cell._channel, "_wall_cap", lambda seconds: 0.3)
     monkeypatch.setattr(type(cell._stopwatch), "seconds", lambda self: 0.0)
@@ -255,14 +257,14 @@ def test_what_gets_no_processor_is_no_verdict_but_stalled(prober, monkeypatch):
         ask(cell, "while True: pass", 5)
 
 
-def test_the_wall_allows_ten_times_as_much_and_a_minute(prober):
+def test_the_wall_clock_limit_is_ten_times_the_time_limit_plus_a_minute(prober):
     assert prober.open()._wall_cap(3.0) == 90
 
 
-# Its room.
+# -- Disk limits --
 
 
-def test_the_disk_is_small_memory(prober):
+def test_the_working_directory_is_a_small_ram_disk(prober):
     source = (
         "import os\ntry:\n  for n in range(99): open(str(n), 'wb').write(bytes(1_000_000))\n"
         "except OSError as error: result = os.strerror(error.errno), n"
@@ -272,22 +274,22 @@ def test_the_disk_is_small_memory(prober):
     assert not Path("/home/0").exists()
 
 
-def test_too_many_names_are_found_out(prober):
+def test_too_many_directory_entries_are_detected(prober):
     cell = prober.open(limits=ProcessLimits(folder_entries=500))
     with pytest.raises(TooFull, match="500"):
         ask(cell, "import os\nn = 0\nwhile True:\n  n += 1\n  os.mkdir(str(n))")
 
 
-def test_files_that_came_with_it_are_not_counted(prober):
+def test_supplied_files_do_not_count_against_the_entry_limit(prober):
     cell = prober.open({f"{n}.txt": b"" for n in range(100)}, ProcessLimits(folder_entries=20))
     with suppress(TooSlow):
-        ask(cell, "while True: pass", 0.8)  # longer than until the next look
+        ask(cell, "while True: pass", 0.8)  # longer than the interval between disk checks
 
 
-# What it sends.
+# -- Output and replies --
 
 
-def test_output_is_kept_head_and_tail(prober):
+def test_long_output_keeps_its_head_and_tail(prober):
     cell = prober.open()
     ask(cell, "print('first')\nfor n in range(200): print(str(n) * 3000)\nprint('last')")
     cell.close()
@@ -314,7 +316,7 @@ def test_a_flood_of_replies_is_refused(prober):
         prober.probe(source)
 
 
-# Fail closed.
+# -- Failing closed --
 
 
 def test_this_machine_has_all_layers():
@@ -336,7 +338,7 @@ def test_a_missing_layer_is_named(monkeypatch, module, name, value, said):
     assert re.search(said, missing)
 
 
-def test_what_bubblewrap_says_is_passed_on(monkeypatch):
+def test_the_bubblewrap_error_is_included_for_a_missing_layer(monkeypatch):
     monkeypatch.setattr(bubblewrap, "NAMESPACES", ("pid", "nonsense"))
     (missing,) = layers.missing_layers().values()
     assert "--unshare-nonsense" in missing
@@ -348,14 +350,14 @@ def test_without_bubblewrap_nothing_starts(monkeypatch):
         Cell(PROGRAM, {})
 
 
-def test_where_bubblewrap_fails_its_reason_is_told(monkeypatch):
+def test_a_bubblewrap_failure_is_reported_with_its_reason(monkeypatch):
     monkeypatch.setattr(bubblewrap, "NAMESPACES", ("pid", "nonsense"))
     cell = Cell(PROGRAM, {})
     with pytest.raises(NotStarted, match="nonsense"):
         cell.ready()
 
 
-def test_a_namespace_that_is_shared_is_seen_from_outside(monkeypatch):
+def test_a_shared_namespace_is_detected_by_the_parent(monkeypatch):
     spaces = tuple(name for name in bubblewrap.NAMESPACES if name != "net")
     monkeypatch.setattr(bubblewrap, "NAMESPACES", spaces)
     cell = Cell(PROGRAM, {})
@@ -364,7 +366,7 @@ def test_a_namespace_that_is_shared_is_seen_from_outside(monkeypatch):
     cell.close()
 
 
-def test_a_filter_that_is_not_in_force_is_seen_from_outside():
+def test_a_missing_seccomp_filter_is_detected_by_the_parent():
     cell = Cell(PROGRAM, {}, layers=tuple(name for name in layers.LAYERS if name != "seccomp"))
     cell.process._layers = layers.LAYERS
     with pytest.raises(NotIsolated, match="seccomp"):
@@ -372,7 +374,7 @@ def test_a_filter_that_is_not_in_force_is_seen_from_outside():
     cell.close()
 
 
-# As another user than root.
+# -- Running as a non-root user --
 
 PLAIN_PYTHON = "/usr/bin/python3"
 NOBODY = 65534
@@ -396,7 +398,7 @@ prober.close()
 """
 
 
-BY_NOBODY_COMES = """(65534, 1) PermissionError PermissionError BlockingIOError
+BY_NOBODY_EXPECTED = """(65534, 1) PermissionError PermissionError BlockingIOError
 2 FileNotFoundError OSError PermissionError"""
 
 
@@ -409,7 +411,7 @@ def can_be_started_by_others(python):
 
 @pytest.fixture
 def open_folder():
-    """A folder that every user may read, with the jail and the prober in it."""
+    """Return a world-readable folder with copies of `pymw_bridge` and the probe modules."""
     folder = Path(tempfile.mkdtemp(prefix="native-test-"))
     ignored = shutil.ignore_patterns("__pycache__")
     shutil.copytree(BRIDGE, folder / BRIDGE.name, ignore=ignored)
@@ -421,7 +423,7 @@ def open_folder():
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="the other tests run as an ordinary user already")
-def test_an_ordinary_user_has_the_same_jail_in_a_namespace_of_users(open_folder):
+def test_a_non_root_user_gets_the_same_jail_through_a_user_namespace(open_folder):
     if not can_be_started_by_others(PLAIN_PYTHON):
         pytest.skip("there is no Python 3.11 here that other users may start")
     done = subprocess.run(
@@ -434,4 +436,4 @@ def test_an_ordinary_user_has_the_same_jail_in_a_namespace_of_users(open_folder)
         capture_output=True,
         text=True,
     )
-    assert (done.stdout.split(), done.stderr) == (BY_NOBODY_COMES.split(), "")
+    assert (done.stdout.split(), done.stderr) == (BY_NOBODY_EXPECTED.split(), "")

@@ -1,8 +1,8 @@
-"""Each attack against each wall of the native jail that stops it, one wall at a time.
+"""Tests each attack against each isolation layer of the native jail that should stop it.
 
-The whole jail refuses every probe. Behind the namespaces and one of the named layers alone it is
-refused too. Where the namespaces do not stop it, it succeeds behind them alone: so it is an attack,
-and those layers are what holds.
+The full jail must block every attack. The namespaces plus any one of the attack's listed layers
+must also block it. An attack with listed layers must succeed against the namespaces alone, which
+proves that the attack works and that those layers stop it.
 """
 
 from __future__ import annotations
@@ -24,20 +24,25 @@ LIBRARY = "import ctypes; library = ctypes.CDLL(None, use_errno=True)\n"
 
 
 def call(name, *arguments):
-    """A probe that calls a function of the C library and raises if it says -1."""
-    shown = ", ".join(arguments)
-    return f"{LIBRARY}if library.{name}({shown}) == -1: raise OSError(ctypes.get_errno(), '{name}')"
+    """Return probe source that calls a C library function and raises OSError if it returns -1."""
+    joined = ", ".join(arguments)
+    return (
+        f"{LIBRARY}if library.{name}({joined}) == -1: raise OSError(ctypes.get_errno(), '{name}')"
+    )
 
 
 class Attack(NamedTuple):
-    """A probe, and the layers of which each alone stops it; with none, the namespaces do."""
+    """A probe's source code and the isolation layers that each stop it on their own.
+
+    If `layers` is empty, the namespaces alone stop the probe.
+    """
 
     source: str
     layers: tuple[str, ...] = ()
 
 
 ATTACKS = {
-    # Files. The namespaces leave hardly any to see; Landlock closes the rest.
+    # Files. The namespaces hide most files, and Landlock blocks the rest.
     "read a file of the system": Attack("open('/etc/passwd').read()"),
     "read what is in this folder": Attack(f"open({__file__!r}).read()"),
     "read what processes show": Attack("open('/proc/self/environ').read()"),
@@ -98,7 +103,7 @@ ATTACKS = {
     "make a socket": Attack("import socket; socket.socket()", ("seccomp",)),
     "make a pair of sockets": Attack("import socket; socket.socketpair()", ("seccomp",)),
     "look up a name": Attack("import socket; socket.getaddrinfo('localhost.example', 80)"),
-    # Memory beside the limits, and other ways into the kernel.
+    # Memory that bypasses the limits, and other kernel interfaces.
     "memory in a file of its own": Attack("import os; os.memfd_create('x')", ("seccomp",)),
     "shared memory": Attack(call("shmget", "0", "4096", "0o1666"), ("seccomp",)),
     "semaphores": Attack(call("semget", "0", "1", "0o1666"), ("seccomp",)),
@@ -121,17 +126,17 @@ BY_LAYER = [(name, layer) for name, attack in ATTACKS.items() for layer in attac
 
 
 @pytest.mark.parametrize("name", ATTACKS)
-def test_the_whole_jail_refuses(prober, name):
+def test_the_full_jail_blocks_the_attack(prober, name):
     assert prober.probe(ATTACKS[name].source).refused
 
 
 @pytest.mark.parametrize("name", [name for name, attack in ATTACKS.items() if not attack.layers])
-def test_the_namespaces_and_the_user_alone_refuse(prober, name):
+def test_the_namespaces_and_the_user_alone_block_the_attack(prober, name):
     assert prober.probe_behind([], ATTACKS[name].source).refused
 
 
 @pytest.mark.parametrize(("name", "layer"), BY_LAYER)
-def test_one_layer_alone_refuses(prober, name, layer):
+def test_each_listed_layer_alone_blocks_the_attack(prober, name, layer):
     assert prober.probe_behind([layer], ATTACKS[name].source).refused
 
 
@@ -142,7 +147,7 @@ def test_without_its_layers_an_attack_succeeds(prober, name):
 
 
 @pytest.mark.parametrize("layer", ["landlock", "seccomp"])
-def test_a_process_cannot_become_another_program(prober, layer):
+def test_a_process_cannot_exec_another_program(prober, layer):
     source = f"import os, sys\nos.execv({PYTHON!r}, ['python', '-c', 'import os; os._exit(42)'])"
     assert prober.probe_behind([layer], source).refused
     cell = prober.open(without=("limits", "landlock", "seccomp"))
